@@ -54,8 +54,8 @@ def _item_getter(part: str, index: int, name: str) -> Callable[[dict[str, Any]],
 
 
 PLACES = (
-    Place("requirements/engagement/", "item-client_reference", "engagement", _client("reference")),
-    Place("requirements/engagement/", "item-client_contact", "engagement", _client("contact")),
+    Place("requirements/engagement/", "client-reference", "engagement", _client("reference")),
+    Place("requirements/engagement/", "client-contact", "engagement", _client("contact")),
     Place(
         "networks/switches/", "switches-0-model", "networks", _item_getter("switches", 0, "model")
     ),

@@ -66,7 +66,7 @@ def test_refused_form_input_is_restored_once_user_is_editor_again(address, bob, 
     roles, web = models.Membership.objects.filter(user=bob), sign_in(bob)
     roles.update(role="viewer")
     page = f"{address('plan')}requirements/engagement/"
-    kept = web.post(page, {"version": 1, "item-title": "Kept"}).context["kept"]
+    kept = web.post(page, {"version": 1, "client-contact": "Kept"}).context["kept"]
 
     while_a_viewer = web.get(kept)
     roles.update(role="editor")

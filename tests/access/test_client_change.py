@@ -34,6 +34,7 @@ from planner.services.releases import release_plan, visible_releases
 from tests.access.test_client_isolation import as_archive
 from tests.support.pages import form_data
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
+from tests.web.wizard.pages import open_step
 
 pytestmark = pytest.mark.django_db
 
@@ -98,20 +99,19 @@ def plan_url(name, row, *more, **query):
 
 
 def enter(web, row, name):
-    """Submit ``name`` as the client name on the Project tab of the plan ``row``.
+    """Submit ``name`` as the client name in the Project step of the plan ``row``.
 
     Return the response and the posted form data.
     """
-    address = plan_url("plan-requirements-tab", row, "engagement")
-    data = form_data(web.get(address))
-    field = next(key for key in data if "client" in key and key.endswith("name"))
-    return web.post(address, {**data, field: name}), {**data, field: name}
+    address = plan_url("plan-wizard", row, "project")
+    data = {**form_data(web.get(address)), "client": name}
+    return web.post(address, data), data
 
 
 def choose(web, row, name, choice):
     _, data = enter(web, row, name)
     sent = {**data, "client-asked": name, "client-change": choice}
-    return web.post(plan_url("plan-requirements-tab", row, "engagement"), sent, follow=True)
+    return web.post(plan_url("plan-wizard", row, "project"), sent, follow=True)
 
 
 def undo(web, row, number=None):
@@ -147,21 +147,20 @@ def test_client_rename_prompt_is_shown_again_if_user_answered_it_for_different_n
     _, data = enter(web, row, NEW)
     sent = {**data, "client-asked": "Globex", "client-change": "rename"}
 
-    page = web.post(plan_url("plan-requirements-tab", row, "engagement"), sent)
+    page = web.post(plan_url("plan-wizard", row, "project"), sent)
 
     assert (QUESTION in page.text, names(row)) == (True, {OLD})
 
 
 @pytest.mark.slow
 def test_edit_conflict_stays_resolved_after_answering_client_rename_prompt(row, web, bob):
-    address = plan_url("plan-requirements-tab", row, "engagement")
-    _, data = enter(web, row, NEW)
+    page = open_step(web, row, "project")
     save_name(row, bob, f"{OLD} Ltd")
-    conflict = web.post(address, data).context["chooser"]
-    mine = {"seen": conflict.version, conflict.questions[0].name: "mine"}
+    conflict = page.submit(client=NEW)
+    assert conflict.summary
 
-    carried = dict(web.post(address, {**data, **mine}).context["decided"])
-    web.post(address, {**data, **carried, "client-asked": NEW, "client-change": "rename"})
+    question = conflict.submit()
+    question.submit("Save changes", **{"client-change": "rename"})
 
     assert names(row) == {NEW}
 

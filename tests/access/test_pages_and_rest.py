@@ -57,13 +57,12 @@ def in_any_option(roles):
 
 
 def details_page(scene, changes):
-    return scene.page("plan-requirements-tab", "engagement", **{**scene.details_form, **changes})
+    return scene.page("plan-wizard", "project", reviewed="yes", **{**scene.details_form, **changes})
 
 
 def client_page(scene, meaning):
-    (field,) = (each for each in scene.details_form if re.search("client.name$", each))
     return details_page(
-        scene, {field: "Globex", "client-asked": "Globex", "client-change": meaning}
+        scene, {"client": "Globex", "client-asked": "Globex", "client-change": meaning}
     )
 
 
@@ -83,7 +82,7 @@ WRITES = (
         "change the title",
         "Revision",
         {OPTION: EDITORS, CLOSED: NOBODY, ACCEPTED: EDITORS},
-        lambda s, _: details_page(s, {"item-title": "New title"}),
+        lambda s, _: details_page(s, {"title": "New title"}),
         lambda s, _: s.rest("PATCH", title="New title"),
     ),
     Write(

@@ -20,6 +20,7 @@ from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import a_plan
 from tests.support.pages import form_data
 from tests.support.projects import a_bare_project, accept, plans_of, release
+from tests.web.wizard.pages import open_step
 
 pytestmark = pytest.mark.django_db
 
@@ -192,3 +193,13 @@ def test_guest_is_told_about_shared_values_before_typing(
 
     assert 'id="shared-values"' in sign_in(mallory).get(address).text
     assert 'id="shared-values"' not in sign_in(alice).get(address).text
+
+
+def test_project_step_keeps_input_when_guest_may_not_change_the_client(project, mallory, sign_in):
+    before = stored()
+
+    page = open_step(sign_in(mallory), project["B"], "project").send(client="Globex")
+
+    assert stored() == before
+    assert REFUSED in page.text
+    assert 'value="Globex"' in page.text

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.browser
 def ask(page, team, alice):
     row = a_bare_project(team, alice, client=Client(name="Nordsee Logistics"))["A"]
     sign_in(page, alice.email)
-    page.goto(f"/plans/{row.code}/requirements/engagement/")
+    page.goto(f"/plans/{row.code}/wizard/project/")
     name = page.locator('input[value="Nordsee Logistics"]')
     name.fill("Nordsee Logistik AG")
     name.press("Enter")

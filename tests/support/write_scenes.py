@@ -166,7 +166,7 @@ class Scene:
         """
         with undone():
             Project.objects.update(accepted=None)
-            return self._form("plan-requirements-tab", "engagement")
+            return self._form("plan-wizard", "project")
 
     @cached_property
     def offer_form(self):

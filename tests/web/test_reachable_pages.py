@@ -10,11 +10,14 @@ import pytest
 from django.urls import reverse
 from lxml import html
 
+from planner.core.plan import Plan
 from planner.schema import Site
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
 from planner.web.forms.part_form import PartForm
 from tests.support.builders import example
+from tests.support.stored import now
+from tests.web.wizard.pages import IN_PROJECT_STEP, open_step
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
@@ -60,7 +63,7 @@ def test_links_lead_to_an_input_for_every_editable_field(web, team, alice, monke
 
     monkeypatch.setattr(PartForm, "__init__", record)
     with_site = replace(example("article-fc"), sites=(Site(name="North"),))
-    found = set()
+    found = set(IN_PROJECT_STEP)
 
     for plan in (quick_start({}), with_site, example("s2d-4node-2022")):
         for _, page in crawl(web, create_plan(team=team, plan=plan, by=alice), DETAILS):
@@ -75,3 +78,24 @@ def test_links_lead_to_an_input_for_every_editable_field(web, team, alice, monke
 
     recorded = tomllib.loads(EDITABLE_FIELDS.read_text())
     assert {(part, name) for part, names in recorded.items() for name in names} - found == set()
+
+
+@pytest.mark.parametrize(
+    "plan",
+    [
+        quick_start({}),
+        example("half-done-2019"),
+        Plan(title="Empty", environment="production", windows_server="2025"),
+    ],
+)
+def test_project_step_edits_the_fields_that_no_details_page_has(web, team, alice, plan):
+    plan = replace(plan, client=replace(plan.client, name=None))
+    row = create_plan(team=team, plan=plan, by=alice)
+
+    open_step(web, row, "project").apply(title="Depot", client="Globex")
+    renamed = now(row)
+    open_step(web, row, "project").apply(environment="lab")
+
+    assert (renamed.title, renamed.client.name) == ("Depot", "Globex")
+    assert (renamed.nodes, renamed.vms, renamed.storage) == (plan.nodes, plan.vms, plan.storage)
+    assert now(row).environment == "lab"

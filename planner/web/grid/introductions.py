@@ -11,8 +11,8 @@ INTRODUCTIONS: dict[str, tuple[str, str]] = {
         "VMs that are not in another group.",
     ),
     "engagement": (
-        "Who is this project for?",
-        "These details appear in the build plan and determine which rules apply.",
+        "What does the client require?",
+        "These details appear in the build plan. To rename the client or the plan, use the wizard.",
     ),
     "nodes": (
         "Which servers make up the cluster?",

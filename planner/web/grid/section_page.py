@@ -181,8 +181,6 @@ def _context(
         context["recommended"] = with_recommendation(questions)
     if sent.conflict:
         context["chooser"] = conflict_form(sent.conflict, sent.choices, request.user)
-    if sent.client_question:
-        context["unanswered"] = request.POST.get("client-asked") == sent.client_question.name
     return context
 
 

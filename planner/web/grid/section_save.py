@@ -5,7 +5,6 @@ from dataclasses import dataclass, field
 from django.http import QueryDict
 
 from planner.core.positions import position_text
-from planner.services.clients.client_choice import CHOICES, ClientChange, ClientQuestionError
 from planner.services.plans.merging import ConflictChoices, FaultyPlanError, StaleSaveError
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import Saved, save_with_others
@@ -31,7 +30,6 @@ class Submission:
     restored: bool = False
     choices: ConflictChoices = field(default_factory=ConflictChoices)
     conflict: StaleSaveError | None = None
-    client_question: ClientQuestionError | None = None
     saved: Saved | None = None
 
 
@@ -73,26 +71,20 @@ def save_section(
 ) -> bool:
     """Save the form's values to the plan and return whether that succeeded.
 
-    Errors are added to the form. ``sent`` records any merge conflict, and whether the user must say
-    if a changed client name is a rename or a different client.
+    Errors are added to the form. ``sent`` records any merge conflict.
     """
     if not form.is_valid():
         return False
-    plan = form.apply_changes()
     try:
         sent.saved = save_with_others(
             row=opened.row,
-            plan=plan,
+            plan=form.apply_changes(),
             version=sent.version,
             by=request.user,
             choices=sent.choices,
             designs=True,
             is_checked=True,
-            client_change=_read_client_change(request.POST, plan.client.name),
         )
-    except ClientQuestionError as error:
-        sent.client_question = error
-        return False
     except StaleSaveError as error:
         sent.conflict = error
         return False
@@ -105,13 +97,3 @@ def save_section(
         return False
     message_saved(request, sent.saved)
     return True
-
-
-def _read_client_change(data: QueryDict, name: str | None) -> ClientChange:
-    """Return the user's answer to whether a new client name is a rename or a different client.
-
-    Return ``ClientChange.ASK`` if there is no answer, or if it was given for a name other than
-    ``name``.
-    """
-    chosen = CHOICES.get(data.get("client-change", ""))
-    return chosen if chosen and data.get("client-asked") == name else ClientChange.ASK

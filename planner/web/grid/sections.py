@@ -9,6 +9,7 @@ from planner.core.plan import Plan, at_least
 from planner.core.traffic_classes import has_roce
 from planner.schema import (
     CapacityPolicy,
+    Client,
     Cluster,
     Directory,
     Host,
@@ -97,21 +98,11 @@ def _may_use_network_atc(plan: Plan) -> bool:
     return at_least(plan.windows_server, "2025") or plan.network_setup is not None
 
 
+SCOPE = ("scenario", "powered_off_vms", "notes")
+# The title, the client's name and the environment are edited in the wizard's Project step.
 PROJECT = (
-    Block(
-        (),
-        Plan,
-        only=("title", "client", "environment", "scenario", "notes", "powered_off_vms"),
-        common=(
-            "title",
-            "environment",
-            "scenario",
-            "client_name",
-            "client_contact",
-            "client_reference",
-            "notes",
-        ),
-    ),
+    Block(("client",), Client, only=("contact", "reference")),
+    Block((), Plan, only=SCOPE, common=SCOPE),
 )
 PLATFORM = (
     Block((), Plan, "Windows Server", only=("windows_server", "edition", "installation")),

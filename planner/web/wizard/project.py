@@ -10,12 +10,13 @@ from planner.designer.questions.answers import Answers
 from planner.models import Team
 from planner.web.forms.team_choice import TeamChoice
 from planner.web.wizard.fields import Choice, Option, TextField, select
-from planner.web.wizard.step_form import MoreOptions, StepForm, choice, side_by_side, stacked
+from planner.web.wizard.step_form import MoreOptions, StepForm, choice, note, side_by_side, stacked
 
 ENVIRONMENTS = (
     Option("production", "Production", "Every component must be certified."),
     Option("lab", "Lab", "Uncertified hardware is accepted."),
 )
+DETAILS = "You can also record a contact and requirements."
 
 
 class ProjectForm(StepForm):
@@ -45,7 +46,11 @@ class ProjectForm(StepForm):
             # The team decides who sees a confidential plan, so it is not folded away.
             side_by_side("team") if has_teams else None,
             choice("environment"),
-            MoreOptions("title"),
+            MoreOptions(
+                "title",
+                note(DETAILS, "requirements/engagement/", "Edit client details"),
+                is_answered=bool(self.answers.title),
+            ),
         )
 
     def change(self, answers: Answers) -> Answers:

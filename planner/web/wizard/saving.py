@@ -14,6 +14,7 @@ from planner.services.offers.options import TooManyOptionsError, save_as_option
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import create_plan, save_with_others
+from planner.services.plans.shared_changes import SharedChangeError
 from planner.web.grid.undo import message_saved, with_changed_options
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan
@@ -69,6 +70,8 @@ def save(request: PageRequest, review: Review) -> PlanRow:
         raise NotSavedError(
             f"Nothing was saved because the plan would be invalid: {error}"
         ) from None
+    except SharedChangeError as error:
+        raise NotSavedError(str(error)) from None
     except TooManyOptionsError:
         raise NotSavedError(TOO_MANY_OPTIONS) from None
     _tell_followed_defaults(request, review.draft, plan)

@@ -8,6 +8,7 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
+from planner.core.plan import Plan
 from planner.designer.answering import with_design
 from planner.rules import check
 from planner.services.clients.client_choice import ClientQuestionError
@@ -78,10 +79,15 @@ def _read_draft(
     """Return the input as a draft on the newest revision, and a message about any conflicts."""
     row, sent, conflict = opened.row, read_input(request), ""
     others = other_clusters(row, request.user)
-    base = with_design(opened.plan, others)
+
+    def designed(plan: Plan) -> Plan:
+        # Renaming an empty plan must not fill it with the default design.
+        return plan if list(steps) == [BY_SLUG["project"]] else with_design(plan, others)
+
+    base = designed(opened.plan)
     version = _version_seen(request, opened, sent.get("version", ""))
     if version != row.version:
-        seen = with_design(plan_as_of(row, version, opened.plan), others)
+        seen = designed(plan_as_of(row, version, opened.plan))
         rebased = rebase(steps, sent, seen, base)
         sent, conflict = rebased.sent, rebased.message(str(row.changed_by or "someone"))
     return Draft(steps, base, sent, others), conflict

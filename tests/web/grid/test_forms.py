@@ -44,6 +44,7 @@ from planner.web.forms.part_form import PartForm
 from planner.web.grid.blocks import Block
 from planner.web.grid.sections import PLAN_SECTIONS
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm
+from tests.web.wizard.pages import IN_PROJECT_STEP
 
 
 def a_form(kind, original=None, plan=None, **typed):
@@ -110,7 +111,7 @@ def test_every_editable_plan_field_has_form_input():
 
     missing = set(every_field(Plan, set())) - asked() - elsewhere
 
-    assert missing == {("Plan", "format")}
+    assert missing == {("Plan", "format"), *IN_PROJECT_STEP}
 
 
 @pytest.mark.parametrize(

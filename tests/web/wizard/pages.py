@@ -17,6 +17,8 @@ SQL01,8,64,1000,on
 WEB01,2,8,80,on
 OLD01,2,8,80,off
 """
+# The plan fields that only the wizard edits.
+IN_PROJECT_STEP = {("Plan", "title"), ("Plan", "environment"), ("Client", "name")}
 
 
 def text_of(element):
