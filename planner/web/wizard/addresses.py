@@ -1,6 +1,6 @@
 """The wizard's Addresses step: the names, each network's VLAN and subnet, and the domain."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from crispy_forms.layout import Layout
@@ -11,6 +11,7 @@ from planner.designer.questions.addresses import (
     Numbering,
     dns_servers,
     name_key,
+    numberings,
     shortened,
 )
 from planner.designer.questions.answers import QUESTIONS, Answers
@@ -53,6 +54,7 @@ COLUMNS = (
 )
 OF_LAN = ("vlan", "subnet", "gateway")  # the cells that are answers of their own
 MAX_NAMES_LENGTH = 4096
+MAX_NEW_NETWORKS = 64
 
 
 class AddressesForm(StepForm):
@@ -96,14 +98,25 @@ class AddressesForm(StepForm):
         }
         self.cells: dict[str, dict[str, str]] = {}  # the field names, by network and column
         for network, values in entered.items():
-            for column in (each for each in COLUMNS if each.name in values):
-                name = f"network_{name_key(network)}_{column.name}"
-                if network == lan.name and column.name in OF_LAN:
-                    name = column.name
-                elif name in self.fields:  # Two networks differ only in their punctuation.
-                    name = f"{name}_{len(self.fields)}"
-                self.cells.setdefault(network, {})[column.name] = name
-                self.ask(name, cell_field(network, column), values[column.name])
+            self._ask_for_network(network, values, is_lan=network == lan.name)
+        self.unsaved: list[str] = []
+        self._ask_for_unsaved(self.sent.get("new_networks", "").splitlines()[:MAX_NEW_NETWORKS])
+
+    def _ask_for_network(self, network: str, values: Values, *, is_lan: bool = False) -> None:
+        for column in (each for each in COLUMNS if each.name in values):
+            name = f"network_{name_key(network)}_{column.name}"
+            if is_lan and column.name in OF_LAN:
+                name = column.name
+            elif name in self.fields:  # Two networks differ only in their punctuation.
+                name = f"{name}_{len(self.fields)}"
+            self.cells.setdefault(network, {})[column.name] = name
+            self.ask(name, cell_field(network, column), values[column.name])
+
+    def _ask_for_unsaved(self, networks: Iterable[str]) -> None:
+        """Add empty rows for the networks that other answers on the page have added."""
+        for network in (each for each in networks if each not in self.cells):
+            self.unsaved.append(network)
+            self._ask_for_network(network, dict.fromkeys(("vlan", "subnet", "first_address")))
 
     def layout(self) -> Layout:
         cells = (name for row in self.cells.values() for name in row.values())
@@ -154,7 +167,8 @@ class AddressesForm(StepForm):
                 answers = answers.handed_back(name)
         if self.implied_gateway:
             answers = answers.given(gateway=self.implied_gateway)
-        changed = tuple(new for e in answers.networks if (new := self._numbering(e)) != e)
+        rows = (*answers.networks, *map(Numbering, self.unsaved))
+        changed = tuple(new for e in rows if (new := self._numbering(e)) != e)
         return answers.given(networks=changed) if changed else answers
 
     def _numbering(self, was: Numbering) -> Numbering:
@@ -188,13 +202,17 @@ class AddressesForm(StepForm):
             yield from ((name, values[e]) for e, name in self.cells.get(network.name, {}).items())
 
     def follow(self, result: Plan) -> None:
-        """Leave out the rows of the networks that other answers on the page have removed."""
+        """Show the networks that result from the page's answers, and any row with input."""
+        self._ask_for_unsaved(each.name for each in numberings(result))
+        self.data = {**self.shown, **self.data}
         super().follow(result)
         self.addresses = address_table(result)
         self.rows = [
             Row(network, [(e, self[cells[e.name]] if e.name in cells else None) for e in COLUMNS])
             for network, cells in self.cells.items()
-            if network.casefold() in result.network_by_name or "gateway" in cells
+            if network.casefold() in result.network_by_name
+            or "gateway" in cells
+            or self.has(*cells.values())
         ]
 
 

@@ -35,7 +35,7 @@ from planner.web.wizard.steps import BY_SLUG, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
 
 # The fields that are carried through a review or a question.
-CARRIED = ("goto", "fix", "import_vms", "as_option", "new_option", "reviewed")
+CARRIED = ("goto", "fix", "import_vms", "as_option", "new_option", "new_networks", "reviewed")
 
 
 @recoverable_form_page

@@ -2,6 +2,7 @@
 
 import pytest
 
+from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
@@ -92,6 +93,27 @@ def test_one_page_drops_the_networks_of_another_storage_type(one_page):
     page = one_page.submit("Check", storage="fibre_channel")
 
     assert "network_iscsia_subnet" in one_page.values.keys() - page.values.keys()
+
+
+def test_one_page_takes_addresses_for_the_networks_of_a_new_storage_type(web, team, alice):
+    row = create_plan(team=team, plan=quick_start({"storage": "FC"}), by=alice)
+    page = open_step(web, row).submit("Check", storage="iscsi")
+
+    refused = page.submit(network_iscsia_subnet="10.9.1.0/24", network_iscsia_vlan="5000")
+    assert refused.errors.keys() == {"network_iscsia_vlan"}
+    refused.apply(network_iscsia_vlan="91")
+
+    network = now(row).network_by_name["iscsi-a"]
+    assert (network.subnet, network.vlan) == ("10.9.1.0/24", 91)
+
+
+def test_one_page_drops_new_networks_when_the_storage_type_is_changed_back(web, team, alice):
+    row = create_plan(team=team, plan=quick_start({"storage": "FC"}), by=alice)
+    page = open_step(web, row).submit("Check", storage="iscsi")
+
+    back = page.submit("Check", storage="fibre_channel")
+
+    assert "network_iscsia_subnet" in page.values.keys() - back.values.keys()
 
 
 @pytest.mark.parametrize(
