@@ -1,8 +1,8 @@
 """A change to a plan, and the remedies that propose changes."""
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
-from typing import NamedTuple
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple, Self
 
 from planner.analysis.failures.phrases import names_text
 from planner.core.parts import Names
@@ -19,6 +19,8 @@ class Purchase(NamedTuple):
 class Change:
     """Something to do or to buy. ``parts`` are the paths of the hardware that it affects.
 
+    ``purchases_for`` works out the purchases that later changes can affect, such as a switch.
+
     The search fills in the rest. ``resolves`` holds the findings that return without this change.
     ``reason`` is the title of their problem, and ``evidence`` is what the rules found.
     """
@@ -31,6 +33,12 @@ class Change:
     resolves: tuple[Finding, ...] = ()
     reason: str = ""
     evidence: str = ""
+    purchases_for: Callable[[Plan], tuple[Purchase, ...]] | None = field(
+        default=None, compare=False, repr=False
+    )
+
+    def sized_for(self, plan: Plan) -> Self:
+        return replace(self, purchases=self.purchases_for(plan)) if self.purchases_for else self
 
 
 Changed = tuple[Plan, Change] | None  # None if the plan needs no such change, or cannot take it

@@ -48,7 +48,9 @@ class Trial:
         if (changed := step(self.plan)) is None:
             return self
         plan = with_purchases_marked(self.plan, completed(self.plan, changed[0]))
-        return Trial(plan, self.check, self._accepted, {**self.changes, step: changed[1]})
+        changes = {**self.changes, step: changed[1]}
+        sized = {key: each.sized_for(plan) for key, each in changes.items()}
+        return Trial(plan, self.check, self._accepted, sized)
 
     @cached_property
     def report(self) -> Report:

@@ -166,3 +166,14 @@ def test_search_says_that_it_stopped_early(monkeypatch):
 
     assert found.stopped_early
     assert bought(found) == {"witness": 0}
+
+
+def test_new_switch_has_ports_for_the_node_that_another_change_adds():
+    answers = {"switches": 1, "server": "1 x 4 cores, 256 GB", "owned": "servers"}
+    found = recommend(quick_start(SMALL | answers))
+
+    switch, node = (each.purchases[0].item for each in found.changes)
+
+    assert "at least 11 ports" in switch
+    assert "at least 9 ports" in found.select(["switch"]).changes[0].purchases[0].item
+    assert "4 network ports" in node

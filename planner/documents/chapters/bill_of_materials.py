@@ -62,7 +62,7 @@ def purchases(plan: Plan, changes: Sequence[Change]) -> tuple[Table, ...]:
         for each in change.purchases
     )
     note = "The bill of materials has the details"
-    note += ", but not the changes." if changes else "."
+    note += ", but not the changes or their cables." if changes else "."
     found = table("What to buy", (*more, *rows), TO_BUY, note=note if lines else "")
     return (replace(found, dense=True),) if found.rows else ()
 

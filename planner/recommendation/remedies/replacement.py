@@ -7,9 +7,10 @@ from functools import partial
 from typing import Any, TypeVar
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.formatting import gbps, gib, join_names, pluralize, storage_size
+from planner.core.formatting import and_list, gbps, gib, join_names, pluralize, storage_size
 from planner.core.grouping import by_key
 from planner.core.hardware import model_name
+from planner.core.host_ports import physical_port
 from planner.core.parts import Names, map_parts, parts_at
 from planner.core.plan import Plan, names_in
 from planner.designer.stages.nodes import FEATURES
@@ -40,11 +41,14 @@ def to_buy(part: Part, *, same_model: bool = True) -> Part:
 def server_text(node: Node) -> str:
     vendor = {"intel": "Intel ", "amd": "AMD "}.get(node.processor.vendor or "", "")
     cores, memory_gib = node.processor.cores, node.memory_gib
-    size = (
-        f" with {cores} {vendor}cores and {gib(memory_gib)} of memory"
-        if cores and memory_gib
-        else ""
-    )
+    nics, hbas = len(set(map(physical_port, node.nics))), len(node.hbas)
+    parts = [
+        *([f"{cores} {vendor}cores"] if cores else ()),
+        *([f"{gib(memory_gib)} of memory"] if memory_gib else ()),
+        *([pluralize(nics, "network port")] if nics else ()),
+        *([pluralize(hbas, "HBA port")] if hbas else ()),
+    ]
+    size = f" with {and_list(parts)}" if parts else ""
     return (f"{model_name(node)} server" if node.model else "Server") + size
 
 

@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from planner.analysis.connections.cable_counts import switch_port_counts
 from planner.analysis.connections.storage_paths import fabric_of, network_of, stack_of
 from planner.analysis.connections.switch_networks import switches_by_network, uplinked
 from planner.analysis.network_layout.cables import port_groups
@@ -187,6 +188,7 @@ def with_partners(kind: str, plan: Plan) -> Changed:
         return None
     changed, actions = _moved(replace(plan, switches=tuple(switches)), moves)
     second = "a second Fibre Channel fabric" if kind == "fibre_channel" else "a second switch"
+    names = [each.name for each in added.values()]
     is_only = sum(each.kind == kind for each in plan.switches) == 1
     return changed, Change(
         KEYS[kind],
@@ -194,10 +196,10 @@ def with_partners(kind: str, plan: Plan) -> Changed:
         if is_only
         else f"Add {second} beside {'each of ' if len(added) > 1 else ''}{and_list(added)}",
         (*(_setup_text(name, each) for name, each in added.items()), *actions),
-        tuple(
-            _purchase(e, [end for end, to in moves.items() if to == e.name]) for e in added.values()
+        parts=tuple(("switches", name) for name in names),
+        purchases_for=lambda final: tuple(
+            _purchase(final, each) for each in final.switches if each.name in names
         ),
-        tuple(("switches", each.name) for each in added.values()),
     )
 
 
@@ -233,13 +235,13 @@ def _setup_text(first: str, new: Switch) -> str:
     )
 
 
-def _purchase(switch: Switch, ends: list[End]) -> Purchase:
+def _purchase(plan: Plan, switch: Switch) -> Purchase:
     kind = "Ethernet" if switch.kind == "ethernet" else "Fibre Channel"
-    ports = len(ends) + (switch.link_cables or 0) + (switch.uplink_cables or 0)
-    speeds = sorted({each.speed_gbps for each in ends if each.speed_gbps})
+    counts = switch_port_counts(plan, switch)
+    speeds = sorted({each.speed_gbps for each in counts if each.speed_gbps})
     speed = f" for {and_list(map(gbps, speeds))}" if speeds else ""
     model = f" ({switch.model})" if switch.model else ""
-    return Purchase(1, f"{kind} switch with at least {ports} ports{speed}{model}")
+    return Purchase(1, f"{kind} switch with at least {sum(counts.values())} ports{speed}{model}")
 
 
 def unstacked(plan: Plan) -> Changed:
