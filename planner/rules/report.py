@@ -216,6 +216,11 @@ class Report:
         return tuple(sorted(ids))
 
     @property
+    def has_faults(self) -> bool:
+        """Return whether a blocker, unsupported finding or risk is still to be resolved."""
+        return any(each.level in FAULTS and not each.is_waived for each in self.findings)
+
+    @property
     def acceptable(self) -> bool:
         """Return whether the plan passes, given its verdict and the team policy.
 

@@ -13,6 +13,7 @@ from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.schema import Price
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
+from planner.sizing import quick_start
 from tests.support.builders import a_plan, example
 from tests.support.projects import a_project, accept, plans_of, release
 from tests.support.stored import now
@@ -107,3 +108,12 @@ def test_order_list_warns_of_design_changes_since_acceptance_but_not_of_models(w
     (difference,) = order_list(web, row).context["differences"]
     assert difference.startswith("The client accepted 3 \u00d7 Server")
     assert difference.endswith("but the design has 2 of these.")
+
+
+@pytest.mark.parametrize(("switches", "warns"), [(1, True), (2, False)])
+def test_order_list_warns_that_resolving_a_risk_may_change_it(web, team, alice, switches, warns):
+    row = create_plan(team=team, plan=quick_start({"switches": switches}), by=alice)
+
+    page = web.get(reverse("plan-documents-order", args=[row.code])).text
+
+    assert (reverse("plan-changes", args=[row.code]) in page) == warns
