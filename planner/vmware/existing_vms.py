@@ -47,6 +47,11 @@ class CountRules:
         """Return the export's hosts, apart from those of the clusters that were not imported."""
         return tuple(each for each in inventory.hosts if each.cluster not in self.other_clusters)
 
+    def appliances_of(self, inventory: Inventory) -> list[SourceVm]:
+        """Return the running VMware appliances in the clusters that were imported."""
+        imported = (vm for vm in inventory.machines if vm.cluster not in self.other_clusters)
+        return [vm for vm in imported if is_vmware_own(vm) and vm.power != "off"]
+
     def _marked(self, vm: SourceVm) -> SourceVm:
         is_entered = "physical" in vm.traits and not vm.cluster
         if vm.cluster in self.other_clusters and not is_entered:

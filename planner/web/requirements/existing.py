@@ -23,7 +23,7 @@ from planner.sizing.measured_use import idle, too_large
 from planner.sizing.totals import vms_of_totals
 from planner.sizing.vms import POWERED_OFF
 from planner.vmware.costs import cores_billed
-from planner.vmware.existing_vms import is_vmware_own, used_gib
+from planner.vmware.existing_vms import used_gib
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import MoveSettings
 from planner.vmware.obstacles import (
@@ -152,7 +152,7 @@ def _render_page(
         standings[_standing(vm)] += vm.count
     off = [vm for vm in existing.counted if vm.power == "off"] or existing.off
     others = len(existing.left_out) - len(existing.off)
-    own = [vm for vm in stored.inventory.machines if is_vmware_own(vm) and vm.power != "off"]
+    own = stored.settings.count.appliances_of(stored.inventory)
     ready_kind = READY if stored.inventory.machines else "unchecked"
     kinds = [(ready_kind, standings[READY]), *((e, standings[e]) for e in (WORK, BLOCKED))]
     context = {
