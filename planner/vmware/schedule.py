@@ -160,6 +160,6 @@ def group_names(wave: Wave) -> str:
     """Return the first few groups of VMs in a wave as text."""
     names = [each.name for each in wave.groups]
     more = len(names) - MAX_NAMED
-    shown = names if more <= 1 else [*names[:MAX_NAMED], f"{more} more"]
+    shown = names if more <= 1 else [*names[:MAX_NAMED], f"{more} more groups"]
     names_text = and_list(shown)
     return names_text[:1].upper() + names_text[1:]
