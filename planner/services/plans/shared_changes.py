@@ -70,6 +70,13 @@ def saved_together(row: PlanRow, user: User) -> list[PlanRow]:
     return plans_of_batches(row, user, [batch] if batch else []).get(batch, [])
 
 
+def changed_only_details(row: PlanRow) -> bool:
+    """Return whether the newest revision changed only the section with the title and client."""
+    before = row.revisions.filter(number=row.version - 1).values_list("digests", flat=True).first()
+    changed = {name for name, _ in row.digests.items() - (before or {}).items()}
+    return changed - {"accepted"} == {"engagement"}  # "accepted" says whether the title is assumed.
+
+
 def plans_of_batches(
     row: PlanRow, user: User, batches: list[UUID]
 ) -> dict[UUID | None, list[PlanRow]]:

@@ -22,7 +22,11 @@ from planner.services.plans.designing import held_back
 from planner.services.plans.merging import FaultyPlanError, StaleSaveError
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import Saved
-from planner.services.plans.shared_changes import SharedChangeError, saved_together
+from planner.services.plans.shared_changes import (
+    SharedChangeError,
+    changed_only_details,
+    saved_together,
+)
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import CannotUndoError, undo_save
 from planner.web.grid.sections import list_on_page
@@ -106,7 +110,10 @@ def message_with_undo(request: PageRequest, row: PlanRow, text: str, undo: str =
 
 def with_changed_options(request: PageRequest, row: PlanRow, message: str) -> str:
     """Return a save's message, followed by the project's other plans that the save changed."""
-    others = and_list(each.part for each in saved_together(row, request.user))
+    rows = saved_together(row, request.user)
+    others = and_list(each.part for each in rows)
+    if rows and all(map(changed_only_details, rows)):
+        others = f"the project details of {others}"
     return f"{message.removesuffix('.')}. This also changed {others}." if others else message
 
 

@@ -98,3 +98,9 @@ def test_vm_change_keeps_vm_that_only_the_other_option_has(web, row, option, mal
     review.submit("Apply")
 
     assert vm_counts(row) == [43, 45]
+
+
+def test_message_says_that_only_the_details_reached_the_other_option(web, row, option):
+    page = open_step(web, row).apply(title="Depot", nodes=4)
+
+    assert "This also changed the project details of option B." in page.text
