@@ -12,6 +12,7 @@ from planner.documents.proposal.english.migration import approach
 from planner.documents.proposal.english.order import terms
 from planner.documents.proposal.english.prices import payment_name
 from planner.documents.proposal.languages import LANGUAGES
+from planner.models import Plan as PlanRow
 from planner.offers.clusters import clusters_of
 from planner.offers.phases import MIGRATING, migrates
 from planner.offers.placeholders import standard_fields
@@ -94,3 +95,10 @@ def unplanned_migrations(draft: Draft) -> Iterator[Hurdle]:
                     "Import VMs",
                 )
                 return
+
+
+def missing_company(draft: Draft, row: PlanRow) -> Iterator[Hurdle]:
+    if row.team.personal and not draft.prepared.proposal.offer.provider.name:
+        text = f"Your company name is missing, so the proposal comes from “{row.team.name}”."
+        url = reverse("plan-proposal", args=[row.code], fragment="id_company")
+        yield Hurdle(text, url, "Enter company name")

@@ -26,7 +26,11 @@ from planner.services.proposal_links import client_links
 from planner.services.releases import is_up_to_date, visible_releases
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, first_revision
-from planner.web.proposal.commitments import default_commitments, unplanned_migrations
+from planner.web.proposal.commitments import (
+    default_commitments,
+    missing_company,
+    unplanned_migrations,
+)
 from planner.web.proposal.obstacles import Hurdle, hurdles
 from planner.web.proposal.preview import preview_pages
 from planner.web.public_links import get_share_link_url
@@ -105,7 +109,8 @@ def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
             context["pages"] = preview_pages(proposal.draft)
         if (context["mine"] or is_to_send) and proposal.draft.has_nodes:
             context["commitments"] = default_commitments(proposal.draft)
-            context["mismatches"] = list(unplanned_migrations(proposal.draft))
+            company = missing_company(proposal.draft, opened.row)
+            context["mismatches"] = [*company, *unplanned_migrations(proposal.draft)]
         if (move := proposal.draft.prepared.proposal.offer.migration) and not is_sold:
             context["waves"] = tuple(wave_schedule(move))
     return context
