@@ -5,13 +5,17 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.documents.proposal.english.basis import exclusions
+from planner.documents.proposal.english.summary import lead
 from planner.importers.vms.files import read_inventory
 from planner.offers.clauses import Clause
-from planner.offers.schema import Situation, Term
+from planner.offers.schema import Provider, Situation, Term
+from planner.services.moves import change_settings
 from planner.services.offers.drafts import draft
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.teams.teams import document_branding
+from planner.vmware.existing_vms import CountRules
 from planner.web.proposal.commitments import unplanned_migrations
 from planner.web.sharing.proposal_content import ProposalContent
 from tests.documents.proposal.test_promises import text_of
@@ -99,3 +103,28 @@ def test_first_company_name_in_a_proposal_reaches_all_documents(
 
         assert read_offer(current_offer(row)).provider.name == name
         assert document_branding(team)["team"] == "Pennine IT"
+
+
+def test_proposal_excludes_the_clusters_that_were_not_imported(alice, moving):
+    whole = edited(moving, alice).prepared.proposal
+    change_settings(moving, lambda now: replace(now, count=CountRules(other_clusters=("Lab", ""))))
+
+    part = edited(moving, alice).prepared.proposal
+
+    assert "replace your VMware environment. It will host all " in "".join(lead(whole))
+    assert "replace part of your VMware environment" in "".join(lead(part))
+    assert "host all " not in "".join(lead(part))
+    assert set(exclusions(part)) - set(exclusions(whole)) == {
+        "Hosting and migration of the VMs in your Lab cluster and on standalone hosts"
+    }
+
+
+def test_send_page_asks_a_personal_team_for_its_company_name(sign_in, alice, team, row):
+    team.personal = True
+    team.save()
+    web, url = sign_in(alice), reverse("plan-proposal-send", args=[row.code])
+
+    edited(row, alice, provider=Provider())
+    assert len(web.get(url).context["mismatches"]) == 1
+    edited(row, alice, provider=Provider(name="Pennine IT"))
+    assert web.get(url).context["mismatches"] == []
