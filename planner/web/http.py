@@ -102,3 +102,8 @@ def banner_response(text: str, status: int) -> HttpResponse:
     """
     headers = {"Content-Type": "text/plain; charset=utf-8", "Clusterwright-Banner": "true"}
     return HttpResponse(text, status=status, headers=headers)
+
+
+def read_integer(text: str, default: int = 0) -> int:
+    """Return a request parameter as a number that fits in a database column, or ``default``."""
+    return int(text) if text.isascii() and text.isdigit() and len(text) < 10 else default

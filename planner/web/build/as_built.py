@@ -26,7 +26,7 @@ from planner.web.build.report_upload import take_report
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest, wants_fragment
+from planner.web.http import PageRequest, read_integer, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
 MAX_SHOWN = 200  # deviations listed on the page; the rest are only counted
@@ -163,7 +163,7 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
     shown = get_object_or_404(opened.filter_visible(compared), code=cluster_report)
     result = cluster_reports.result_of(shown)
     chosen = request.POST.get("deviation", "")
-    number = int(chosen) if chosen.isascii() and chosen.isdigit() and len(chosen) < 6 else -1
+    number = read_integer(chosen, -1)
     if not (chosen == "all" or 0 <= number < len(result.deviations)):
         messages.error(
             request,

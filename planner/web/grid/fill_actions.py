@@ -13,6 +13,7 @@ from planner.core.plan import Plan
 from planner.web.grid.list_actions import copy_network_layout, fill_down, with_copies
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.page_form import ExtraActionError
+from planner.web.http import read_integer
 
 BUTTONS = frozenset({"like", "fill", "alike"})  # the ``name`` attributes of the buttons
 MAX_AT_ONCE = 63
@@ -47,7 +48,7 @@ def find_fill_action(data: QueryDict, spec: ListSpec) -> FillAction | None:
 
 def _add_copies_action(spec: ListSpec, of: str, text: str) -> FillAction:
     def act(plan: Plan) -> Plan:
-        number = int(text) if text.isascii() and text.isdigit() and len(text) < 4 else 0
+        number = read_integer(text)
         if not 1 <= number <= MAX_AT_ONCE:
             raise ExtraActionError(f"Enter the number of copies to add, from 1 to {MAX_AT_ONCE}.")
         names = [item.name for item in spec.items(plan)]

@@ -8,6 +8,7 @@ from django.http import QueryDict
 
 from planner.core.plan import Plan
 from planner.web.grid.list_spec import ListSpec
+from planner.web.http import read_integer
 
 MAX_CELLS = 600  # per page of the node and network matrix
 
@@ -86,9 +87,7 @@ def _find_matching_indexes(entries: Sequence[tuple[str, Any]], find: str) -> Seq
 
 def _pager(spec: ListSpec, query: QueryDict, rows: Sequence[int], size: int, what: str) -> Pager:
     pages = max(1, -(-len(rows) // size))
-    text = query.get(f"page-{spec.name}", "")
-    page_number = int(text) if text.isascii() and text.isdigit() and len(text) < 6 else 1
-    page_number = min(max(page_number, 1), pages)
+    page_number = min(read_integer(query.get(f"page-{spec.name}", "")) or 1, pages)
     start = (page_number - 1) * size
     shown = rows[start : start + size]
     return Pager(spec.name, page_number, pages, start + 1, shown, len(rows), what)

@@ -13,7 +13,7 @@ from planner.web.grid.merge_conflicts import read_conflict_choices
 from planner.web.grid.page_form import PageForm
 from planner.web.grid.undo import message_saved
 from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, may_see_revision, read_version
+from planner.web.plan_access import OpenedPlan, version_seen
 from planner.web.recovered_input import take_input
 
 
@@ -39,31 +39,14 @@ def submission(request: PageRequest, opened: OpenedPlan) -> Submission:
     Also set ``opened.plan`` to the revision that the form was rendered from, so that the values are
     compared with what the user saw. Later revisions are merged on save.
     """
-    sent = read_posted_or_recovered_input(request, opened)
-    opened.plan = plan_as_of(opened.row, sent.version, opened.plan)
-    return sent
-
-
-def read_posted_or_recovered_input(request: PageRequest, opened: OpenedPlan) -> Submission:
-    """Return a ``Submission`` of the POST data, or of input recovered after a session expired.
-
-    If there is neither, its ``data`` is None.
-    """
-    version = opened.row.version
-    if request.method == "POST":
-        version = read_version(request, opened.row)
-        choices = (
-            read_conflict_choices(request.POST) if "seen" in request.POST else ConflictChoices()
-        )
-        return Submission(request.POST, version, choices=choices)
-    kept = take_input(request) if opened.editable else None
-    if kept is None:
-        return Submission(None, version)
-    text = kept.get("version", "")
-    known = int(text) if text.isascii() and text.isdigit() and len(text) < 10 else 0
-    return Submission(
-        kept, known if may_see_revision(opened.row, known) else version, restored=True
-    )
+    is_posted = request.method == "POST"
+    kept = take_input(request) if opened.editable and not is_posted else None
+    version = version_seen(request, opened.row, kept.get("version", "") if kept else "")
+    opened.plan = plan_as_of(opened.row, version, opened.plan)
+    if not is_posted:
+        return Submission(kept, version, restored=kept is not None)
+    choices = read_conflict_choices(request.POST) if "seen" in request.POST else ConflictChoices()
+    return Submission(request.POST, version, choices=choices)
 
 
 def save_section(

@@ -18,13 +18,7 @@ from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import ClosedOptionError
 from planner.web.http import PageRequest, wants_fragment
-from planner.web.plan_access import (
-    OpenedPlan,
-    may_see_revision,
-    open_plan,
-    read_version,
-    recoverable_form_page,
-)
+from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page, version_seen
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.navigation import navigation
@@ -85,22 +79,12 @@ def _read_draft(
         return plan if list(steps) == [BY_SLUG["project"]] else with_design(plan, others)
 
     base = designed(opened.plan)
-    version = _version_seen(request, opened, sent.get("version", ""))
+    version = version_seen(request, row, sent.get("version", ""))
     if version != row.version:
         seen = designed(plan_as_of(row, version, opened.plan))
         rebased = rebase(steps, sent, seen, base)
         sent, conflict = rebased.sent, rebased.message(str(row.changed_by or "someone"))
     return Draft(steps, base, sent, others), conflict
-
-
-def _version_seen(request: PageRequest, opened: OpenedPlan, text: str) -> int:
-    """Return the revision that the input was entered for. Recovered input names it in ``text``."""
-    if request.method == "POST":
-        return read_version(request, opened.row)
-    is_number = text.isascii() and text.isdigit() and len(text) < 10
-    return (
-        int(text) if is_number and may_see_revision(opened.row, int(text)) else opened.row.version
-    )
 
 
 def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse | dict[str, Any]:
