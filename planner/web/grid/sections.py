@@ -101,8 +101,8 @@ def _may_use_network_atc(plan: Plan) -> bool:
 SCOPE = ("scenario", "powered_off_vms", "notes")
 # The title, the client's name and the environment are edited in the wizard's Project step.
 PROJECT = (
-    Block(("client",), Client, only=("contact", "reference")),
-    Block((), Plan, only=SCOPE, common=SCOPE),
+    Block(("client",), Client, "Client details", only=("contact", "reference")),
+    Block((), Plan, "Scope", only=SCOPE, common=SCOPE),
 )
 PLATFORM = (
     Block((), Plan, "Windows Server", only=("windows_server", "edition", "installation")),
