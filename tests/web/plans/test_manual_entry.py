@@ -15,6 +15,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.web.grid.sections import PLAN_SECTIONS
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.pages import form_data
+from tests.web.wizard.pages import open_step
 
 pytestmark = pytest.mark.django_db
 
@@ -69,6 +70,9 @@ def test_manually_entered_plan_equals_quick_start_plan(web, alice, team, storage
     web.post(reverse("plan-new"), new)
     row = PlanRow.objects.exclude(pk=wanted.pk).get()
 
+    open_step(web, row, "project").apply(
+        title=derived.title, client=derived.client.name, environment=derived.environment
+    )
     # Enter networks first because other sections refer to them, and VMs last because they refer to
     # volumes and virtual switches.
     for section in sorted(PLAN_SECTIONS, key=lambda e: (e.slug == "vms", e.slug != "networks")):
