@@ -7,6 +7,7 @@ import pytest
 from planner.core.faults import ArgumentError
 from planner.core.parts import with_value
 from planner.recommendation import recommend, search
+from planner.recommendation.remedies.port_assignment import Need, Port, assign
 from planner.schema import AcceptedFinding
 from planner.sizing import quick_start
 from tests.recommendation.designs import drawn_design, faults
@@ -177,3 +178,10 @@ def test_new_switch_has_ports_for_the_node_that_another_change_adds():
     assert "at least 11 ports" in switch
     assert "at least 9 ports" in found.select(["switch"]).changes[0].purchases[0].item
     assert "4 network ports" in node
+
+
+def test_team_with_one_member_is_assigned_one_port():
+    ports = tuple(Port(name, "Card 1", 10, "none", "") for name in ("NIC1", "NIC2"))
+    team = Need(ports[:1], speed_gbps=10, has_rdma=None, is_team=True, cards=1)
+
+    assert assign((team,), ports) == {"NIC1": "NIC1"}

@@ -52,7 +52,7 @@ class Need(NamedTuple):
         has_enough = 2 * like.speed_gbps >= min(
             2 * FAST_GBPS, sum(e.speed_gbps for e in self.ports)
         )
-        return 2 if self.is_team and has_enough else len(self.ports)
+        return min(2, len(self.ports)) if self.is_team and has_enough else len(self.ports)
 
 
 def needs_of(plan: Plan, node: Node, *, team_cards: int, path_cards: int) -> tuple[Need, ...]:
