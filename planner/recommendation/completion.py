@@ -9,6 +9,7 @@ from planner.core.name_series import next_name
 from planner.core.parts import Names, PartIndex, changes, map_parts, names_at, parts_at
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at
+from planner.core.references import reference_faults
 from planner.designer.design import as_entered
 from planner.designer.stages.cables import PORTS
 from planner.plan_json import MAX_NUMBER
@@ -57,7 +58,12 @@ def keeps_identity(before: Plan, after: Plan) -> bool:
     return all(is_assumed(before, *each.names) for each in replaced)
 
 
-def has_storable_numbers(before: Plan, after: Plan) -> bool:
-    """Return whether the new sizes fit in a plan file. A sum of valid sizes may be too large."""
+def is_storable(before: Plan, after: Plan) -> bool:
+    """Return whether the changed plan is a valid plan file.
+
+    A sum of valid sizes may be too large, and teaming NICs may make two interfaces the same.
+    """
+    if reference_faults(after, before):
+        return False
     values = (each.new for each in changes(before, after))
     return all(each <= MAX_NUMBER for each in values if isinstance(each, int | float))

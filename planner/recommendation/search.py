@@ -8,7 +8,7 @@ from itertools import islice
 from planner.core.plan import Plan
 from planner.core.renaming import respell_references
 from planner.recommendation.change import Change, Remedy, Step
-from planner.recommendation.completion import has_storable_numbers, keeps_identity
+from planner.recommendation.completion import is_storable, keeps_identity
 from planner.recommendation.remedies import REMEDIES
 from planner.recommendation.result import Recommendation
 from planner.recommendation.trial import Trial, fault_key
@@ -144,7 +144,7 @@ def _is_acceptable(before: Trial, after: Trial) -> bool:
     return (
         not is_repeated
         and keeps_identity(before.plan, after.plan)
-        and has_storable_numbers(before.plan, after.plan)
+        and is_storable(before.plan, after.plan)
         and after.improves(before)
     )
 

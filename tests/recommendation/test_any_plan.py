@@ -8,6 +8,7 @@ from planner import plan_json
 from planner.core.assumptions import is_assumed
 from planner.core.parts import changes, map_parts
 from planner.recommendation import recommend
+from planner.recommendation.completion import is_storable
 from planner.rules import Level
 from planner.sizing import quick_start
 from tests.designs import DESIGNS
@@ -99,3 +100,11 @@ def test_volume_is_not_extended_beyond_what_a_plan_file_can_hold():
     new = recommend(plan).plan
 
     assert plan_json.loads(plan_json.dumps(new)) == new
+
+
+def test_change_that_duplicates_an_interface_is_not_storable():
+    plan = quick_start({})
+
+    doubled = map_parts(plan, "nodes/*/interfaces", lambda _, each: (*each, each[0]))
+
+    assert (is_storable(plan, plan), is_storable(plan, doubled)) == (True, False)
