@@ -14,7 +14,8 @@ from statistics import median
 from planner.core.plan import Plan
 from planner.recommendation import recommend
 from planner.sizing import quick_start
-from tests.recommendation.designs import any_design, faults
+from tests.recommendation.designs import faults
+from tests.support.clusters import any_cluster
 
 ROUNDS = 5
 SIZES = ((4, 200, 256, 1.0), (16, 2000, 512, 5.0))  # nodes, VMs, GiB per node, limit in seconds
@@ -56,7 +57,7 @@ def faulty_rules(plan: Plan) -> set[str]:
 
 
 def resolves_enough(count: int) -> bool:
-    plans = map(any_design, range(FIRST_SEED, FIRST_SEED + count))
+    plans = map(any_cluster, range(FIRST_SEED, FIRST_SEED + count))
     left = [faulty_rules(recommend(each).plan) for each in plans if faulty_rules(each)]
     print(f"{left.count(set())} of {len(left)} faulty designs end without a fault.")
     for rule, number in Counter(rule for each in left for rule in each).most_common():

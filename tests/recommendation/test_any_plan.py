@@ -12,9 +12,10 @@ from planner.recommendation.completion import is_storable
 from planner.rules import Level
 from planner.sizing import quick_start
 from tests.designs import DESIGNS
-from tests.recommendation.designs import any_design, faults
+from tests.recommendation.designs import faults
 from tests.support.any_plan import BENT, INVENTED, for_any
 from tests.support.builders import example
+from tests.support.clusters import any_cluster, for_any_cluster
 
 EXAMPLES = ("article-2nic-lab", "article-3nic-iscsi", "article-fc", "half-done-2019")
 
@@ -46,10 +47,9 @@ def assert_keeps_promises(plan):
     return found
 
 
-@pytest.mark.sampled(6)
-@pytest.mark.parametrize("seed", range(40))
+@for_any_cluster(400)
 def test_changes_to_any_design_are_sufficient_harmless_and_all_needed(seed):
-    assert_keeps_promises(any_design(seed))
+    assert_keeps_promises(any_cluster(seed))
 
 
 @pytest.mark.parametrize(
@@ -75,10 +75,9 @@ def test_handmade_design_with_one_card_and_little_memory_keeps_the_promises(name
     assert_keeps_promises(replace(plan, nodes=tuple(nodes)))
 
 
-@pytest.mark.sampled(3)
-@pytest.mark.parametrize("seed", range(12))
+@for_any_cluster(120)
 def test_lab_buys_only_what_removes_a_blocker(seed):
-    found = assert_keeps_promises(any_design(seed, environment="lab"))
+    found = assert_keeps_promises(any_cluster(seed, environment="lab"))
 
     bought = [each for each in found.changes if each.purchases]
     assert all(Level.BLOCKER in {e.level for e in each.resolves} for each in bought)
