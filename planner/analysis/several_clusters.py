@@ -6,7 +6,7 @@ from ipaddress import ip_address
 
 from planner.analysis.connections.subnets import Address
 from planner.core.plan import PlacedAddress, Plan
-from planner.schema import Network
+from planner.schema import Network, Node, StorageArray, Switch, Vm
 
 
 def computer_names(plan: Plan) -> tuple[str, ...]:
@@ -17,6 +17,22 @@ def computer_names(plan: Plan) -> tuple[str, ...]:
 def names_in_use(plans: Iterable[Plan]) -> frozenset[str]:
     """Return the cluster and node names of all the given plans."""
     return frozenset(name for plan in plans for name in computer_names(plan))
+
+
+def reserved_names(kind: type, plans: Iterable[Plan]) -> frozenset[str]:
+    """Return the names in a project's plans that a new device or VM of this class must not get.
+
+    Other items, such as networks and volumes, may have the same name in every cluster.
+    """
+    if kind is Node:
+        return names_in_use(plans)
+    if kind is Switch:
+        return frozenset(switch.name for plan in plans for switch in plan.switches)
+    if kind is StorageArray:
+        return frozenset(array.name for plan in plans for array in plan.storage.arrays)
+    if kind is Vm:
+        return frozenset(vm.name for plan in plans for vm in plan.vms)
+    return frozenset()
 
 
 def names_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:

@@ -13,6 +13,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
+from planner.analysis.several_clusters import reserved_names
 from planner.core.hardware import ModelGroup, group_by_model, model_name, model_of, replace_models
 from planner.core.labels import choices
 from planner.core.name_series import numbered_copies
@@ -23,6 +24,7 @@ from planner.models import LibraryEntry
 from planner.services import library
 from planner.services.clients.client_change import client_names, present_revisions
 from planner.services.library import LibraryItem, Wanted
+from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.web.grid.items import save_from_button
 from planner.web.grid.sections import BY_SLUG
@@ -161,7 +163,8 @@ def add_template(request: PageRequest, code: UUID) -> HttpResponse:
     if isinstance(part, Plan):
         plan = apply_network_template(plan, part)
     else:
-        plan = add_items(plan, numbered_copies(plan, part, form.cleaned_data["count"]))
+        taken = reserved_names(type(part), (plan, *other_clusters(opened.row, request.user)))
+        plan = add_items(plan, numbered_copies(part, form.cleaned_data["count"], taken))
     row = save_from_button(
         request, opened, plan, f"{entry.get_kind_display()} added from the library"
     )

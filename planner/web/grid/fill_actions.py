@@ -4,11 +4,12 @@ They add copies of an item, fill a value down a column, or copy a node's network
 """
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from django.http import QueryDict
 
+from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
 from planner.web.grid.list_actions import copy_network_layout, fill_down, with_copies
 from planner.web.grid.list_spec import ListSpec
@@ -31,11 +32,15 @@ class FillAction:
         return self.act(plan)
 
 
-def find_fill_action(data: QueryDict, spec: ListSpec) -> FillAction | None:
-    """Return the action of the clicked button, or None if it has none for this list."""
+def find_fill_action(data: QueryDict, spec: ListSpec, others: Sequence[Plan]) -> FillAction | None:
+    """Return the action of the clicked button, or None if it has none for this list.
+
+    ``others`` are the plans of the project's other clusters.
+    """
     if data.get("like") == spec.name and spec.like:
         of = data.get(f"like-{spec.name}-of", "").replace("\r\n", "\n")
-        return _add_copies_action(spec, of, data.get(f"like-{spec.name}-count", "").strip())
+        count = data.get(f"like-{spec.name}-count", "").strip()
+        return _add_copies_action(spec, of, count, others)
     cell = re.fullmatch(r"(([a-z_]+)-[0-9]+)-(.+)", data.get("fill", ""), re.ASCII)
     if cell is not None and cell[2] == spec.name:
         owner = data.get(f"{cell[1]}-of") or data.get(f"{cell[1]}-owner", "")
@@ -46,7 +51,7 @@ def find_fill_action(data: QueryDict, spec: ListSpec) -> FillAction | None:
     return None
 
 
-def _add_copies_action(spec: ListSpec, of: str, text: str) -> FillAction:
+def _add_copies_action(spec: ListSpec, of: str, text: str, others: Sequence[Plan]) -> FillAction:
     def act(plan: Plan) -> Plan:
         number = read_integer(text)
         if not 1 <= number <= MAX_AT_ONCE:
@@ -56,9 +61,9 @@ def _add_copies_action(spec: ListSpec, of: str, text: str) -> FillAction:
             raise ExtraActionError(
                 f"The {spec.one} “{of}” cannot be copied because it no longer exists."
             )
-        new = with_copies(plan, spec, names.index(of), number)
+        new = with_copies(plan, spec, names.index(of), number, others)
         added = [item.name for item in spec.items(new)[len(names) :]]
-        span = added[0] if number == 1 else f"{added[0]} to {added[-1]}"
+        span = abbreviate_names(added, MAX_AT_ONCE)
         order.message = (
             f"{span} {'was added as a copy' if number == 1 else 'were added as copies'} of {of}."
         )

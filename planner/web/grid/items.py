@@ -12,6 +12,7 @@ from planner.core.plan import Plan
 from planner.core.positions import position_text
 from planner.models import Plan as PlanRow
 from planner.plan_json import InvalidPlanError
+from planner.services.plans.designing import other_clusters
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import save_edit
 from planner.web.grid.list_actions import references_from_elsewhere, with_copies, without_item
@@ -31,7 +32,7 @@ def copy_item(request: PageRequest, code: UUID, page: str, kind: str, number: in
     current, spec = growing_list_or_404(page, kind)
     items = spec.items(opened.plan)
     index = item_position(request.POST, items, number - 1)
-    plan = with_copies(opened.plan, spec, index)
+    plan = with_copies(opened.plan, spec, index, others=other_clusters(opened.row, request.user))
     row = save_from_button(request, opened, plan)
     if row is None:
         return redirect(current.list_url(code, spec))

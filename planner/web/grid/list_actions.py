@@ -6,6 +6,7 @@ from itertools import islice
 from typing import Any, TypeVar, get_args
 
 from planner.analysis.network_layout.proposed_addresses import with_addresses
+from planner.analysis.several_clusters import reserved_names
 from planner.core.accepted_findings import remove_accepted
 from planner.core.copies import copy_as
 from planner.core.field_paths import leaves
@@ -21,16 +22,20 @@ from planner.web.grid.list_spec import ListSpec
 Port = TypeVar("Port", Nic, Hba)
 
 
-def with_copies(plan: Plan, spec: ListSpec, index: int, count: int = 1) -> Plan:
+def with_copies(
+    plan: Plan, spec: ListSpec, index: int, count: int = 1, others: Iterable[Plan] = ()
+) -> Plan:
     """Return the plan with ``count`` copies of an item appended to its list.
 
-    The copies' names continue the item's numbering. Unique values, such as a serial number, are
-    left empty. The designer gives a copied node its addresses when the plan is saved.
+    The copies' names continue the item's numbering, and skip the names in the project's other
+    clusters, ``others``. Unique values, such as a serial number, are left empty. The designer gives
+    a copied node its addresses when the plan is saved.
     """
+    reserved = reserved_names(spec.kind, (plan, *others))
     item = spec.items(plan)[index]
     for _ in range(count):
         items = spec.items(plan)
-        name = next_name(item.name, [each.name for each in items])
+        name = next_name(item.name, reserved | {listed.name for listed in items})
         item = copy_as(item, name)
         plan = spec.with_items(plan, (*items, item))
     return plan

@@ -92,7 +92,9 @@ def tab_page(
     elif FILL in request.POST:
         form.actions.append(fill_empty_addresses(form, other_clusters(opened.row, request.user)))
     elif not BUTTONS.isdisjoint(request.POST):
-        form.actions += filter(None, (find_fill_action(request.POST, each.spec) for each in lists))
+        others = other_clusters(opened.row, request.user)
+        actions = (find_fill_action(request.POST, grid.spec, others) for grid in lists)
+        form.actions += filter(None, actions)
     if request.method == "POST" and save_section(request, opened, form, sent):
         return redirect_after_tab_save(request, code, form)
     extra = facts(opened.plan)
