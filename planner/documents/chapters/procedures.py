@@ -81,6 +81,10 @@ LIMITS: dict[MaintenanceLimit | None, str] = {
         "Some VMs cannot keep running while a node is down, so work on one node at a time in a "
         "maintenance window."
     ),
+    "processors": (
+        "The processors differ, so running VMs cannot move between all nodes. Work on one node at "
+        "a time in a maintenance window."
+    ),
 }
 IMPORT = "Import-Module -Name FailoverClusters"
 MOVE_CORE_GROUP = (
@@ -147,7 +151,9 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
     healthy = " and that every volume is Healthy (Get-VirtualDisk)" if has_pool(plan) else ""
     witness = "" if plan.quorum.witness.type == "none" else "the witness is Online and "
     yield step(f"Check that {witness}every node is Up (Get-ClusterNode){healthy}.")
-    stops_vms = limit in ("vms", "unknown")
+    if limit == "processors":
+        yield step("Move the node's VMs to nodes with compatible processors, if there are any.")
+    stops_vms = limit in ("vms", "unknown", "processors")
     if stops_vms:
         yield step("Shut down any VMs that cannot move to another node.")
     if limit == "quick_migration":
