@@ -3,8 +3,9 @@
 import pytest
 
 from planner.models import Hba, Nic, NicRole, Node, SectionDocument, Storage
+from planner.schema import Certification
 from planner.services.plans.saving import create_plan
-from tests.support.builders import a_node, a_plan, example
+from tests.support.builders import a_nic, a_node, a_plan, certified, example
 from tests.support.migrating import migrate
 
 WAYS_TO_PLAN = {
@@ -47,3 +48,23 @@ def test_existing_plans_get_the_rows_that_a_save_writes_despite_a_damaged_plan(
     assert read_rows(plans) == saved
     assert damaged.nodes.get().name == "KEPT"
     assert f"Plan {damaged.code} is damaged" in caplog.text
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_hardware_certified_for_another_version_becomes_unchecked(latest, team, alice):
+    nics = (
+        a_nic("Current", certification=certified("2019")),
+        a_nic("Earlier", certification=certified("2016")),
+        a_nic("Unlisted", certification=Certification(status="not_certified")),
+    )
+    create_plan(team=team, plan=a_plan(a_node(nics=nics), windows_server="2019"), by=alice)
+
+    try:
+        old = migrate(("planner", "0084_drop_project_fields_of_plans"))
+        old.get_model("planner", "Nic").objects.filter(name="Earlier").update(is_certified=False)
+    finally:
+        migrate(*latest)
+
+    results = dict(Nic.objects.values_list("name", "is_certified"))
+    assert results == {"Current": True, "Earlier": None, "Unlisted": False}

@@ -151,7 +151,7 @@ def test_storage_rows_record_every_type_in_use(store, alice, storage, expected):
     ("status", "version", "expected"),
     [
         ("certified", "2019", True),
-        ("certified", "2016", False),
+        ("certified", "2016", None),
         ("certified", None, None),
         ("not_certified", None, False),
         ("not_certified", "2016", None),
@@ -178,7 +178,7 @@ def test_is_certified_follows_change_of_windows_server_version(store, plan, alic
 
     save_plan(row=row, plan=replace(plan, windows_server="2025"), version=1, by=alice)
 
-    assert Nic.objects.get().is_certified is False
+    assert Nic.objects.get().is_certified is None
 
 
 def test_every_stored_value_is_a_choice_of_its_column(store):
@@ -244,7 +244,8 @@ def test_documented_model_queries_find_what_they_describe(store, alice, capsys):
         nics = (replace(first.nics[0], certification=certification), *first.nics[1:])
         return store(replace(plan, title=title, nodes=(replace(first, nics=nics), second)))
 
-    with_first_nic("Old NIC", CERTIFIED)
+    with_first_nic("Old NIC", Certification(status="not_certified"))
+    with_first_nic("NIC checked for another version", CERTIFIED)
     with_first_nic("Unchecked NIC", None)
     deleted = with_first_nic("Deleted", Certification(status="not_certified"))
     move_to_recycle_bin(row=deleted, by=alice)

@@ -21,6 +21,4 @@ def _mark(plan: Plan, certification: Certification, used: str) -> Mark:
     applies = named == used or (plan.is_upgrading and named in plan.node_versions)
     if certification.status == "not_certified":
         return "not-certified" if applies or named is None else "unknown"
-    if certification.status != "certified" or named is None:
-        return "unknown"
-    return "certified" if applies or (named, used) == ("2008", "2008r2") else "not-certified"
+    return "certified" if certification.status == "certified" and applies else "unknown"

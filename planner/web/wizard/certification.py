@@ -65,6 +65,8 @@ class Model:
         known = part.certification
         if known is None or known.windows_server not in (None, self.like.version):
             return "unknown"
+        if known.status == "certified" and known.windows_server is None:
+            return "unknown"
         return known.status or "unknown"
 
     @property
@@ -82,6 +84,8 @@ class Model:
         known = self.like.first.certification
         if known and known.windows_server not in (None, self.like.version):
             return f"It was checked only for {version_name(known.windows_server)}."
+        if known and known.status == "certified" and known.windows_server is None:
+            return "It is marked as certified, but the Windows Server version is not set."
         return ""
 
 
@@ -126,18 +130,40 @@ class CertificationForm(StepForm):
 
     def questions(self) -> None:
         self.models = models_of(self.plan)
+        self.status_fields: dict[str, str] = {}  # for the rows that another version reopens
+        statuses = self._statuses_for_new_version()
         for model in self.models:
-            self._ask_for(model.key, model.label, model_name(model.like.first), model.status)
+            status = statuses.get(model.key, model.status)
+            if status != model.status:
+                self._ask_again(model)
+            self._ask_for(model.key, model.label, model_name(model.like.first), status)
         names = self.sent if "storage" in self.sent else ()
         for key in (found[1] for name in names if (found := FIELD.fullmatch(name))):
             if f"{key}_model" not in self.fields:
                 self._ask_for(key, "Added hardware", None, "unknown")
 
+    def _statuses_for_new_version(self) -> dict[str, str | None]:
+        """Return each row's status for another Windows Server version that the page selects."""
+        if self.version == self.plan.windows_server:
+            return {}
+        models = models_of(replace(self.plan, windows_server=self.version))
+        return {model.key: model.status for model in models}
+
+    def _ask_again(self, model: Model) -> None:
+        """Give a row a new field, so that an answer for the former version is not carried over."""
+        entered = self.sent.get(self._status_field(model.key), model.status)
+        self.status_fields[model.key] = f"{model.key}_status{self.version}"
+        if entered != model.status:
+            self.sent = {self._status_field(model.key): entered, **self.sent}
+
+    def _status_field(self, key: str) -> str:
+        return self.status_fields.get(key, f"{key}_status")
+
     def _ask_for(self, key: str, label: str, model: str | None, status: str | None) -> None:
         self.ask(
             f"{key}_model", TextField(f"{label}: model", placeholder="Model (optional)"), model
         )
-        self.ask(f"{key}_status", Choice(f"{label}: certification", STATUSES), status)
+        self.ask(self._status_field(key), Choice(f"{label}: certification", STATUSES), status)
 
     def layout(self) -> Layout:
         return stacked(Live("models", Include("wizard/_models.html", *self.fields)), MoreOptions())
@@ -148,13 +174,13 @@ class CertificationForm(StepForm):
             if f"{model.key}_model" not in self.fields:
                 self._ask_for(model.key, model.label, None, "unknown")
             self[f"{model.key}_model"].label = f"{model.label}: model"
-            self[f"{model.key}_status"].label = f"{model.label}: certification"
+            self[self._status_field(model.key)].label = f"{model.label}: certification"
         self.data = {**self.shown, **self.data}
 
     @property
     def rows(self) -> Iterator[tuple[Model, BoundField, BoundField]]:
         for model in self.models:
-            yield model, self[f"{model.key}_model"], self[f"{model.key}_status"]
+            yield model, self[f"{model.key}_model"], self[self._status_field(model.key)]
 
     def contested_by(self, name: str) -> tuple[str, ...]:
         """Include a named model, because its status says nothing about one that replaces it."""
@@ -187,8 +213,8 @@ class CertificationForm(StepForm):
                 # The catalog page and the note were about the former model.
                 known = replace(known, catalog_url=None, note=None)
                 part = replace(part, certification=known)
-        status = self.value(f"{key}_status")
-        if not (status and self.has(f"{key}_status")):
+        status = self.value(self._status_field(key))
+        if not (status and self.has(self._status_field(key))):
             return part
         if status == "unknown":
             rest = replace(known, status=None, windows_server=None, checked_on=None)

@@ -209,7 +209,7 @@ def test_witness_is_shown_by_its_type(kind, title):
     ("status", "version", "mark"),
     [
         ("certified", "2022", "is-certified"),
-        ("certified", "2019", "is-not-certified"),
+        ("certified", "2019", "is-unknown"),
         ("certified", None, "is-unknown"),
         ("not_certified", None, "is-not-certified"),
         ("not_certified", "2019", "is-unknown"),

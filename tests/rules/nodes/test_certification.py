@@ -3,6 +3,7 @@ import pytest
 from planner.rules import Problem, Unknown
 from planner.rules.checks.nodes.certification import (
     certified_for_another_version,
+    no_proof,
     not_certified,
     not_looked_up,
 )
@@ -79,10 +80,15 @@ def test_array_must_be_certified_for_every_windows_version_in_use():
     nodes = (a_node("HV01"), a_node("HV02", windows_server="2022"))
     plan = storage(a_plan(*nodes), arrays=(an_array(certification=certified("2019")),))
 
-    message = (
-        "Storage array SAN01 is certified for Windows Server 2019 but not for Windows Server 2022."
-    )
-    assert list(certified_for_another_version(plan)) == [Problem(ARRAY, message)]
+    assert list(certified_for_another_version(plan)) == [Unknown(ARRAY, "certification")]
+
+
+@PARTS
+@pytest.mark.parametrize("version", ["2016", "2025"])
+def test_certification_for_another_version_is_an_open_question(part, subject, name, version):
+    plan = a_certified_plan(**{part: certified(version)})
+
+    assert findings(plan) == ([], [Unknown(subject, "certification")], [])
 
 
 @pytest.mark.parametrize(
@@ -94,3 +100,10 @@ def test_nic_is_called_a_nic_unless_its_name_already_says_so(name, shown):
     (problem,) = not_certified(plan)
 
     assert problem.message.startswith(f"{shown} on HV01 is not certified")
+
+
+@pytest.mark.parametrize(("version", "count"), [("2019", 1), ("2016", 0)])
+def test_evidence_is_requested_only_for_the_version_in_use(version, count):
+    plan = a_plan(a_node(certification=certified(version)), windows_server="2019")
+
+    assert len(list(no_proof(plan))) == count

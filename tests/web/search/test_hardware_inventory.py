@@ -51,15 +51,15 @@ def download(web, filters):
     ("filters", "expected"),
     [
         ({"certification": "certified"}, ["A", "Array"]),
-        ({"certification": "not_certified"}, ["A, LAN", "A, SAN"]),
-        ({"certification": "unknown"}, ["B", "FS", "B, SMB", "A, FC", "A, Offload"]),
+        ({"certification": "not_certified"}, ["A, LAN"]),
+        ({"certification": "unknown"}, ["B", "FS", "A, SAN", "B, SMB", "A, FC", "A, Offload"]),
         ({"storage": "storage_spaces_direct"}, ["B", "B, SMB"]),
         ({"storage": "smb"}, ["A", "FS", "A, LAN", "A, SAN", "A, FC", "A, Offload"]),
         ({"speed": "2.5"}, ["A, LAN"]),
         ({"speed": "10"}, ["A, SAN", "B, SMB", "A, Offload"]),
         ({"role": "cluster"}, ["A, LAN"]),
         ({"role": "iscsi"}, ["A, SAN", "A, Offload"]),
-        ({"speed": "10", "storage": "iscsi", "certification": "unknown"}, ["A, Offload"]),
+        ({"speed": "10", "storage": "iscsi", "certification": "unknown"}, ["A, SAN", "A, Offload"]),
     ],
     ids=str,
 )
@@ -80,13 +80,13 @@ def test_csv_adds_recorded_values_after_its_released_columns(web):
     assert added["A, LAN"][-2:] == ["2.5", "Management; Cluster (heartbeat, CSV)"]
     assert added["FS"][:2] == ["Not checked", "SMB 3"]
     assert rows["A, SAN"]["Certification"] == "Certified for Windows Server 2016"
-    assert added["A, SAN"][0] == "Not certified"
+    assert added["A, SAN"][0] == "Not checked"
 
 
 def test_page_explains_certification_for_another_version_without_model_or_client(web):
     page = web.get("/hardware/", {"role": "iscsi"}).text
 
-    for text in ("Certified only for Windows Server 2016", "Model not set", "No client"):
+    for text in ("Certified for Windows Server 2016", "Model not set", "No client"):
         assert text in page
 
 

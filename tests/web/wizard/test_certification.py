@@ -7,6 +7,8 @@ import pytest
 from planner.core.assumptions import assumed_places, confirm
 from planner.core.parts import map_parts, with_value
 from planner.core.positions import replace_at
+from planner.rules import check
+from planner.schema import Certification
 from planner.sizing import quick_start
 from planner.web.wizard.certification import models_of
 from tests.support.stored import now
@@ -57,3 +59,61 @@ def test_entered_cards_and_unlike_servers_are_certified_separately(web, store):
     assert [bool(node.certification) for node in nodes] == [False, True]
     assert [e.card for node in nodes for e in node.nics if e.certification] == ["Onboard"] * 4
     assert open_step(web, row, "certification").answers == page.answers | typed
+
+
+def statuses(page):
+    """Return the selected status of each row, by the field's name."""
+    selected = page.tree.xpath("//ul[@class='parts']//input[@checked]")
+    return {radio.name: radio.get("value") for radio in selected}
+
+
+def certify_all(page):
+    page.apply(**dict.fromkeys(statuses(page), "certified"))
+
+
+@pytest.fixture
+def certified_for_2019(web, row):
+    open_step(web, row, "project").apply(windows_server="2019")
+    certify_all(open_step(web, row, "certification"))
+    return row
+
+
+def test_another_version_reopens_the_question_until_it_is_looked_up(web, certified_for_2019):
+    row = certified_for_2019
+
+    open_step(web, row, "project").apply(windows_server="2025")
+
+    page = open_step(web, row, "certification")
+    assert set(statuses(page).values()) == {"unknown"}
+    assert [level for level, _ in page.checks] == ["Open question"]
+    assert check(now(row), stage="order").verdict == "incomplete"
+    assert check(now(row)).is_certification_open
+    certify_all(page)
+    assert not check(now(row)).is_certification_open
+
+
+def test_page_with_all_steps_asks_again_for_another_version(web, certified_for_2019):
+    page = open_step(web, certified_for_2019).submit("Check", windows_server="2025")
+
+    assert set(statuses(page).values()) == {"unknown"}
+    assert set(statuses(page.type(windows_server="2019")).values()) == {"certified"}
+    page.apply(**{status_field(page, "Server"): "certified"})
+    node = now(certified_for_2019).nodes[0]
+    assert node.certification.windows_server == "2025"
+    assert node.nics[0].certification.windows_server == "2019"
+
+
+def test_status_that_is_changed_together_with_the_version_is_saved(web, certified_for_2019):
+    open_step(web, certified_for_2019).apply(windows_server="2025", server_1_status="not_certified")
+
+    certification = now(certified_for_2019).nodes[0].certification
+    assert (certification.status, certification.windows_server) == ("not_certified", "2025")
+
+
+def test_certification_without_a_version_can_be_completed(web, store):
+    row = store(with_value(PLAN, "nodes/*/certification", Certification(status="certified")))
+    page = open_step(web, row, "certification")
+
+    assert set(statuses(page).values()) == {"unknown"}
+    certify_all(page)
+    assert not check(now(row)).is_certification_open
