@@ -187,6 +187,13 @@ class CertificationForm(StepForm):
         model = f"{name.rpartition('_')[0]}_model"
         return (name, model) if self.shown[model] else (name,)
 
+    def ambiguous_fields(self) -> list[str]:
+        """Return the changed fields of each kind of hardware that now has other rows."""
+        sent_rows = {match[1] for name in self.sent if (match := FIELD.fullmatch(name))}
+        other_rows = sent_rows ^ {model.key for model in self.models}
+        kinds = {key.partition("_")[0] for key in other_rows}
+        return [name for name in self.shown if name.partition("_")[0] in kinds and self.has(name)]
+
     def edit(self, plan: Plan) -> Plan:
         """Apply each row to the model in its position, since other steps may have changed it."""
         self.models = models_of(plan)

@@ -3,10 +3,10 @@
 import secrets
 from collections.abc import Sequence
 from typing import cast
-from urllib.parse import urlencode
 
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
@@ -20,6 +20,7 @@ from planner.web.plan_access import recoverable_form_page
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.navigation import navigation
+from planner.web.wizard.outdated_form import read_outdated_form, refuse_live_checks
 from planner.web.wizard.page import live_parts
 from planner.web.wizard.project import ProjectForm
 from planner.web.wizard.rebasing import rebase
@@ -59,6 +60,12 @@ def _default_plan(team: Team) -> Plan:
     return default_plan(policy_of_team(team))
 
 
+def _form_action(steps: Sequence[Step], key: str) -> str:
+    if len(steps) > 1:
+        return reverse("wizard-all")
+    return reverse("wizard", query={"start": key} if key else None)
+
+
 def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpResponse:
     teams = Team.objects.filter(
         memberships__user=request.user, memberships__role__in=Membership.WRITERS
@@ -69,11 +76,16 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     by_key = {str(each.pk): each for each in teams}
     team, shown = (by_key.get(sent.get(name, ""), teams[0]) for name in ("team", "defaults_of"))
     base = _default_plan(team)
-    if team != shown:  # whose defaults the page was showing
-        sent = rebase(steps, sent, _default_plan(shown), base).sent
+    seen = base if team == shown else _default_plan(shown)  # the defaults that the page showed
+    if outdated := read_outdated_form(request, steps, seen, sent):
+        if request.htmx:
+            return refuse_live_checks()
+        steps, sent = outdated.steps, outdated.sent
+    if team != shown:
+        sent = rebase(steps, sent, seen, base).sent
     draft = Draft(steps, base, sent)
     cast(ProjectForm, draft.form(ProjectForm)).ask_for_team(teams)
-    if draft.plan and wants_to_save(request):
+    if draft.plan and wants_to_save(request) and not outdated:
         row = saving.create(request, draft, draft.plan, team)
         first_run.begin(request, row)
         if key:
@@ -91,7 +103,8 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
         "sections": list(zip(draft.steps, draft.forms, strict=True)),
         "defaults_of": team.pk,
         "version": 1,  # of the plan that a repeated submission is passed on to
-        "action": f"{request.path}?{urlencode({'start': key})}" if key else request.path,
+        "action": _form_action(steps, key),
+        "outdated": outdated,
         "restored": "restore" in request.GET,
     }
     return render(request, "wizard/step.html", context)

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+import planner
 from planner.rules import Report
 from planner.web.requirements.workload_figures import workload_figures
 from planner.web.wizard.checks import checks_for
@@ -20,6 +21,7 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
     for form in draft.forms:
         form.follow(plan)
     return {
+        "app_version": planner.__version__,
         "draft": draft,
         "plan": plan,
         "upto": step.drawn_upto if is_first_run else "",

@@ -145,6 +145,10 @@ class StepForm(forms.Form):
         """Return the new name of each field whose row a colleague renamed in the ``newer`` plan."""
         return {}
 
+    def ambiguous_fields(self) -> list[str]:
+        """Return the fields that may have described something else in another version's form."""
+        return []
+
     def list_conflicts(self, newer: Answers) -> list[str]:
         """Describe the changes in the ``newer`` answers that a replaced list would overwrite."""
         return []

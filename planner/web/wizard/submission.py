@@ -13,6 +13,8 @@ from planner.web.recovered_input import take_input
 from planner.web.wizard.steps import LAST, STEPS, Step
 
 PREVIEWS = ("check", "add_size")  # the buttons that save nothing
+# The fields that are carried through a review or a question.
+CARRIED = ("goto", "fix", "import_vms", "as_option", "new_option", "new_networks", "reviewed")
 PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
 
 

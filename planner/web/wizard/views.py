@@ -6,6 +6,7 @@ from uuid import UUID
 
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
@@ -22,14 +23,12 @@ from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.navigation import navigation
+from planner.web.wizard.outdated_form import OutdatedForm, read_outdated_form, refuse_live_checks
 from planner.web.wizard.page import live_parts
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.review import Review
 from planner.web.wizard.steps import BY_SLUG, WITH_QUESTIONS, Step
-from planner.web.wizard.submission import destination, read_input, wants_to_save
-
-# The fields that are carried through a review or a question.
-CARRIED = ("goto", "fix", "import_vms", "as_option", "new_option", "new_networks", "reviewed")
+from planner.web.wizard.submission import CARRIED, destination, read_input, wants_to_save
 
 
 @recoverable_form_page
@@ -52,11 +51,15 @@ def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) 
         if request.method == "POST":  # ``open_plan`` has already refused those who may not edit
             raise ClosedOptionError
         return redirect("plan", opened.row.code)
-    draft, conflict = _read_draft(request, opened, steps)
-    context: dict[str, Any] = {}
+    draft, conflict, outdated = _read_draft(request, opened, steps)
+    if outdated and request.htmx:
+        return refuse_live_checks()
+    context: dict[str, Any] = {"outdated": outdated}
+    if draft.steps != steps:
+        context["action"] = reverse("plan-wizard-all", args=[opened.row.code])
     if conflict and not request.htmx:
         draft.general_errors.append(conflict)
-    elif draft.plan and draft.answers and wants_to_save(request):
+    elif draft.plan and draft.answers and wants_to_save(request) and not outdated:
         if draft.plan == opened.plan and "as_option" not in request.POST:
             return redirect(destination(request, opened.row.code, steps))
         review = Review(request, opened, draft, draft.answers, draft.plan)
@@ -69,8 +72,11 @@ def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) 
 
 def _read_draft(
     request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]
-) -> tuple[Draft, str]:
-    """Return the input as a draft on the newest revision, and a message about any conflicts."""
+) -> tuple[Draft, str, OutdatedForm | None]:
+    """Return the input as a draft on the newest revision, and a message about any conflicts.
+
+    The last value is None unless the input comes from another version's form.
+    """
     row, sent, conflict = opened.row, read_input(request), ""
     others = other_clusters(row, request.user)
 
@@ -80,11 +86,13 @@ def _read_draft(
 
     base = designed(opened.plan)
     version = version_seen(request, row, sent.get("version", ""))
+    seen = base if version == row.version else designed(plan_as_of(row, version, opened.plan))
+    if outdated := read_outdated_form(request, steps, seen, sent):
+        steps, sent = outdated.steps, outdated.sent
     if version != row.version:
-        seen = designed(plan_as_of(row, version, opened.plan))
         rebased = rebase(steps, sent, seen, base)
         sent, conflict = rebased.sent, rebased.message(str(row.changed_by or "someone"))
-    return Draft(steps, base, sent, others), conflict
+    return Draft(steps, base, sent, others), conflict, outdated
 
 
 def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse | dict[str, Any]:

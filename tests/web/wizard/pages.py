@@ -63,7 +63,7 @@ class Page:
 
     @property
     def answers(self):
-        hidden = ("csrfmiddlewaretoken", "version", "defaults_of")
+        hidden = ("csrfmiddlewaretoken", "app_version", "version", "defaults_of")
         return {name: value for name, value in self.values.items() if name not in hidden}
 
     @property

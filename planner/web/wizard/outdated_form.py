@@ -1,0 +1,92 @@
+"""Recovers the input of a wizard page that another version of Clusterwright rendered.
+
+That version's fields may have had other names or meanings, so the input is never saved. It is shown
+in the current form, along with any answers that this form has no place for.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from http import HTTPStatus
+
+from django.http import HttpResponse
+
+import planner
+from planner.core.plan import Plan
+from planner.web.http import PageRequest, banner_response
+from planner.web.wizard.draft import Draft
+from planner.web.wizard.former_fields import former_label, translate_former_fields
+from planner.web.wizard.steps import WITH_QUESTIONS, Step
+from planner.web.wizard.submission import CARRIED, PREVIEWS
+from planner.web.wizard.traffic_table import BOX
+
+# The buttons and hidden fields that are posted along with the answers.
+CONTROLS = frozenset(
+    {*CARRIED, *PREVIEWS, "csrfmiddlewaretoken", "app_version", "version", "team", "defaults_of"}
+    | {"client-asked", "client-change", "stay", "ports_shown"}
+)
+NO_LIVE_CHECKS = (
+    "Clusterwright was updated while this page was open, so the checks no longer follow your "
+    "answers. Submit the form to continue with your answers on the updated page."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class OutdatedForm:
+    """The steps to show, their input, and the (label, text) of each answer that is left over."""
+
+    steps: Sequence[Step]
+    sent: dict[str, str]
+    left_over: list[tuple[str, str]]
+
+
+def read_outdated_form(
+    request: PageRequest, steps: Sequence[Step], plan: Plan, sent: Mapping[str, str]
+) -> OutdatedForm | None:
+    """Return what can be kept of the input for ``plan``, or None if its form is the current one."""
+    if not _is_outdated(request, steps, plan, sent):
+        return None
+    fields = translate_former_fields(sent, plan)
+    draft = Draft(steps, plan, fields)
+    if unread := _unread_fields(draft, fields):
+        draft = Draft(WITH_QUESTIONS, plan, fields)
+        has_moved_answer = any(name in unread for _, name in draft.changed_fields)
+        steps = WITH_QUESTIONS if has_moved_answer else steps
+    lost = _unread_fields(draft, fields)
+    for form in draft.forms:
+        lost.update(form.ambiguous_fields())
+    left_over = [(name, text) for name, text in fields.items() if name in lost and text.strip()]
+    left_over += [(name, str(file)) for name, file in request.FILES.items()]
+    return OutdatedForm(
+        steps,
+        {name: text for name, text in fields.items() if name not in lost},
+        [(former_label(name), text) for name, text in left_over],
+    )
+
+
+def refuse_live_checks() -> HttpResponse:
+    return banner_response(NO_LIVE_CHECKS, HTTPStatus.CONFLICT)
+
+
+def _is_outdated(
+    request: PageRequest, steps: Sequence[Step], plan: Plan, sent: Mapping[str, str]
+) -> bool:
+    if request.method != "POST" and ("restore" not in request.GET or "version" not in sent):
+        return False  # A link can preset answers, but it is not a form.
+    if "app_version" in sent:
+        return sent["app_version"] != planner.__version__
+    # Pages up to 1.2.0 did not name their version. Nor does a script, which sends only some fields.
+    is_from_page = "csrfmiddlewaretoken" in sent or request.method != "POST"
+    return is_from_page or bool(_unread_fields(Draft(steps, plan, sent), sent))
+
+
+def _unread_fields(draft: Draft, sent: Mapping[str, str]) -> set[str]:
+    """Return the names of the answers in ``sent`` that the draft's forms would ignore."""
+    read = set(CONTROLS)
+    for form in draft.forms:
+        for name, shown in form.shown.items():
+            if form.is_asked(name) or form.data[name] == shown:
+                read.add(name)
+            read.add(f"{name}_suggested")
+    if "ports" in read:
+        read.update(name for name in sent if name.startswith(BOX))
+    return sent.keys() - read
