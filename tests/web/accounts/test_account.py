@@ -476,6 +476,26 @@ def test_ip_address_is_blocked_after_failures_on_many_accounts(alice):
     assert attempt(alice.email, PASSWORD, "203.0.113.8").status_code == 302
 
 
+def test_account_lockout_applies_under_every_host_name(alice, settings):
+    settings.ALLOWED_HOSTS = ["testserver", "localhost"]
+    for _ in range(LIMIT):
+        Client().post("/account/login/", {"login": alice.email, "password": "wrong"})
+
+    assert sign_in_with_password(Client(SERVER_NAME="localhost"), alice.email).status_code == 200
+
+
+def test_password_reset_keeps_ip_address_blocked(client, alice, bob, emails_sent_by):
+    for number in range(10):
+        client.post("/account/login/", {"login": f"person{number}@example.org", "password": "x"})
+    (email,) = emails_sent_by(lambda: client.post("/account/forgotten/", {"email": bob.email}))
+    action = client.get(link_in(email), follow=True).context["action_url"]
+
+    reset = client.post(action, {"password1": NEW, "password2": NEW})
+
+    assert reset.status_code == 302
+    assert sign_in_with_password(Client(), alice.email).status_code == 200
+
+
 def test_unknown_account_gets_same_lockout_errors_as_known_account(alice):
     def answers(login, address):
         client = Client(REMOTE_ADDR=address)
