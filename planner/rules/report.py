@@ -47,6 +47,11 @@ class Finding:
     policy: Literal["raised", "refused"] | None = None  # effect of the team policy
 
     @property
+    def has_ended(self) -> bool:
+        """Return ``has_expired``, for programs written for version 1.1.0."""
+        return self.has_expired
+
+    @property
     def place(self) -> str:
         """Return a readable subject label, such as ``HV01 / NIC2`` for ``nodes/HV01/nics/NIC2``."""
         return subject_label(self.subject)
@@ -264,6 +269,8 @@ class Report:
         open_findings = {(f.rule.id, f.subject.casefold()) for f in self.all_findings}
         lines = self.plan.accepted
         return [each for each in lines if (each.rule, each.subject.casefold()) not in open_findings]
+
+    accepted_once = obsolete_acceptances  # its name in version 1.1.0
 
     def as_json(self) -> dict[str, Any]:
         """Serialize the report in the ``cluster-plan-findings/1`` format."""
