@@ -83,11 +83,13 @@ class Quantity:
         allowed = list(filter(self.allows, values))
         if len(allowed) != 1:
             raise error
-        # Nobody writes 20 as 20,000, or GiB with three decimals. That value may be too large.
-        is_giga = self.amounts.unit_in(text).lower().startswith("g")
-        if allowed[0] < max(values) and (is_giga or "000" in text):
+        if allowed[0] < max(values) and self._suggests_thousands(text):
             raise error
         return allowed[0]
+
+    def _suggests_thousands(self, text: str) -> bool:
+        """Nobody writes 20 as 20,000, or GiB with three decimals. That value may be too large."""
+        return "000" in text or self.amounts.unit_in(text).lower().startswith("g")
 
 
 class Percentage(Quantity):
@@ -98,6 +100,10 @@ class Percentage(Quantity):
         if 0 < value < 1 and text.rstrip()[-1].isdigit():
             raise AmbiguousError(f"{unambiguous_text(round(e, 6))}%" for e in (value * 100, value))
         return value
+
+    def _suggests_thousands(self, text: str) -> bool:
+        """Nobody means thousands of percent, so 10.000 is 10%."""
+        return False
 
 
 class YearlyRate(Percentage):
