@@ -48,7 +48,7 @@ class Project(StatusSource):
 
     # Typed as non-null, because it is empty only inside ``ProjectQuerySet.start``.
     first_plan: models.OneToOneField[Any, Plan] = models.OneToOneField(  # type: ignore[assignment]
-        "Plan", on_delete=models.CASCADE, null=True, related_name="+"
+        "Plan", on_delete=models.CASCADE, null=True, related_name="started_project"
     )
     owner = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, blank=True, related_name="+"

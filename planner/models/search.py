@@ -2,10 +2,11 @@
 
 from django.db import models
 
+from planner.models.former_names.queries import CompatibleModel
 from planner.models.plans import Plan
 
 
-class SearchTerm(models.Model):
+class SearchTerm(CompatibleModel):
     """A lowercase name, IP address, WWPN or serial number by which a plan can be found.
 
     ``label`` names the object that the term belongs to.

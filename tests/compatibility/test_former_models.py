@@ -38,6 +38,11 @@ def test_plan_has_attributes_that_moved_to_its_project(team, alice):
     assert (second.options.count(), second.offers.count()) == (0, 0)
 
 
+def test_import_job_adds_vms_if_it_leads_to_current_environment():
+    assert models.VmImportJob(origin="existing").adds_vms
+    assert not models.VmImportJob(origin="vms").adds_vms
+
+
 def test_storage_arrays_exclude_storage_spaces_direct(team, alice):
     san, pool = (
         create_plan(team=team, plan=a_plan(storage=storage), by=alice)

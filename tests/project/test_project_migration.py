@@ -36,6 +36,7 @@ def stored_data(team, member, guest):
             )
             for row in PlanRow.objects.all()
         },
+        "options": dict(PlanRow.objects.values_list("pk", "option_of")),
         "shared": set(PlanRow.objects.visible_to(guest)),
         "recycle bin": set(PlanRow.objects.in_bin(member, Action.READ)),
         "releases": list(Release.objects.values()),
