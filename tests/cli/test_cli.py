@@ -216,6 +216,18 @@ def test_import_then_export_returns_identical_plan(capsys):
 
 
 @pytest.mark.django_db
+def test_import_finds_team_in_any_case_and_prefers_exact_name(capsys, alice):
+    for name in ("Süd", "Weiß", "Weiss"):
+        team = models.Team.objects.create(name=name)
+        models.Membership.objects.create(team=team, user=alice, role="owner")
+
+    for name in ("SÜD", "Weiß"):
+        run(capsys, "import", file("article-fc"), "--team", name)
+
+    assert {row.team.name for row in models.Plan.objects.all()} == {"Süd", "Weiß"}
+
+
+@pytest.mark.django_db
 def test_import_into_unknown_team_is_rejected(capsys, team):
     code, _, err = run(capsys, "import", file("article-fc"), "--team", "Nobody")
 
