@@ -135,10 +135,10 @@ function Get-IscsiTarget($IscsiTargetPortal) { $World.Alive[$IscsiTargetPortal.T
 function Get-IscsiConnection($IscsiSession) { if ($IscsiSession) { $IscsiSession } else { $Here.Sessions } }
 function Get-IscsiSession([Parameter(ValueFromPipeline)] $InputObject) { if ($InputObject) { $InputObject } else { $Here.Sessions } }
 function Connect-IscsiTarget([string] $NodeAddress, [string] $TargetPortalAddress, [string] $InitiatorPortalAddress, [bool] $IsMultipathEnabled, [bool] $IsPersistent, [string] $AuthenticationType, [string] $ChapUsername, [string] $ChapSecret) {
-    if ($Here.Portals.TargetPortalAddress -notcontains $TargetPortalAddress -or $World.Alive[$TargetPortalAddress] -ne $NodeAddress) { throw "$TargetPortalAddress has no target $NodeAddress." }
+    if ($Here.Portals.TargetPortalAddress -notcontains $TargetPortalAddress -or -not $NodeAddress -or $NodeAddress -notin $World.Alive[$TargetPortalAddress], $World.OtherTarget) { throw "$TargetPortalAddress has no target $NodeAddress." }
     if ($AuthenticationType -and $ChapSecret -ne 'right') { throw 'Authentication failure.' }
     # One object is the session and its connection.
-    $Here.Sessions += [pscustomobject] @{ SessionIdentifier = "$InitiatorPortalAddress-$TargetPortalAddress"; TargetNodeAddress = $NodeAddress; InitiatorAddress = $InitiatorPortalAddress; InitiatorPortalAddress = $InitiatorPortalAddress; TargetAddress = $TargetPortalAddress; TargetPortNumber = 3260; IsConnected = $true; IsPersistent = $IsPersistent; IsMultipathEnabled = $IsMultipathEnabled; AuthenticationType = $(if ($AuthenticationType) { $AuthenticationType } else { 'NONE' }) }
+    $Here.Sessions += [pscustomobject] @{ SessionIdentifier = "$InitiatorPortalAddress-$TargetPortalAddress-$NodeAddress"; TargetNodeAddress = $NodeAddress; InitiatorAddress = $InitiatorPortalAddress; InitiatorPortalAddress = $InitiatorPortalAddress; TargetAddress = $TargetPortalAddress; TargetPortNumber = 3260; IsConnected = $true; IsPersistent = $IsPersistent; IsMultipathEnabled = $IsMultipathEnabled; AuthenticationType = $(if ($AuthenticationType) { $AuthenticationType } else { 'NONE' }) }
 }
 function Disconnect-IscsiTarget([string] $SessionIdentifier) { $Here.Sessions = @($Here.Sessions | Where-Object { $_.SessionIdentifier -ne $SessionIdentifier }) }
 function Get-MSDSMAutomaticClaimSettings { $Here.Claims }

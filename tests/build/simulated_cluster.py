@@ -114,6 +114,13 @@ class Cluster:
     def ask(self, do, **values):
         return self.simulation.ask(do, **values)
 
+    def step(self, key):
+        return next(step for step in self.steps if step.key == key)
+
+    def alter(self, code, node=""):
+        """Run PowerShell code that changes ``$World``, or the node's ``$Here``, directly."""
+        self.ask("by hand", act={"do": "fail", "on": node, "what": code})
+
     def remove(self, cmdlet, parameter=""):
         """Remove a cmdlet, or one of its parameters, as in another release of its module."""
         parameters = self.commands.pop(cmdlet).split()

@@ -17,7 +17,7 @@ from planner.rules import check
 from planner.sizing import quick_start
 from tests.build.kits import KITS
 from tests.build.planned import planned
-from tests.build.simulated_cluster import DOMAIN_CONTROLLER
+from tests.build.simulated_cluster import DOMAIN_CONTROLLER, ONLY_TARGET
 from tests.build.test_kits import left_the_plan
 from tests.documents.build_steps.plans import listed
 from tests.documents.conftest import INFO
@@ -118,17 +118,56 @@ def test_printed_commands_build_the_planned_cluster(delivered, kit):
 
 
 @pytest.mark.slow
-def test_printed_commands_do_not_format_a_disk_that_is_in_use(delivered):
-    cluster = delivered(KITS["iscsi"]())
-    engineer = Engineer(cluster)
-    engineer.build(until="format-disks")
-    in_use = "$World.Luns | ForEach-Object { $_.Style = 'GPT' }"
-    cluster.ask("by hand", act={"do": "fail", "on": "", "what": in_use})
+@pytest.mark.parametrize("kit", ["iscsi", "vendor_team_2008r2"])
+@pytest.mark.parametrize("is_in_use", [True, False])
+def test_printed_commands_touch_only_disks_that_are_empty(delivered, kit, is_in_use):
+    cluster = delivered(KITS[kit]())
+    cluster.build(until="Format-disks.ps1")
+    if is_in_use:
+        cluster.alter(
+            "foreach ($lun in $World.Luns) "
+            "{ $lun.Style = 'GPT'; $lun.Partitions = @(New-SimulatedPartition 'Basic') }"
+        )
 
-    ((_, answer),) = engineer.follow(next(e for e in cluster.steps if e.key == "format-disks"))
+    ((_, answer),) = Engineer(cluster).follow(cluster.step("format-disks"))
 
-    assert "already been initialized" in answer["errors"][0]
-    assert cluster.built()["disks"] == []
+    if is_in_use:
+        assert answer["changes"] == 0
+        assert answer["errors"] == ["Disk 1 is missing or in use."]
+    else:
+        assert cluster.built()["disks"] == planned(cluster.plan)["disks"]
+
+
+@pytest.mark.slow
+def test_printed_commands_do_not_erase_the_boot_disk(delivered, monkeypatch):
+    cluster = delivered(KITS["storage_spaces_direct"]())
+    monkeypatch.setitem(ANSWERS, "<disk numbers>", "0")
+
+    _, answer = next(Engineer(cluster).follow(cluster.step("clear-drives")))
+
+    assert answer["changes"] == 0
+    assert answer["errors"] == ["Disk 0 is in use."]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("uses_script", [False, True])
+def test_every_target_of_a_portal_gets_its_sessions(delivered, uses_script):
+    cluster = delivered(KITS["quick_start"]())
+    cluster.build(until="Connect-iSCSI.ps1")
+    second_target = "iqn.2001-05.com.example:volume2"
+    cluster.ask("set", name="OtherTarget", value=second_target)
+
+    if uses_script:
+        cluster.start("Connect-iSCSI.ps1", "HV01")  # connects to the first target only
+        cluster.ask("set", name="Answers", value={"iSCSI target": "all"})
+        answer = cluster.start("Connect-iSCSI.ps1", "HV01")
+    else:
+        _, answer = next(Engineer(cluster).follow(cluster.step("connect-iscsi")))
+
+    to_first = planned(cluster.plan)["nodes"]["HV01"]["sessions"]
+    to_second = [session.replace(ONLY_TARGET, second_target) for session in to_first]
+    assert answer["errors"] == []
+    assert cluster.built()["nodes"]["HV01"]["sessions"] == sorted(to_first + to_second)
 
 
 @pytest.mark.very_slow

@@ -35,7 +35,7 @@ def test_iscsi_script_prompts_once_for_missing_target_name(delivered):
     assert answer["errors"] == []
     assert asked == [
         "HV01: asked: iSCSI target on SAN01 for this cluster "
-        "(iqn.2001-05.com.example:array, iqn.2001-05.com.example:test)"
+        "(iqn.2001-05.com.example:array, iqn.2001-05.com.example:test), or 'all'"
     ]
     assert (
         cluster.built()["nodes"]["HV01"]["sessions"] == planned(plan)["nodes"]["HV01"]["sessions"]

@@ -31,6 +31,8 @@ ONLINE = (
     "Set-Disk -Number $number -IsOffline $false",
     "Set-Disk -Number $number -IsReadOnly $false",
 )
+FIND_DISK = "$disk = Get-Disk | Where-Object { $_.Number -eq $number }"
+REFUSE_DISK = 'throw "Disk $number is missing or in use."'
 LIST_LUNS = (
     "Get-WmiObject Win32_DiskDrive | Format-Table Index, SCSILogicalUnit, SerialNumber, Size"
 )
@@ -114,8 +116,10 @@ def _format_commands(plan: Plan, *, names_node: bool) -> Iterator[Commands]:
 
 
 def _cmdlets(disk: Entry) -> Iterator[str]:
+    # Even bringing a disk online can corrupt it if another server is using it.
+    yield FIND_DISK
+    yield from block("if ($disk.PartitionStyle -ne 'RAW' -or $disk.IsClustered)", [REFUSE_DISK])
     yield from ONLINE
-    # A disk that holds data is initialized already, so the function stops here.
     yield command(
         "Initialize-Disk", Number=NUMBER, PartitionStyle=disk["PartitionStyle"], ErrorAction="Stop"
     )
@@ -136,6 +140,8 @@ def _cmdlets(disk: Entry) -> Iterator[str]:
 
 def _diskpart(disk: Entry) -> Iterator[str]:
     """Yield commands that run diskpart with a script, which stops at its first error."""
+    yield "$disk = Get-WmiObject Win32_DiskDrive | Where-Object { $_.Index -eq $number }"
+    yield f"if ($disk.Partitions -ne 0) {{ {REFUSE_DISK} }}"
     lines = [
         "select disk $number",
         "online disk noerr",
@@ -179,6 +185,11 @@ def _clear_drives(plan: Plan) -> Step:
                 *for_each(
                     "number",
                     placeholder("disk numbers"),
+                    FIND_DISK,
+                    *block(
+                        "if ($disk.IsBoot -or $disk.IsSystem -or $disk.IsClustered)",
+                        ['throw "Disk $number is in use."'],
+                    ),
                     *ONLINE,
                     "Clear-Disk -Number $number -RemoveData -RemoveOEM",
                 ),

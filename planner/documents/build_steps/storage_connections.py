@@ -14,6 +14,7 @@ from planner.documents.build_steps.command_line import (
     OMIT,
     Code,
     Value,
+    block,
     command,
     literal,
     placeholder,
@@ -56,8 +57,9 @@ def _iscsi_steps(plan: Plan) -> Iterator[Step]:
             node.name: entries(node_data(plan, node).get("Sessions")) for node in by_windows
         }
         counts = {len(each) for each in sessions.values()}
+        knows_targets = all(array.target for array in plan.arrays_of("iscsi"))
         count = (
-            pluralize(max(counts), "session")
+            ("" if knows_targets else "at least ") + pluralize(max(counts), "session")
             if len(counts) == 1 and max(counts)
             else "every session"
         )
@@ -156,10 +158,9 @@ def _connect(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instructio
         }
         login = logins.get(data.get("Array"))
         yield command("$portal = New-IscsiTargetPortal", **ends)
-        yield command(
+        connect = command(
             "Connect-IscsiTarget",
-            NodeAddress=data.get("Target")
-            or Code("(Get-IscsiTarget -IscsiTargetPortal $portal).NodeAddress"),
+            NodeAddress=data.get("Target") or Code("$target.NodeAddress"),
             **ends,
             IsPersistent=True,
             IsMultipathEnabled=uses_mpio(plan),
@@ -167,6 +168,11 @@ def _connect(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instructio
             ChapUsername=Code(f"{login}.UserName") if login else OMIT,
             ChapSecret=Code(f"{login}.Password") if login else OMIT,
         )
+        if data.get("Target"):
+            yield connect
+        else:  # some arrays present each LUN as a separate target
+            targets = "Get-IscsiTarget -IscsiTargetPortal $portal"
+            yield from block(f"foreach ($target in {targets})", [connect])
 
     def sessions(node: Node, var: Variable) -> Iterator[str]:
         own: dict[Data, Connection] = {

@@ -2,7 +2,7 @@
 .SYNOPSIS
 Creates one persistent iSCSI session for each storage path on this node.
 .DESCRIPTION
-Run this script on every node. It prompts for the CHAP secret if the array requires one, and for the target name if a port does not present the planned target, or if the plan specifies none and the port has several. -Undo disconnects the sessions.
+Run this script on every node. It prompts for the CHAP secret if the array requires one, and for the target name if a port does not present the planned target, or if the plan specifies none and the port has several. If the array presents each LUN as a separate target, enter "all". -Undo disconnects the sessions.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([switch] $Undo)
@@ -26,8 +26,13 @@ Assert-Value $node.Sessions 'the iSCSI session'
 $secrets = @{}
 $targets = @{}
 foreach ($session in $node.Sessions) {
-    $there = Get-IscsiConnection | Where-Object { $_.InitiatorAddress -eq $session.Initiator -and $_.TargetAddress -eq $session.Portal }
-    if ($there -or -not $PSCmdlet.ShouldProcess("$($session.Initiator) to $($session.Portal)", 'connect')) { continue }
+    $isOwn = { $_.TargetPortalAddress -eq $session.Portal -and $_.InitiatorPortalAddress -eq $session.Initiator }
+    $portal = Get-IscsiTargetPortal | Where-Object $isOwn
+    $connections = @(Get-IscsiConnection | Where-Object { $_.InitiatorAddress -eq $session.Initiator -and $_.TargetAddress -eq $session.Portal })
+    $connected = @($connections | ForEach-Object { ($_ | Get-IscsiSession).TargetNodeAddress })
+    $hasMoreTargets = $portal -and -not $session.Target -and @(Get-IscsiTarget -IscsiTargetPortal $portal).Count -gt $connected.Count
+    if ($connections -and -not $hasMoreTargets) { continue }
+    if (-not $PSCmdlet.ShouldProcess("$($session.Initiator) to $($session.Portal)", 'connect')) { continue }
     $ends = @{ TargetPortalAddress = $session.Portal; InitiatorPortalAddress = $session.Initiator }
     $chap = @{}
     if ($session.Chap) {
@@ -39,8 +44,6 @@ foreach ($session in $node.Sessions) {
         $chap.ChapUsername = $secrets[$session.Array].UserName
         $chap.ChapSecret = $secrets[$session.Array].Password
     }
-    $isOwn = { $_.TargetPortalAddress -eq $session.Portal -and $_.InitiatorPortalAddress -eq $session.Initiator }
-    $portal = Get-IscsiTargetPortal | Where-Object $isOwn
     if (-not $portal) {
         try { $portal = New-IscsiTargetPortal @ends -ErrorAction Stop }
         catch {
@@ -53,13 +56,19 @@ foreach ($session in $node.Sessions) {
     if ($session.Target -and -not $targets[$session.Array]) { $targets[$session.Array] = $session.Target }
     # Some arrays present a different target on each port.
     $offered = @(Get-IscsiTarget -IscsiTargetPortal $portal | ForEach-Object { $_.NodeAddress })
-    if (-not $targets[$session.Array] -or ($offered -and $offered -notcontains $targets[$session.Array])) {
+    $choices = @(if ($offered) { $offered; 'all' })
+    if (-not $targets[$session.Array] -or ($offered -and $choices -notcontains $targets[$session.Array])) {
         $answer = $offered | Select-Object -First 1
-        if ($offered.Count -gt 1 -or $session.Target) { $answer = Read-Host -Prompt "iSCSI target on $($session.Array) for this cluster ($($offered -join ', '))" }
-        if ($offered -notcontains $answer) { throw "The target '$answer' was not found on $($session.Array) at $($session.Portal)." }
+        if ($offered.Count -gt 1 -or $session.Target) { $answer = Read-Host -Prompt "iSCSI target on $($session.Array) for this cluster ($($offered -join ', ')), or 'all'" }
+        if ($choices -notcontains $answer) { throw "The target '$answer' was not found on $($session.Array) at $($session.Portal)." }
         $targets[$session.Array] = $answer
     }
-    Connect-IscsiTarget -NodeAddress $targets[$session.Array] -IsMultipathEnabled $session.Multipath -IsPersistent $true @ends @chap | Out-Null
+    $wanted = $targets[$session.Array]
+    if ($wanted -eq 'all') { $wanted = $offered }
+    if (-not $wanted) { throw "$($session.Array) presents no target at $($session.Portal). Give this node access to the LUNs on the array." }
+    foreach ($target in @($wanted | Where-Object { $connected -notcontains $_ })) {
+        Connect-IscsiTarget -NodeAddress $target -IsMultipathEnabled $session.Multipath -IsPersistent $true @ends @chap | Out-Null
+    }
 }
 $persistent = @(Get-IscsiSession | Where-Object { $_.IsPersistent })
 $words = "Persistent sessions: $($persistent.Count). The plan specifies $(@($node.Sessions).Count)."
