@@ -143,7 +143,7 @@ class BuildState:
 
     def __str__(self) -> str:
         if not self.total:
-            return "An existing cluster has no build steps."
+            return "This plan has no build steps."
         found = f"{self.done} of {pluralize(self.total, 'build step')} completed."
         return f"{found} Next step: {self.next.number} {self.next.title}." if self.next else found
 

@@ -167,6 +167,8 @@ function Move-ClusterGroup([string] $Name, [string] $Node) {
     $group = Select-Named (Get-OwnCluster).Groups $Name 'role'
     $from = $World.Nodes[$group.OwnerNode]
     $vm = $from.VMs | Where-Object { $_.Name -eq $Name }
+    $missingCertificates = $vm.Guardian | Where-Object { $_ -notin $World.Nodes[$Node].Certificates.Thumbprint }
+    if ($vm.TpmEnabled -and $missingCertificates) { throw "The key protector for $Name could not be unwrapped on $Node." }
     $from.VMs = @($from.VMs | Where-Object { $_ -ne $vm })
     $World.Nodes[$Node].VMs += $vm
     $group.OwnerNode = $Node

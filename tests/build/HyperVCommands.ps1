@@ -61,7 +61,7 @@ function New-VM([string] $Name, [string] $Path, [int64] $MemoryStartupBytes, [in
     if ($VHDPath -and -not $World.Files.Contains($VHDPath)) { throw "There is no file $VHDPath." }
     $Here.VMs += [pscustomobject] @{
         Name = $Name; Id = New-Id "VM $Name"; Path = $Path; State = 'Off'; ComputerName = $Here.Name; Version = $Builds[$World.Version].VmVersion; IsClustered = $false; Generation = $Generation; ProcessorCount = 1; MemoryStartup = $MemoryStartupBytes; DynamicMemoryEnabled = $false; MemoryMinimum = 0; MemoryMaximum = 0; CompatibilityForMigrationEnabled = $false
-        NetworkAdapters = @(New-VMNic (Get-LocalName 'Network Adapter') '' $Name); HardDrives = @(if ($VHDPath) { New-HardDrive $VHDPath }); Dvds = @(if ($Generation -eq 1) { [pscustomobject] @{ VMName = $Name; Path = $null } }); FibreChannelHostBusAdapters = @(); Protected = $false; TpmEnabled = $false
+        NetworkAdapters = @(New-VMNic (Get-LocalName 'Network Adapter') '' $Name); HardDrives = @(if ($VHDPath) { New-HardDrive $VHDPath }); Dvds = @(if ($Generation -eq 1) { [pscustomobject] @{ VMName = $Name; Path = $null } }); FibreChannelHostBusAdapters = @(); Guardian = @(); TpmEnabled = $false
         Checkpoints = 'Production'; StopAction = 'Save'; Replica = ''
         Services = @(foreach ($id in '2497F4DE-E9FA-4204-80E4-4B75C46419C0', '9F8233AC-BE49-4C79-8EE3-E7E1985B2077') { [pscustomobject] @{ Id = "Microsoft:$Name\$id"; Enabled = $true } })
     }
@@ -109,10 +109,13 @@ function Add-VMDvdDrive([string] $VMName, [string] $Path) { (Select-Named $Here.
 function Set-VMDvdDrive([string] $VMName, [Parameter(ValueFromPipeline)] $InputObject, [string] $Path) { $(if ($InputObject) { $InputObject } else { (Select-Named $Here.VMs $VMName 'VM').Dvds[0] }).Path = $Path }
 function Set-VMFirmware([string] $VMName, $FirstBootDevice, [string] $EnableSecureBoot, [string] $SecureBootTemplate) { if ((Select-Named $Here.VMs $VMName 'VM').Generation -ne 2) { throw "$VMName has no UEFI." } }
 function Set-VMKeyProtector([string] $VMName, [switch] $NewLocalKeyProtector) {
-    (Select-Named $Here.VMs $VMName 'VM').Protected = $true
-    if (-not $Here.Certificates) { $Here.Certificates = @(1, 2 | ForEach-Object { [pscustomobject] @{ Thumbprint = "$($Here.Name)-$_" } }) }
+    # A node generates its two certificates once. After a reinstallation, it generates different ones.
+    $Here.HasCertificateStore = $true
+    $ownPattern = "$($Here.Name)-*"
+    if (-not (@($Here.Certificates.Thumbprint) -like $ownPattern)) { $Here.Certificates += 1, 2 | ForEach-Object { [pscustomobject] @{ Thumbprint = "$($Here.Name)-$($World.Changes)-$_" } } }
+    (Select-Named $Here.VMs $VMName 'VM').Guardian = @($Here.Certificates.Thumbprint) -like $ownPattern
 }
 function Get-VMSecurity([string] $VMName, [Parameter(ValueFromPipeline)] $InputObject) { if ($InputObject) { $InputObject } else { Select-Named $Here.VMs $VMName 'VM' } }
-function Enable-VMTPM([string] $VMName) { $vm = Select-Named $Here.VMs $VMName 'VM'; if (-not $vm.Protected) { throw "$VMName has no key protector." }; $vm.TpmEnabled = $true }
+function Enable-VMTPM([string] $VMName) { $vm = Select-Named $Here.VMs $VMName 'VM'; if (-not $vm.Guardian) { throw "$VMName has no key protector." }; $vm.TpmEnabled = $true }
 function Get-VMFibreChannelHba([string] $VMName) { (Select-Named $Here.VMs $VMName 'VM').FibreChannelHostBusAdapters }
 function Add-VMFibreChannelHba([string] $VMName, [string] $SanName, [string] $WorldWideNodeNameSetA, [string] $WorldWidePortNameSetA, [string] $WorldWideNodeNameSetB, [string] $WorldWidePortNameSetB) { (Select-Named $Here.VMs $VMName 'VM').FibreChannelHostBusAdapters += [pscustomobject] @{ SanName = (Select-Named $Here.Sans $SanName 'virtual SAN').Name; WorldWidePortNameSetA = $WorldWidePortNameSetA; WorldWidePortNameSetB = $WorldWidePortNameSetB } }

@@ -62,11 +62,12 @@ function Split-Path([string] $Path, [switch] $Leaf) { $at = $Path.LastIndexOfAny
 function Test-Path([string] $Path) {
     if ($Path[0] -eq '/') { return Microsoft.PowerShell.Management\Test-Path -Path $Path }
     if ($Path -like '*\RebootPending') { return $Here.Pending }
+    if ($Path -like 'Cert:*') { return $Here.HasCertificateStore }
     if ($Path -like 'HKLM:*') { return [bool] (@($Here.Registry.Keys) -like "$Path\*") }
     $World.Files.Contains($Path)
 }
 function Get-Content([string] $Path) { if ($Path[0] -eq '/') { Microsoft.PowerShell.Management\Get-Content -Path $Path } else { $World.Files[$Path] } }
-function New-Item([string] $ItemType, [switch] $Force, [string] $Path) { $World.Files[$Path] = '' }
+function New-Item([string] $ItemType, [switch] $Force, [string] $Path) { if ($Path -like 'Cert:*') { $Here.HasCertificateStore = $true } else { $World.Files[$Path] = '' } }
 function Set-Content([string] $Path, $Value) { if ($Path[0] -eq '/') { Microsoft.PowerShell.Management\Set-Content -Path $Path -Value $Value } else { $World.Files[$Path] = $Value } }
 function Remove-Item([string] $Path) { if ($Path[0] -eq '/') { Microsoft.PowerShell.Management\Remove-Item -Path $Path } else { $World.Files.Remove($Path) } }
 function Rename-Item([string] $Path, [string] $NewName) {
@@ -93,12 +94,15 @@ function New-ItemProperty([string] $Path, [string] $Name, [string] $PropertyType
 function Remove-ItemProperty([string] $Path, [string] $Name) { $Here.Registry.Remove("$Path\$Name") }
 function Get-ChildItem([string] $Path, [string] $Filter) {
     if ($Path[0] -eq '/') { return Microsoft.PowerShell.Management\Get-ChildItem -Path $Path -Filter $Filter }
-    if ($Path -like 'Cert:*') { return $Here.Certificates }
+    if ($Path -like 'Cert:*') { Assert-CertificateStore; return $Here.Certificates }
     @($World.Files.Keys) -like "$Path\$Filter" | ForEach-Object { [pscustomobject] @{ FullName = $_; BaseName = [IO.Path]::GetFileNameWithoutExtension((Split-Path $_ -Leaf)) } }
 }
+function Assert-CertificateStore { if (-not $Here.HasCertificateStore) { throw 'The certificate store does not exist.' } }
 function Export-PfxCertificate($Cert, [string] $FilePath, [securestring] $Password) { $World.Files[$FilePath] = '' }
 function Import-PfxCertificate([string] $FilePath, [string] $CertStoreLocation, [securestring] $Password, [switch] $Exportable) {
-    $Here.Certificates += [pscustomobject] @{ Thumbprint = [IO.Path]::GetFileNameWithoutExtension((Split-Path $FilePath -Leaf)) }
+    Assert-CertificateStore
+    $thumbprint = [IO.Path]::GetFileNameWithoutExtension((Split-Path $FilePath -Leaf))
+    if ($thumbprint -notin $Here.Certificates.Thumbprint) { $Here.Certificates += [pscustomobject] @{ Thumbprint = $thumbprint } }
 }
 #endregion
 

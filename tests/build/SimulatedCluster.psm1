@@ -84,7 +84,7 @@ function Add-Server($Planned) {
     $World.Nodes[$Planned.Present] = [pscustomobject] @{
         Name = $Planned.Present; NewName = ''; Planned = $Planned.Name; Serial = $Planned.Serial; Up = $true; Restarting = $false; Pending = $false
         Features = @('FileAndStorage-Services'; if ($Planned.Name -eq 'DC') { 'RSAT-AD-PowerShell' }); Domain = ''; IsJoined = $false; HasDomainAccount = $Planned.Name -eq 'DC'; WasTold = $false; HasOtherUser = $false; AllowsPing = $false; Nics = $nics; Addresses = @(); Routes = @(); Teams = @(); Switches = @(); Registry = $Planned.Registry; Hardware = $Planned.Hardware; Services = [ordered] @{}
-        Iqn = "iqn.1991-05.com.microsoft:$($Planned.Present.ToLower())"; Portals = @(); Sessions = @(); ConnectedHbas = $false; Wwpns = @($Planned.Wwpns); Wwnns = @($Planned.Wwnns); Drives = $drives; Certificates = @()
+        Iqn = "iqn.1991-05.com.microsoft:$($Planned.Present.ToLower())"; Portals = @(); Sessions = @(); ConnectedHbas = $false; Wwpns = @($Planned.Wwpns); Wwnns = @($Planned.Wwnns); Drives = $drives; Certificates = @(); HasCertificateStore = $false
         Claims = [ordered] @{ iSCSI = $false; SAS = $false }; Arrays = @(); Claimed = $false; Dsm = 'Microsoft DSM'; Policy = 0; Qos = @(); Classes = @(); Lossless = @(); Willing = $true; Sans = @(); VMs = @(); SmbLimit = $null
         Host = [pscustomobject] @{ VirtualMachinePath = ''; VirtualHardDiskPath = ''; MaximumVirtualMachineMigrations = 2; VirtualMachineMigrationAuthenticationType = 'CredSSP'; VirtualMachineMigrationPerformanceOption = 'Compression'; NumaSpanningEnabled = $true; IovSupport = $true; FibreChannelWwnn = 'C003FF0000FFFF00' }
     }

@@ -80,6 +80,9 @@ function Remove-StoragePool([Parameter(ValueFromPipeline)] $InputObject) {
 function Reset-PhysicalDisk([Parameter(ValueFromPipeline)] $InputObject) { }
 function Update-StoragePool([Parameter(ValueFromPipeline)] $InputObject) { }
 function Get-StorageJob { }
+function Get-StorageFaultDomain([string] $Type) { (Get-OwnCluster).Nodes | ForEach-Object { [pscustomobject] @{ FriendlyName = $_.Name } } }
+function Enable-StorageMaintenanceMode([Parameter(ValueFromPipeline)] $InputObject) { $World.Cluster.VirtualDisks | ForEach-Object { $_.HealthStatus = 'Warning' } }
+function Disable-StorageMaintenanceMode([Parameter(ValueFromPipeline)] $InputObject) { $World.Cluster.VirtualDisks | ForEach-Object { $_.HealthStatus = 'Healthy' } }
 function Get-StorageTier([string] $FriendlyName, $VirtualDisk) {
     # Templates have no size. Each volume has tiers of its own, made from them.
     if ($VirtualDisk) { return $VirtualDisk.Tiers }

@@ -78,10 +78,8 @@ class Cluster:
     """
 
     def __init__(self, simulation, plan, folder, language="en-US"):
-        self.simulation, self.plan, self.folder = simulation, plan, folder
-        for name, data in script_folder(plan).items():
-            (folder / name).write_bytes(data)
-        self.steps = [step for stage in steps(plan) for step in stage.steps]
+        self.simulation, self.folder = simulation, folder
+        self.switch_to(plan)
         servers = [server(plan, node, number) for number, node in enumerate(plan.nodes, start=1)]
         controller = {"Present": DOMAIN_CONTROLLER, "Name": DOMAIN_CONTROLLER}
         servers.append(controller | {"Nics": [{}], "Registry": {}, "Hardware": {}})
@@ -113,6 +111,15 @@ class Cluster:
 
     def ask(self, do, **values):
         return self.simulation.ask(do, **values)
+
+    def switch_to(self, plan):
+        """Use a plan's steps and scripts from now on, and leave the servers as they are."""
+        for script in self.folder.glob("*.ps1"):
+            script.unlink()
+        for name, data in script_folder(plan).items():
+            (self.folder / name).write_bytes(data)
+        self.plan = plan
+        self.steps = [step for stage in steps(plan) for step in stage.steps]
 
     def step(self, key):
         return next(step for step in self.steps if step.key == key)

@@ -35,6 +35,7 @@ ANSWERS = {
     "<storage account>": "'account'",
     "<access key>": "'right'",
     "<folder>": r"'D:\Share'",
+    "<certificate share>": r"'\\backup01\Certificates'",
     "<ISO path>": r"'C:\ClusterStorage\Setup.iso'",
     "<day>": "'Sunday'",
     "<week>": "2",

@@ -3,6 +3,9 @@
 The scripts and the workbook are part of the build kit.
 """
 
+from dataclasses import replace
+
+from planner.core.lifecycle import upgrade_obstacle
 from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.register_sheets import editable_registers, registers
@@ -23,8 +26,10 @@ def assert_whole(plan):
 
     Importing the unedited workbook must not change any value in the plan.
     """
+    if upgrade_obstacle(plan):  # it has no steps, so try its values without the upgrade too
+        assert_whole(replace(plan, cluster=replace(plan.cluster, upgrade_from=None)))
     assert ("cluster.psd1" in script_folder(plan)) is (
-        not plan.is_existing or is_rolling_upgrade(plan)
+        not upgrade_obstacle(plan) and (not plan.is_existing or is_rolling_upgrade(plan))
     )
     if sum(vm.count for vm in plan.vms) <= SMALL:  # the failure tests place every VM
         assert all(len(row) == len(each.headers) for each in registers(plan) for row in each.rows)

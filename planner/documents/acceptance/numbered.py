@@ -5,6 +5,7 @@ from dataclasses import replace
 from itertools import count
 
 from planner.core.caching import once_per_plan
+from planner.core.lifecycle import upgrade_obstacle
 from planner.core.plan import Plan
 from planner.documents.acceptance.cluster import CLUSTER, NETWORKS
 from planner.documents.acceptance.conditions import version_in_operation
@@ -40,8 +41,8 @@ CITABLE_FACTS = frozenset(FAILURE_FACTS).union(
 
 @once_per_plan
 def numbered_tests(plan: Plan) -> tuple[tuple[str, tuple[AcceptanceTest, ...]], ...]:
-    """Return (group title, tests) pairs in the order of testing. An existing cluster has none."""
-    if plan.is_existing:
+    """Return (group title, tests) pairs in the order of testing, if there is a build to test."""
+    if plan.is_existing or upgrade_obstacle(plan):
         return ()
     groups = {
         "Cluster": _written(plan, CLUSTER),

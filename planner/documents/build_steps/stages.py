@@ -28,7 +28,8 @@ from planner.documents.build_steps.shared_disks import disks
 from planner.documents.build_steps.storage import storage_side
 from planner.documents.build_steps.storage_connections import connect_storage
 from planner.documents.build_steps.switch_steps import switch_steps
-from planner.documents.build_steps.vms import create_test_vm, share_certificates, virtual_machines
+from planner.documents.build_steps.tpm_certificates import share_certificates
+from planner.documents.build_steps.vms import create_test_vm, virtual_machines
 from planner.documents.build_steps.volumes import cluster_volumes
 
 

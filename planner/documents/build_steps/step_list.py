@@ -38,9 +38,13 @@ def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
     # The migration takes weeks, so Build-node.ps1 ends before it.
     found = list(takewhile(lambda step: step.key != FIRST_STEP, listed))
     # In a rolling upgrade, each node rejoins the cluster before the next one is removed.
-    rejoin = [index for index, step in enumerate(found) if step.script.endswith(REJOIN)]
-    for index, step in enumerate(found):
-        yield _step(step, alone=index <= max(rejoin, default=-1))
+    is_node_away = False
+    for step in found:
+        if step.script.endswith(ON_ANOTHER_NODE):
+            is_node_away = True
+        yield _step(step, alone=is_node_away)
+        if step.script.endswith(REJOIN):
+            is_node_away = False
 
 
 def _step(step: Step, *, alone: bool) -> dict[str, Data]:

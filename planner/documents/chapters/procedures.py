@@ -38,6 +38,11 @@ from planner.documents.build_steps.plan_terms import (
 )
 from planner.documents.build_steps.storage_connections import list_paths
 from planner.documents.build_steps.storage_data import RESILIENCY, claims_disks
+from planner.documents.build_steps.storage_maintenance import (
+    END_MAINTENANCE,
+    START_MAINTENANCE,
+    find_drives,
+)
 from planner.documents.build_steps.vm_data import shares_tpm_certificates
 from planner.documents.chapters.disaster_procedures import disasters, quorum_loss
 from planner.documents.chapters.duty import Duty
@@ -50,9 +55,8 @@ NO_WITNESS = (
     "downtime for all VMs."
 )
 ALL_NODES_UP = "Wait until every node is up, and then work on one node at a time."
-FIND_DRIVES = (
-    "$units = Get-StorageFaultDomain -Type StorageScaleUnit",
-    "$drives = $units | Where-Object { $_.FriendlyName -eq <node> }",
+KEEP_CERTIFICATES = Caution(
+    "Before you erase a node, export its virtual TPM certificates with their private keys."
 )
 DRIVE_REPLACEMENT = (
     "Find the failed drive's serial number with Get-PhysicalDisk.",
@@ -187,7 +191,7 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
         yield step(
             (
                 "From another node, put the drained node's drives in storage maintenance mode.",
-                run(*FIND_DRIVES, "$drives | Enable-StorageMaintenanceMode"),
+                run(*find_drives("<node>"), START_MAINTENANCE),
             ),
             ("OPS-17",),
         )
@@ -196,7 +200,7 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
         yield step(
             (
                 "End maintenance mode in the same PowerShell session.",
-                run("$drives | Disable-StorageMaintenanceMode"),
+                run(END_MAINTENANCE),
             ),
         )
     yield step(f"Resume the node{', and start any VMs that you shut down' if stops_vms else ''}.")
@@ -314,6 +318,7 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
         ("NAME-07", "VM-09", "MEM-01"),
     )
     if shares_tpm_certificates(plan):
+        yield Duty("Adding or reinstalling a node", KEEP_CERTIFICATES)
         yield Duty(
             "Adding or reinstalling a node",
             "Import the virtual TPM certificates into the node's Shielded VM Local Certificates "
@@ -506,6 +511,8 @@ def _upgrade(plan: Plan) -> Iterator[Duty]:
             ("UPG-01",),
         )
     elif version_in_operation(plan) != VERSIONS[-1] and len(plan.nodes) != 1:
+        if shares_tpm_certificates(plan):
+            yield Duty(upgrade, KEEP_CERTIFICATES)
         yield Duty(
             upgrade,
             (

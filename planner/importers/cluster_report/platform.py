@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any
 
+from planner.core.lifecycle import FUNCTIONAL_LEVELS
 from planner.core.plan import VERSIONS
 from planner.importers.cluster_report.editions import editions_by_node
 from planner.importers.cluster_report.reading import (
@@ -26,7 +27,7 @@ BUILDS: dict[int, Version] = {
     20348: "2022",
     26100: "2025",
 }
-LEVELS = {8: "2012r2", 9: "2016", 10: "2019", 11: "2022", 12: "2025"}  # ClusterFunctionalLevel
+LEVELS = {level: version for version, level in FUNCTIONAL_LEVELS.items()}
 INSTALLATIONS: dict[str | int, str] = {
     "servercore": "server_core",
     "server": "desktop_experience",

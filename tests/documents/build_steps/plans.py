@@ -4,6 +4,7 @@ import re
 from dataclasses import replace
 
 from planner.analysis.network_atc import with_network_atc
+from planner.core.plan import VERSIONS, at_least
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.troubleshooting import remedies
 from planner.documents.content.steps import Commands, instructions, plain_lines
@@ -31,6 +32,15 @@ def of_version(plan, version):
     return replace(plan, windows_server=version, nodes=nodes)
 
 
+def upgraded(plan, old, new):
+    """Return the plan as a rolling upgrade between two Windows Server versions."""
+    return replace(of_version(plan, new), cluster=replace(plan.cluster, upgrade_from=old))
+
+
+def with_tpm(plan, virtual_tpm=True):
+    return replace(plan, vms=tuple(replace(vm, virtual_tpm=virtual_tpm) for vm in plan.vms))
+
+
 def with_bitlocker(plan):
     volumes = tuple(replace(each, bitlocker=each.purpose == "csv") for each in plan.storage.volumes)
     return replace(plan, storage=replace(plan.storage, volumes=volumes))
@@ -43,11 +53,13 @@ def all_plans(version):
     Server Core.
     """
     for plan in (*map(read, NAMES), *(build() for build in DESIGNS.values())):
-        yield of_version(plan, version)
+        if not plan.cluster.upgrade_from or plan.windows_server == version:
+            yield of_version(plan, version)
     small = of_version(read("s2d-4node-2022"), version)
     yield replace(small, directory=replace(small.directory, mode="workgroup"))
     yield replace(small, teams=tuple(NicTeam(name=t.name, kind="lbfo") for t in small.teams))
-    yield replace(small, cluster=replace(small.cluster, upgrade_from="2012r2"))
+    if at_least(version, "2016"):
+        yield upgraded(small, VERSIONS[VERSIONS.index(version) - 1], version)
     yield with_network_atc(small)
     yield replace(small, network_setup="vmm")
     yield with_bitlocker(replace(small, host=replace(small.host, numa_spanning=False)))

@@ -282,20 +282,6 @@ def test_replication_step_title_depends_on_replication_method(by, title):
             "not as a clustered role",
         ),
         (
-            "iscsi-2node-2025",
-            "cluster",
-            {"upgrade_from": "2016"},
-            "Finish the rolling upgrade",
-            "-HwThreadCountPerCore 0",
-        ),
-        (
-            "s2d-4node-2022",
-            "cluster",
-            {"upgrade_from": "2016"},
-            "Finish the rolling upgrade",
-            "Only newly created ReFS volumes benefit from the performance improvements",
-        ),
-        (
             "article-3nic-iscsi",
             "storage/volumes/Witness",
             {"lun_id": 12},

@@ -303,3 +303,14 @@ function Remove-Address($Entry) {
     }
 }
 #end
+#since 2016
+#before 2022
+
+function Get-ScaleUnit([string] $Node) {
+    # Returns the object that stands for all pool drives of a node.
+    $unit = Get-StorageFaultDomain -Type StorageScaleUnit | Where-Object { $_.FriendlyName -eq $Node }
+    if (-not $unit) { throw "The storage pool does not list the drives of $Node. Wait a few minutes, and then run the script again." }
+    $unit
+}
+#end
+#end

@@ -1,0 +1,122 @@
+"""Build steps that make a running cluster ready to give up its first node in a rolling upgrade."""
+
+from collections.abc import Iterator
+
+from planner.core.labels import version_name
+from planner.core.lifecycle import FUNCTIONAL_LEVELS
+from planner.core.plan import Plan, at_least
+from planner.documents.build_steps.command_line import command
+from planner.documents.build_steps.model import DESK, Step, once, run
+from planner.documents.build_steps.plan_terms import uses_s2d
+from planner.documents.build_steps.storage_data import encrypted_csvs
+from planner.documents.build_steps.tpm_certificates import back_up_certificates
+from planner.documents.content.steps import Caution
+
+LIST_POOL_HEALTH = ("Get-StorageJob", "Get-VirtualDisk")
+
+
+def prepare_upgrade(plan: Plan) -> Iterator[Step]:
+    yield _resolve_findings(plan)
+    yield _verify_backups(plan)
+    yield from back_up_certificates(plan)
+    yield _check_cluster(plan)
+    yield _check_vms(plan)
+    yield _pause_backups(plan)
+
+
+def _resolve_findings(plan: Plan) -> Step:
+    return once(
+        "Resolve outstanding findings",
+        DESK,
+        key="resolve-findings",
+        how=(
+            "In the Windows Server Catalog, verify that every component is listed for "
+            f"{version_name(plan.windows_server)}.",
+            "Also check for VMs that share a virtual disk, because Microsoft's rolling "
+            "upgrade procedure does not cover clusters with shared VHDX files.",
+        ),
+        expected=(
+            "No blockers remain, every component is listed in the Windows Server Catalog, "
+            "and no VMs share a virtual disk."
+        ),
+    )
+
+
+def _check_cluster(plan: Plan) -> Step:
+    commands = ["Get-ClusterNode"]
+    results = ["All nodes are Up."]
+    old_version = plan.cluster.upgrade_from
+    if old_version and at_least(old_version, "2016"):  # earlier versions do not report their level
+        commands.append("(Get-Cluster).ClusterFunctionalLevel")
+        results.append(f"The functional level is {FUNCTIONAL_LEVELS[old_version]}.")
+    if uses_s2d(plan):
+        commands += LIST_POOL_HEALTH
+        results.append("No repair job is running, and every volume is Healthy.")
+    return once(
+        "Update and check the cluster",
+        key="check-upgrade-readiness",
+        how=(
+            "Install the latest updates on the nodes, draining one node at a time.",
+            run(*commands, lead="Check the cluster's health."),
+        ),
+        expected=" ".join(results),
+    )
+
+
+def _check_vms(plan: Plan) -> Step:
+    update_versions = ""
+    expected = "IsClustered is True for every VM that must survive the upgrade."
+    if at_least(plan.windows_server, "2022"):
+        update_versions = (
+            f"{version_name(plan.windows_server)} cannot run a VM with a configuration version "
+            "below 8.0. Shut down any such VM and run Update-VMVersion, which cannot "
+            "be undone."
+        )
+        expected += " Every version is 8.0 or later."
+    return once(
+        "Check that the VMs can move to an upgraded node",
+        key="check-vms",
+        how=(
+            run(
+                "Get-VM -ComputerName (Get-ClusterNode).Name | Format-Table -Property Name, "
+                "ComputerName, Version, IsClustered",
+                lead="List the VMs with their configuration versions.",
+            ),
+            Caution("A drain leaves nonclustered VMs on the node, which is then erased."),
+            "Make any such VM highly available, or move it to a server outside the cluster.",
+            update_versions,
+        ),
+        expected=expected,
+    )
+
+
+def _verify_backups(plan: Plan) -> Step:
+    actions = [
+        "Back up every VM and the system state of every node to storage outside this cluster.",
+        "Restore one VM to an isolated network.",
+    ]
+    if encrypted_csvs(plan):
+        actions.append("Confirm that you have the BitLocker recovery password for each CSV.")
+    return once(
+        "Verify the backups",
+        "the backup console",
+        key="verify-backups",
+        how=actions,
+        expected="Every backup has succeeded, and the restored VM starts.",
+    )
+
+
+def _pause_backups(plan: Plan) -> Step:
+    pause = plan.operations.updating == "cluster_aware"
+    return once(
+        "Pause updates and backups" if pause else "Pause backups",
+        key="pause-backups",
+        script="Pause-updating.ps1" if pause else "",
+        how=(
+            f"Pause {'Cluster-Aware Updating and ' if pause else ''}the backup jobs while "
+            "you remove and add nodes. Do not create or resize any disks until the last "
+            "node has rejoined the cluster."
+        ),
+        commands=[command("Disable-CauClusterRole", ClusterName=plan.cluster.name)] * pause,
+        expected="All nodes have the status Up, and no backup or update is running.",
+    )

@@ -1,0 +1,118 @@
+"""Tests for the order and the conditions of a rolling upgrade's steps."""
+
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+
+from planner.documents.build_plan import build_plan
+from planner.documents.build_progress import all_tasks
+from planner.documents.build_steps.script_folder import script_folder
+from planner.documents.build_steps.step_list import step_data
+from planner.documents.html import document_html
+from planner.rules import check
+from planner.services.plans.saving import create_plan
+from tests.designs import DESIGNS
+from tests.documents.build_steps.plans import by_key, printed, read, upgraded, with_tpm
+from tests.documents.conftest import INFO
+
+ISCSI, POOLED = read("iscsi-2node-2025"), read("s2d-4node-2022")
+
+
+@pytest.mark.parametrize("plan", [with_tpm(ISCSI), with_tpm(ISCSI, None), replace(ISCSI, vms=())])
+def test_backup_and_certificates_are_secured_before_a_node_is_erased(plan):
+    order = [
+        "verify-backups",
+        "back-up-tpm-certificates",
+        "distribute-tpm-certificates",
+        "remove-node",
+        "install-features",
+        "restore-tpm-certificates",
+        "add-node",
+    ]
+
+    assert [key for key in by_key(upgraded(plan, "2022", "2025")) if key in order] == order
+
+
+@pytest.mark.parametrize(
+    ("has_tpm", "old", "new"), [(False, "2022", "2025"), (True, "2012r2", "2016")]
+)
+def test_cluster_without_virtual_tpms_has_no_certificates_to_back_up(has_tpm, old, new):
+    assert "back-up-tpm-certificates" not in by_key(upgraded(with_tpm(ISCSI, has_tpm), old, new))
+
+
+def test_nodes_that_are_already_upgraded_exchange_certificates_too():
+    steps = by_key(with_tpm(DESIGNS["upgrading_2019"]()))
+
+    assert len(steps["back-up-tpm-certificates"].nodes) == 4
+    assert len(steps["distribute-tpm-certificates"].nodes) == 4
+    assert steps["restore-tpm-certificates"].nodes == ("UP-HV3", "UP-HV4")
+
+
+def test_build_script_waits_for_all_certificates_before_the_first_drain():
+    plan = upgraded(with_tpm(ISCSI), "2022", "2025")
+
+    numbers = {step["Number"] for step in step_data(plan) if "Together" in step}
+
+    waiting = {key for key, step in by_key(plan).items() if step.number in numbers}
+    assert {"distribute-tpm-certificates", "pause-backups"} <= waiting
+    assert not {"remove-node", "restore-tpm-certificates", "add-node"} & waiting
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "level"), [("2016", "2019", 9), ("2019", "2022", 10), ("2022", "2025", 11)]
+)
+def test_checks_and_maintenance_mode_depend_on_the_versions(old, new, level):
+    steps = by_key(upgraded(POOLED, old, new))
+
+    assert f"functional level is {level}" in steps["check-upgrade-readiness"].expected
+    assert ("8.0" in steps["check-vms"].expected) is (new != "2019")
+    assert ("Enable-StorageMaintenanceMode" in printed(steps["remove-node"])) is (old == "2016")
+    assert ("Disable-StorageMaintenanceMode" in printed(steps["add-node"])) is (old == "2016")
+
+
+@pytest.mark.parametrize("note", ["-HwThreadCountPerCore 0", "newly created ReFS volumes"])
+def test_follow_up_work_is_listed_only_for_an_upgrade_from_2016(note):
+    assert note in by_key(upgraded(POOLED, "2016", "2019"))["finish-upgrade"].how
+    assert note not in by_key(upgraded(POOLED, "2019", "2022"))["finish-upgrade"].how
+
+
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize(
+    ("old", "new", "on_nodes"),
+    [
+        ("2016", "2025", None),
+        ("2008r2", "2012", None),
+        ("2012", "2016", None),
+        ("2022", "2022", None),
+        ("2025", "2022", None),
+        ("2022", "2025", "2019"),
+    ],
+)
+def test_unsupported_upgrade_gets_its_reason_instead_of_steps(old, new, on_nodes):
+    plan = upgraded(ISCSI, old, new)
+    plan = replace(plan, nodes=tuple(replace(node, windows_server=on_nodes) for node in plan.nodes))
+    report = check(plan)
+
+    assert all_tasks(plan) == ()
+    assert set(script_folder(plan)) == {"README.txt", "Get-ClusterReport.ps1"}
+    messages = {finding.rule.id: finding.message for finding in report.findings}
+    build_part = document_html(build_plan(plan, report, INFO, "build"))
+    assert messages["lifecycle.no-rolling-upgrade"] in build_part
+    assert "Sign-off" not in document_html(build_plan(plan, report, INFO))
+
+
+@pytest.mark.django_db
+def test_progress_page_explains_why_an_unsupported_upgrade_has_no_steps(sign_in, team, alice):
+    row = create_plan(team=team, plan=upgraded(ISCSI, "2016", "2025"), by=alice)
+
+    page = sign_in(alice).get(reverse("plan-documents-progress", args=[row.code])).text
+
+    assert "from Windows Server 2016 to Windows Server 2025 is not supported" in page
+    assert "documents an existing cluster" not in page
+
+
+def test_certificates_are_exported_before_owned_servers_are_erased_for_a_new_cluster():
+    plan = replace(ISCSI, nodes=tuple(replace(node, owned=True) for node in ISCSI.nodes))
+
+    assert "Shielded VM Local Certificates" in by_key(plan)["vacate-servers"].how
