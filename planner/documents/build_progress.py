@@ -23,7 +23,7 @@ class Task:
 
     ``nodes`` are the nodes on which the task must be done, and ``last`` maps node names to the
     latest attempt there. A task without nodes is done once for the cluster, and ``last`` then has
-    at most one attempt.
+    at most one attempt. ``checks`` is the key of the step whose work this one tests, if any.
     """
 
     number: str
@@ -32,6 +32,7 @@ class Task:
     script: str
     nodes: tuple[str, ...]
     last: Mapping[str, Attempt] = field(default_factory=dict)
+    checks: str = ""
 
     @property
     def places(self) -> tuple[str, ...]:
@@ -97,7 +98,10 @@ def step_progress(
     groups = [
         (
             stage_title(stage),
-            [Task(e.number, e.key, e.title, e.script, e.nodes) for e in stage.steps],
+            [
+                Task(step.number, step.key, step.title, step.script, step.nodes, checks=step.checks)
+                for step in stage.steps
+            ],
         )
         for stage in steps(plan, moves=moves)
     ]
@@ -128,8 +132,8 @@ def earlier_attempts(groups: Iterable[TaskGroup], attempts: Iterable[Attempt]) -
 
     They were recorded for a step, test or node that the build plan no longer has.
     """
-    known = TaskIndex(task for group in groups for task in group.tasks)
     ordered = sorted(attempts, key=lambda each: each.started)
+    known = TaskIndex((task for group in groups for task in group.tasks), ordered)
     return [each for each in ordered if known.place_of(each) is None]
 
 
@@ -160,8 +164,9 @@ def _with_attempts(
     found = tuple(groups)
     tasks = [task for _, group in found for task in group]
     last: dict[str, dict[str, Attempt]] = {task.number: {} for task in tasks}
-    known = TaskIndex(tasks)
-    for attempt in sorted(attempts, key=lambda each: each.started):
+    ordered = sorted(attempts, key=lambda attempt: attempt.started)
+    known = TaskIndex(tasks, ordered)
+    for attempt in ordered:
         if match := known.place_of(attempt):
             task, place = match
             last[task.number][place] = attempt
@@ -195,17 +200,28 @@ class TaskIndex:
     Build logs have no keys, so their titles may be current ones or those of an earlier version.
     Step numbers may have changed along with the plan, so they are only used to choose between tasks
     that match equally well. A task that was removed counts toward its successor, if it has one.
+
+    ``place_of`` needs all recorded ``attempts`` to tell whether a test followed the work it checks.
     """
 
-    def __init__(self, tasks: Iterable[Task]) -> None:
+    def __init__(self, tasks: Iterable[Task], attempts: Iterable[Attempt] = ()) -> None:
         self._tasks: dict[tuple[bool, str], list[Task]] = {}
         for task in tasks:
             for name in {plain_title(task.key), plain_title(task.title), _script(task.script)} - {
                 ""
             }:
                 self._tasks.setdefault((_is_test(task.number), name), []).append(task)
+        self._first_starts: dict[tuple[str, str], str] = {}
+        for attempt in sorted(attempts, key=lambda attempt: attempt.started):
+            for task in self._candidates(attempt.step, attempt.title, attempt.script, attempt.key):
+                place = attempt.node.casefold() if task.nodes else ONCE
+                self._first_starts.setdefault((task.key, place), attempt.started)
 
     def task_of(self, *, step: str, title: str, script: str, key: str = "") -> Task | None:
+        return next(iter(self._candidates(step, title, script, key)), None)
+
+    def _candidates(self, step: str, title: str, script: str, key: str) -> list[Task]:
+        """Return the tasks that match equally well, starting with the closest step number."""
         is_test, former_key = _is_test(step), key or key_of_released_title(title)
         # Failure tests of different components share a title, so only their keys identify them.
         texts = (key,) if key and is_test else (key, title, key_of_released_title(title))
@@ -215,15 +231,23 @@ class TaskIndex:
         lists = (self._tasks.get(name, []) for name in names)
         position = _position(script) or _position(step)
         found = next(filter(None, lists), [])
-        return min(
-            found, key=lambda task: _distance(_position(task.number), position), default=None
-        )
+        return sorted(found, key=lambda task: _distance(_position(task.number), position))
+
+    def _is_too_early(self, attempt: Attempt, task: Task) -> bool:
+        """Return whether an attempt precedes the work that the task checks."""
+        # Users can mark the current steps as complete in any order.
+        is_marked_by_hand = not attempt.script and attempt.step == task.number
+        if not task.checks or is_marked_by_hand:
+            return False
+        for place in (attempt.node.casefold(), ONCE):
+            if work_started := self._first_starts.get((task.checks, place)):
+                return attempt.started < work_started
+        return True
 
     def place_of(self, attempt: Attempt) -> tuple[Task, str] | None:
         """Return the task and the node that an attempt counts toward, or None if there are none."""
-        task = self.task_of(
-            step=attempt.step, key=attempt.key, title=attempt.title, script=attempt.script
-        )
+        candidates = self._candidates(attempt.step, attempt.title, attempt.script, attempt.key)
+        task = next((task for task in candidates if not self._is_too_early(attempt, task)), None)
         if task is None:
             return None
         if not task.nodes:

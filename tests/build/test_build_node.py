@@ -182,3 +182,20 @@ def test_script_does_not_start_until_its_preparation_is_confirmed(cluster):
 
     assert last_words(cluster, FIRST).startswith(f"{FIRST} stopped before step {step.number} ")
     assert not [line for line in cluster.ask("log") if ": validated " in line]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_test_first", [True, False])
+def test_connectivity_test_is_repeated_if_it_preceded_the_virtual_switch(delivered, is_test_first):
+    cluster = delivered(KITS["iscsi"]())
+    test = cluster.step("test-connectivity")
+    others = [step for step in cluster.steps if step is not test]
+    logged = [test, *others] if is_test_first else [*others, test]
+    log = "\n".join(
+        ["Step,Title,Result", *(f'{step.number},"{step.title}",done' for step in logged)]
+    )
+    (cluster.folder / "record-HV01.csv").write_text(log, "utf-8")
+
+    outcome = last_words(cluster, "HV01")
+
+    assert (f"stopped before step {test.number} " in outcome) is is_test_first

@@ -6,13 +6,21 @@ import pytest
 from django.urls import reverse
 
 from planner import plan_json
-from planner.documents.build_progress import ONCE, Task, TaskIndex, all_tasks, step_progress
+from planner.documents.build_progress import (
+    ONCE,
+    Task,
+    TaskIndex,
+    all_tasks,
+    earlier_attempts,
+    step_progress,
+)
 from planner.documents.chapters.build_record import build_record
 from planner.documents.content.document_info import Attempt
 from planner.former_wording.released_titles import key_of_released_title
 from planner.importers.build_record import read_record
 from planner.services import build_records
 from planner.services.plans.saving import create_plan
+from tests.build.kits import KITS
 from tests.compatibility.former_wording import former
 from tests.designs import DESIGNS
 from tests.documents.conftest import INFO
@@ -173,3 +181,63 @@ def test_result_counts_toward_the_step_that_does_its_work(step, title, former_ke
     index = TaskIndex(all_tasks(PLAN))
 
     assert index.task_of(step=step, title=title, script="", key=former_key).key == key
+
+
+CONNECTIVITY = "Test connectivity between the nodes"
+EARLY_TEST = ("4.4", CONNECTIVITY, "04.4-Check-connections.ps1")
+SWITCH = ("8.1", "Create the virtual switch VSW-Prod", "08.1-Create-virtual-switches.ps1")
+LATE_TEST = ("8.3", CONNECTIVITY, "08.3-Check-connections.ps1")
+
+
+def done_in_order(node, *lines):
+    attempts = []
+    for minute, (step, title, script) in enumerate(lines):
+        time = f"2026-12-01T10:{minute:02}:00"
+        attempts.append(Attempt(step, title, script, node, time, time, "done", "", ""))
+    return attempts
+
+
+def connectivity_results(plan, attempts):
+    """Return the nodes that have passed each of the plan's connectivity tests."""
+    tasks = (task for stage in step_progress(plan, attempts) for task in stage.tasks)
+    return [list(task.last) for task in tasks if task.key == "test-connectivity"]
+
+
+@pytest.mark.parametrize(
+    ("lines", "nodes"),
+    [
+        ([EARLY_TEST], []),
+        ([EARLY_TEST, SWITCH], []),
+        ([("3.4", *EARLY_TEST[1:])], []),  # an upload stores the step's current number
+        ([("4.4", CONNECTIVITY, "")], []),  # the early test, marked as complete by hand
+        ([("3.4", CONNECTIVITY, "")], ["HV01"]),  # the current test, marked by hand
+        ([EARLY_TEST, SWITCH, LATE_TEST], ["HV01"]),
+    ],
+)
+def test_connectivity_test_counts_only_after_the_nodes_virtual_switch(lines, nodes):
+    attempts = done_in_order("HV02", SWITCH) + done_in_order("HV01", *lines)
+
+    assert connectivity_results(PLAN, attempts) == [nodes]
+
+
+def test_early_connectivity_test_is_listed_as_an_earlier_step():
+    attempts = done_in_order("HV01", EARLY_TEST, SWITCH, LATE_TEST)
+
+    assert earlier_attempts(step_progress(PLAN, attempts), attempts) == attempts[:1]
+
+
+def test_early_connectivity_test_counts_if_the_nodes_use_only_physical_nics():
+    plan = DESIGNS["three_nodes_2008r2"]()
+    node = plan.nodes[0].name
+
+    assert connectivity_results(plan, done_in_order(node, EARLY_TEST)) == [[node]]
+
+
+def test_connectivity_test_counts_after_another_node_has_set_up_network_atc():
+    plan = KITS["network_atc"]()
+    first, second = (node.name for node in plan.nodes)
+    intents = done_in_order(first, ("9.1", "Configure networking with Network ATC", ""))
+    test = done_in_order(second, LATE_TEST)
+
+    assert connectivity_results(plan, test)[-1] == []
+    assert connectivity_results(plan, intents + test)[-1] == [second]

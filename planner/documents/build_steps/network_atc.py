@@ -84,7 +84,9 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
     )
     yield from create_switches(plan)
     yield from host_address_steps(plan)
-    yield from check_connections(plan, filter(behind_switch_or_team, plan.connections))
+    yield from check_connections(
+        plan, filter(behind_switch_or_team, plan.connections), created_by="set-up-network-atc"
+    )
     yield from check_rdma(plan)
 
 

@@ -1,6 +1,7 @@
 """Build steps that verify the connections between the nodes without changing them."""
 
 from collections.abc import Iterable, Iterator
+from itertools import chain
 
 from planner.core.grouping import by_key
 from planner.core.plan import Connection, Plan
@@ -9,6 +10,7 @@ from planner.documents.build_steps.connections import is_direct_iscsi
 from planner.documents.build_steps.model import Step, each_node
 from planner.documents.build_steps.node_data import rdma_nics
 from planner.documents.build_steps.plan_terms import (
+    behind_switch_or_team,
     jumbo_mtu,
 )
 from planner.documents.build_steps.repetition import Variable, per_node
@@ -18,8 +20,13 @@ IPV4_HEADERS, IPV6_HEADERS = 28, 48  # with the ICMP header, in bytes
 RDMA_CONNECTIONS = "netstat -xan"
 
 
-def check_connections(plan: Plan, connections: Iterable[Connection]) -> Iterator[Step]:
-    """Yield the step that pings the nodes on those of the connections that have a peer."""
+def check_connections(
+    plan: Plan, connections: Iterable[Connection], *, created_by: str
+) -> Iterator[Step]:
+    """Yield the step that pings the nodes on those of the connections that have a peer.
+
+    ``created_by`` is the key of the last step that creates teams or virtual switches, if any.
+    """
     networks = by_key(
         (e.network.name, e) for e in connections if e.interface.address and not is_direct_iscsi(e)
     )
@@ -34,6 +41,7 @@ def check_connections(plan: Plan, connections: Iterable[Connection]) -> Iterator
     firewall = "Allow ICMP echo requests through the firewall on all nodes." * (
         plan.host.firewall == "third_party"
     )
+    has_virtual_adapters = any(map(behind_switch_or_team, chain.from_iterable(shared)))
     if shared:
         yield each_node(
             plan,
@@ -44,6 +52,7 @@ def check_connections(plan: Plan, connections: Iterable[Connection]) -> Iterator
             how=(firewall, *per_node(plan.nodes, pings)),
             expected="Every address responds.",
             together=True,
+            checks=created_by if has_virtual_adapters else "",
         )
 
 

@@ -37,17 +37,19 @@ def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
     listed = (step for stage in steps(plan, moves=() if moves else None) for step in stage.steps)
     # The migration takes weeks, so Build-node.ps1 ends before it.
     found = list(takewhile(lambda step: step.key != FIRST_STEP, listed))
+    # A node's log has only the steps that are done on that node.
+    per_node_numbers = {step.key: step.number for step in found if step.nodes}
     # In a rolling upgrade, each node rejoins the cluster before the next one is removed.
     is_node_away = False
     for step in found:
         if step.script.endswith(ON_ANOTHER_NODE):
             is_node_away = True
-        yield _step(step, alone=is_node_away)
+        yield _step(step, alone=is_node_away, checks=per_node_numbers.get(step.checks))
         if step.script.endswith(REJOIN):
             is_node_away = False
 
 
-def _step(step: Step, *, alone: bool) -> dict[str, Data]:
+def _step(step: Step, *, alone: bool, checks: str | None) -> dict[str, Data]:
     """Return the ``steps.psd1`` entry for one build step.
 
     In the entry, ``Where`` is set if the engineer performs the step somewhere other than this node,
@@ -55,7 +57,8 @@ def _step(step: Step, *, alone: bool) -> dict[str, Data]:
     reached the same step. ``ByHand`` means that the engineer performs the step or starts its
     script. ``FormerTitles`` lets a build continue from the log of an earlier build kit.
     NICs may be missing until the step with ``InstallsDrivers`` is done. ``Before`` is the manual
-    work that the engineer must confirm before the script starts.
+    work that the engineer must confirm before the script starts. ``Checks`` is the number of the
+    step that must precede this one in the log.
 
     ``alone`` suppresses ``Together``, for the steps of a rolling upgrade that nodes go through one
     at a time.
@@ -69,6 +72,7 @@ def _step(step: Step, *, alone: bool) -> dict[str, Data]:
         **omit_empty(
             FormerTitles=tuple(each for each in released_titles(step.key) if each != step.title),
             Script=step.script,
+            Checks=checks,
             Nodes=step.nodes,
             Where=where if beside else None,
             ByHand=True if beside or not step.script.endswith(".ps1") else None,

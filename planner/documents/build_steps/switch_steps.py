@@ -39,26 +39,35 @@ KEEP_CONSOLE = Caution("This step interrupts the network. Keep the node's consol
 
 def switch_steps(plan: Plan) -> Iterator[Step]:
     """Yield the steps in order. With Network ATC, most of them follow the cluster's creation."""
+    by_atc = uses_network_atc(plan)
+    teams = list(_manual_teams(plan))
+    yield from teams
+    switches: list[Step] = []
+    if is_2008r2(plan):
+        switches = [_old_switch(plan, switch) for switch in plan.virtual_switches]
+        addresses = list(host_address_steps(plan))
+        # Hyper-V Manager can connect to a Server Core node only after the node has an address.
+        yield from switches + addresses if _shares_switch(plan) else addresses + switches
+    elif plan.network_setup == "vmm" and plan.virtual_switches:
+        switches = [_switches_of_vmm(plan)]
+        yield from switches
+    elif not by_atc:
+        switches = list(create_switches(plan))
+        yield from switches
+        yield from host_address_steps(plan)
+    if plan.virtual_sans and plan.nodes and not is_2008r2(plan):
+        yield _virtual_sans(plan)
+    ready = (each for each in plan.connections if not (by_atc and behind_switch_or_team(each)))
+    creation = teams + switches
+    yield from check_connections(plan, ready, created_by=creation[-1].key if creation else "")
+
+
+def _manual_teams(plan: Plan) -> Iterator[Step]:
     for team in plan.teams:
         if _is_impossible(plan, team):
             yield _select_team_type(team)
         elif team.kind == "vendor":
             yield _vendor_team(plan, team)
-    by_atc = uses_network_atc(plan)
-    if is_2008r2(plan):
-        networks = [_old_switch(plan, switch) for switch in plan.virtual_switches]
-        addresses = list(host_address_steps(plan))
-        # Hyper-V Manager can connect to a Server Core node only after the node has an address.
-        yield from networks + addresses if _shares_switch(plan) else addresses + networks
-    elif plan.network_setup == "vmm" and plan.virtual_switches:
-        yield _switches_of_vmm(plan)
-    elif not by_atc:
-        yield from create_switches(plan)
-        yield from host_address_steps(plan)
-    if plan.virtual_sans and plan.nodes and not is_2008r2(plan):
-        yield _virtual_sans(plan)
-    ready = (each for each in plan.connections if not (by_atc and behind_switch_or_team(each)))
-    yield from check_connections(plan, ready)
 
 
 def create_switches(plan: Plan) -> Iterator[Step]:

@@ -49,7 +49,7 @@ def build_record(plan: Plan, info: DocumentInfo) -> tuple[Block, ...]:
         line = days[each.started[:10]].setdefault(same, _Line(each, message, each.ended))
         line.last = max(line.last, each.ended)
         line.nodes[each.node] += 1
-    known = TaskIndex(all_tasks(plan) if days else ())
+    known = TaskIndex(all_tasks(plan) if days else (), info.attempts)
     columns: tuple[Column[_Line], ...] = (
         Column("Time", 13, _time),
         Column("Step", 34, lambda line: _step(known, line.first)),

@@ -31,7 +31,10 @@ function Read-Record([string] $Of, [string] $Path) {
         $same = @($titles["$($line.Title)"])
         # Spreadsheets turn 5.10 into 5.1, but leave the name of its script.
         if ($same.Count -gt 1) { $same = @($same | Where-Object { $_.Number -eq $line.Step -or ($_.Script -and $_.Script -eq $line.Script) }) }
-        foreach ($step in $same) { if ($step) { $results[$step.Number] = $line.Result } }
+        foreach ($step in $same) {
+            $isTooEarly = $step.Checks -and -not $results[$step.Checks]
+            if ($step -and -not $isTooEarly) { $results[$step.Number] = $line.Result }
+        }
     }
     foreach ($number in $results.Keys) { if ('done', 'skipped' -contains $results[$number]) { $finished[$Of][$number] = $true } }
     if ($Of -eq $own) { foreach ($number in $results.Keys) { $restarted[$number] = $results[$number] -eq 'restart' } }
