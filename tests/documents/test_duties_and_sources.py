@@ -12,6 +12,7 @@ from planner.documents.chapters import (
 from planner.documents.chapters.procedures import MAINTENANCE, procedures
 from planner.documents.content.blocks import Signatures
 from planner.documents.content.steps import prose
+from planner.rules import check
 from planner.rules.facts import facts
 from planner.schema import Directory, Quorum, Witness
 from tests.documents.conftest import INFO, example
@@ -120,6 +121,8 @@ def test_procedures_name_no_parts_that_the_plan_lacks():
 
 @pytest.mark.parametrize(("scenario", "is_signed"), [(None, True), ("existing_cluster", False)])
 def test_only_a_build_ends_with_signatures(scenario, is_signed):
-    blocks = operation.handover(replace(example("iscsi-2node-2025"), scenario=scenario), INFO)
+    plan = replace(example("iscsi-2node-2025"), scenario=scenario)
+
+    blocks = operation.handover(plan, check(plan), INFO)
 
     assert isinstance(blocks[-1], Signatures) is is_signed

@@ -50,6 +50,7 @@ from planner.documents.content.steps import Caution, Instruction
 from planner.rules.queries.backup import backs_up_inside_guests
 from planner.schema import Witness
 
+SHUTDOWN = "Shutting down the cluster"
 NO_WITNESS = (
     "Without a witness, the cluster can stop when a node goes down, so add one first or schedule "
     "downtime for all VMs."
@@ -215,7 +216,7 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
 
 def _shutdown(plan: Plan) -> Iterator[Duty]:
     """Yield how to shut down the whole cluster, and how to start it again."""
-    stop, start = "Shutting down the cluster", "Starting the cluster"
+    stop, start = SHUTDOWN, "Starting the cluster"
     pool = "Take the pool's virtual disks offline, and then the pool itself." * has_pool(plan)
     shared = "the storage and the switches" if physical_arrays(plan) else "the switches"
     if hosted_arrays(plan):

@@ -43,7 +43,10 @@ def default_plan():
 
 
 def document_of(plan):
-    sections = (*stages(plan, check(plan), INFO), Section("", "Handover", handover(plan, INFO)))
+    sections = (
+        *stages(plan, check(plan), INFO),
+        Section("", "Handover", handover(plan, check(plan), INFO)),
+    )
     return replace(build_plan(plan, check(plan), INFO, "handover"), cover=None, sections=sections)
 
 
@@ -160,7 +163,7 @@ def test_lab_has_no_power_tests_or_signatures():
         "feed",
         "switch",
     }
-    assert {type(each) for each in handover(lab, INFO)} == {StepBlock}
+    assert {type(each) for each in handover(lab, check(lab), INFO)} == {StepBlock}
 
 
 @pytest.mark.slow
