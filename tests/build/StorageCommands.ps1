@@ -1,6 +1,6 @@
 # What the Storage, iSCSI and MPIO commands do to the simulated servers, or tell of them. SimulatedCluster.psm1 reads this file.
 
-function Get-Disk {
+function Get-Disk([Nullable[int]] $Number) {
     # The boot disk, the server's own drives, and what the array presents: once for each path that MPIO does not join.
     $boot = New-SimulatedDisk 'boot' 480 'RAID'
     $boot.Partitions = @(New-SimulatedPartition 'Basic')
@@ -9,6 +9,7 @@ function Get-Disk {
         if ($lun.Bus -ne 'iSCSI' -or $Here.Sessions -or $Here.ConnectedHbas -or ($World.Version -eq '2008r2' -and $Here.Portals)) { $seen += @($lun) * $(if ($Here.Claimed) { 1 } else { $lun.Paths }) }
     }
     for ($at = 0; $at -lt $seen.Count; $at++) {
+        if ($null -ne $Number -and $at -ne $Number) { continue }
         $disk = $seen[$at]
         $own = $at -eq 0 -or $Here.Drives -contains $disk
         [pscustomobject] @{

@@ -134,7 +134,7 @@ def test_printed_commands_touch_only_disks_that_are_empty(delivered, kit, is_in_
 
     if is_in_use:
         assert answer["changes"] == 0
-        assert answer["errors"] == ["Disk 1 is missing or in use."]
+        assert answer["errors"] == ["Disk in use."]
     else:
         assert cluster.built()["disks"] == planned(cluster.plan)["disks"]
 
@@ -147,7 +147,7 @@ def test_printed_commands_do_not_erase_the_boot_disk(delivered, monkeypatch):
     _, answer = next(Engineer(cluster).follow(cluster.step("clear-drives")))
 
     assert answer["changes"] == 0
-    assert answer["errors"] == ["Disk 0 is in use."]
+    assert answer["errors"] == ["Disk in use."]
 
 
 @pytest.mark.slow

@@ -31,8 +31,8 @@ ONLINE = (
     "Set-Disk -Number $number -IsOffline $false",
     "Set-Disk -Number $number -IsReadOnly $false",
 )
-FIND_DISK = "$disk = Get-Disk | Where-Object { $_.Number -eq $number }"
-REFUSE_DISK = 'throw "Disk $number is missing or in use."'
+FIND_DISK = "$disk = Get-Disk -Number $number"
+REFUSE_DISK = "{ throw 'Disk in use.' }"
 LIST_LUNS = (
     "Get-WmiObject Win32_DiskDrive | Format-Table Index, SCSILogicalUnit, SerialNumber, Size"
 )
@@ -118,7 +118,7 @@ def _format_commands(plan: Plan, *, names_node: bool) -> Iterator[Commands]:
 def _cmdlets(disk: Entry) -> Iterator[str]:
     # Even bringing a disk online can corrupt it if another server is using it.
     yield FIND_DISK
-    yield from block("if ($disk.PartitionStyle -ne 'RAW' -or $disk.IsClustered)", [REFUSE_DISK])
+    yield f"if ($disk.PartitionStyle -ne 'RAW' -or $disk.IsClustered) {REFUSE_DISK}"
     yield from ONLINE
     yield command(
         "Initialize-Disk", Number=NUMBER, PartitionStyle=disk["PartitionStyle"], ErrorAction="Stop"
@@ -141,7 +141,7 @@ def _cmdlets(disk: Entry) -> Iterator[str]:
 def _diskpart(disk: Entry) -> Iterator[str]:
     """Yield commands that run diskpart with a script, which stops at its first error."""
     yield "$disk = Get-WmiObject Win32_DiskDrive | Where-Object { $_.Index -eq $number }"
-    yield f"if ($disk.Partitions -ne 0) {{ {REFUSE_DISK} }}"
+    yield f"if ($disk.Partitions -ne 0) {REFUSE_DISK}"
     lines = [
         "select disk $number",
         "online disk noerr",
@@ -186,10 +186,7 @@ def _clear_drives(plan: Plan) -> Step:
                     "number",
                     placeholder("disk numbers"),
                     FIND_DISK,
-                    *block(
-                        "if ($disk.IsBoot -or $disk.IsSystem -or $disk.IsClustered)",
-                        ['throw "Disk $number is in use."'],
-                    ),
+                    f"if ($disk.IsBoot -or $disk.IsSystem -or $disk.IsClustered) {REFUSE_DISK}",
                     *ONLINE,
                     "Clear-Disk -Number $number -RemoveData -RemoveOEM",
                 ),
