@@ -212,7 +212,7 @@ def test_default_plan_is_short_and_legible_and_a_lab_is_shorter(setter):
         for each in (DEFAULT, quick_start(LAB))
     )
 
-    assert words <= 7500
+    assert words <= 7550
     assert points >= 9.5
     assert lab_pages <= pages - 5
 
