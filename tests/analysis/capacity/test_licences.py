@@ -1,6 +1,6 @@
 from collections import Counter
 from dataclasses import replace
-from itertools import combinations
+from itertools import combinations, permutations
 
 import pytest
 from hypothesis import given, settings, strategies as st
@@ -146,3 +146,30 @@ def test_only_windows_server_guests_need_licenses(guest, needs):
     assert needs_rights(guest) is needs
     plan = cluster("2022", 40, guest=guest)
     assert max_guests_by_node(plan)["a"] == (20 if needs else 0)
+
+
+def test_license_count_does_not_depend_on_order_of_unlike_nodes():
+    nodes = (
+        a_node("A", memory_gib=768, sockets=2, cores_per_socket=8),
+        a_node("B", memory_gib=768, sockets=2, cores_per_socket=8),
+        a_node("C", memory_gib=192, sockets=2, cores_per_socket=24),
+    )
+    vms = (a_vm("APP", count=14, vcpus=2, memory_gib=8, guest_os="Windows Server 2022"),)
+    policy = CapacityPolicy(vcpus_per_core_limit=4)
+
+    plans = [a_plan(*order, vms=vms, capacity=policy) for order in permutations(nodes)]
+
+    assert len({licences(plan, 1).smaller for plan in plans}) == 1
+
+
+def test_license_count_does_not_depend_on_order_of_windows_and_linux_vms():
+    guests = ("Windows Server 2022", "Debian") * 2
+    vms = [
+        a_vm(f"VM{index}", vcpus=2, memory_gib=8, guest_os=guest)
+        for index, guest in enumerate(guests)
+    ]
+
+    for order in permutations(vms):
+        plan = a_plan(a_node("A", memory_gib=128), a_node("B", memory_gib=128), vms=order)
+
+        assert [node.guests for node in licences(plan, 0).nodes] == [1, 1]
