@@ -4,7 +4,7 @@ A missing value never counts as a pass. The requirement stays open until the val
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import combinations_with_replacement
 
 from planner.analysis.capacity.volume_space import TOGETHER, unplaced_spaces, volume_spaces
@@ -18,6 +18,7 @@ from planner.analysis.failures.vm_requirements import initial_volumes
 from planner.analysis.placement import place_all
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
+from planner.analysis.replica_gaps import replica_gaps, takeover_gaps
 from planner.core.caching import once_per_plan
 from planner.core.formatting import date, growth_text, join_names, pluralize, whole_gib
 from planner.core.guessed_hardware import guessed_hardware
@@ -37,12 +38,14 @@ class Answer:
     """The result of checking one client requirement, with the reason as text.
 
     ``is_met`` is None if the result cannot be determined yet. If the check simulated failures,
-    ``failure`` is the worst of them, which the reason refers to.
+    ``failure`` is the worst of them, which the reason refers to. ``needs_site_failover`` marks a
+    result that relies on one site taking over from another by itself.
     """
 
     is_met: bool | None
     reason: str
     failure: FailureResult | None = None
+    needs_site_failover: bool = False
 
     @property
     def title(self) -> str:
@@ -132,8 +135,9 @@ def _of_failures(
         if worst.outage is Outage.UNREACHABLE:
             return Answer(False, f"{down}, users cannot reach any VM.", worst)
         return Answer(False, f"{down}, {what}. {worst.why}", worst)
+    gaps += tuple(gap for result in results for gap in takeover_gaps(plan, result))
     if gaps:
-        return Answer(None, _not_set(gaps))
+        return Answer(None, _not_set(tuple(dict.fromkeys(gaps))))
     moved = len(worst.restarted) + len(worst.moved)
     others = (
         (
@@ -229,7 +233,8 @@ def _site_failure(plan: Plan) -> Answer:
     homeless = [(_subject(each), "site") for each in powered_components(plan) if not each.site]
     if plan.quorum.witness.type == "file_share" and not plan.quorum.witness.site:
         homeless.append(("quorum", "witness/site"))
-    return _of_failures(plan, _single_failures(plan, "site"), tuple(homeless))
+    answer = _of_failures(plan, _single_failures(plan, "site"), tuple(homeless))
+    return replace(answer, needs_site_failover=True)
 
 
 def _gaps(plan: Plan) -> tuple[Place, ...]:
@@ -369,7 +374,20 @@ def _recovery(plan: Plan) -> Answer:
     if not groups:
         return Answer(None, "No recovery groups have been defined yet.")
     answers = [_of_group(plan, each) for each in groups]
-    return min(answers, key=lambda each: (each.is_met is not False, each.is_met is not None))
+    methods = {group.key for group in groups}
+    is_stretched = "stretched_cluster" in methods
+    if is_stretched and (outages := _site_outages(plan)):
+        answers.append(_of_failures(plan, outages))
+    uses_replica = is_stretched or not methods.isdisjoint(("array", "storage_replica"))
+    if uses_replica and (gaps := replica_gaps(plan, plan.array_by_name)):
+        answers.append(Answer(None, _not_set(gaps)))
+    worst = min(answers, key=lambda answer: (answer.is_met is not False, answer.is_met is not None))
+    return replace(worst, needs_site_failover=is_stretched)
+
+
+def _site_outages(plan: Plan) -> list[FailureResult]:
+    """Return the site failures after which no VM is available, whatever its recovery group."""
+    return [result for result in _single_failures(plan, "site") if result.outage]
 
 
 def _of_group(plan: Plan, each: GroupRecovery) -> Answer:

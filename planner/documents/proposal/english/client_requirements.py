@@ -8,6 +8,7 @@ from planner.analysis.requirements import AnsweredRequirement
 from planner.documents.content.blocks import Block, Heading, Table, TableCell, make_trimmed_table
 from planner.documents.proposal.english.failures import describe_failure, describe_user_impact
 from planner.documents.proposal.english.recovery import recovery_conditions
+from planner.documents.proposal.english.site_conditions import site_proviso
 from planner.documents.proposal.english.words import growth, sentence, short_date, titles
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import SUBJECTS, FailureLine, outcome_of
@@ -67,7 +68,15 @@ def requirements(proposal: Proposal) -> Iterator[Block]:
 
 def _verdict(each: AnsweredRequirement, facts: Facts) -> str:
     """Return a label, such as "Not met", for how far an option meets a client requirement."""
-    return "Met with conditions" if _conditions(each, facts) else each.answer.title
+    has_conditions = _conditions(each, facts) or _proviso(each, facts)
+    return "Met with conditions" if has_conditions else each.answer.title
+
+
+def _proviso(answered: AnsweredRequirement, facts: Facts) -> str:
+    """Return a clause with the conditions for a requirement that is met by a site failover."""
+    if not (answered.answer.is_met and answered.answer.needs_site_failover):
+        return ""
+    return site_proviso(*(cluster.plan for _, cluster in facts.clusters))
 
 
 def _conditions(each: AnsweredRequirement, facts: Facts) -> str:
@@ -110,6 +119,7 @@ def _explain_answer(each: AnsweredRequirement, facts: Facts) -> str:
             start = "for example, if" if answer.is_met else "if"
             failed = f"{start} {describe_failure(line, facts.servers)}, "
         impact = f"{failed}{describe_user_impact(outcome, facts, at_worst=not failed)}"
+        impact += _proviso(each, facts)
         is_site = demand.measure == "site_failure" and answer.is_met
         if is_site and facts.site_loss and not facts.site_loss.fits:
             return f"{impact}, but the planned growth would require more capacity"
@@ -126,4 +136,4 @@ def _explain_answer(each: AnsweredRequirement, facts: Facts) -> str:
     if demand.measure == "supported":
         rules = "our review against Microsoft's requirements found no support issues"
         return rules if answer.is_met else titles(facts, Level.UNSUPPORTED)
-    return ANSWERS[demand.measure or "", bool(answer.is_met)]
+    return ANSWERS[demand.measure or "", bool(answer.is_met)] + _proviso(each, facts)

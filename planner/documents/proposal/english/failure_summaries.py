@@ -10,6 +10,7 @@ from planner.documents.proposal.english.failures import (
     describe_recovery,
     describe_user_impact,
 )
+from planner.documents.proposal.english.site_conditions import site_proviso
 from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import FailureLine, site_failure
@@ -55,9 +56,10 @@ def if_site_fails(facts: Facts) -> str:
         return " Automatic recovery from a site failure is still to be confirmed."
     if not outcome.is_survived or outcome.stopped or outcome.cut_off:
         return " A site failure can leave VMs unavailable."
+    survives = f"also survives the loss of an entire site{site_proviso(facts.plan)}"
     if any(line.is_outgrown and "room" in line.subjects for line in facts.failures):
-        return " At today's load, the cluster also survives the loss of an entire site."
-    return " The cluster also survives the loss of an entire site."
+        return f" At today's load, the cluster {survives}."
+    return f" The cluster {survives}."
 
 
 def when_one_fails(facts: Facts) -> str:

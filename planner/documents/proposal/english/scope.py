@@ -13,6 +13,7 @@ from planner.core.guest_os import is_desktop, parse_guest_os
 from planner.core.plan import Plan
 from planner.core.vms import vms_by_guest
 from planner.documents.proposal.english.recovery import external_recovery
+from planner.documents.proposal.english.site_conditions import needs_mediator
 from planner.documents.proposal.english.words import join_with_or, options_named, sentence
 from planner.documents.proposal.failures import assumes_power_feeds
 from planner.documents.proposal.headroom import rooms, storage_shortage
@@ -205,6 +206,15 @@ def _witness_share(plan: Plan) -> str:
     )
 
 
+def _mediator(plan: Plan) -> str:
+    if not any(needs_mediator(cluster) for cluster in _plans(plan)):
+        return ""
+    return (
+        "You will provide a third site for the storage vendor's mediator service, which decides "
+        "which array stays online if a site fails."
+    )
+
+
 SUPPORT_COST = SideCost(HARDWARE_SUPPORT, lambda plan: EXTENDED_SUPPORT * buys_hardware(plan))
 SIDE_COSTS = (
     SideCost(rf"^(?!.*({REMOTE_DESKTOP}|SQL|exchange|sharepoint)).*({CALS})", _client_access),
@@ -236,6 +246,7 @@ SIDE_COSTS = (
     SideCost(BACKUP_SETUP, _backups, True),
     SideCost(r"(site|WAN) (link|connection)|dark fib|links? between", _site_link, True),
     SideCost(r"tiebreaker|share witness|witness share", _witness_share, is_assumption=True),
+    SideCost(r"mediator", _mediator, is_assumption=True),
 )
 
 
