@@ -1,7 +1,7 @@
 """Compares a plan's bill of materials with the hardware and licenses that the client accepted."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from math import ceil
 
@@ -16,21 +16,36 @@ from planner.offers.unnamed_pieces import unnamed_pieces
 
 @dataclass(frozen=True)
 class Sale:
-    """A cluster's ``plan``, and the accepted price ``lines`` for it in the option ``key``."""
+    """A cluster's ``plan``, and the accepted price ``lines`` for it in the option ``key``.
+
+    ``selected`` holds the optional items that the client added. Optional items are ``unconfirmed``
+    if the team recorded the acceptance, because only the signed order form shows the selection.
+    """
 
     plan: Plan
     lines: tuple[Price, ...]
     key: str
+    selected: tuple[Price, ...] = ()
+    unconfirmed: tuple[Price, ...] = ()
 
     @property
     def materials(self) -> tuple[Material, ...]:
         """Return the bill of materials, together with the items that only the proposal has."""
-        added = (
-            Material("Also in the proposal", each.name, count)
-            for each in self._unlinked
-            if not each.counts and (count := ceil(each.quantity[self.key]) - (each.owned or 0)) > 0
-        )
+        custom = [price for price in self._unlinked if not price.counts]
+        added = self._as_materials(custom)
+        added += self._as_materials(self.selected, "The client selected this optional item.")
         return in_group_order((*map(self._with_owned, bill_of_materials(self.plan)), *added))
+
+    @property
+    def unconfirmed_materials(self) -> list[Material]:
+        return self._as_materials(self.unconfirmed)
+
+    def _as_materials(self, prices: Iterable[Price], remark: str = "") -> list[Material]:
+        return [
+            Material("Also in the proposal", price.name, count, remark=remark)
+            for price in prices
+            if (count := ceil(price.quantity[self.key]) - (price.owned or 0)) > 0
+        ]
 
     def differences(self) -> Iterator[str]:
         """Yield a sentence for each item whose number differs between the order and the design."""

@@ -27,6 +27,7 @@ OLD_FIELDS = {
     "User": {"comment_emails": "comment_letters"},
 }
 ADDED_LATER = {
+    ("ClientReply", "optional_items"),
     ("Release", "sent_at"),
     ("TeamBranding", "paper"),
     *(("VmImport", each) for each in ("files", "sizes", "origin")),

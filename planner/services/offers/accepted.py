@@ -53,11 +53,16 @@ def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
     if order is None:
         return None
     is_first = row.is_first or not row.cluster
-    lines = (
-        replace(each, piece=each.piece and replace(each.piece, cluster=""))
-        for each in order.offer.prices or ()
-        if each.group in ("hardware", "licences") and not each.optional
-        if each.quantity.get(order.key)
-        if (each.piece.cluster in ("", row.cluster) if each.piece else is_first)
-    )
-    return Sale(plan, tuple(lines), order.key)
+    included, selected, unconfirmed = [], [], []
+    for index, price in enumerate(order.offer.prices or ()):
+        is_for_cluster = price.piece.cluster in ("", row.cluster) if price.piece else is_first
+        is_goods = price.group in ("hardware", "licences")
+        if not (is_goods and is_for_cluster and price.quantity.get(order.key)):
+            continue
+        if not price.optional:
+            included.append(replace(price, piece=price.piece and replace(price.piece, cluster="")))
+        elif order.reply is None:
+            unconfirmed.append(price)
+        elif index in order.reply.optional_items:
+            selected.append(price)
+    return Sale(plan, tuple(included), order.key, tuple(selected), tuple(unconfirmed))

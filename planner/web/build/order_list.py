@@ -37,6 +37,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "groups": list(by_key((line.group, line) for line in lines if opened.plan.nodes).items()),
         "is_sold": sale is not None,
         "differences": list(sale.differences()) if sale else (),
+        "unconfirmed": sale.unconfirmed_materials if sale else (),
         "uncounted": sum(line.quantity is None for line in lines if line.group != OWNED),
         "has_owned": any(line.group == OWNED for line in lines),
         "not_included": not_included(opened.plan),
