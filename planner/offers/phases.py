@@ -3,6 +3,7 @@
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
+from typing import Literal
 
 from planner.core.plan import Plan
 from planner.offers.clauses import Clause
@@ -11,6 +12,8 @@ from planner.offers.name_keywords import PhaseKind, infer_phase_kinds
 from planner.offers.pieces import buys_hardware
 from planner.offers.schema import Offer, Payment, Phase, Situation
 from planner.offers.stored_texts import clause_of, own_texts
+
+JobKind = Literal["existing_cluster", "migration", "new_cluster"]
 
 
 def _phase(name: Clause, result: Clause, *kinds: PhaseKind, weeks: int | None = None) -> Phase:
@@ -97,6 +100,22 @@ def migrates(offer: Offer, plans: Mapping[str, Plan]) -> bool:
         or any(map(MIGRATION_WORDS.search, _services(offer)))
         or any(map(_promises_migration, offer.phases or ()))
     )
+
+
+def job_kind(offer: Offer, plans: Mapping[str, Plan]) -> JobKind:
+    """Return the kind of job that is offered. Only jobs of one kind take comparable work."""
+    if are_existing(plans):
+        return "existing_cluster"
+    return "migration" if migrates(offer, plans) else "new_cluster"
+
+
+def lacks_days(phase: Phase, key: str) -> bool:
+    """Return whether a phase involves work, but has no days in the option ``key``.
+
+    An entry of 0 days means that the work is free or covered by another price.
+    """
+    is_waiting = phase.kinds == ("delivery",)
+    return not is_waiting and key not in phase.days
 
 
 def with_vm_phase(

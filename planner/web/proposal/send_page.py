@@ -10,6 +10,7 @@ from planner.core.formatting import pluralize
 from planner.documents.proposal.english.migration import wave_schedule
 from planner.documents.proposal.english.summary import title as default_title
 from planner.documents.proposal.english.words import has_cents, money, percent
+from planner.documents.proposal.preparation import missing_days_remarks
 from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review
 from planner.offers.clusters import clusters_of
 from planner.offers.prices import total
@@ -109,6 +110,7 @@ def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
             context["pages"] = preview_pages(proposal.draft)
         if (context["mine"] or is_to_send) and proposal.draft.has_nodes:
             context["commitments"] = default_commitments(proposal.draft)
+            context["missing_days"] = list(missing_days_remarks(proposal.draft.prepared.proposal))
             company = missing_company(proposal.draft, opened.row)
             context["mismatches"] = [*company, *unplanned_migrations(proposal.draft)]
         if (move := proposal.draft.prepared.proposal.offer.migration) and not is_sold:
