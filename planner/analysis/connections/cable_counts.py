@@ -80,8 +80,13 @@ def switch_port_counts(plan: Plan, switch: Switch) -> Mapping[CableKind, int]:
 
 
 def _in_order(counts: Counter[CableKind]) -> dict[CableKind, int]:
-    order = get_args(Purpose)
-    return dict(sorted(counts.items(), key=lambda each: order.index(each[0].purpose)))
+    """Sort the counts by purpose and speed, so that equal switches get the same description."""
+    purposes = get_args(Purpose)
+    kinds = sorted(
+        counts,
+        key=lambda kind: (purposes.index(kind.purpose), kind.medium or "", kind.speed_gbps or 0),
+    )
+    return {kind: counts[kind] for kind in kinds}
 
 
 @once_per_plan

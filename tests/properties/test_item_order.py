@@ -1,0 +1,59 @@
+"""The order of a plan's items changes no quantity in the prices, licenses or order list."""
+
+from collections import Counter
+from dataclasses import fields, is_dataclass, replace
+
+from planner.analysis.capacity.licences import licences
+from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.pieces import owned_pieces, pieces
+from tests.support.clusters import any_cluster, for_any_cluster, seeded
+
+GUESTS = ("Windows Server 2019", "Windows Server 2022", "Debian 12")
+
+
+def shuffled(value, random):
+    """Return a copy of a plan or part in which every list of items is shuffled, at any depth."""
+    if isinstance(value, tuple) and value and is_dataclass(value[0]):
+        return tuple(shuffled(item, random) for item in random.sample(value, len(value)))
+    if is_dataclass(value):
+        names = [field.name for field in fields(value)]
+        return replace(value, **{name: shuffled(getattr(value, name), random) for name in names})
+    return value
+
+
+def with_mixed_guests(plan, random):
+    """Split the VM rows, so that VMs of the same size may differ in the licenses they need."""
+    vms = []
+    for vm in plan.vms:
+        split_count = random.randrange(vm.count)
+        vms.append(replace(vm, count=vm.count - split_count))
+        if split_count:
+            guest_os = random.choice(GUESTS)
+            vms.append(replace(vm, name=f"{vm.name}B", count=split_count, guest_os=guest_os))
+    return replace(plan, vms=tuple(vms))
+
+
+def licenses_by_node(plan):
+    nodes = licences(plan, plan.capacity.node_failures_to_tolerate).nodes
+    return {node.name: node for node in nodes}
+
+
+def order_lines(plan):
+    return Counter(
+        (line.group, line.item, line.piece, frozenset(line.devices), line.quantity)
+        for line in bill_of_materials(plan)
+    )
+
+
+@for_any_cluster(300)
+def test_order_of_items_changes_no_quantity(seed):
+    random = seeded(seed)
+    plan = with_mixed_guests(any_cluster(seed), random)
+
+    reordered = shuffled(plan, random)
+
+    assert reordered != plan
+    assert licenses_by_node(reordered) == licenses_by_node(plan)
+    assert pieces(reordered) == pieces(plan)
+    assert owned_pieces(reordered) == owned_pieces(plan)
+    assert order_lines(reordered) == order_lines(plan)
