@@ -1,0 +1,96 @@
+"""No promise in a proposal contradicts the failure analysis.
+
+A proposal simulates one of each group of identical components. These tests fail every component.
+"""
+
+from dataclasses import replace
+from itertools import permutations
+
+from planner.analysis.failures import Component, simulate_failure
+from planner.analysis.failures.components import components_of
+from planner.analysis.failures.effects import OUTAGE, RANKS
+from planner.analysis.failures.vm_outcomes import SharedResults
+from planner.analysis.placement.drain import drain_node
+from planner.documents.content.document_info import DocumentInfo
+from planner.documents.proposal.failures import SUBJECTS
+from planner.documents.proposal.preparation import prepare
+from planner.offers.clauses import Clause
+from planner.offers.stored_texts import clause_of
+from planner.schema import Requirement
+from tests.support.clusters import any_cluster, for_any_cluster
+from tests.support.offers import TODAY, offer_for
+
+REDUNDANT = ("connection", "switch", "power", "controller", "drive", "server")
+SUBJECTS_BY_MEASURE = {
+    "node_failure": ("server",),
+    "maintenance_failure": ("maintenance",),
+    "redundancy": (*REDUNDANT, "witness"),
+    "component_failure": (*REDUNDANT, "witness", "storage"),
+}
+
+
+def proposal_for(plan):
+    plans = {"A": plan}
+    return prepare(offer_for(plans), plans, DocumentInfo(made_on=TODAY.isoformat())).proposal
+
+
+def simulate_all(plan, *subjects):
+    """Yield the result of every failure that a proposal lists under one of the ``subjects``."""
+    memory = SharedResults(plan)
+    for component in components_of(plan):
+        if SUBJECTS[component.kind] in subjects:
+            yield simulate_failure(plan, (component,), memory=memory)
+    if "maintenance" in subjects:
+        nodes = [Component("node", (node.name,)) for node in plan.nodes]
+        for pair in permutations(nodes, 2):
+            yield simulate_failure(plan, pair, in_order=True, memory=memory)
+
+
+def loses_vms(result):
+    return result.effect == OUTAGE or bool(result.vms_not_placed or result.gone or result.cut_off)
+
+
+def harmful_failures(plan, *subjects):
+    return [result.parts for result in simulate_all(plan, *subjects) if loses_vms(result)]
+
+
+@for_any_cluster(200)
+def test_failure_table_is_never_milder_than_the_analysis(seed):
+    plan = any_cluster(seed)
+    facts = proposal_for(plan).best
+
+    for subject in (*REDUNDANT, "witness", "storage", "maintenance"):
+        row = facts.failure(subject)
+        for result in simulate_all(plan, subject):
+            assert row, result.parts
+            stated = row.outcome
+            assert RANKS[stated.effect] >= RANKS[result.effect], result.parts
+            if loses_vms(result):
+                assert not stated.is_survived or stated.stopped or stated.cut_off, result.parts
+
+
+@for_any_cluster(200)
+def test_summary_and_objectives_hold_in_every_failure(seed):
+    plan = any_cluster(seed)
+    proposal = proposal_for(plan)
+    objectives = {clause_of(goal.goal) for goal in proposal.offer.goals}
+
+    if proposal.best.is_highly_available:
+        assert harmful_failures(plan, *REDUNDANT) == []
+    if Clause.FAILOVER in objectives or proposal.best.has_spare_server:
+        assert harmful_failures(plan, "server") == []
+    if Clause.MAINTENANCE in objectives:
+        assert all(drain_node(plan, node).possible for node in plan.nodes)
+        assert len({node.processor.vendor for node in plan.nodes}) == 1
+
+
+@for_any_cluster(200)
+def test_requirement_is_decided_as_the_analysis_decides_it(seed):
+    requirements = tuple(Requirement(name=name, measure=name) for name in SUBJECTS_BY_MEASURE)
+    plan = replace(any_cluster(seed), requirements=requirements)
+
+    for answered in proposal_for(plan).answers("A"):
+        measure, is_met = answered.requirement.measure, answered.answer.is_met
+        if is_met is not None:
+            harmful = harmful_failures(plan, *SUBJECTS_BY_MEASURE[measure])
+            assert is_met == (not harmful), (measure, harmful)
