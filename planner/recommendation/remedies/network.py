@@ -207,6 +207,8 @@ def _rewirings(plan: Plan, *, isolates_iscsi: bool) -> Iterator[Rewiring]:
 def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     cabling: Option = [unstacked, partial(recabled, "ethernet"), partial(with_partners, "ethernet")]
     yield cabling
+    if all(fault.rule.id == "aggregation.one-card" for fault in faults):
+        yield [_with_private_migration]  # The VMs can then leave a node whose card has failed.
     if plan.nodes and all(node.nics for node in plan.nodes):
         is_shared = any(each.rule.id.startswith(SHARED_ISCSI) for each in faults)
         for step in _rewirings(plan, isolates_iscsi=is_shared):

@@ -62,7 +62,9 @@ def test_lacp_or_static_team_across_unstacked_switches_is_reported(plan, expecte
 
 
 CARD1, CARD2, NO_CARD = {"card": "Slot 1"}, {"card": "Slot 2"}, {"card": None}
-ALONE = Problem(T1, "All members of NIC team “T1” share one network card on HV01 (Slot 1).")
+ALONE = Problem(
+    T1, "All members of NIC team “T1” share one network card on HV01 (Slot 1).", is_minor=True
+)
 
 
 @pytest.mark.parametrize(
