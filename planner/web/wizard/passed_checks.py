@@ -4,9 +4,12 @@ from collections.abc import Iterator
 
 from planner.analysis.capacity.memory import memory_after_failures
 from planner.analysis.connections.storage_paths import certain_paths
+from planner.analysis.failures.connection_failures import (
+    has_redundant_connections,
+    has_redundant_heartbeat,
+)
 from planner.analysis.failures.effects import FAILOVER, RANKS
 from planner.analysis.failures.matrix import failure_matrix
-from planner.analysis.failures.single_points import single_points
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, choice, gib, percent, pluralize
 from planner.core.grouping import common
@@ -104,7 +107,7 @@ def of_networking(report: Report) -> Iterator[str]:
             yield f"iSCSI has dedicated NICs, with {pluralize(paths, 'path')} to the array."
     if _is_known(plan, "hbas", "switches") and _is_redundant(report):
         yield "No single cable, port or switch can cut off a node."
-    elif all(_passed(report, each) for each in ("network.single-cluster-network", "redundancy")):
+    elif _has_second_heartbeat(report):
         yield "The heartbeat can use more than one network."
 
 
@@ -123,7 +126,15 @@ def _is_redundant(report: Report) -> bool:
     return (
         _passed(report, "single_points", "reach", "paths.single-path", "paths.one-switch")
         and all(nic.switch or nic.direct_cable for nic in used)
-        and all(each.part.kind in ("card", "controller") for each in single_points(plan))
+        and has_redundant_connections(plan)
+    )
+
+
+def _has_second_heartbeat(report: Report) -> bool:
+    return (
+        _passed(report, "network.single-cluster-network")
+        and _passed(report, "redundancy")
+        and has_redundant_heartbeat(report.plan)
     )
 
 

@@ -1,0 +1,42 @@
+"""Checks whether the nodes stay connected when any one port or switch fails.
+
+No VMs are placed, so this is fast enough to run while the user types.
+"""
+
+from collections.abc import Iterator
+
+from planner.analysis.failures.assessment import possible_impacts
+from planner.analysis.failures.components import components_of
+from planner.analysis.failures.failed_components import failed_components
+from planner.analysis.failures.impact import Impact
+from planner.analysis.failures.single_points import identically_cabled
+from planner.analysis.failures.vm_outcomes import SharedResults
+from planner.core.plan import Plan
+
+
+def has_redundant_connections(plan: Plan) -> bool:
+    """Return whether all nodes keep their storage and networks without any one port or switch."""
+    for impact in _impacts(plan, "nic", "hba", "switch"):
+        loses_storage = impact.data or impact.far or impact.rerouted or impact.offer.far
+        loses_network = impact.unmanaged or impact.offer.cut
+        if _loses_a_node(impact) or loses_storage or loses_network:
+            return False
+    return True
+
+
+def has_redundant_heartbeat(plan: Plan) -> bool:
+    """Return whether all nodes stay in the cluster without any one NIC."""
+    return not any(map(_loses_a_node, _impacts(plan, "nic")))
+
+
+def _loses_a_node(impact: Impact) -> bool:
+    return len(impact.now.running) < len(impact.plan.nodes)
+
+
+def _impacts(plan: Plan, *kinds: str) -> Iterator[Impact]:
+    """Fail each switch or port of these kinds, taking one of each group of identical nodes."""
+    shared = SharedResults(plan)
+    examples = {nodes[0].name for nodes in identically_cabled(plan)}
+    for part in components_of(plan):
+        if part.kind in kinds and (part.kind == "switch" or part.names[0] in examples):
+            yield from possible_impacts(plan, [part], failed_components(plan, [part]), shared)
