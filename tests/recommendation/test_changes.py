@@ -185,3 +185,11 @@ def test_team_with_one_member_is_assigned_one_port():
     team = Need(ports[:1], speed_gbps=10, has_rdma=None, is_team=True, cards=1)
 
     assert assign((team,), ports) == {"NIC1": "NIC1"}
+
+
+def test_memory_purchase_counts_one_kit_for_each_node():
+    plan = quick_start({"nodes": 4, "server": "2 x 24 cores, 192 GB", "vms": "55 x 2/8/60"})
+
+    (change,) = recommend(plan).changes
+
+    assert change.purchases == ((4, "64\u202fGiB memory kit (one kit per node, for HV01 to HV04)"),)

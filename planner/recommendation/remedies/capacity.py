@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 from itertools import dropwhile, islice
 
+from planner.analysis.failures.phrases import names_text
 from planner.core.formatting import and_list, gib
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics
@@ -122,11 +123,16 @@ def _with_memory(size_gib: float, plan: Plan) -> Changed:
         if len(amounts) == 1
         else f"Increase the memory of {nodes} to {gib(size_gib)}",
         (f"Check in the vendor's population rules which modules give a total of {gib(size_gib)}.",),
-        tuple(
-            Purchase(len(names), f"{gib(amount)} of memory for {nodes_text(plan, names)}")
-            for amount, names in amounts.items()
-        ),
+        tuple(_memory_kits(amount, names) for amount, names in amounts.items()),
         tuple(("nodes", name) for name in added),
+    )
+
+
+def _memory_kits(size_gib: float, nodes: Sequence[str]) -> Purchase:
+    if len(nodes) == 1:
+        return Purchase(1, f"{gib(size_gib)} memory kit for {nodes[0]}")
+    return Purchase(
+        len(nodes), f"{gib(size_gib)} memory kit (one kit per node, for {names_text(nodes)})"
     )
 
 
