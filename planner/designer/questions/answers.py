@@ -185,6 +185,7 @@ class Answers:
         read=shared_storage.controllers,
         write=shared_storage.with_controllers,
         check=checks.controllers,
+        is_count=True,
         key="storage",
     )
     standby: bool = question(  # whether the second controller is on standby
@@ -213,7 +214,7 @@ class Answers:
         read=shared_storage.hba_cards,
         write=shared_storage.with_hba_cards,
         check=checks.hba_cards,
-        repeats_after="storage",
+        repeats_after="storage hba_ports",
         key="storage",
     )
     drive_media: str | None = question(

@@ -60,6 +60,7 @@ class Question:
     asks: str = ""  # the fields to design after this answer, even where they are not set
     turn: Turn = Turn.FIRST
     is_designed: bool = False  # not written, but carried out by the stages
+    is_count: bool = False  # counts distinct values, and stays entered when items repeat them
     unmet: Callable[[Plan, Answers], str | None] | None = None  # checks the finished design
     repeats_after: str = ""  # the answers that replace its fields, so that it is written again
     key: str = ""  # in an answer file
@@ -72,7 +73,11 @@ class Question:
         return [(at, value) for at, value in found if value not in UNSET and _is_asked(plan, at)]
 
     def is_assumed(self, plan: Plan) -> bool:
-        return any(is_assumed(plan, *at) for at, _ in self.values(plan, only_first=True))
+        values = self.values(plan, only_first=True)
+        if not self.is_count:
+            return any(is_assumed(plan, *at) for at, _ in values)
+        entered = {value for at, value in values if not is_assumed(plan, *at)}
+        return any(value not in entered for _, value in values)
 
     def read_from(self, plan: Plan) -> Any:
         """Return the plan's answer. An assumed value is none, unless it is the ``usual`` one."""

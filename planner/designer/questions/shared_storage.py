@@ -167,8 +167,14 @@ def with_hba_ports(plan: Plan, answers: Answers) -> Plan:
         for index in range(len(ports), number):
             new = new_hba(hbas, index, kind)
             like = copy_as(ports[index % len(ports)], new.name) if ports else new
+            card = like.card if answers.hba_cards == hba_cards(plan) else new.card
             hbas += (
-                replace(like, card=new.card, port=None, switch=like.switch if ports[1:] else None),
+                replace(
+                    like,
+                    card=card or new.card,
+                    port=None,
+                    switch=like.switch if ports[1:] else None,
+                ),
             )
         return tuple(each for each in hbas if each not in ports[number:])
 

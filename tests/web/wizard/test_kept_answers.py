@@ -1,0 +1,27 @@
+"""One answer on a step leaves the others as they were entered."""
+
+import pytest
+
+from planner.designer.answering import answers_of
+from planner.services.plans.stored_plan import snapshot
+from planner.sizing import quick_start
+from tests.web.wizard.pages import open_step
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.mark.parametrize("storage", ["FC", "SAS"])
+def test_more_hba_ports_stay_on_the_one_card_that_was_entered(web, store, storage):
+    row = store(quick_start({"nodes": 2, "storage": f"{storage}, 2 HBA ports, 1 HBA card"}))
+
+    plan = snapshot(open_step(web, row, "storage").apply(hba_ports="4").row)
+
+    assert (answers_of(plan).hba_ports, answers_of(plan).hba_cards) == (4, 1)
+
+
+def test_number_of_controllers_stays_entered_when_direct_cables_add_ports(web, store):
+    row = store(quick_start({"nodes": 3, "storage": "iSCSI, 2 controllers"}))
+
+    plan = snapshot(open_step(web, row, "storage").apply(storage_cabling="direct").row)
+
+    assert answers_of(plan).controllers == 2
