@@ -92,9 +92,12 @@ def _prefix(plan: Plan) -> str:
     return "VMStore" if plan.storage.type == "smb" else "CSV"
 
 
-@stage(LOAD, PLACES, "storage/type storage/volumes/*/purpose", writes=PLACES)
+@stage(LOAD, PLACES, "capacity storage/type storage/volumes/*/purpose", writes=PLACES)
 def vm_places(plan: Plan, edit: Edit) -> Plan:
-    """Give new VMs a volume. The others move only to even out the volumes."""
+    """Give new VMs a volume. The others move only to even out the volumes.
+
+    They also move if the storage would otherwise get other sizes than in a new plan.
+    """
     volumes = shared_volumes(plan)
     if not (volumes and completes_vms(plan, edit)):
         return plan
@@ -110,14 +113,15 @@ def vm_places(plan: Plan, edit: Edit) -> Plan:
     added = (("storage", "volumes", each.name) for each in volumes)
     is_fresh |= any(not edit.former(*at) and edit.is_open(*at, "size_gib") for at in added)
     placed, loads = _placed(plan, edit, vms, free if is_fresh else lost)
-    if (
-        not is_fresh
-        and edit.changed(plan, LOAD)
-        and max(loads) > SIMILAR_LOAD * sum(loads) / len(loads)
-    ):
-        even, even_loads = _placed(plan, edit, vms, free)
-        placed = even if max(loads) > SIMILAR_LOAD * max(even_loads) else placed
-    return with_value(plan, "vms", placed)
+    kept = with_value(plan, "vms", placed)
+    if is_fresh or lost == free or not edit.changed(plan, f"{LOAD} capacity"):
+        return kept
+    spread_vms, spread_loads = _placed(plan, edit, vms, free)
+    spread = with_value(plan, "vms", spread_vms)
+    is_uneven = edit.changed(plan, LOAD) and max(loads) > SIMILAR_LOAD * max(spread_loads)
+    if is_uneven or capacity.run(kept, edit).storage != capacity.run(spread, edit).storage:
+        return spread
+    return kept
 
 
 def _with_disks_together(vm: Vm, edit: Edit) -> Vm:
