@@ -1,6 +1,8 @@
 """Identifies an array's standby controller, which serves no I/O until the active one fails."""
 
-from planner.core.array_types import is_equallogic_or_nimble
+from dataclasses import replace
+
+from planner.core.array_types import has_port_failover, is_equallogic_or_nimble
 from planner.core.grouping import by_key
 from planner.schema import ArrayPort, StorageArray
 
@@ -30,6 +32,29 @@ def dormant_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
     return tuple(
         port for port in standby_ports(array) if any(_inherits(port, each) for each in active)
     )
+
+
+def with_expected_standby(array: StorageArray) -> StorageArray:
+    """Return the array with its second controller on standby, if its family always works so.
+
+    Unlike ``standby_ports``, this does not go by the addresses, so it can be used to suggest them.
+    """
+    controllers = sorted(_ports_by_controller(array))
+    is_open = array.standby_controller is None and not standby_ports(array)
+    if is_open and len(controllers) == 2 and is_equallogic_or_nimble(array):
+        return replace(array, standby_controller=controllers[1])
+    return array
+
+
+def twin_ports(array: StorageArray) -> dict[ArrayPort, ArrayPort]:
+    """Map each standby port to the active port that it replaces after a link loss, if it does."""
+    if not has_port_failover(array):
+        return {}
+    return dict(zip(_by_name(standby_ports(array)), _by_name(active_ports(array)), strict=False))
+
+
+def _by_name(ports: tuple[ArrayPort, ...]) -> list[ArrayPort]:
+    return sorted(ports, key=lambda port: port.name.casefold())
 
 
 def _inherits(standby: ArrayPort, active: ArrayPort) -> bool:

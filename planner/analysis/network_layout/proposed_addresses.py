@@ -22,7 +22,7 @@ from planner.core.caching import once_per_plan
 from planner.core.parts import map_parts
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at, replace_at
-from planner.core.standby import dormant_ports
+from planner.core.standby import dormant_ports, with_expected_standby
 from planner.schema import Hba, Interface
 
 ENDS = ("nodes/*/interfaces/*", "storage/arrays/*/ports/*", "cluster/addresses/*")
@@ -187,7 +187,8 @@ def _ports(plan: Plan) -> Iterator[_Series]:
     found = {name: _Series(subnet, start) for name, subnet in _subnets(plan).items()}
     seen = Counter[str]()
     for number, array in enumerate(plan.storage.arrays):
-        dormant = dormant_ports(array) if array.standby_controller else ()
+        is_unnumbered = not any(port.address for port in array.ports)
+        dormant = dormant_ports(with_expected_standby(array) if is_unnumbered else array)
         for index, port in enumerate(array.ports):
             network = (port.network or "").casefold()
             if network in found and port not in dormant:

@@ -194,7 +194,7 @@ class Answers:
         write=shared_storage.with_standby,
         check=checks.standby,
         asks=f"{ARRAY_PORTS}/address",
-        repeats_after="storage storage_cabling controllers",
+        repeats_after="storage storage_cabling controllers array_vendor array_model",
         key="storage",
     )
     single_subnet: bool | None = question(

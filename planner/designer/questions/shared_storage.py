@@ -9,6 +9,7 @@ from string import ascii_uppercase
 from typing import TYPE_CHECKING, Any
 
 from planner.analysis.network_layout.cables import port_groups
+from planner.core.array_types import is_equallogic_or_nimble
 from planner.core.copies import copy_as
 from planner.core.name_series import extend_names
 from planner.core.parts import Names, map_parts, with_value
@@ -18,6 +19,7 @@ from planner.core.standby import dormant_ports, standby_ports
 from planner.designer.assumptions import assume_changes, assume_fields
 from planner.designer.edit import Edit, run_stages
 from planner.designer.questions.certification import HARDWARE, with_model
+from planner.designer.questions.question import AnswersError
 from planner.designer.stages import storage
 from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, SIDES, new_hba
 from planner.designer.wiring import without_idle_storage_networks
@@ -134,6 +136,13 @@ def with_standby(plan: Plan, answers: Answers) -> Plan:
     def change(_: Names, array: StorageArray) -> StorageArray:
         if answers.standby and standby_ports(array):
             return array
+        is_switched = answers.storage_cabling != "direct"
+        if is_equallogic_or_nimble(array) and dormant_ports(array) and is_switched:
+            message = (
+                "This array model always has one controller on standby. Select that option, or "
+                "change the model."
+            )
+            raise AnswersError("standby", message)
         names = list(dict.fromkeys(port.controller for port in array.ports))
         dormant = dormant_ports(array)  # They get addresses of their own.
         ports = tuple(replace(e, address=None) if e in dormant else e for e in array.ports)

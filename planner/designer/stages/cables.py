@@ -18,14 +18,17 @@ from planner.analysis.network_layout.cables import (
     switches_of,
     with_cables,
 )
+from planner.core.array_types import has_one_port_per_controller, has_port_failover
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
 from planner.core.ownership import added_controllers
 from planner.core.parts import Names, map_parts, parts_at, with_value
 from planner.core.plan import Plan
+from planner.core.standby import twin_ports, with_expected_standby
 from planner.designer.edit import Edit, stage
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stages.storage import (
+    ARRAY_MODEL,
     IN_FABRIC,
     SIDES,
     has_direct_hbas,
@@ -105,6 +108,7 @@ def _switches_for(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> Seque
 @stage(
     f"storage/type networks/*/purposes {HBAS}/direct_cable {NICS}/direct_cable",
     f"{ARRAY_PORTS}/network",
+    ARRAY_MODEL,
     writes=f"{ARRAY_PORTS}/network",
 )
 def array_ports(plan: Plan, edit: Edit) -> Plan:
@@ -135,15 +139,24 @@ def array_ports(plan: Plan, edit: Edit) -> Plan:
     return with_array_ports(new, set(networks)) if is_open and not has_direct_nics(plan) else new
 
 
-def _paths(plan: Plan) -> tuple[int, ...]:
-    """Return the number of storage networks, or the numbers of direct cables and controllers."""
+def _paths(plan: Plan) -> dict[str, int]:
+    """Return the numbers that decide which ports the array needs. With fabrics, there are none."""
     networks = len(plan.networks_for(plan.storage.type or ""))
     controllers = len({port.controller for _, port in parts_at(plan, ARRAY_PORTS)})
     if plan.storage.type == "sas" or has_direct_hbas(plan):
-        return len(parts_at(plan, HBAS)), controllers
+        return {"cables": len(parts_at(plan, HBAS)), "controllers": controllers}
     if has_direct_nics(plan):
-        return networks, controllers
-    return (networks,) if plan.storage.type in STORAGE else ()
+        return {"cables": networks, "controllers": controllers}
+    if plan.storage.type in STORAGE:
+        return {"networks": networks, "ports_per_network": _ports_per_network(plan)}
+    return {}
+
+
+def _ports_per_network(plan: Plan) -> int:
+    """Return the number of ports that a controller has on each switched storage network."""
+    has_several_networks = len(plan.networks_for(plan.storage.type or "")) > 1
+    has_one_port = any(map(has_one_port_per_controller, plan.storage.arrays))
+    return 1 if has_several_networks or has_one_port else len(SIDES)
 
 
 def _usual_ports(plan: Plan, array: StorageArray) -> Iterator[ArrayPort]:
@@ -154,7 +167,7 @@ def _usual_ports(plan: Plan, array: StorageArray) -> Iterator[ArrayPort]:
         if has_direct_nics(plan):
             own = networks[index :: len(controllers)] or [None]
         elif networks:
-            own = networks if networks[1:] else networks * len(SIDES)
+            own = networks * _ports_per_network(plan)
         else:
             cables = ceil(len(parts_at(plan, HBAS)) / len(controllers)) if _paths(plan) else 0
             cables = min(cables, MAX_SAS_PORTS) if plan.storage.type == "sas" else cables
@@ -191,6 +204,7 @@ def _extended_ports(
 @stage(
     SWITCHES,
     f"switches/* storage/type {ARRAY_PORTS}/network",
+    ARRAY_MODEL,
     writes=f"{HBAS}/switch {ARRAY_PORTS}/switch",
 )
 def storage_cables(plan: Plan, edit: Edit) -> Plan:
@@ -200,6 +214,8 @@ def storage_cables(plan: Plan, edit: Edit) -> Plan:
     has_second = len(switch_names(edit.before, "fibre_channel")) == 1 < len(fabrics)
     if fabrics and (has_second or was.isdisjoint(now)):
         plan = unplugged(unplugged(plan, edit, HBAS), edit, ARRAY_PORTS)
+    if _has_port_failover(plan) != _has_port_failover(edit.before):
+        plan = unplugged(plan, edit, ARRAY_PORTS)
 
     def options(owner: Any, port: Hba | ArrayPort) -> list[str]:
         if port.network:
@@ -227,6 +243,24 @@ def storage_cables(plan: Plan, edit: Edit) -> Plan:
 
     new = map_parts(plan, "nodes/*", partial(cabled, "hbas"))
     return map_parts(new, "storage/arrays/*", partial(cabled, "ports"))
+
+
+def _has_port_failover(plan: Plan) -> bool:
+    return any(map(has_port_failover, plan.storage.arrays))
+
+
+@stage(f"{ARRAY_PORTS}/switch", ARRAY_MODEL)
+def twin_cables(plan: Plan, edit: Edit) -> Plan:
+    """Cable each standby port to another switch than the active port that it can replace."""
+
+    def cabled(at: Names, port: ArrayPort) -> ArrayPort:
+        active = twin_ports(with_expected_standby(plan.array_by_name[at[2].casefold()])).get(port)
+        if active is None or active.switch != port.switch or edit.is_entered(*at, "switch_port"):
+            return port
+        others = (name for name in switches_of(plan, port.network) if name != active.switch)
+        return edit.suggested(at, port, {"switch": next(others, port.switch)})
+
+    return map_parts(plan, ARRAY_PORTS, cabled)
 
 
 @stage(f"{HBAS}/kind {HBAS}/direct_cable {ARRAY_PORTS}/name storage/arrays/*/name")
@@ -316,4 +350,12 @@ def switch_ports(plan: Plan, edit: Edit) -> Plan:
     return plan
 
 
-STAGES = (nic_cables, array_ports, storage_cables, direct_hbas, direct_nics, switch_ports)
+STAGES = (
+    nic_cables,
+    array_ports,
+    storage_cables,
+    twin_cables,
+    direct_hbas,
+    direct_nics,
+    switch_ports,
+)

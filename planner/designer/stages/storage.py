@@ -17,6 +17,7 @@ from planner.schema.fields import Version
 from planner.sizing.pool import NVME
 
 POOL = "storage_spaces_direct"
+ARRAY_MODEL = "storage/arrays/*/vendor storage/arrays/*/model"
 BLOCK_STORAGE = ("iscsi", "fibre_channel", "sas")
 IN_FABRIC = ("fibre_channel", "fcoe")  # kinds of HBA
 SIDES = ("A", "B")  # of the controllers, the fabrics and the Ethernet switches

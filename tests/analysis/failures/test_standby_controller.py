@@ -136,3 +136,11 @@ def test_build_has_a_step_for_the_timers_only_with_a_standby_controller(design):
     steps = by_key(with_first_controller_on_standby(design))
 
     assert steps.keys() - by_key(DESIGNS[design]()).keys() == {"set-storage-timers"}
+
+
+def test_twin_port_on_the_other_switch_makes_up_for_an_active_controller_on_one_switch():
+    plan = with_standby(model="EqualLogic PS6110XV")
+    plan = edited(plan, f"{PORTS}/CM0-eth1", switch="SAN-1")
+
+    assert fail(plan, "switch:SAN-1").label == "unnoticed"
+    assert list(array_on_one_switch(plan)) == []

@@ -3,9 +3,11 @@
 from collections.abc import Iterator
 
 from planner.analysis.connections.storage_paths import cabled_paths, independent_ports
+from planner.core.array_types import is_equallogic_or_nimble
+from planner.core.assumptions import is_assumed
 from planner.core.formatting import join_names
 from planner.core.plan import Plan, path
-from planner.core.standby import standby_ports
+from planner.core.standby import standby_ports, with_expected_standby
 from planner.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.rules.facts import source
 
@@ -83,5 +85,36 @@ def single_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
             message = (
                 f"{join_names(nodes)} can reach the active controller of {array.name} through "
                 "only one port."
+            )
+            yield Problem(array_subject(array), message)
+
+
+@rule(
+    Level.RISK,
+    title="Suggested addresses on a standby controller",
+    why=(
+        "The standby ports of this array family have no addresses of their own, so the planned "
+        "iSCSI sessions to them cannot be opened."
+    ),
+    remedy="On the wizard's Storage step, select two controllers with one on standby.",
+    source=source("DERIVED"),
+    facts=("STO-ISCSI-20",),
+    applies=lambda plan: any(map(is_equallogic_or_nimble, plan.arrays_of("iscsi"))),
+)
+def assumed_addresses(plan: Plan) -> Iterator[Problem | Unknown]:
+    """Report each array whose second controller counts as active only by its assumed addresses."""
+    for array in plan.arrays_of("iscsi"):
+        if standby_ports(array):
+            continue
+        at = ("storage", "arrays", array.name, "ports")
+        names = [
+            port.name
+            for port in standby_ports(with_expected_standby(array))
+            if port.switch and port.address and is_assumed(plan, *at, port.name, "address")
+        ]
+        if names:
+            message = (
+                f"The plan suggests addresses for the standby controller of {array.name} "
+                f"({join_names(names)})."
             )
             yield Problem(array_subject(array), message)
