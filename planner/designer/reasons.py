@@ -383,6 +383,12 @@ ROWS: tuple[tuple[str, str, Sort, str], ...] = (
         "A second controller protects against a controller failure.",
     ),
     (
+        "storage/arrays/*/ports/*",
+        "switch_port",
+        "design",
+        "The array uses the first free ports on each switch.",
+    ),
+    (
         "storage/volumes/*",
         "name array size_gib purpose",
         "design",

@@ -1,55 +1,47 @@
 """Completes a changed plan, and checks that it can be saved with the user's names intact."""
 
-from collections import defaultdict
-from typing import Any
+from collections.abc import Iterable
+from functools import partial
 
 from planner.analysis.network_layout.proposed_addresses import with_addresses
 from planner.core.assumptions import is_assumed
-from planner.core.name_series import next_name
-from planner.core.parts import Names, PartIndex, changes, map_parts, names_at, parts_at
+from planner.core.parts import PartIndex, changes, names_at
 from planner.core.plan import Plan
 from planner.core.positions import Place, part_at
 from planner.core.references import reference_faults
 from planner.designer.design import as_entered
-from planner.designer.stages.cables import PORTS
 from planner.plan_json import MAX_NUMBER
+from planner.recommendation.switch_ports import with_switch_ports
+from planner.schema import Interface
 
 KEPT_FIELDS = ("name", "address", "subnet", "vlan", "domain")
 
 
-def completed(before: Plan, after: Plan) -> Plan:
-    """Record a change as entered, and give addresses and switch ports to whatever it added."""
-    former, plan = PartIndex(before), as_entered(before, after)
+def completed(today: Plan, before: Plan, after: Plan) -> Plan:
+    """Record a change as entered, and give addresses and switch ports to whatever it added.
 
-    def is_new(place: Place) -> bool:
-        *at, field = names_at(plan, place)
-        return field == "address" and former[*at, "network"] != part_at(plan, place[:-1]).network
+    ``today`` is the cluster without any of the changes, and ``before`` is that without this one.
+    """
+    plan = as_entered(before, after)
+    plan = with_addresses(plan, partial(_is_new_address, PartIndex(before), plan))
+    return with_switch_ports(today, plan)
 
-    return _with_switch_ports(with_addresses(plan, is_new), former)
+
+def _is_new_address(former: PartIndex, plan: Plan, place: Place) -> bool:
+    """Return whether an empty address field belongs to a connection that a change has added."""
+    *at, field = names_at(plan, place)
+    if field != "address":
+        return False
+    network = part_at(plan, place[:-1]).network
+    if "interfaces" not in place:
+        return bool(former[*at, "network"] != network)
+    # A node can be on one network several times, so its connections are counted.
+    up_to_this_one = part_at(plan, place[:-2])[: int(place[-2]) + 1]
+    return _count_on(network, up_to_this_one) > _count_on(network, former[tuple(at[:-1])] or ())
 
 
-def _with_switch_ports(plan: Plan, former: PartIndex) -> Plan:
-    taken: defaultdict[str | None, list[str]] = defaultdict(list)
-    for _, port in (each for pattern in PORTS for each in parts_at(plan, pattern)):
-        taken[port.switch] += filter(None, [port.switch and port.switch_port])
-    if not any(taken.values()):  # The plan does not record switch ports.
-        return plan
-    for node in plan.nodes:
-        taken[node.management_switch] += filter(None, [node.management_switch_port])
-    now = PartIndex(plan)
-
-    def numbered(at: Names, port: str | None) -> Any:
-        switch = now[*at[:-1], "switch"]
-        is_moved = switch != former[*at[:-1], "switch"] and at[0] == "nodes"
-        if port or not switch or not (is_moved or former[at]):
-            return port
-        used = taken[switch]
-        used.append(next_name(used[0] if used else "0", used))
-        return used[-1]
-
-    for pattern in PORTS:
-        plan = map_parts(plan, f"{pattern}/switch_port", numbered)
-    return plan
+def _count_on(network: str, interfaces: Iterable[Interface]) -> int:
+    return sum(interface.network == network for interface in interfaces)
 
 
 def keeps_identity(before: Plan, after: Plan) -> bool:

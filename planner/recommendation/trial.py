@@ -29,6 +29,7 @@ class Trial:
     check: Callable[[Plan], Report]
     inherited: frozenset[FaultKey] | None = None
     changes: dict[Step, Change] = field(default_factory=dict)
+    today: Plan | None = None  # the plan before all steps, once there are any
     _next: dict[Step, Trial] = field(default_factory=dict)
 
     def after(self, steps: Iterable[Step]) -> Trial:
@@ -47,10 +48,11 @@ class Trial:
     def _after(self, step: Step) -> Trial:
         if (changed := step(self.plan)) is None:
             return self
-        plan = with_purchases_marked(self.plan, completed(self.plan, changed[0]))
+        today = self.today or self.plan
+        plan = with_purchases_marked(self.plan, completed(today, self.plan, changed[0]))
         changes = {**self.changes, step: changed[1]}
         sized = {key: each.sized_for(plan) for key, each in changes.items()}
-        return Trial(plan, self.check, self._accepted, sized)
+        return Trial(plan, self.check, self._accepted, sized, today)
 
     @cached_property
     def report(self) -> Report:

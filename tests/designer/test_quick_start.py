@@ -55,13 +55,14 @@ def test_every_value_in_generated_plan_comes_from_answer_or_is_marked_as_assumed
 
 def test_every_field_that_quick_start_can_assume_is_assumed_in_some_sample_plan(plans):
     in_stored_plans = {"switches/*/rack"}
+    after_recommended_changes = {"storage/arrays/*/ports/*/switch_port"}
     parity = default_answers(
         nodes=2, storage="storage_spaces_direct", drives=(5, 3576), domain_controllers="none"
     )
     samples = (*plans.values(), derive(default_answers()), derive(parity))
     assert {each.field for plan in samples for each in plan.assumed} == set(
         REASONS
-    ) - in_stored_plans
+    ) - in_stored_plans - after_recommended_changes
 
 
 def test_answered_values_are_not_marked_as_assumed():

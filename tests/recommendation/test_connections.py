@@ -1,0 +1,34 @@
+"""The switch ports and addresses of the connections that a recommended change adds or moves."""
+
+from planner.recommendation import recommend
+from planner.rules import check
+from planner.sizing import quick_start
+from tests.support.switch_ports import assert_switch_ports_are_respected
+
+
+def test_new_cables_avoid_the_switch_ports_that_the_changes_will_free():
+    plan = quick_start(
+        {
+            "nodes": 3,
+            "cards": {"LOM": "2 x 1", "Riser": "2 x 10"},
+            "ports": {"NIC1": "management, VMs", "NIC2": "heartbeat", "NIC4": "iSCSI"},
+            "switches": 1,
+        }
+    )
+
+    recommendation = recommend(plan)
+
+    assert {change.key for change in recommendation.changes} == {"ports", "switch"}
+    for keys in (["ports", "switch"], ["ports"], ["switch"]):
+        assert_switch_ports_are_respected(plan, recommendation.select(keys).plan)
+
+
+def test_second_port_on_the_same_iscsi_network_gets_an_address():
+    ports = {"NIC1, NIC2": "management, VMs, heartbeat, live migration", "NIC4": "iSCSI"}
+    plan = quick_start({"nodes": 2, "storage": "iSCSI, one subnet", "ports": ports})
+
+    changed = recommend(plan).plan
+
+    addresses = {end.interface.address for end in changed.connections_by_network["iscsi"]}
+    assert len(addresses - {None}) == 4
+    assert check(changed, stage="proposal").verdict == "supported"
