@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import inf
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from planner.analysis.network_layout import Variant
 from planner.analysis.network_layout.addresses import with_migration_networks
@@ -17,8 +17,10 @@ from planner.core.parts import Names, changes, map_parts, parts_at, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references, without_broken_references
 from planner.designer.edit import Edit
+from planner.designer.mixed_speeds import wired_on_fast_ports, with_heartbeat_on_slow_port
 from planner.designer.nic_cards import nic_kind
 from planner.designer.port_layout import Wiring, wired
+from planner.designer.teaming import usual_teaming, with_teaming
 from planner.schema import Interface, Network, Nic, Node
 
 # The networks for this traffic exist only because of the layout, so a new layout may replace them.
@@ -29,10 +31,14 @@ VM_NETWORK = "VM"
 
 
 class Layout(NamedTuple):
-    """A kind of layout. With a VM network, the VMs do not share their NICs with management."""
+    """A kind of layout. With a VM network, the VMs do not share their NICs with management.
+
+    ``slow_ports`` says what the ports below 10 Gbit/s may carry.
+    """
 
     variant: Variant
     has_vm_network: bool = False
+    slow_ports: Literal["anything", "heartbeat", "nothing"] = "anything"
 
 
 def role_of(network: Network, plan: Plan) -> str | None:
@@ -86,9 +92,17 @@ def extended(plan: Plan, edit: Edit) -> Plan:
 def laid_out(plan: Plan, edit: Edit, layout: Layout) -> Plan | None:
     """Return the plan in a new layout, with the names and numbers of whatever it still needs."""
     plan = _without_host_switches(plan, edit)
-    new = suggest_wiring(_unwired(plan, edit, has_vm_network=layout.has_vm_network), layout.variant)
+    unwired = _unwired(plan, edit, has_vm_network=layout.has_vm_network)
+    if layout.slow_ports == "anything":
+        new = suggest_wiring(unwired, layout.variant)
+    else:
+        new = wired_on_fast_ports(unwired, layout.variant)
     if new is None:
         return None
+    if new.teams and usual_teaming(new) == "set":  # The wizard shows one kind for all teams.
+        new = with_teaming(new, "set")
+    if layout.slow_ports == "heartbeat":
+        new = with_heartbeat_on_slow_port(new)
     new = _with_former_teams(
         _with_former_networks(new, plan, edit, keeps_idle=not edit.is_answered("ports")), plan, edit
     )

@@ -15,6 +15,7 @@ from planner.core.references import reference_faults
 from planner.core.renaming import without_broken_references
 from planner.designer.chosen_layout import chosen_layout, follows_choices, wants_direct_nics
 from planner.designer.edit import Edit, run_stages, stage
+from planner.designer.mixed_speeds import slow_ports
 from planner.designer.nic_cards import (
     MAX_NICS,
     USUAL_NIC_PORTS,
@@ -207,13 +208,24 @@ def _sample(plan: Plan) -> Plan:
     )
 
 
+def _layouts_to_try(sample: Plan, chosen: str | None) -> list[Layout]:
+    """Return the layouts that may suit the ports. Of two equally good ones, the first is used."""
+    converged, separate = Layout("converged"), Layout("separate")
+    for_vms = Layout("separate", has_vm_network=True)
+    if chosen:
+        return [converged if chosen == "team" else separate]
+    slow_count = len(slow_ports(sample))
+    if not slow_count:
+        return [converged, separate, for_vms]
+    layouts = [separate, converged, for_vms]
+    if len(slots(sample)) - slow_count >= MIN_NICS:
+        layouts.append(Layout("converged", slow_ports="nothing"))
+        layouts.append(Layout("converged", slow_ports="heartbeat"))
+    return layouts
+
+
 @lru_cache(maxsize=KEPT_LAYOUTS)
 def _best_layout(sample: Plan, chosen: str | None) -> Best:
-    layouts = [Layout("converged"), Layout("separate"), Layout("separate", has_vm_network=True)]
-    if chosen:
-        layouts = [layouts[chosen != "team"]]
-    elif any((nic.speed_gbps or 0) < FAST_GBPS for nic in sample.nodes[0].nics):
-        layouts[:2] = layouts[1::-1]
     empty = Plan(title="", environment=sample.environment, windows_server=sample.windows_server)
     edit = Edit(empty, empty, is_first=True)
     plan = run_stages(
@@ -223,7 +235,7 @@ def _best_layout(sample: Plan, chosen: str | None) -> Best:
     )
     later = (*switches.STAGES, *cables.STAGES, *addresses.STAGES, *settings.STAGES)
     tried: dict[Plan, tuple[tuple[float, ...], Layout]] = {}
-    for layout in layouts:
+    for layout in _layouts_to_try(sample, chosen):
         if (wired := laid_out(plan, edit, layout) or plan) not in tried:
             tried[wired] = _weakness(run_stages(later, wired, edit)), layout
         if not any(tried[wired][0]):
@@ -262,7 +274,7 @@ def _weakness(plan: Plan) -> tuple[float, ...]:
         levels[Level.RISK],
         levels[Level.UNKNOWN],
         fastest - min(to_storage, default=fastest),
-        sum(speed < enough for speed in to_vms),
+        any(speed < enough for speed in to_vms),
         levels[Level.ADVICE],
         sum(nic.switch is None for nic in nics),
     )

@@ -1,0 +1,44 @@
+"""Layouts for servers with gigabit ports beside faster ones, with the VMs on the fast ones."""
+
+from dataclasses import replace
+
+from planner.analysis.network_layout import Variant
+from planner.analysis.network_layout.nics import nics_in_use, slots
+from planner.analysis.network_layout.suggestion import suggest_wiring
+from planner.core.parts import Names, map_parts
+from planner.core.plan import Plan
+from planner.designer.port_layout import FAST_GBPS
+from planner.schema import Interface, Nic
+
+
+def slow_ports(plan: Plan) -> list[str]:
+    return [slot.name for slot in slots(plan) if (slot.speed_gbps or 0) < FAST_GBPS]
+
+
+def wired_on_fast_ports(plan: Plan, variant: Variant) -> Plan | None:
+    """Suggest a layout that leaves the slow ports spare, or return None if too few are left."""
+    slow = {name.casefold() for name in slow_ports(plan)}
+
+    def only_fast(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
+        return tuple(nic for nic in nics if nic.name.casefold() not in slow)
+
+    def with_slow(at: Names, fast: tuple[Nic, ...]) -> tuple[Nic, ...]:
+        by_name = {nic.name: nic for nic in fast}
+        return tuple(by_name.get(nic.name, nic) for nic in plan.node_by_name[at[1].casefold()].nics)
+
+    wired = suggest_wiring(map_parts(plan, "nodes/*/nics", only_fast), variant)
+    return wired and map_parts(wired, "nodes/*/nics", with_slow)
+
+
+def with_heartbeat_on_slow_port(plan: Plan) -> Plan:
+    """Move the heartbeat to a spare slow port, so that it does not fail with the fast card."""
+    used = nics_in_use(plan)
+    spare = [name for name in slow_ports(plan) if name.casefold() not in used]
+    heartbeats = [network.name for network in plan.networks if network.purposes == ("cluster",)]
+    if not (spare and heartbeats):
+        return plan
+
+    def moved(_: Names, interface: Interface) -> Interface:
+        return replace(interface, via=spare[0]) if interface.network == heartbeats[0] else interface
+
+    return map_parts(plan, "nodes/*/interfaces/*", moved)
