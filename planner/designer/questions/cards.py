@@ -83,7 +83,7 @@ def card_ports(plan: Plan, wanted: Sequence[Card]) -> list[CardPort]:
         for nic in node.nics
         for key in ("name", "switch", "switch_port", "port", "cable")
     )
-    if not are_in_use and tuple(wanted) != cards(plan):
+    if not are_in_use and not _has_these_cards(plan, wanted):
         return [CardPort(f"NIC{n}", *place) for n, place in enumerate(places, 1)]
     present, names, ports = _present_nics(plan, wanted), [nic.name for nic in node.nics], []
     for row, number in places:
@@ -91,6 +91,17 @@ def card_ports(plan: Plan, wanted: Sequence[Card]) -> list[CardPort]:
             names.append(next_name(f"NIC{len(names)}", names))
         ports.append(CardPort(names[-1] if is_new else present[row][number].name, row, number))
     return sorted(ports, key=lambda port: names.index(port.name))
+
+
+def _has_these_cards(plan: Plan, wanted: Sequence[Card]) -> bool:
+    """Return whether the cards are the plan's own, or only confirm those of a suggested layout."""
+
+    def confirmed(card: Card) -> Card:
+        return card._replace(suggested=frozenset())
+
+    if not plan.nodes[0].interfaces:  # An answer file counts on its ports being numbered in order.
+        return tuple(wanted) == cards(plan)
+    return list(map(confirmed, wanted)) == list(map(confirmed, cards(plan)))
 
 
 def with_cards(plan: Plan, answers: Answers) -> Plan:

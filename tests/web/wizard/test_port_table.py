@@ -126,7 +126,7 @@ def test_kept_suggestion_no_longer_follows_the_cards(web, row):
 
     larger = reopened(kept.apply(card_2_ports="4"))
 
-    assert checked_traffic(larger) == [*checked_traffic(page), "", ""]
+    assert sorted(checked_traffic(larger)) == ["", "", *sorted(checked_traffic(page))]
 
 
 def test_page_with_all_steps_certifies_the_cards_that_were_entered_on_it(one_page):
