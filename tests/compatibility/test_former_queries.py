@@ -65,6 +65,13 @@ def test_former_lookups_work_from_related_models(plans, team, alice, bob):
     assert titles(team.plans.filter(Q(owner=bob) | ~Q(accepted=None))) == "AS"
 
 
+def test_offer_and_its_revisions_lead_to_first_plan(plans):
+    offer = Offer.objects.get()
+
+    assert offer.plan_id == plans["A"].pk
+    assert offer.revisions.filter(offer__plan=plans["A"]).count() == 1
+
+
 def test_former_lookups_sort_plans(plans):
     assert [plan.title for plan in PlanRow.objects.order_by("-owner__email", "title")] == [*"SABC"]
     assert PlanRow.objects.order_by(F("ordered_at").asc(nulls_last=True))[0] == plans["A"]
