@@ -8,6 +8,7 @@ from planner.core.formatting import and_list, gbps, pluralize
 from planner.core.grouping import by_key
 from planner.core.parts import Names, PartIndex, parts_at
 from planner.core.plan import Plan
+from planner.designer.teaming import switches_open_to_vms
 from planner.recommendation.change import nodes_text
 from planner.schema import Nic, Node
 
@@ -62,6 +63,7 @@ def _networks(before: Plan, after: Plan) -> Iterator[str]:
 def _port_uses(before: Plan, old: Node, after: Plan, new: Node) -> Iterator[str]:
     was = {tuple(nic.name for nic in each.nics): each.networks for each in port_groups(before, old)}
     cables = {(nic.name, nic.switch) for nic in old.nics}
+    vm_uplinks = [after.nics_below(new, switch.name)[0] for switch in switches_open_to_vms(after)]
 
     def with_cable(nic: Nic) -> str:
         is_new = nic.switch and after.switches[1:] and (nic.name, nic.switch) not in cables
@@ -71,7 +73,7 @@ def _port_uses(before: Plan, old: Node, after: Plan, new: Node) -> Iterator[str]
     for each in sorted(port_groups(after, new), key=lambda e: (not e.is_for_storage, len(e.nics))):
         names = tuple(nic.name for nic in each.nics)
         if was.get(names) != each.networks:
-            traffic = [*sorted(each.networks), *(["the VMs"] if "vm" in each.purposes else [])]
+            traffic = [*sorted(each.networks), *(["the VMs"] if each.nics in vm_uplinks else [])]
             start = "Team the ports" if names[1:] else "Use the port"
             yield f"{start} {and_list(map(with_cable, each.nics))} for {and_list(traffic)}"
     used = {nic.name for each in port_groups(after, new) for nic in each.nics}
