@@ -41,6 +41,8 @@ def called_otherwise(part, named=False):
         elif value and ((named and key == "name") or ref_of(annotation)):
             many = isinstance(value, tuple)
             changes[key] = tuple(map(turned, value)) if many else turned(value)
+        elif key == "switch_port" and value and not part.switch:  # it names the cable's other end
+            changes[key] = turned(value)
         elif key == "iscsi_initiator" and value:  # it ends in the name of the node
             own = part.name.casefold()
             changes[key] = value.replace(own, turned(own))
