@@ -1,13 +1,8 @@
 """Settings that fix the number of generated test cases and make them deterministic."""
 
 import os
-import pkgutil
-from importlib import import_module
 
 from hypothesis import HealthCheck, settings
-
-import clusterwright
-import planner
 
 EXHAUSTIVE = os.environ.get("TEST_EXHAUSTIVE") == "1"
 REDUCTION_FACTOR = 10
@@ -25,8 +20,8 @@ def count_cases(exhaustive):
 def make_hypothesis_deterministic():
     """Make Hypothesis try the same cases in every run, however busy the machine is.
 
-    A fixed seed is not enough. Hypothesis also draws from the constants in those of our modules
-    that the process has imported, which would depend on the tests that ran before.
+    A fixed seed is enough only up to Hypothesis 6.131.0, which ``pyproject.toml`` pins. Later
+    versions also draw from the constants in our source code, and have no setting to turn that off.
     """
     settings.register_profile(
         "deterministic",
@@ -36,7 +31,3 @@ def make_hypothesis_deterministic():
         suppress_health_check=[HealthCheck.too_slow],
     )
     settings.load_profile("deterministic")
-    for package in (planner, clusterwright):
-        for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
-            if module.name not in ENTRY_POINTS:
-                import_module(module.name)

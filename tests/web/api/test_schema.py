@@ -45,7 +45,10 @@ def test_responses_to_generated_requests_conform_to_openapi_schema(alice, team):
     row = create_plan(team=team, plan=a_plan(a_node()), by=alice)
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
     headers = {"Authorization": f"Bearer {token}", "If-Match": '"1"', "Accept-Encoding": "identity"}
-    schema = schemathesis.openapi.from_wsgi("/api/openapi.json", get_wsgi_application())
+    # With constants from our source code, an unrelated edit would change the requests.
+    config = schemathesis.Config.from_dict({"analysis": {"constants": {"enabled": False}}})
+    application = get_wsgi_application()
+    schema = schemathesis.openapi.from_wsgi("/api/openapi.json", application, config=config)
     assert plan_json.FORMAT in str(schema.raw_schema["components"]["schemas"]["Plan"])
     wrong, asked = [], 0
     operations = [found.ok() for found in schema.get_all_operations()]
