@@ -145,12 +145,11 @@ def test_certification_for_2008_does_not_count_for_2008_r2():
     old = replace(node.certification, windows_server="2008")
     changed = replace(plan, nodes=(replace(node, certification=old), *plan.nodes[1:]))
 
-    report = check(changed)
+    report = check(changed, stage="order")
 
-    assert [(f.level, f.subject) for f in report.findings if f.level == Level.UNSUPPORTED] == [
-        (Level.UNSUPPORTED, "nodes/HV01")
-    ]
-    assert report.verdict == "unsupported"
+    questions = [finding for finding in report.findings if finding.missing == "certification"]
+    assert [question.subject for question in questions] == ["nodes/HV01"]
+    assert report.verdict == "incomplete"
 
 
 def _kind(finding):
