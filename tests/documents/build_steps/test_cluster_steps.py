@@ -112,6 +112,15 @@ def test_rolling_upgrade_warns_about_vms_that_cannot_leave_their_node():
     assert "Schedule downtime for Fax" in by_key(replace(plan, vms=(tied,)))["remove-node"].how
 
 
+def test_rolling_upgrade_warns_if_the_processors_limit_the_drain():
+    plan = edited(read("s2d-4node-2022"), "cluster", upgrade_from="2019")
+    first, *others = plan.nodes
+    unknown = replace(first, processor=replace(first.processor, model=None))
+
+    assert "processors" not in by_key(plan)["remove-node"].how
+    assert "processors" in by_key(replace(plan, nodes=(unknown, *others)))["remove-node"].how
+
+
 def test_build_node_script_includes_disaster_recovery_steps():
     recovery = (RecoveryGroup(name="All", method="hyper_v_replica"),)
 
