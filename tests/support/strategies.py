@@ -113,13 +113,18 @@ def houses(draw):
     gets about half of the eligible rules. Any rule may be refused, but only rules that give
     recommendations may be raised or silenced.
     """
-    chance = random.Random(draw(st.integers()))  # noqa: S311 -- rules to try, not a secret
+    seed = draw(st.integers())
+
+    def is_listed(rule, choice):
+        """Decide for each rule separately, so that a new rule does not affect the others."""
+        return random.Random(f"{seed} {choice} {rule.id}").random() < 0.5  # noqa: S311 -- no secret
+
     lists = {
         choice: frozenset(
             rule.id
             for rule in RULES.values()
             if (choice == "refused" or Level.ADVICE in rule.levels.values())
-            and chance.random() < 0.5
+            and is_listed(rule, choice)
         )
         for choice in ("raised", "refused", "silenced")
     }
