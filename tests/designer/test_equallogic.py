@@ -96,3 +96,10 @@ def test_stored_plan_with_assumed_addresses_on_the_standby_controller_is_reporte
 
     assert {rule for rule, _, _ in faults(stored)} == {"standby.assumed-addresses"}
     assert not faults(answered(stored, standby=True))
+
+
+def test_direct_cables_to_the_standby_controller_are_reported():
+    direct = with_array("EqualLogic PS6210", nodes=2, storage_cabling="direct")
+
+    assert {rule for rule, _, _ in faults(direct)} == {"standby.assumed-addresses"}
+    assert not faults(answered(direct, storage_cabling=None, standby=True))

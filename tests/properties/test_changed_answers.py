@@ -16,7 +16,8 @@ from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 CHANGES_PER_CLUSTER = 4
 TABLES = {"vms", "servers", "nics", "cards", "ports", "networks"}
-REPLACING = {"storage", "storage_cabling"}  # Other answers may no longer apply after these.
+# After one of these, other answers may no longer apply. One switch cannot be stacked, for example.
+REPLACING = {"storage", "storage_cabling", "switches"}
 SIZES = (
     "nodes/*/memory_gib",
     "nodes/*/processor/cores_per_socket",
@@ -92,7 +93,8 @@ def changed_back(plan, name, original):
     value = getattr(former, name)
     if name == "vms":  # The wizard asks for the VMs' sizes, but not for their volumes.
         value = tuple(map(with_sizes_of, plan.vms, value))
-    return change_answers(plan, answers.given(**{name: value}))
+    # Some arrays get a standby controller behind switches, which rules out direct cables.
+    return change_answers(plan, answers.given(standby=former.standby, **{name: value}))
 
 
 def with_sizes_of(vm, original):

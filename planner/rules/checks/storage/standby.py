@@ -96,7 +96,10 @@ def single_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
         "The standby ports of this array family have no addresses of their own, so the planned "
         "iSCSI sessions to them cannot be opened."
     ),
-    remedy="On the wizard's Storage step, select two controllers with one on standby.",
+    remedy=(
+        "On the wizard's Storage step, select two controllers with one on standby, and cable them "
+        "through switches."
+    ),
     source=source("DERIVED"),
     facts=("STO-ISCSI-20",),
     applies=lambda plan: any(map(is_equallogic_or_nimble, plan.arrays_of("iscsi"))),
@@ -110,7 +113,7 @@ def assumed_addresses(plan: Plan) -> Iterator[Problem | Unknown]:
         names = [
             port.name
             for port in standby_ports(with_expected_standby(array))
-            if port.switch and port.address and is_assumed(plan, *at, port.name, "address")
+            if port.address and is_assumed(plan, *at, port.name, "address")
         ]
         if names:
             message = (
