@@ -11,12 +11,14 @@ from planner.analysis.failures.components import components_of
 from planner.analysis.failures.effects import OUTAGE, RANKS
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.placement.drain import drain_node
+from planner.core.parts import with_value
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.failures import SUBJECTS
 from planner.documents.proposal.preparation import prepare
 from planner.offers.clauses import Clause
 from planner.offers.stored_texts import clause_of
 from planner.schema import Requirement
+from planner.sizing import quick_start
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.offers import TODAY, offer_for
 
@@ -94,3 +96,11 @@ def test_requirement_is_decided_as_the_analysis_decides_it(seed):
         if is_met is not None:
             harmful = harmful_failures(plan, *SUBJECTS_BY_MEASURE[measure])
             assert is_met == (not harmful), (measure, harmful)
+
+
+def test_hardware_is_not_called_certified_if_the_version_is_not_set():
+    plan = quick_start({"certification": "server certified"})
+    without_version = with_value(plan, "nodes/*/certification/windows_server", None)
+
+    assert proposal_for(plan).best.certified == ("server",)
+    assert proposal_for(without_version).best.certified == ()
