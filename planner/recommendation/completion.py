@@ -1,6 +1,6 @@
 """Completes a changed plan, and checks that it can be saved with the user's names intact."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import partial
 
 from planner.analysis.network_layout.proposed_addresses import with_addresses
@@ -17,13 +17,14 @@ from planner.schema import Interface
 KEPT_FIELDS = ("name", "address", "subnet", "vlan", "domain")
 
 
-def completed(today: Plan, before: Plan, after: Plan) -> Plan:
+def completed(before: Plan, after: Plan, *, today: Plan, others: Sequence[Plan]) -> Plan:
     """Record a change as entered, and give addresses and switch ports to whatever it added.
 
     ``today`` is the cluster without any of the changes, and ``before`` is that without this one.
+    ``others`` are the project's other clusters.
     """
     plan = as_entered(before, after)
-    plan = with_addresses(plan, partial(_is_new_address, PartIndex(before), plan))
+    plan = with_addresses(plan, partial(_is_new_address, PartIndex(before), plan), others)
     return with_switch_ports(today, plan)
 
 

@@ -1,6 +1,7 @@
 """Tries each remedy in turn, and then drops the changes that others have made unnecessary."""
 
 from collections import Counter
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import islice
@@ -8,11 +9,11 @@ from itertools import islice
 from planner.core.plan import Plan
 from planner.core.renaming import respell_references
 from planner.recommendation.change import Change, Remedy, Step
-from planner.recommendation.completion import is_storable, keeps_identity
-from planner.recommendation.remedies import REMEDIES
+from planner.recommendation.completion import completed, is_storable, keeps_identity
+from planner.recommendation.remedies import all_remedies
 from planner.recommendation.result import Recommendation
 from planner.recommendation.trial import Trial, fault_key
-from planner.rules import Finding, Level, check
+from planner.rules import Finding, Level, Report, check
 from planner.rules.problems import as_problems, problems
 from planner.rules.stages import Stage
 from planner.rules.team_policy import NO_POLICY, TeamPolicy
@@ -24,29 +25,39 @@ MAX_OPTIONS = 9  # for one remedy
 
 
 def recommend(
-    plan: Plan, policy: TeamPolicy = NO_POLICY, today: str = "", stage: Stage | None = None
+    plan: Plan,
+    policy: TeamPolicy = NO_POLICY,
+    today: str = "",
+    stage: Stage | None = None,
+    others: Sequence[Plan] = (),
 ) -> Recommendation:
     """Return the changes that resolve the plan's blockers, unsupported findings and risks.
 
-    The arguments are those of ``check``.
+    The arguments are those of ``check``, and the project's other clusters, whose node names and
+    addresses are not reused.
     """
-    search = _Search(plan, policy, today, stage)
+    search = _Search(plan, partial(check, policy=policy, today=today, stage=stage), others)
     best = search.without_needless_changes(search.run())
     return Recommendation(search.start.alone(), best, search.explained(best), search.stopped_early)
 
 
 class _Search:
-    def __init__(self, plan: Plan, policy: TeamPolicy, today: str, stage: Stage | None) -> None:
-        checked = partial(check, policy=policy, today=today, stage=stage)
-        self.start = Trial(respell_references(plan), checked)
+    def __init__(
+        self, plan: Plan, checked: Callable[[Plan], Report], others: Sequence[Plan]
+    ) -> None:
+        today = respell_references(plan)
+        self.start = Trial(today, checked, partial(completed, today=today, others=others))
+        self.remedies = all_remedies(others)
         self.checks_left = max(MIN_CHECKS, min(MAX_CHECKS, MAX_CHECKED_VMS // (len(plan.vms) or 1)))
         self.stopped_early = False
         self.resolved: dict[Step, list[Finding]] = {}  # by the option that the step belongs to
 
     def run(self) -> Trial:
         """Use each remedy at most once. One that failed gets another try after other changes."""
-        trial, tried_on = self.start, dict[Remedy, Trial | None].fromkeys(REMEDIES)
-        for remedy in (each for each in REMEDIES * 2 if tried_on.get(each, trial) is not trial):
+        trial, tried_on = self.start, dict[Remedy, Trial | None].fromkeys(self.remedies)
+        for remedy in (
+            each for each in self.remedies * 2 if tried_on.get(each, trial) is not trial
+        ):
             tried_on[remedy] = trial
             if (better := self._best_option(trial, remedy)) is not trial:
                 gone = [each for key, each in trial.faults.items() if key not in better.faults]

@@ -10,7 +10,6 @@ from functools import cached_property
 from planner.core.ownership import with_purchases_marked
 from planner.core.plan import Plan
 from planner.recommendation.change import Change, Step
-from planner.recommendation.completion import completed
 from planner.rules import Finding, Level, Report
 from planner.rules.report import FAULTS
 
@@ -27,9 +26,9 @@ class Trial:
 
     plan: Plan
     check: Callable[[Plan], Report]
+    complete: Callable[[Plan, Plan], Plan]  # takes the plan before and after a step
     inherited: frozenset[FaultKey] | None = None
     changes: dict[Step, Change] = field(default_factory=dict)
-    today: Plan | None = None  # the plan before all steps, once there are any
     _next: dict[Step, Trial] = field(default_factory=dict)
 
     def after(self, steps: Iterable[Step]) -> Trial:
@@ -48,11 +47,10 @@ class Trial:
     def _after(self, step: Step) -> Trial:
         if (changed := step(self.plan)) is None:
             return self
-        today = self.today or self.plan
-        plan = with_purchases_marked(self.plan, completed(today, self.plan, changed[0]))
+        plan = with_purchases_marked(self.plan, self.complete(self.plan, changed[0]))
         changes = {**self.changes, step: changed[1]}
         sized = {key: each.sized_for(plan) for key, each in changes.items()}
-        return Trial(plan, self.check, self._accepted, sized, today)
+        return Trial(plan, self.check, self.complete, self._accepted, sized)
 
     @cached_property
     def report(self) -> Report:

@@ -3,6 +3,10 @@
 Settings come first, because they cost nothing. Nodes are added late, as copies of corrected ones.
 """
 
+from collections.abc import Sequence
+
+from planner.core.plan import Plan
+from planner.recommendation.change import Remedy
 from planner.recommendation.remedies import (
     capacity,
     network,
@@ -12,11 +16,13 @@ from planner.recommendation.remedies import (
     storage_paths,
 )
 
-REMEDIES = (
-    *settings.REMEDIES,
-    *replacement.REMEDIES,
-    *storage_paths.REMEDIES,
-    *network.REMEDIES,
-    *capacity.REMEDIES,
-    *space.REMEDIES,
-)
+
+def all_remedies(others: Sequence[Plan]) -> tuple[Remedy, ...]:
+    return (
+        *settings.REMEDIES,
+        *replacement.REMEDIES,
+        *storage_paths.REMEDIES,
+        *network.REMEDIES,
+        capacity.remedy(others),
+        *space.REMEDIES,
+    )

@@ -6,7 +6,7 @@ from functools import partial
 from itertools import dropwhile, islice
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.formatting import and_list, gib
+from planner.core.formatting import gib
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics
 from planner.core.parts import map_parts
@@ -49,7 +49,7 @@ USUAL_MAX_GIB = 1536  # A server is not expected to take more, unless another no
 SERVER_COST, CORE_COST = 800, 40
 
 
-def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+def _options(others: Sequence[Plan], plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     """Yield the cheapest combinations that resolve everything, and then those without a node."""
     if not plan.nodes or "memory" in guessed_topics(plan):
         return
@@ -59,7 +59,7 @@ def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     wanted = rules if plan.environment == "lab" else {*MEMORY_RULES, *PROCESSOR_RULES}
 
     def options_with(count: int, cores: Sequence[int]) -> Iterator[Option]:
-        nodes: Option = [partial(_with_nodes, count), with_best_resiliency] if count else []
+        nodes: Option = [partial(_with_nodes, count, others), with_best_resiliency] if count else []
         larger = _after(plan, nodes[:1])
         steps = [partial(_with_cores, each) for each in (0, *cores)]
         for processors in _enough(larger, steps, rules.intersection(PROCESSOR_RULES))[:1]:
@@ -155,8 +155,8 @@ def _with_cores(cores: int, plan: Plan) -> Changed:
     )
 
 
-def _with_nodes(count: int, plan: Plan) -> Changed:
-    new = with_node_count(plan, len(plan.nodes) + count, ())
+def _with_nodes(count: int, others: Sequence[Plan], plan: Plan) -> Changed:
+    new = with_node_count(plan, len(plan.nodes) + count, others)
     added = tuple(map(to_buy, new.nodes[len(plan.nodes) :]))
     names = [node.name for node in added]
     new = map_parts(
@@ -171,7 +171,7 @@ def _with_nodes(count: int, plan: Plan) -> Changed:
         "Add a node" if count == 1 else f"Add {count} nodes",
         (
             "This is based on the planned VM sizes, so measure the actual load before you order.",
-            f"Equip and cable {and_list(names)} like the other nodes.",
+            f"Equip and cable the new {'node' if count == 1 else 'nodes'} like the others.",
             "If their generation of processor is no longer sold, the VMs need compatibility mode.",
             *more_host_ports(plan, cabled),
         ),
@@ -189,4 +189,7 @@ def _purchases(nodes: Sequence[Node]) -> tuple[Purchase, ...]:
     )
 
 
-REMEDIES = (Remedy((*MEMORY_RULES, *PROCESSOR_RULES, *NODE_RULES, "fitting."), _options),)
+def remedy(others: Sequence[Plan]) -> Remedy:
+    """Return the remedy. Its new nodes avoid the names in ``others``, the neighboring clusters."""
+    rules = (*MEMORY_RULES, *PROCESSOR_RULES, *NODE_RULES, "fitting.")
+    return Remedy(rules, partial(_options, others))

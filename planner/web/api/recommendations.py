@@ -12,9 +12,10 @@ import clusterwright
 from planner import plan_json
 from planner.core.faults import ArgumentError
 from planner.recommendation import Recommendation, recommend
+from planner.services.plans.designing import other_clusters
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
-from planner.web.api.access import find_plan, log_api_download
+from planner.web.api.access import find_plan, log_api_download, user_of
 from planner.web.api.plans import TAKES_PLAN
 
 router = Router(tags=["Plans"])
@@ -29,7 +30,8 @@ def get_recommendation(request: HttpRequest, code: UUID, change: Keys = None) ->
     """
     row = find_plan(request, code)
     plan = load_stored_plan(row)
-    response = _response(recommend(plan, *verdict_terms(row, plan)), change)
+    others = other_clusters(row, user_of(request))
+    response = _response(recommend(plan, *verdict_terms(row, plan), others), change)
     log_api_download(request, "recommendation.json", row.team, row)
     return response
 

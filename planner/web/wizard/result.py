@@ -20,6 +20,7 @@ from planner.recommendation import Change, Recommendation, recommend
 from planner.rules.report import FAULTS
 from planner.services.offers.options import TooManyOptionsError, letter_to_add, save_as_option
 from planner.services.offers.storing import current_offer
+from planner.services.plans.designing import other_clusters
 from planner.services.plans.saving import save_derived_plan
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
@@ -65,7 +66,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "has_proposal": not opened.is_guest and bool(current_offer(row)),
     }
     has_faults = any(each.level in FAULTS for each in report.findings)
-    found = _recommend(opened.plan, *opened.terms) if has_faults else None
+    found = _recommendation(request, opened) if has_faults else None
     context["notes"] = found.notes if found else ()
     if not (found and found.changes):
         return render(request, "wizard/build_plan.html", context)
@@ -73,6 +74,10 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context |= _selection(found, keys & _keys(found))
     context["letter"] = letter_to_add(row) if opened.edits_for_team else ""
     return render(request, "wizard/changes.html", context)
+
+
+def _recommendation(request: PageRequest, opened: OpenedPlan) -> Recommendation:
+    return _recommend(opened.plan, *opened.terms, other_clusters(opened.row, request.user))
 
 
 def _keys(found: Recommendation) -> set[str]:
@@ -116,7 +121,7 @@ def _save(request: PageRequest, opened: OpenedPlan, keys: Collection[str]) -> Pl
     as_option = "as_option" in request.POST
     if as_option:
         open_plan(request, opened.row.code, for_team=True)
-    found = _recommend(opened.plan, *opened.terms)
+    found = _recommendation(request, opened)
     if read_version(request, opened.row) != opened.row.version or not _keys(found).issuperset(keys):
         messages.warning(request, OUTDATED)
         return None

@@ -3,9 +3,11 @@
 import pytest
 from django.urls import reverse
 
+from planner.analysis.several_clusters import addresses_used_twice
 from planner.models import LibraryEntry, Plan as PlanRow
 from planner.schema import Cluster, Storage, StorageArray, Switch
 from planner.services.plans.saving import create_plan
+from planner.sizing import quick_start
 from tests.support.builders import a_node, a_plan, a_vm
 from tests.support.pages import form_data
 from tests.support.stored import now
@@ -69,3 +71,22 @@ def test_nodes_from_a_template_get_unused_names(web, row):
     web.post(reverse("plan-servers-library-add", args=[row.code]), wanted)
 
     assert node_names(row) == ["SRV1", "SRV5", "SRV6"]
+
+
+def test_recommended_node_gets_an_unused_name_and_address(web, team, alice):
+    overloaded = quick_start(
+        {"nodes": 2, "vms": "10 x 2/8/120", "server": "1 x 4 cores, 256 GB", "owned": "servers"}
+    )
+    neighbor = quick_start(
+        {"nodes": 2, "node_names": "HV03", "networks": {"LAN": "first address .13"}}
+    )
+    first = create_plan(team=team, plan=overloaded, by=alice)
+    PlanRow.objects.filter(pk=first.pk).update(cluster="Office")
+    first.project.add_plan(create_plan(team=team, plan=neighbor, by=alice), cluster="DMZ")
+
+    web.post(reverse("plan-changes", args=[first.code]), {"version": 1, "change": "nodes"})
+
+    assert node_names(first) == ["HV01", "HV02", "HV05"]
+    assert addresses_used_twice([now(first), neighbor]) == addresses_used_twice(
+        [overloaded, neighbor]
+    )
