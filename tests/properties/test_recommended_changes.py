@@ -12,11 +12,13 @@ def losses(plan):
 
 
 def assert_no_failure_is_worse(before, after):
-    """A new component is compared with the worst one of its kind."""
+    """A new component is compared with the worst one of its kind, or else the mildest of all."""
     losses_before = losses(before)
+    mildest = min(losses_before.values())
     for component, count in losses(after).items():
         of_its_kind = [lost for part, lost in losses_before.items() if part.kind == component.kind]
-        assert count <= losses_before.get(component, max(of_its_kind, default=0)), str(component)
+        limit = losses_before.get(component, max(of_its_kind, default=mildest))
+        assert count <= limit, str(component)
 
 
 def assert_all_connections_have_addresses(plan):

@@ -92,7 +92,8 @@ def storage(step):
         parts = ["10 x 7.68 TB" * has_drives]
     else:
         step.pick("capacity", 2.5, 200)
-        step.pick("controllers")
+        if step.pick("controllers") == "standby" and kind == "smb":
+            del step.typed["controllers"]  # The step refuses this for a file server.
         parts = [step.pick("array", "HPE MSA 2060"), step.changed("capacity", "{} TB")]
         is_standby = step["controllers"] == "standby"
         text = "2 controllers, standby" if is_standby else "{} controllers"
