@@ -39,6 +39,7 @@ from planner.services.plans.undo import undo_save
 from planner.sizing import quick_start
 from planner.web.grid.list_actions import with_copies
 from planner.web.grid.lists import NODES
+from planner.web.wizard.design_changes import describe_design
 from tests.support.builders import EXAMPLES, example
 from tests.support.generated import count_cases
 
@@ -60,7 +61,7 @@ class Action(NamedTuple):
     edited: Plan | None = None
     answers: dict | None = None
     moves: tuple[str, ...] = ()  # the kinds of ``PLACES`` that it may change
-    replaces: bool = False  # whether the answer removes or replaces hardware
+    replaces: bool = False  # whether the answer replaces hardware or moves entered addresses
     is_import: bool = False
 
 
@@ -109,7 +110,7 @@ def subnet(plan, random):
     edited = map_parts(
         plan, "networks/*", lambda _, e: replace(e, subnet=chosen) if e is lan else e
     )
-    return Action(edited, {"subnet": chosen}, ("address",))
+    return Action(edited, {"subnet": chosen}, ("address",), replaces=True)
 
 
 def dns_server(plan, random):
@@ -219,7 +220,8 @@ def check_design(before, action, plan):
         assert sum(values_at(grown, SIZES[0]).values()) >= sum(values_at(plan, SIZES[0]).values())
         assert values_at(shrunk, SIZES[0]) == values_at(plan, SIZES[0])
     if any(e.field in SIZES and e.old and e.new for e in changes(entered, plan)) or moved:  # 6
-        assert describe_followed(before, plan)
+        in_review = action.replaces and overwritten(entered, plan) and describe_design(before, plan)
+        assert describe_followed(before, plan) or in_review
     if action.edited:  # 7
         owned = design(*(replace(each, scenario="existing_cluster") for each in (before, entered)))
         assert [

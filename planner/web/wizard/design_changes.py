@@ -2,9 +2,12 @@
 
 from collections.abc import Iterator
 
+from planner.analysis.network_layout.proposed_addresses import ENDS
+from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, choice, join_names, storage_size
 from planner.core.grouping import by_key
 from planner.core.labels import lower_first
+from planner.core.parts import Names, parts_at
 from planner.core.plan import Plan
 from planner.designer.wiring import duties
 from planner.schema import Network, Volume
@@ -15,6 +18,7 @@ def describe_design(before: Plan, after: Plan) -> list[str]:
     return [
         *_edition(before, after),
         *_networks(before, after),
+        *_moved_addresses(before, after),
         *_ports(before, after),
         *_volumes(before, after),
     ]
@@ -38,6 +42,31 @@ def _networks(before: Plan, after: Plan) -> Iterator[str]:
             yield f"Renumber {new.name} from {_numbers(old)} to {_numbers(new)}."
     if gone := [e.name for e in before.networks if e.name.casefold() not in after.network_by_name]:
         yield f"Remove the network{'s' * (len(gone) > 1)} {and_list(gone)}."
+
+
+def _moved_addresses(before: Plan, after: Plan) -> Iterator[str]:
+    """Describe the entered addresses that move with their network to another subnet."""
+    for network in after.networks:
+        former = before.network_by_name.get(network.name.casefold())
+        if not (former and network.subnet) or former.subnet == network.subnet:
+            continue
+        kept = _addresses_on(after, network).values()
+        if any(
+            address not in kept and not is_assumed(before, *at)
+            for at, address in _addresses_on(before, former).items()
+        ):
+            yield f"Move the addresses that were entered for {network.name} to {network.subnet}."
+
+
+def _addresses_on(plan: Plan, network: Network) -> dict[Names, str]:
+    addresses: dict[Names, str] = {}
+    if network.gateway:
+        addresses["networks", network.name, "gateway"] = network.gateway
+    for pattern in ENDS:
+        for at, end in parts_at(plan, pattern):
+            if end.address and end.network == network.name:
+                addresses[*at, "address"] = end.address
+    return addresses
 
 
 def _ports(before: Plan, after: Plan) -> Iterator[str]:

@@ -5,7 +5,7 @@ import pytest
 from planner.designer.answering import answers_of
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing import quick_start
-from tests.web.wizard.pages import open_step
+from tests.web.wizard.pages import example, open_step
 
 pytestmark = pytest.mark.django_db
 
@@ -25,3 +25,12 @@ def test_number_of_controllers_stays_entered_when_direct_cables_add_ports(web, s
     plan = snapshot(open_step(web, row, "storage").apply(storage_cabling="direct").row)
 
     assert answers_of(plan).controllers == 2
+
+
+def test_subnet_moves_entered_addresses_only_after_a_review(web, store):
+    row = store(example("iscsi-2node-2025"))
+
+    page = open_step(web, row, "addresses").submit(subnet="172.16.41.0/24")
+
+    assert (page.is_review, page.row.version) == (True, 1)
+    assert snapshot(page.submit().row).cluster.addresses[0].address == "172.16.41.20"
