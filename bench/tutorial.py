@@ -39,6 +39,8 @@ PRICES = {
     "Day rate": "1,200",
     "Days of work for Design and order": "2",
     "Days of work for Build and test": "4",
+    "Days of work for Deployment": "3",
+    "Days of work for Handover": "1",
 }
 
 
@@ -184,7 +186,7 @@ def send_proposal(reader: Reader) -> None:
     reader.select("link", "Prices")
     reader.enter(PRICES)
     reader.press("Save")
-    reader.see("123,200")
+    reader.see("128,000")
     reader.take_picture("prices", down_to="#prices table")
     link = send(reader)
     reader.see("The client's link is ready")
