@@ -105,3 +105,11 @@ def test_another_card_never_makes_the_suggested_layout_worse(seed):
     after = with_cards(storage, *cards, added, nodes=nodes)
 
     assert shortcomings(after) <= shortcomings(before), (storage, nodes, cards, added)
+
+
+def test_management_is_not_advised_to_leave_its_team_for_one_spare_port():
+    plan = with_cards("iSCSI", "2 x 1", "2 x 25", "2 x 25")
+
+    rules = {finding.rule.id for finding in check(plan).findings}
+
+    assert "network.management-beside-vms" not in rules
