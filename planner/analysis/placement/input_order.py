@@ -1,4 +1,4 @@
-"""Sorts nodes and VMs for placement, so that their order in the plan cannot change the result.
+"""Sorts nodes and VMs for placement, so that their order in the plan changes no license count.
 
 The search breaks ties by position, and the number of licenses follows from where the VMs run.
 Interchangeable nodes and VMs keep their order.
@@ -17,8 +17,16 @@ from planner.core.plan import Plan
 from planner.schema import Node, Vm
 
 
-@once_per_plan
 def in_placement_order(plan: Plan) -> Plan:
+    """Return the plan in the order in which its licenses are counted, if they depend on that.
+
+    Datacenter licenses cover any placement, so such a plan keeps the user's order.
+    """
+    return plan if plan.edition == "datacenter" else largest_first(plan)
+
+
+@once_per_plan
+def largest_first(plan: Plan) -> Plan:
     """Return the plan with the largest nodes and VMs first, if its VMs can be placed."""
     if missing_fields(plan):
         return plan

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings, strategies as st
 
 from planner.analysis.capacity.licences import licences, max_guests_by_node, needs_rights
-from planner.analysis.placement import place_after_failure
+from planner.analysis.placement import place_after_failure, place_all
 from planner.schema import CapacityPolicy, Host
 from tests.analysis.placement.cases import a_case
 from tests.support.builders import a_node, a_plan, a_vm
@@ -173,3 +173,14 @@ def test_license_count_does_not_depend_on_order_of_windows_and_linux_vms():
         plan = a_plan(a_node("A", memory_gib=128), a_node("B", memory_gib=128), vms=order)
 
         assert [node.guests for node in licences(plan, 0).nodes] == [1, 1]
+
+
+def test_datacenter_plan_places_equal_vms_in_the_order_of_its_list():
+    """Printed plans name each VM's node, and Datacenter licenses give no reason to change it."""
+    vms = (
+        a_vm("WEB", vcpus=2, memory_gib=8, priority="low"),
+        a_vm("DNS", vcpus=2, memory_gib=8, priority="high"),
+    )
+    plan = a_plan(a_node("A", memory_gib=128), a_node("B", memory_gib=128), vms=vms)
+
+    assert place_all(replace(plan, edition="datacenter")).hosts == {"WEB": "A", "DNS": "B"}
