@@ -94,19 +94,26 @@ def default_payments(plans: Mapping[str, Plan]) -> tuple[Payment, ...]:
 def migrates(offer: Offer, plans: Mapping[str, Plan]) -> bool:
     """Return whether the project migrates existing VMs instead of creating new ones."""
     return (
-        offer.migration is not None
+        _is_planned_as_migration(offer, plans)
         or offer.situation not in (None, Situation())
-        or any(e.is_vmware_migration for plan in plans.values() for _, e in clusters_of(plan))
         or any(map(MIGRATION_WORDS.search, _services(offer)))
         or any(map(_promises_migration, offer.phases or ()))
     )
 
 
+def _is_planned_as_migration(offer: Offer, plans: Mapping[str, Plan]) -> bool:
+    clusters = (cluster for plan in plans.values() for _, cluster in clusters_of(plan))
+    return offer.migration is not None or any(cluster.is_vmware_migration for cluster in clusters)
+
+
 def job_kind(offer: Offer, plans: Mapping[str, Plan]) -> JobKind:
-    """Return the kind of job that is offered. Only jobs of one kind take comparable work."""
+    """Return the kind of job that is offered. Only jobs of one kind take comparable work.
+
+    The offer's texts and phases do not count, because a new offer has none to compare yet.
+    """
     if are_existing(plans):
         return "existing_cluster"
-    return "migration" if migrates(offer, plans) else "new_cluster"
+    return "migration" if _is_planned_as_migration(offer, plans) else "new_cluster"
 
 
 def lacks_days(phase: Phase, key: str) -> bool:

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.offers.phases import PHASES
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import options_of
@@ -87,3 +88,15 @@ def test_missing_days_name_their_option(web, project):
 
     (remark,) = (text for text in page.context["remarks"] if "Build and test" in text)
     assert "option B" in remark
+
+
+def test_new_cluster_with_a_migration_phase_passes_on_only_its_other_days(team, alice):
+    """Proposals from version 1.0.0 have that phase whatever the job was."""
+    row = create_plan(team=team, plan=NEW, by=alice)
+    phases = tuple(replace(phase, days={"A": 2}) for phase in PHASES)
+    offer = replace(offer_for({"A": NEW}, options=options_of(row)), phases=phases)
+    create_offer(row=row, offer=offer, by=alice)
+
+    inherited = days_by_phase(new_offer(team=team, plans={"A": NEW}))
+
+    assert (inherited.get("Build and test"), inherited.get("Deployment")) == (2, None)
