@@ -56,7 +56,7 @@ class _Search:
         """Use each remedy at most once. One that failed gets another try after other changes."""
         trial, tried_on = self.start, dict[Remedy, Trial | None].fromkeys(self.remedies)
         for remedy in (
-            each for each in self.remedies * 2 if tried_on.get(each, trial) is not trial
+            remedy for remedy in self.remedies * 2 if tried_on.get(remedy, trial) is not trial
         ):
             tried_on[remedy] = trial
             if (better := self._best_option(trial, remedy)) is not trial:
