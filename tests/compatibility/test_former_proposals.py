@@ -72,11 +72,10 @@ def test_former_objective_is_omitted_if_the_plan_does_not_meet_it():
 @pytest.mark.django_db
 @pytest.mark.parametrize("phase", [Phase(name="Move"), replace(MIGRATION, name="Go-live")])
 def test_new_proposal_takes_days_from_phase_with_another_name(team, alice, phase):
-    row = create_plan(team=team, plan=PLANS["A"], by=alice)
-    earlier = replace(offer_for(PLANS), phases=(replace(phase, days={"A": 7}),))
-    create_offer(row=row, offer=earlier, by=alice)
-
     plans = {"A": replace(PLANS["A"], scenario="vmware_migration")}
+    row = create_plan(team=team, plan=plans["A"], by=alice)
+    earlier = replace(offer_for(plans), phases=(replace(phase, days={"A": 7}),))
+    create_offer(row=row, offer=earlier, by=alice)
 
     phases = new_offer(team=team, plans=plans).phases
 
