@@ -234,7 +234,14 @@ def test_release_shows_open_question_count_on_cover_and_in_footer():
     assert told in document.footer
 
 
-def test_annex_shows_a_rack_failure_on_the_cluster_drawing_if_there_is_no_rack_diagram():
+def test_annex_shows_a_storage_failure_on_the_cluster_drawing():
+    blocks = failure_matrix_blocks(example("iscsi-6node-2022"))
+
+    (figure,) = (block for block in blocks if isinstance(block, Figure))
+    assert figure.description.startswith("Cluster drawing after the failure of ")
+
+
+def test_annex_shows_a_rack_failure_on_the_cluster_drawing():
     plan = example("s2d-4node-2022")
     nodes, switches = (
         tuple(replace(each, rack="R1", rack_unit=None) for each in devices)
