@@ -33,7 +33,7 @@ GIVES_WAY = 0.3  # share of conflicts resolved with the other user's value
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class EditedField:
     """A form field that the simulated users edit.
 
     ``value`` is a function that reads the field's value from the stored JSON of ``section``.
@@ -53,17 +53,17 @@ def _item_getter(part: str, index: int, name: str) -> Callable[[dict[str, Any]],
     return lambda content: content[part][index][name]
 
 
-PLACES = (
-    Place("requirements/engagement/", "client-reference", "engagement", _client("reference")),
-    Place("requirements/engagement/", "client-contact", "engagement", _client("contact")),
-    Place(
+EDITED_FIELDS = (
+    EditedField("requirements/engagement/", "client-reference", "engagement", _client("reference")),
+    EditedField("requirements/engagement/", "client-contact", "engagement", _client("contact")),
+    EditedField(
         "networks/switches/", "switches-0-model", "networks", _item_getter("switches", 0, "model")
     ),
-    Place(
+    EditedField(
         "networks/switches/", "switches-1-model", "networks", _item_getter("switches", 1, "model")
     ),
-    Place("servers/nodes/", "nodes-0-model", "nodes", _item_getter("nodes", 0, "model")),
-    Place("servers/nodes/", "nodes-1-model", "nodes", _item_getter("nodes", 1, "model")),
+    EditedField("servers/nodes/", "nodes-0-model", "nodes", _item_getter("nodes", 0, "model")),
+    EditedField("servers/nodes/", "nodes-1-model", "nodes", _item_getter("nodes", 1, "model")),
 )
 NEW_VM = "requirements/vms/new/"
 SHARE_OF_VMS = 0.1
@@ -73,7 +73,7 @@ SHARE_OF_VMS = 0.1
 class Edit:
     """One simulated edit, which writes a unique word to a form field.
 
-    ``place`` is the field, or None if the edit adds a VM with the word as its name. ``before`` is
+    ``target`` is the field, or None if the edit adds a VM with the word as its name. ``before`` is
     the value that the user saw in the field. ``saved`` is None if it is unknown whether the edit
     was stored, as when the server's response was lost and the resulting edit conflict was resolved
     in favor of another value.
@@ -81,7 +81,7 @@ class Edit:
 
     word: str
     plan: UUID
-    place: Place | None
+    target: EditedField | None
     before: str = ""
     saved: bool | None = False
 
@@ -102,11 +102,11 @@ class Editor:
 
     def edit(self) -> None:
         """Change a random field of a random plan, retrying as often as needed."""
-        place = None if self.chance.random() < SHARE_OF_VMS else self.chance.choice(PLACES)
-        edit = Edit(f"{self.name}-{len(self.edits) + 1}", self.chance.choice(self.plans), place)
+        target = None if self.chance.random() < SHARE_OF_VMS else self.chance.choice(EDITED_FIELDS)
+        edit = Edit(f"{self.name}-{len(self.edits) + 1}", self.chance.choice(self.plans), target)
         self.edits.append(edit)
-        page = place.page if place else NEW_VM
-        name = place.field if place else "item-name"
+        page = target.page if target else NEW_VM
+        name = target.field if target else "item-name"
         address = f"/plans/{edit.plan}/{page}"
         data = form_data(self.browser.page(address))
         edit.before = data[name][0]
@@ -207,15 +207,15 @@ def _find_lost_edits(row: Any, edits: list[Edit]) -> Iterator[str]:
     contents = _Contents()
     history = [each.digests for each in row.revisions.order_by("number").only("digests").iterator()]
     written: Counter[str] = Counter()
-    for place in PLACES:
-        values = [place.value(contents.of(each[place.section])) or "" for each in history]
+    for target in EDITED_FIELDS:
+        values = [target.value(contents.of(each[target.section])) or "" for each in history]
         chain = [
             value for index, value in enumerate(values) if index == 0 or value != values[index - 1]
         ]
         written.update(chain[1:])
         before = dict(zip(chain[1:], chain, strict=False))
         for edit in edits:
-            if edit.place is place and edit.word in before and before[edit.word] != edit.before:
+            if edit.target is target and edit.word in before and before[edit.word] != edit.before:
                 yield f"{edit.word} stands over {before[edit.word]!r}, not over {edit.before!r}"
     names = [vm["name"] for vm in contents.of(row.digests["vms"])["vms"]][VMS:]
     written.update(names)

@@ -9,14 +9,13 @@ from planner.analysis.capacity.array_space import volumes_by_array
 from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.failures import FailureResult
 from planner.analysis.failures.replicas import serving_arrays, storage_replica_of
+from planner.analysis.plan_field import PlanField
 from planner.core.hosted_arrays import is_hosted
 from planner.core.plan import Plan, path
 from planner.schema import StorageArray
 
-Place = tuple[str, str]
 
-
-def takeover_gaps(plan: Plan, failure: FailureResult) -> tuple[Place, ...]:
+def takeover_gaps(plan: Plan, failure: FailureResult) -> tuple[PlanField, ...]:
     """Return the missing values of the replicas that take over by themselves in a failure."""
     if failure.outage:
         return ()
@@ -28,9 +27,9 @@ def takeover_gaps(plan: Plan, failure: FailureResult) -> tuple[Place, ...]:
     return replica_gaps(plan, taken_over)
 
 
-def replica_gaps(plan: Plan, sources: Collection[str]) -> tuple[Place, ...]:
+def replica_gaps(plan: Plan, sources: Collection[str]) -> tuple[PlanField, ...]:
     """Return the missing values of the replicas of ``sources``, which are casefolded names."""
-    gaps: list[Place] = []
+    gaps: list[PlanField] = []
     for name, array in plan.array_by_name.items():
         replica = plan.array_by_name.get((array.replicates_to or "").casefold())
         if replica and name in sources and volumes_by_array(plan)[name]:
@@ -38,7 +37,7 @@ def replica_gaps(plan: Plan, sources: Collection[str]) -> tuple[Place, ...]:
     return tuple(gaps)
 
 
-def _missing_values(plan: Plan, replica: StorageArray) -> Iterator[Place]:
+def _missing_values(plan: Plan, replica: StorageArray) -> Iterator[PlanField]:
     subject = path("storage", "arrays", replica.name)
     if not replica.ports:
         yield subject, "ports"

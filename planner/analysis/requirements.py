@@ -17,6 +17,7 @@ from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.failures.vm_requirements import initial_volumes
 from planner.analysis.placement import place_all
 from planner.analysis.placement.tolerance import placement_tolerance
+from planner.analysis.plan_field import PlanField
 from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
 from planner.analysis.replica_gaps import replica_gaps, takeover_gaps
 from planner.core.caching import once_per_plan
@@ -29,7 +30,6 @@ from planner.core.subject_labels import field_at, subject_label
 from planner.core.vms import total_load, virtual_nics
 from planner.schema import Node, Requirement, StorageArray, Switch
 
-Place = tuple[str, str]
 COMPONENTS = tuple(kind for kind in KINDS if kind not in ("rack", "site"))
 
 
@@ -110,7 +110,7 @@ def _evaluate_measure(plan: Plan, measure: str) -> Answer:
 
 
 def _of_failures(
-    plan: Plan, tried: Iterable[FailureResult], gaps: tuple[Place, ...] = ()
+    plan: Plan, tried: Iterable[FailureResult], gaps: tuple[PlanField, ...] = ()
 ) -> Answer:
     """Return an ``Answer`` that says whether all VMs run after the worst failure in ``tried``.
 
@@ -237,7 +237,7 @@ def _site_failure(plan: Plan) -> Answer:
     return replace(answer, needs_site_failover=True)
 
 
-def _gaps(plan: Plan) -> tuple[Place, ...]:
+def _gaps(plan: Plan) -> tuple[PlanField, ...]:
     """Return the missing values that make it impossible to tell how failures affect the VMs."""
     if not plan.nodes or not plan.vms:
         return (("", "vms" if plan.nodes else "nodes"),)
@@ -250,7 +250,7 @@ def _gaps(plan: Plan) -> tuple[Place, ...]:
     return ()
 
 
-def _wiring_gaps(plan: Plan) -> tuple[Place, ...]:
+def _wiring_gaps(plan: Plan) -> tuple[PlanField, ...]:
     """Return the missing cables and power feeds, whose failure cannot be simulated."""
     feeds = (each for each in powered_components(plan) if not each.power_feeds)
     return (
@@ -266,7 +266,7 @@ def _wiring_gaps(plan: Plan) -> tuple[Place, ...]:
     )
 
 
-def _missing_cables(plan: Plan) -> Iterator[Place]:
+def _missing_cables(plan: Plan) -> Iterator[PlanField]:
     """Yield the NICs and HBAs in use that have no switch, and the nodes without networking.
 
     A port without a switch would appear to survive the failure of any switch.
@@ -290,7 +290,7 @@ def _subject(each: Node | Switch | StorageArray) -> str:
     return path("nodes" if isinstance(each, Node) else "switches", each.name)
 
 
-def _not_set(places: tuple[Place, ...]) -> str:
+def _not_set(places: tuple[PlanField, ...]) -> str:
     """Return a message that names one missing field and the objects that lack it.
 
     ``places`` holds (object path, field) pairs, and the first pair determines the field.
@@ -351,7 +351,7 @@ def _volume_shortfall(plan: Plan) -> str:
     )
 
 
-def _space_gaps(plan: Plan) -> tuple[Place, ...]:
+def _space_gaps(plan: Plan) -> tuple[PlanField, ...]:
     """Return the missing sizes of volumes and virtual disks."""
     if not volume_spaces(plan):
         return (("storage", "volumes"),)

@@ -11,7 +11,8 @@ from planner.schema import Vm
 
 SIMILAR_LOAD = 1.25  # up to this multiple of the even load, a volume still counts as evenly loaded
 
-Place = tuple[tuple[str | None, ...], tuple[str, ...]]  # the volume of each disk, and more volumes
+# The volume of each of a VM's disks, and its additional volumes.
+VmVolumes = tuple[tuple[str | None, ...], tuple[str, ...]]
 
 
 def stored_gib(vm: Vm) -> float:
@@ -54,7 +55,7 @@ def place_vms(vms: Sequence[Vm], loads: dict[str, float]) -> tuple[Vm, ...]:
     return tuple(placed)
 
 
-def at_place(vm: Vm, place: Place) -> Vm:
+def at_place(vm: Vm, place: VmVolumes) -> Vm:
     volumes, more = place
     disks = tuple(replace(disk, volume=e) for disk, e in zip(vm.disks, volumes, strict=True))
     return replace(vm, disks=disks, more_volumes=more)

@@ -9,7 +9,7 @@ from planner.core.formatting import gib, pluralize
 from planner.core.grouping import by_key
 from planner.core.name_ranges import abbreviate_names, natural_sorted
 from planner.diagrams.cluster.model import Server, Vm, VmState
-from planner.diagrams.cluster.packing import ROUNDING, Place, pack
+from planner.diagrams.cluster.packing import ROUNDING, PackedRect, pack
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short
 
 GAPS = {4: 3.0, 6: 2.0, 8: 1.5}  # between the tiles, by the number of rows
@@ -58,7 +58,7 @@ def memory_grid(vms: tuple[Vm, ...], usable_gib: float, area: Rect, rows: int) -
     width, step = area.width + gap, (area.height + gap) / rows
     per_row = _capacity(vms, usable_gib) / rows
 
-    def rect(place: Place, style: str = "") -> Rect:
+    def rect(place: PackedRect, style: str = "") -> Rect:
         x, y = area.x + place.start * width, area.y + (rows - place.rows - place.row) * step
         size = max(2, place.length * width - gap), place.rows * step - gap
         return Rect(x, y, *size, style, min(gap, 2.5))
@@ -111,12 +111,12 @@ def _tooltip(vms: Sequence[Vm]) -> str:
     return f"{pluralize(len(vms), 'VM')} with {memory}: {names}"
 
 
-def _free_cells(places: Sequence[Place], rows: int, columns: int) -> Iterator[Place]:
+def _free_cells(places: Sequence[PackedRect], rows: int, columns: int) -> Iterator[PackedRect]:
     for row in range(rows):
         taken = sum(place.length for place in places if place.row <= row < place.row + place.rows)
         for column in range(int(taken * columns), columns):
             start = max(taken, column / columns)
-            yield Place(row, start, (column + 1) / columns - start)
+            yield PackedRect(row, start, (column + 1) / columns - start)
 
 
 def _inset_outline(cell: Rect) -> str:

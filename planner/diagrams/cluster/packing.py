@@ -6,7 +6,7 @@ from typing import NamedTuple
 ROUNDING = 1e-6
 
 
-class Place(NamedTuple):
+class PackedRect(NamedTuple):
     """A rectangle from ``row`` upward. ``start`` and ``length`` are fractions of a row."""
 
     row: int
@@ -15,14 +15,14 @@ class Place(NamedTuple):
     rows: int = 1
 
 
-def pack(sizes: Sequence[float], rows: int, least_column: float) -> list[Place]:
+def pack(sizes: Sequence[float], rows: int, least_column: float) -> list[PackedRect]:
     """Return a place for each size. Sizes are measured in rows, and add up to ``rows`` at most.
 
     Tiles fill the rows from the bottom. Until they all fit, the largest one becomes a column of
     full height on the left. To avoid columns narrower than ``least_column``, the rows of an almost
     full grid are evened out instead, which keeps the total area exact.
     """
-    places: dict[int, Place] = {}
+    places: dict[int, PackedRect] = {}
     rest, left = dict(enumerate(sizes)), 0.0
     while rest:
         filled = _fill_rows(rest, rows, 1 - left)
@@ -34,10 +34,10 @@ def pack(sizes: Sequence[float], rows: int, least_column: float) -> list[Place]:
             for row, indexes in enumerate(filled):
                 start, scale = left, 1 if fits else sum(lengths) / rows / lengths[row]
                 for index in indexes:
-                    places[index] = Place(row, start, rest[index] * scale)
+                    places[index] = PackedRect(row, start, rest[index] * scale)
                     start += places[index].length
             break
-        places[largest] = Place(0, left, column, rows)
+        places[largest] = PackedRect(0, left, column, rows)
         left += column
         del rest[largest]
     return [places[index] for index in range(len(sizes))]

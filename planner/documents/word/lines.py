@@ -16,7 +16,7 @@ GAP_MM = 5  # between columns
 MIN_LETTERS = 12  # minimum column width, in characters
 
 T = TypeVar("T")
-Place = WordDocument | _Cell
+BlockContainer = WordDocument | _Cell
 
 
 class Lines:
@@ -32,20 +32,22 @@ class Lines:
         self._style_ids = {style.name: style.style_id for style in word.styles}
         self.cell_points = word.styles["Cell"].font.size.pt
 
-    def line(self, place: Place, style: str) -> Paragraph:
-        """Return an empty paragraph in ``style`` at the end of ``place``, a document or cell.
+    def line(self, container: BlockContainer, style: str) -> Paragraph:
+        """Return an empty paragraph in ``style`` at the end of ``container``, a document or cell.
 
         A new cell, or one that ends with a nested table, already has an empty last paragraph, which
         is reused.
         """
-        line: Paragraph | None = place.paragraphs[-1] if isinstance(place, _Cell) else None
+        line: Paragraph | None = container.paragraphs[-1] if isinstance(container, _Cell) else None
         if line is None or len(line._p):
-            line = place.add_paragraph()
+            line = container.add_paragraph()
         line._p.style = self._style_ids[style]
         return line
 
-    def add(self, place: Place, style: str, text: Line, *, strong: bool = False) -> Paragraph:
-        line = self.line(place, style)
+    def add(
+        self, container: BlockContainer, style: str, text: Line, *, strong: bool = False
+    ) -> Paragraph:
+        line = self.line(container, style)
         for fragment, stands_out in runs(text):
             if fragment:
                 line.add_run(fragment).bold = True if strong or stands_out else None
@@ -56,20 +58,20 @@ class Lines:
         for run in line.runs:
             run._r.style = self._style_ids[style]
 
-    def gap(self, place: Place) -> Paragraph:
+    def gap(self, container: BlockContainer) -> Paragraph:
         """Add a spacer paragraph, without which Word would merge two adjacent tables."""
-        return self.line(place, "Gap")
+        return self.line(container, "Gap")
 
-    def grid(self, place: Place, rows: int, columns: int) -> WordTable:
-        table = place.add_table(rows, columns)
+    def grid(self, container: BlockContainer, rows: int, columns: int) -> WordTable:
+        table = container.add_table(rows, columns)
         before = table._tbl.getprevious()
-        if isinstance(place, _Cell) and before is not None and not len(before):
-            place._tc.remove(before)  # the empty paragraph of a new cell
+        if isinstance(container, _Cell) and before is not None and not len(before):
+            container._tc.remove(before)  # the empty paragraph of a new cell
         return table
 
     def columns(
         self,
-        place: Place,
+        container: BlockContainer,
         items: Sequence[T],
         width: float,
         *,
@@ -82,10 +84,10 @@ class Lines:
         row. By default, all items share one row.
         """
         number = per_row or len(items)
-        return self._add_columns(place, items, [width / number] * number, gap)
+        return self._add_columns(container, items, [width / number] * number, gap)
 
     def fit_columns(
-        self, place: Place, items: Sequence[tuple[str, str]], width: float
+        self, container: BlockContainer, items: Sequence[tuple[str, str]], width: float
     ) -> Iterator[tuple[_Cell, tuple[str, str]]]:
         """Add a row of columns sized to their texts, and return a (cell, item) pair per item.
 
@@ -93,14 +95,14 @@ class Lines:
         """
         needs = [max(MIN_LETTERS, len(one), len(other)) for one, other in items]
         return self._add_columns(
-            place, items, [width * need / sum(needs) for need in needs], GAP_MM
+            container, items, [width * need / sum(needs) for need in needs], GAP_MM
         )
 
     def _add_columns(
-        self, place: Place, items: Sequence[T], widths: list[float], gap: float
+        self, container: BlockContainer, items: Sequence[T], widths: list[float], gap: float
     ) -> Iterator[tuple[_Cell, T]]:
         """Add a layout table with the given column widths, and return (cell, item) pairs."""
-        table = self.grid(place, -(-len(items) // len(widths)), len(widths))
+        table = self.grid(container, -(-len(items) // len(widths)), len(widths))
         set_widths(table, widths, gap if len(widths) > 1 else 0)
         for row in table.rows:
             keep_whole(row)

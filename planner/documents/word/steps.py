@@ -7,7 +7,7 @@ from docx.text.paragraph import Paragraph
 from planner.documents.content.blocks import Strong
 from planner.documents.content.document import tint
 from planner.documents.content.steps import Actions, Caution, Commands, StageOpening, StepBlock
-from planner.documents.word.lines import Lines, Place
+from planner.documents.word.lines import BlockContainer, Lines
 from planner.documents.word.markup import BOX, TICKED, make_clickable, shade
 from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, TINT, WARNING
 
@@ -15,15 +15,17 @@ CODE_FILL, CODE_POINTS = "f2f2ee", 9
 NUMBER_MM, LABEL_MM = 6, 32
 
 
-def write_stage(lines: Lines, place: Place, block: StageOpening, _width: float) -> None:
-    lines.add(place, "Lead", block.goal).paragraph_format.keep_with_next = True
+def write_stage(
+    lines: Lines, container: BlockContainer, block: StageOpening, _width: float
+) -> None:
+    lines.add(container, "Lead", block.goal).paragraph_format.keep_with_next = True
     if block.needs:
-        needs = lines.add(place, "Normal", (Strong("You need: "), block.needs))
+        needs = lines.add(container, "Normal", (Strong("You need: "), block.needs))
         needs.paragraph_format.keep_with_next = True
 
 
-def write_step(lines: Lines, place: Place, block: StepBlock, _width: float) -> None:
-    title = lines.add(place, "Step Title", f"{block.number} {block.title}")
+def write_step(lines: Lines, container: BlockContainer, block: StepBlock, _width: float) -> None:
+    title = lines.add(container, "Step Title", f"{block.number} {block.title}")
     for note in filter(None, (*block.tags, block.script)):
         title.add_run(f" · {note}").bold = False
     written = [title]
@@ -31,16 +33,16 @@ def write_step(lines: Lines, place: Place, block: StepBlock, _width: float) -> N
         if isinstance(part, Actions):
             for number, text in enumerate(part.texts, part.start):
                 written.append(
-                    line := lines.add(place, "Step", f"{number}.\t{text}" if number else text)
+                    line := lines.add(container, "Step", f"{number}.\t{text}" if number else text)
                 )
                 _hang(line, NUMBER_MM if number else 0)
         elif isinstance(part, Caution):
-            written.append(line := lines.add(place, "Step", (Strong("Warning: "), part.text)))
+            written.append(line := lines.add(container, "Step", (Strong("Warning: "), part.text)))
             shade(line, tint(f"#{WARNING}", TINT), WARNING)
         else:
-            written.append(_commands(lines, place, part))
+            written.append(_commands(lines, container, part))
     if block.result:
-        written += _check(lines, place, block)
+        written += _check(lines, container, block)
     for line in written[:-1]:
         line.paragraph_format.keep_with_next = True
 
@@ -57,8 +59,8 @@ def _code(line: Paragraph, text: str, *, is_blank: bool = False) -> None:
         font.highlight_color = WD_COLOR_INDEX.YELLOW
 
 
-def _commands(lines: Lines, place: Place, commands: Commands) -> Paragraph:
-    line = lines.add(place, "Command", commands.label and f"{commands.label}\t", strong=True)
+def _commands(lines: Lines, container: BlockContainer, commands: Commands) -> Paragraph:
+    line = lines.add(container, "Command", commands.label and f"{commands.label}\t", strong=True)
     for text, is_blank in commands.runs:
         _code(line, text, is_blank=is_blank)
     shade(line, CODE_FILL, HAIR)
@@ -67,12 +69,12 @@ def _commands(lines: Lines, place: Place, commands: Commands) -> Paragraph:
     return line
 
 
-def _check(lines: Lines, place: Place, block: StepBlock) -> list[Paragraph]:
-    check = lines.add(place, "Step", "Check: ", strong=True)
+def _check(lines: Lines, container: BlockContainer, block: StepBlock) -> list[Paragraph]:
+    check = lines.add(container, "Step", "Check: ", strong=True)
     if block.verify:
         _code(check, f"{block.verify} ")
     check.add_run(block.result)
-    boxes = check if block.has_few_boxes else lines.line(place, "Step")
+    boxes = check if block.has_few_boxes else lines.line(container, "Step")
     for box in block.boxes:
         boxes.add_run("\u2003" * bool(boxes.runs))
         mark = boxes.add_run(TICKED if box.done_on else BOX)

@@ -7,7 +7,7 @@ from docx.text.paragraph import Paragraph
 
 from planner.documents.content.blocks import BLANK, Line, Strong, Table, TableCell
 from planner.documents.word.column_widths import column_widths
-from planner.documents.word.lines import Lines, Place
+from planner.documents.word.lines import BlockContainer, Lines
 from planner.documents.word.markup import BOX, keep_whole, make_clickable, paint, set_widths
 from planner.documents.word.styles import BOX_FONT, HAIR, INK, TONES
 
@@ -15,22 +15,22 @@ CELL_GAP_MM, NUMBER_GAP_MM = 3, 5  # between columns; between number and text co
 OPTION_MM = 2  # left padding in option comparison cells
 
 
-def write_table(lines: Lines, place: Place, block: Table, width: float) -> None:
-    """Add the table ``block``, with its caption and note, to the document or cell ``place``.
+def write_table(lines: Lines, container: BlockContainer, block: Table, width: float) -> None:
+    """Add the table ``block``, with its caption and note, to the document or cell ``container``.
 
     ``width`` is in millimeters.
     """
     if not block.rows:
         if block.empty:
-            lines.add(place, "Small", block.empty)
+            lines.add(container, "Small", block.empty)
         return
     if block.caption:
-        lines.add(place, "Table Title", block.caption)
-    _Rows(lines, block, width).write(place)
+        lines.add(container, "Table Title", block.caption)
+    _Rows(lines, block, width).write(container)
     if block.note:
-        lines.add(place, "Table Note", block.note)
+        lines.add(container, "Table Note", block.note)
     else:
-        lines.gap(place)
+        lines.gap(container)
 
 
 class _Rows:
@@ -38,10 +38,10 @@ class _Rows:
         self.lines, self.block, self.width = lines, block, width
         self.style = "Dense Cell" if block.dense else "Cell"
 
-    def write(self, place: Place) -> None:
+    def write(self, container: BlockContainer) -> None:
         block = self.block
         has_header = any(heading.label for heading in block.headings)
-        table = self.lines.grid(place, has_header + len(block.rows), len(block.headings))
+        table = self.lines.grid(container, has_header + len(block.rows), len(block.headings))
         padding = [self.padding(column) for column in range(len(block.headings))]
         widths = column_widths(block, self.width, self.lines.cell_points, padding)
         set_widths(table, widths, CELL_GAP_MM)

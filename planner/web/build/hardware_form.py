@@ -8,7 +8,7 @@ from django import forms
 from django.utils import timezone
 
 from planner.core.formatting import and_list
-from planner.core.hardware import LikeParts, Place, change_parts, with_model
+from planner.core.hardware import HardwareKey, LikeParts, change_parts, with_model
 from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.schema import Certification, Nic, Node
@@ -117,7 +117,7 @@ class HardwareForm(QuestionForm):
         model, nics = known.read() if known else (None, [])
         parts, version = self.hardware.parts, self.hardware.version
 
-        def update_part(place: Place, part: Any) -> Any:
+        def update_part(place: HardwareKey, part: Any) -> Any:
             if isinstance(part, Nic) and not part.model and (Node, place[1], "") in parts:
                 same = (each for each in nics if each.part.speed_gbps == part.speed_gbps)
                 nic = next(same, None)

@@ -13,8 +13,8 @@ from django.utils import timezone
 from planner.core.formatting import choice, gbps
 from planner.core.grouping import common
 from planner.core.hardware import (
+    HardwareKey,
     LikeParts,
-    Place,
     change_parts,
     entered_card,
     hardware_kinds,
@@ -201,7 +201,7 @@ class CertificationForm(StepForm):
             return plan
         rows = {place: model for model in self.models for place in model.like.parts}
 
-        def edit_part(place: Place, part: Any) -> Any:
+        def edit_part(place: HardwareKey, part: Any) -> Any:
             return self._edit_part(part, rows[place]) if place in rows else part
 
         return change_parts(plan, edit_part)
