@@ -12,7 +12,14 @@ from django.urls import ResolverMatch
 from planner.models import Plan as PlanRow
 from planner.services.projects.design_changes import changed_designs
 from planner.web.grid.sections import BY_SLUG
-from planner.web.places import PAGES, PLACES, PlacePage, has_migration, page_at, places
+from planner.web.navigation import (
+    AREAS,
+    PAGES,
+    NavigationPage,
+    has_migration,
+    page_at,
+    visible_areas,
+)
 from planner.web.project_options import ProjectOption, project_options
 
 register = template.Library()
@@ -42,7 +49,7 @@ class Location:
         return self.match.url_name or ""
 
     @property
-    def page(self) -> PlacePage:
+    def page(self) -> NavigationPage:
         return page_at(self.route, self.match.kwargs)
 
     @property
@@ -90,11 +97,11 @@ def plan_nav(context: Context) -> dict[str, object]:
     if not (here := _locate(context)):
         return {}
     row, page = here.row, here.page
-    own, *others = places(is_guest=here.is_guest)
+    own, *others = visible_areas(is_guest=here.is_guest)
     return {
         "request": here.request,
         "row": row,
-        "places": [(each, each.pages[0].url(row.code), page in each.pages) for each in others],
+        "areas": [(each, each.pages[0].url(row.code), page in each.pages) for each in others],
         "section": next((each.title for each in others if page in each.pages), "Sections"),
         "is_own": page in own.pages,
         "has_download": here.route not in WITH_OWN_DOWNLOAD,
@@ -136,10 +143,10 @@ def client_decision(context: Context) -> dict[str, object]:
 def plan_pages(context: Context) -> dict[str, object]:
     """Show the pages of the current section, which are the second row of a plan's navigation."""
     here = _locate(context)
-    if not here or here.route == "plan":  # the other pages of its place lead back to it
+    if not here or here.route == "plan":  # the other pages of its area lead back to it
         return {}
     row, page = here.row, here.page
-    current, counts = next(each for each in PLACES if page in each.pages), _count_comments(here)
+    current, counts = next(each for each in AREAS if page in each.pages), _count_comments(here)
     pages = [each for each in current.pages if each.word != "plan"]
     if PAGES["move"] in pages and not has_migration(row):
         pages.remove(PAGES["move"])

@@ -15,7 +15,7 @@ from planner.schema import AcceptedFinding, ClusterAddress, Network
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import plan_of, snapshot
 from planner.web.grid.sections import PLAN_SECTIONS
-from planner.web.places import PAGES
+from planner.web.navigation import PAGES
 from tests.conftest import PASSWORD
 from tests.support.builders import EXAMPLES, a_plan, example
 from tests.support.generated import EXHAUSTIVE

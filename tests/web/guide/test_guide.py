@@ -8,7 +8,7 @@ from django.utils.html import strip_tags
 
 from planner.web.guide.help_links import SECTIONS, help_url
 from planner.web.guide.views import Heading, as_page, user_guide
-from planner.web.places import PAGES
+from planner.web.navigation import PAGES
 
 MARKDOWN = """# Guide
 

@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from planner.services.plans.saving import create_plan
 from planner.web.guide.views import FORMER_ANCHORS, user_guide
-from planner.web.places import PAGES, PLACES
+from planner.web.navigation import AREAS, PAGES
 from tests.project.test_repository import ROOT
 from tests.support.builders import a_plan
 
@@ -13,14 +13,12 @@ CODE = "6fc2f18c-d33f-4163-a2bf-c0fa37dc7951"
 
 
 @pytest.mark.parametrize(
-    ("place", "page"),
-    [(place, page) for place in PLACES for page in place.pages],
+    ("area", "page"),
+    [(area, page) for area in AREAS for page in area.pages],
     ids=lambda each: getattr(each, "word", None) or each.title,
 )
-def test_each_page_uses_same_name_for_its_url_view_template_test_file_and_guide_section(
-    place, page
-):
-    folder, name = place.title.lower(), page.word.replace("-", "_")
+def test_each_page_uses_same_name_for_its_url_view_template_test_file_and_guide_section(area, page):
+    folder, name = area.title.lower(), page.word.replace("-", "_")
     chapters = user_guide().chapters
 
     end = "" if page.word == folder == "plan" else f"{page.word}/"

@@ -1,6 +1,6 @@
-"""The pages of a plan, grouped into navigation areas called places.
+"""The pages of a plan, grouped into navigation areas.
 
-The places are Plan, Requirements, Design, Analysis, Proposal and Build. The navigation, the help
+The areas are Plan, Requirements, Design, Analysis, Proposal and Build. The navigation, the help
 links and the overview are derived from this list. Each page has a one-word slug that ends its URL
 and names its route, view, template, tests and chapter in the user guide.
 """
@@ -16,7 +16,7 @@ from planner.models import Move, Plan as PlanRow
 
 
 @dataclass(frozen=True, slots=True)
-class PlacePage:
+class NavigationPage:
     """A page in a plan's navigation.
 
     Any route whose name starts with this page's route name counts as a subpage. If ``for_team`` is
@@ -36,67 +36,67 @@ class PlacePage:
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class NavigationArea:
     """A group of related plan pages in the navigation. Selecting it opens its first page."""
 
     title: str
-    pages: tuple[PlacePage, ...]
+    pages: tuple[NavigationPage, ...]
 
 
-PLACES = (
-    Place(
+AREAS = (
+    NavigationArea(
         "Plan",
         (
-            PlacePage("plan", "Overview"),
-            PlacePage("history", "History"),
-            PlacePage("comments", "Comments"),
-            PlacePage("access", "Share"),
+            NavigationPage("plan", "Overview"),
+            NavigationPage("history", "History"),
+            NavigationPage("comments", "Comments"),
+            NavigationPage("access", "Share"),
         ),
     ),
-    Place("Requirements", (PlacePage("requirements", "Requirements"),)),
-    Place(
+    NavigationArea("Requirements", (NavigationPage("requirements", "Requirements"),)),
+    NavigationArea(
         "Design",
         (
-            PlacePage("servers", "Servers"),
-            PlacePage("networks", "Networks"),
-            PlacePage("storage", "Storage"),
-            PlacePage("cluster", "Cluster"),
+            NavigationPage("servers", "Servers"),
+            NavigationPage("networks", "Networks"),
+            NavigationPage("storage", "Storage"),
+            NavigationPage("cluster", "Cluster"),
         ),
     ),
-    Place(
+    NavigationArea(
         "Analysis",
         (
-            PlacePage("findings", "Findings"),
-            PlacePage("failures", "Failure analysis"),
-            PlacePage("capacity", "Capacity"),
+            NavigationPage("findings", "Findings"),
+            NavigationPage("failures", "Failure analysis"),
+            NavigationPage("capacity", "Capacity"),
         ),
     ),
-    Place(
+    NavigationArea(
         "Proposal",
-        (PlacePage("proposal", "Proposal", for_team=True),),
+        (NavigationPage("proposal", "Proposal", for_team=True),),
     ),
-    Place(
+    NavigationArea(
         "Build",
         (
-            PlacePage("documents", "Documents"),
-            PlacePage("questions", "Questions"),
-            PlacePage("move", "Migration"),
-            PlacePage("validation", "Validation"),
+            NavigationPage("documents", "Documents"),
+            NavigationPage("questions", "Questions"),
+            NavigationPage("move", "Migration"),
+            NavigationPage("validation", "Validation"),
         ),
     ),
 )
-PAGES = {page.word: page for place in PLACES for page in place.pages}
+PAGES = {page.word: page for area in AREAS for page in area.pages}
 
 
-def places(*, is_guest: bool) -> tuple[Place, ...]:
-    """Return the navigation groups, limited to the pages that a member or guest may open."""
+def visible_areas(*, is_guest: bool) -> tuple[NavigationArea, ...]:
+    """Return the navigation areas, limited to the pages that a member or guest may open."""
     if not is_guest:
-        return PLACES
+        return AREAS
     shown = (
-        Place(each.title, tuple(page for page in each.pages if not page.for_team))
-        for each in PLACES
+        NavigationArea(area.title, tuple(page for page in area.pages if not page.for_team))
+        for area in AREAS
     )
-    return tuple(each for each in shown if each.pages)
+    return tuple(area for area in shown if area.pages)
 
 
 def has_migration(row: PlanRow) -> bool:
@@ -104,16 +104,16 @@ def has_migration(row: PlanRow) -> bool:
     return row.document.is_vmware_migration or Move.objects.filter(plan=row).exists()
 
 
-def page_at(route: str, kwargs: Mapping[str, Any]) -> PlacePage:
+def page_at(route: str, kwargs: Mapping[str, Any]) -> NavigationPage:
     """Return the navigation page that a plan route belongs to.
 
-    A route named after a navigation area (``Place``) belongs to that area's first page. A route
+    A route named after a navigation area belongs to that area's first page. A route
     that matches no page or area belongs to the plan's overview page.
     """
     if kwargs.get("page") in PAGES:
         return PAGES[kwargs["page"]]
     names = [(page.word, page) for page in PAGES.values()]
-    names += [(each.title.lower(), each.pages[0]) for each in PLACES]
+    names += [(area.title.lower(), area.pages[0]) for area in AREAS]
     return next(
         (page for name, page in names if f"{route}-".startswith(f"plan-{name}-")), PAGES["plan"]
     )
