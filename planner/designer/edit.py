@@ -161,7 +161,7 @@ class Edit:
 
 
 @dataclass(frozen=True)
-class Stage:
+class DesignStage:
     """A step of the design, with the patterns that it reads and writes."""
 
     run: Callable[[Plan, Edit], Plan]
@@ -170,14 +170,14 @@ class Stage:
     parts: frozenset[str]  # the top-level fields that it reads, for a quick first comparison
 
 
-def stage(*reads: str, writes: str = "") -> Callable[[Callable[[Plan, Edit], Plan]], Stage]:
+def stage(*reads: str, writes: str = "") -> Callable[[Callable[[Plan, Edit], Plan]], DesignStage]:
     """Declare a stage. It runs if what it reads changed, or what it ``writes`` was handed back."""
     patterns = " ".join(reads)
     parts = frozenset(each.partition("/")[0] for each in patterns.split())
-    return lambda run: Stage(run, patterns, tuple(writes.split()), parts)
+    return lambda run: DesignStage(run, patterns, tuple(writes.split()), parts)
 
 
-def run_stages(stages: Iterable[Stage], plan: Plan, edit: Edit) -> Plan:
+def run_stages(stages: Iterable[DesignStage], plan: Plan, edit: Edit) -> Plan:
     wanted = edit.asked.union(map(field_of, edit.handed_back))
     for each in stages:
         is_touched = any(getattr(plan, e) is not getattr(edit.before, e) for e in each.parts)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
-from planner.documents.build_steps import Stage, steps
+from planner.documents.build_steps import BuildStage, steps
 from planner.documents.build_steps.model import Moves
 from planner.documents.content.document_info import Attempt
 from planner.former_wording.released_titles import SPLIT_FROM, SUCCESSORS, key_of_released_title
@@ -84,7 +84,7 @@ class TaskGroup(NamedTuple):
         return sum(task.is_done for task in self.tasks)
 
 
-def stage_title(stage: Stage) -> str:
+def stage_title(stage: BuildStage) -> str:
     return f"{stage.steps[0].number.partition('.')[0]} {stage.title}"
 
 

@@ -3,11 +3,11 @@
 from dataclasses import replace
 
 from planner.diagrams.cluster.model import Cluster, Server
-from planner.diagrams.cluster.options import Stage
+from planner.diagrams.cluster.options import DrawingScope
 from planner.diagrams.cluster.stores import WITNESS_ID
 
 
-def focus_on(cluster: Cluster, subject: Stage | None) -> Cluster:
+def focus_on(cluster: Cluster, subject: DrawingScope | None) -> Cluster:
     """Return the cluster with only its nodes, or with only what connects them to the storage."""
     if subject is None or not cluster.servers:
         return cluster

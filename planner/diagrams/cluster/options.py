@@ -6,7 +6,7 @@ from typing import Literal, NamedTuple
 
 from planner.analysis.failures import Component, FailureResult
 
-Stage = Literal["nodes", "storage"]
+DrawingScope = Literal["nodes", "storage"]
 Links = Callable[[Component], str | None]
 
 
@@ -31,8 +31,8 @@ class DrawingOptions:
     and leaves out every name except those of the sites.
     """
 
-    upto: Stage | None = None
-    focus: Stage | None = None
+    upto: DrawingScope | None = None
+    focus: DrawingScope | None = None
     marks: bool = False
     pins: tuple[Pin, ...] = ()
     failure: FailureResult | None = None

@@ -19,7 +19,7 @@ from planner.documents.build_steps.hosts import (
 )
 from planner.documents.build_steps.hyper_v_settings import host_settings
 from planner.documents.build_steps.identity import finish_directory, join_domain
-from planner.documents.build_steps.model import Moves, Stage
+from planner.documents.build_steps.model import BuildStage, Moves
 from planner.documents.build_steps.move import move
 from planner.documents.build_steps.preparation import paper_check, rack_and_cables
 from planner.documents.build_steps.rdma_steps import rdma_steps
@@ -33,8 +33,8 @@ from planner.documents.build_steps.vms import create_test_vm, virtual_machines
 from planner.documents.build_steps.volumes import cluster_volumes
 
 
-def new_cluster(plan: Plan, moves: Moves) -> Iterator[Stage]:
-    yield Stage(
+def new_cluster(plan: Plan, moves: Moves) -> Iterator[BuildStage]:
+    yield BuildStage(
         "Cable",
         "the hardware is cabled and powered on",
         (*paper_check(plan), *protect_existing_data(plan), *rack_and_cables(plan)),
@@ -47,9 +47,9 @@ def new_cluster(plan: Plan, moves: Moves) -> Iterator[Stage]:
         "the CHAP credentials"
     ] * has_chap
     storage = (*initiators(plan), *storage_side(plan), *connect_storage(plan), *disks(plan))
-    yield Stage("Storage", "the storage is ready for the cluster", storage, and_list(needs))
+    yield BuildStage("Storage", "the storage is ready for the cluster", storage, and_list(needs))
     parts = (validation, create, finish_directory, networks, quorum, cluster_volumes, host_settings)
-    yield Stage(
+    yield BuildStage(
         "Cluster",
         "the cluster can run VMs",
         tuple(e for part in parts for e in part(plan)),
@@ -57,7 +57,7 @@ def new_cluster(plan: Plan, moves: Moves) -> Iterator[Stage]:
     )
     migration = tuple(move(plan, moves))
     tests = (*create_test_vm(plan), *prove_cluster(plan))
-    yield Stage(
+    yield BuildStage(
         "Test",
         "the cluster is ready for its workload",
         tests,
@@ -69,10 +69,10 @@ def new_cluster(plan: Plan, moves: Moves) -> Iterator[Stage]:
         if migration
         else (*virtual_machines(plan), *other_site(plan), hand_over(plan))
     )
-    yield Stage("VMs", "the cluster is in service", (*share_certificates(plan), *last))
+    yield BuildStage("VMs", "the cluster is in service", (*share_certificates(plan), *last))
 
 
-def install_stage(plan: Plan) -> Stage:
+def install_stage(plan: Plan) -> BuildStage:
     parts = (
         install_windows,
         management_access,
@@ -83,7 +83,7 @@ def install_stage(plan: Plan) -> Stage:
     sheet = (
         "" if plan.directory.mode == "workgroup" else " and the directory team's completed sheet"
     )
-    return Stage(
+    return BuildStage(
         "Install",
         "every node runs Hyper-V",
         tuple(step for part in parts for step in part(plan)),
@@ -91,13 +91,13 @@ def install_stage(plan: Plan) -> Stage:
     )
 
 
-def network_stage(plan: Plan) -> Stage:
+def network_stage(plan: Plan) -> BuildStage:
     goal = (
         "the nodes are ready for Network ATC"
         if uses_network_atc(plan)
         else "every node is on its networks"
     )
-    return Stage(
+    return BuildStage(
         "Networks",
         goal,
         (*nic_addresses(plan, before_domain=False), *switch_steps(plan), *rdma_steps(plan)),

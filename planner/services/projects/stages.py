@@ -12,7 +12,7 @@ from planner.models import (
 from planner.services import audit
 from planner.services.clients.client_change import of_present_client
 from planner.services.plans.linked_options import update_accepted
-from planner.services.projects.status import ENTERED, STAGES, ProjectStatus, Stage
+from planner.services.projects.status import ENTERED, STAGES, ProjectStage, ProjectStatus
 from planner.services.projects.status_cache import status_of
 
 
@@ -29,7 +29,7 @@ class NoOptionError(Exception):
 
 @transaction.atomic
 def enter_stage(
-    *, row: PlanRow, stage: Stage, by: User, undo: bool = False, option: str = ""
+    *, row: PlanRow, stage: ProjectStage, by: User, undo: bool = False, option: str = ""
 ) -> PlanRow:
     """Move a project to a sales stage that users set by hand, such as ordered, or undo that.
 
@@ -84,7 +84,7 @@ def options_to_accept(first: PlanRow) -> list[PlanRow]:
     return list(offered) or list(options)
 
 
-def next_stage(status: ProjectStatus) -> Stage | None:
+def next_stage(status: ProjectStatus) -> ProjectStage | None:
     """Return the next sales stage that a user can set by hand for the project, or None.
 
     If the project is marked as accepted but no option has been selected yet, return ``accepted``
@@ -94,5 +94,9 @@ def next_stage(status: ProjectStatus) -> Stage | None:
         return "accepted"
     if status.stage == "draft" and status.release and not (status.is_over or status.questions):
         return "sent"
-    after: dict[Stage, Stage] = {"sent": "accepted", "accepted": "ordered", "built": "operation"}
+    after: dict[ProjectStage, ProjectStage] = {
+        "sent": "accepted",
+        "accepted": "ordered",
+        "built": "operation",
+    }
     return None if status.questions else after.get(status.stage)

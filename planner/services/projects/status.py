@@ -31,11 +31,11 @@ from planner.services.projects.approval_progress import (
 )
 from planner.validation.report import ReportedOutcome
 
-Stage = Literal["draft", "sent", "asked", "accepted", "ordered", "built", "operation"]
+ProjectStage = Literal["draft", "sent", "asked", "accepted", "ordered", "built", "operation"]
 WaitingOn = Project.WaitingOn
 Kind = ClientReply.Kind
 
-STAGES: dict[Stage, str] = {
+STAGES: dict[ProjectStage, str] = {
     "draft": "Draft",
     "sent": "Sent",
     "asked": "In discussion",
@@ -44,16 +44,16 @@ STAGES: dict[Stage, str] = {
     "built": "Built",
     "operation": "In operation",
 }
-ENTERED: dict[Stage, str] = {  # stages that users enter, with their date columns
+ENTERED: dict[ProjectStage, str] = {  # stages that users enter, with their date columns
     "accepted": "accepted_at",
     "ordered": "ordered_at",
     "operation": "in_operation_at",
 }
-MANUAL: tuple[Stage, ...] = ("sent", *ENTERED)  # "sent" is stored with the release
+MANUAL: tuple[ProjectStage, ...] = ("sent", *ENTERED)  # "sent" is stored with the release
 FOR_BUILD = (Release.Status.CONSTRUCTION, Release.Status.AS_BUILT)
 APPROVAL = Release.Status.APPROVAL
 # The stages at which an approval decides the next step. Hardware can be ordered without one.
-WITH_APPROVAL: tuple[Stage, ...] = ("draft", "sent", "ordered", "built")
+WITH_APPROVAL: tuple[ProjectStage, ...] = ("draft", "sent", "ordered", "built")
 DAY = datetime.timedelta(days=1)
 
 
@@ -77,8 +77,8 @@ class ProjectStatus:
     user entered the current stage by hand. ``approval`` is the approval that is under way.
     """
 
-    stage: Stage
-    dates: dict[Stage, datetime.datetime]
+    stage: ProjectStage
+    dates: dict[ProjectStage, datetime.datetime]
     waiting_on: WaitingOn
     since: datetime.datetime
     release: int = 0
@@ -241,7 +241,7 @@ class _History:
 
     def status(self) -> ProjectStatus:
         dates = self._dates()
-        stage: Stage = [each for each in STAGES if each in dates and each != "asked"][-1]
+        stage: ProjectStage = [each for each in STAGES if each in dates and each != "asked"][-1]
         if stage == "sent" and self.unanswered:
             stage = "asked"
         elif stage == "sent":
@@ -277,7 +277,7 @@ class _History:
             approval=approval,
         )
 
-    def _is_entered(self, stage: Stage, reached_at: datetime.datetime) -> bool:
+    def _is_entered(self, stage: ProjectStage, reached_at: datetime.datetime) -> bool:
         """Return whether the project is at ``stage`` only because a user said so."""
         if stage == "sent":
             return not self.linked
@@ -292,13 +292,13 @@ class _History:
         reviews = [each for each in self.reviews if built in (None, each.plan_id)]
         return approval_progress(reviews, plans=self.plans, offer=offer, after=after)
 
-    def _dates(self) -> dict[Stage, datetime.datetime]:
+    def _dates(self) -> dict[ProjectStage, datetime.datetime]:
         """Map each sales stage that the project has reached to the time when it was reached.
 
         A release has been sent once a link shows it, or a user says that they sent its PDF.
         Publishing a new release for the client invalidates the client's earlier decision.
         """
-        dates: dict[Stage, datetime.datetime] = {"draft": self.start}
+        dates: dict[ProjectStage, datetime.datetime] = {"draft": self.start}
         published_at = self.sent.issued_at if self.sent else self.start
         if self.sent and (times := [*self.linked, *filter(None, [self.sent.sent_at])]):
             dates["sent"] = max(published_at, min(times))
@@ -335,8 +335,8 @@ class _History:
 
     def _waiting_on(
         self,
-        stage: Stage,
-        dates: Mapping[Stage, datetime.datetime],
+        stage: ProjectStage,
+        dates: Mapping[ProjectStage, datetime.datetime],
         approval: ApprovalProgress | None,
     ) -> tuple[WaitingOn, datetime.datetime]:
         """Return who has to act next on the project (a ``WaitingOn``), and since when.

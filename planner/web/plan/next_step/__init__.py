@@ -11,7 +11,7 @@ from django.urls import reverse
 from planner.core.formatting import pluralize
 from planner.models import Plan as PlanRow, User
 from planner.services.offers.value import OfferValue
-from planner.services.projects.status import ProjectStatus, Stage, WaitingOn
+from planner.services.projects.status import ProjectStage, ProjectStatus, WaitingOn
 from planner.web.plan.next_step import delivery, sale
 from planner.web.plan.next_step.design import (
     after_risks,
@@ -21,7 +21,7 @@ from planner.web.plan.next_step.design import (
 )
 from planner.web.plan.next_step.step import NextStep
 
-_STEPS: dict[Stage, Callable[[PlanRow, ProjectStatus], NextStep]] = {
+_STEPS: dict[ProjectStage, Callable[[PlanRow, ProjectStatus], NextStep]] = {
     "sent": sale.step_when_sent,
     "accepted": delivery.step_when_accepted,
     "ordered": delivery.step_when_ordered,

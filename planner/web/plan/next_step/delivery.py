@@ -12,12 +12,12 @@ from planner.documents.build_progress import BuildState
 from planner.models import Plan as PlanRow, Release
 from planner.offers.schedule import Calendar
 from planner.schema.fields import Version
-from planner.services.projects.status import ProjectStatus, Stage
+from planner.services.projects.status import ProjectStage, ProjectStatus
 from planner.web.plan.next_step.design import completion_step, questions_step
 from planner.web.plan.next_step.step import Link, NextStep
 
 BUILD = "Build the cluster, then import its validation report"
-MARKS: dict[Stage, str] = {  # button labels for the stages that users set manually
+MARKS: dict[ProjectStage, str] = {  # button labels for the stages that users set manually
     "sent": "I sent the PDF myself",
     "accepted": "Record offline acceptance",
     "ordered": "Mark as ordered",
