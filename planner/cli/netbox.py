@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from planner.cli.files import UnusableError, read_plan, write_output
 
 if TYPE_CHECKING:
-    from planner.documents.netbox.result import Change, Result
+    from planner.documents.netbox.result import ObjectChange, Result
 
 TOKEN = "NETBOX_TOKEN"  # noqa: S105 - its name in the environment
 MAX_LINES, MAX_NAMES = 20, 4  # anything beyond these limits is only counted
@@ -199,7 +199,7 @@ def _names(names: Iterable[str]) -> str:
     return abbreviate_names(names, MAX_NAMES)
 
 
-def _change(change: "Change") -> str:
+def _change(change: "ObjectChange") -> str:
     from planner.documents.netbox.objects import KINDS
 
     fields = (

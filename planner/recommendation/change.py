@@ -16,7 +16,7 @@ class Purchase(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
+class RecommendedChange:
     """Something to do or to buy. ``parts`` are the paths of the hardware that it affects.
 
     ``purchases_for`` works out the purchases that later changes can affect, such as a switch.
@@ -41,7 +41,10 @@ class Change:
         return replace(self, purchases=self.purchases_for(plan)) if self.purchases_for else self
 
 
-Changed = tuple[Plan, Change] | None  # None if the plan needs no such change, or cannot take it
+Change = RecommendedChange  # its name in version 1.2.0
+
+# None if the plan needs no such change, or cannot take it.
+Changed = tuple[Plan, RecommendedChange] | None
 Step = Callable[[Plan], Changed]
 Option = Sequence[Step]  # steps that are tried together
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from planner.core.faults import check_choice
 from planner.core.plan import Plan
-from planner.recommendation.change import Change, Step
+from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.trial import Trial, fault_key
 from planner.rules import Finding, Report
 from planner.rules.causes import CARDS
@@ -38,11 +38,11 @@ class Recommendation:
 
     _before: Trial
     _after: Trial
-    _changes: Mapping[Step, Change]
+    _changes: Mapping[Step, RecommendedChange]
     stopped_early: bool
 
     @property
-    def changes(self) -> tuple[Change, ...]:
+    def changes(self) -> tuple[RecommendedChange, ...]:
         """Return the changes, worst problem first, but each after those that it builds on."""
         return tuple(self._changes.values())
 

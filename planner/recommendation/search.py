@@ -8,7 +8,7 @@ from itertools import islice
 
 from planner.core.plan import Plan
 from planner.core.renaming import respell_references
-from planner.recommendation.change import Change, Remedy, Step
+from planner.recommendation.change import RecommendedChange, Remedy, Step
 from planner.recommendation.completion import completed, is_storable, keeps_identity
 from planner.recommendation.remedies import all_remedies
 from planner.recommendation.result import Recommendation
@@ -94,7 +94,7 @@ class _Search:
     def _without(self, trial: Trial, step: Step) -> Trial:
         return self.start.after(each for each in trial.changes if each is not step)
 
-    def explained(self, trial: Trial) -> dict[Step, Change]:
+    def explained(self, trial: Trial) -> dict[Step, RecommendedChange]:
         """Return the changes with what they resolve, starting with the worst problem."""
         ranked = problems(self.start.plan, self.start.report) if trial.changes else ()
         ranks = {fault_key(e): n for n, each in enumerate(ranked) for e in each.findings}
@@ -102,7 +102,7 @@ class _Search:
         served = {step: {ranks[fault_key(e)] for e in each} for step, each in resolves.items()}
         sharers = Counter(rank for each in served.values() for rank in each)
 
-        def explain(step: Step) -> Change:
+        def explain(step: Step) -> RecommendedChange:
             own = ranked[min(served[step], key=lambda rank: (sharers[rank], rank))]
             rest = self._without(trial, step)
             if rest.faults.keys().isdisjoint(map(fault_key, resolves[step])):
@@ -117,7 +117,7 @@ class _Search:
                 evidence=own.findings[0].message,
             )
 
-        ordered: dict[Step, Change] = {}
+        ordered: dict[Step, RecommendedChange] = {}
 
         def add(step: Step) -> None:
             if step not in ordered:

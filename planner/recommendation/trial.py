@@ -9,7 +9,7 @@ from functools import cached_property
 
 from planner.core.ownership import with_purchases_marked
 from planner.core.plan import Plan
-from planner.recommendation.change import Change, Step
+from planner.recommendation.change import RecommendedChange, Step
 from planner.rules import Finding, Level, Report
 from planner.rules.report import FAULTS
 
@@ -28,7 +28,7 @@ class Trial:
     check: Callable[[Plan], Report]
     complete: Callable[[Plan, Plan], Plan]  # takes the plan before and after a step
     inherited: frozenset[FaultKey] | None = None
-    changes: dict[Step, Change] = field(default_factory=dict)
+    changes: dict[Step, RecommendedChange] = field(default_factory=dict)
     _next: dict[Step, Trial] = field(default_factory=dict)
 
     def after(self, steps: Iterable[Step]) -> Trial:

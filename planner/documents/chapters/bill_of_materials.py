@@ -24,7 +24,7 @@ from planner.documents.prerequisites.model import names_in_sentence
 from planner.offers.bill_of_materials import Material, bill_of_materials, not_included
 from planner.offers.materials import OWNED
 from planner.offers.schema import Piece
-from planner.recommendation import Change
+from planner.recommendation import RecommendedChange
 
 TO_BUY: tuple[Column[tuple[str, str]], ...] = (
     Column("Quantity", 12, itemgetter(0)),
@@ -49,7 +49,7 @@ def materials(plan: Plan) -> tuple[Block, ...]:
     )
 
 
-def purchases(plan: Plan, changes: Sequence[Change]) -> tuple[Table, ...]:
+def purchases(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Table, ...]:
     """Return the summary's short list of what to buy, which leaves out the cables."""
     lines = () if plan.is_existing or plan.environment == "lab" else bill_of_materials(plan)
     items = by_key(

@@ -9,7 +9,7 @@ from planner.documents.netbox.rows import text
 
 
 @dataclass(slots=True)
-class Change:
+class ObjectChange:
     """A changed object. ``fields`` maps each field name to its old and new value as text."""
 
     kind: str
@@ -28,17 +28,17 @@ class Result:
     """
 
     created: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
-    changed: list[Change] = field(default_factory=list)
+    changed: list[ObjectChange] = field(default_factory=list)
     unchanged: int = 0
     shared: int = 0
-    others: list[Change] = field(default_factory=list)
+    others: list[ObjectChange] = field(default_factory=list)
     refused: list[str] = field(default_factory=list)
     obsolete: dict[str, list[Row]] = field(default_factory=lambda: defaultdict(list))
 
 
-def describe_change(item: Item, row: Row, new: Row) -> Change:
+def describe_change(item: Item, row: Row, new: Row) -> ObjectChange:
     texts = {}
     for name in new:
         field = name.removesuffix("_id").removesuffix("_type")
         texts[field] = text(row.get(field)), text(item.values[field])
-    return Change(item.kind, item.name, texts)
+    return ObjectChange(item.kind, item.name, texts)

@@ -19,7 +19,7 @@ from planner.documents.netbox.objects import (
 )
 from planner.documents.netbox.payloads import referenced_items, to_payload
 from planner.documents.netbox.rest import TAGS, NetBox, Row
-from planner.documents.netbox.result import Change, Result, describe_change
+from planner.documents.netbox.result import ObjectChange, Result, describe_change
 from planner.documents.netbox.rows import ENDS, by_key, current, differences, keys, marks, text
 
 PRIMARY = ("primary_ip4", "primary_ip6", "oob_ip")
@@ -295,7 +295,7 @@ class Sync:
             elif self._is_own(row) and current(row.get(name)) != self.ids[address]:
                 patches[owner.kind][owner][name] = self.ids[address]
                 texts = {name: (text(row.get(name)), address.name)}
-                self.result.changed.append(Change(owner.kind, owner.name, texts))
+                self.result.changed.append(ObjectChange(owner.kind, owner.name, texts))
         for kind, changes in patches.items():
             rows = [(owner, {"id": self.ids[owner], **patch}) for owner, patch in changes.items()]
             if self.writes:

@@ -13,10 +13,10 @@ from planner.core.parts import map_parts
 from planner.core.plan import Plan
 from planner.designer.node_copies import with_node_count
 from planner.recommendation.change import (
-    Change,
     Changed,
     Option,
     Purchase,
+    RecommendedChange,
     Remedy,
     Step,
     nodes_text,
@@ -117,7 +117,7 @@ def _with_memory(size_gib: float, plan: Plan) -> Changed:
     amounts = by_key((amount, name) for name, amount in added.items())
     nodes = nodes_text(plan, list(added))
     new = map_parts(plan, "nodes/*/memory_gib", lambda at, old: size_gib if at[1] in added else old)
-    return new, Change(
+    return new, RecommendedChange(
         "memory",
         f"Add {gib(*amounts)} of memory to {nodes}"
         if len(amounts) == 1
@@ -146,7 +146,7 @@ def _with_cores(cores: int, plan: Plan) -> Changed:
         lambda at, e: replace(e, cores_per_socket=cores, model=None) if at[1] in small else e,
     )
     sockets = sum(each.processor.sockets or 1 for each in small.values())
-    return new, Change(
+    return new, RecommendedChange(
         "processors",
         f"Use {cores}-core processors in {nodes_text(plan, list(small))}",
         ("Check that the server takes them. The additional cores need Windows Server licenses.",),
@@ -166,7 +166,7 @@ def _with_nodes(count: int, others: Sequence[Plan], plan: Plan) -> Changed:
     )
     if (cabled := with_direct_cables(plan, new)) is None:
         return None
-    return cabled, Change(
+    return cabled, RecommendedChange(
         "nodes",
         "Add a node" if count == 1 else f"Add {count} nodes",
         (

@@ -17,7 +17,7 @@ from planner.designer.edit import Edit
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.stages import cables
-from planner.recommendation.change import Change, Changed, Option, Remedy, nodes_text
+from planner.recommendation.change import Changed, Option, RecommendedChange, Remedy, nodes_text
 from planner.recommendation.remedies.layout import redundant_layout, with_live_migration_on
 from planner.recommendation.remedies.port_assignment import Port, assign, needs_of
 from planner.recommendation.remedies.port_instructions import instructions
@@ -94,7 +94,7 @@ class Rewiring:
             e for e, old in zip(nodes, plan.nodes, strict=True) if len(e.nics) > len(old.nics)
         ]
         names = [each.name for each in extended]
-        return new, Change(
+        return new, RecommendedChange(
             "ports",
             f"Add {_cards_text(self.cards)} to {nodes_text(plan, names)}"
             if names
@@ -239,7 +239,7 @@ def _with_private_migration(plan: Plan) -> Changed:
         return None
     names = by_speed[max(by_speed)]
     title = f"Use the {and_list(names)} network{'s' if names[1:] else ''} for live migration"
-    return with_live_migration_on(plan, names), Change("live-migration", title)
+    return with_live_migration_on(plan, names), RecommendedChange("live-migration", title)
 
 
 REMEDIES = (

@@ -14,7 +14,14 @@ from planner.core.host_ports import physical_port
 from planner.core.parts import Names, map_parts, parts_at
 from planner.core.plan import Plan, names_in
 from planner.designer.stages.nodes import FEATURES
-from planner.recommendation.change import Change, Changed, Option, Purchase, Remedy, nodes_text
+from planner.recommendation.change import (
+    Changed,
+    Option,
+    Purchase,
+    RecommendedChange,
+    Remedy,
+    nodes_text,
+)
 from planner.rules import Finding
 from planner.schema import Hba, Nic, Node, StorageArray
 
@@ -100,7 +107,7 @@ def _with_new_servers(names: Collection[str], like: Node | None, plan: Plan) -> 
     new = {e.name: replace(to_buy(e, same_model=False), ecc_memory=True, **values) for e in old}
     kind = "a {}server" if len(new) == 1 else "{}servers"
     kind = f"{kind.format('')} like {like.name}" if like else kind.format("certified ")
-    return map_parts(plan, "nodes/*", lambda _, node: new.get(node.name, node)), Change(
+    return map_parts(plan, "nodes/*", lambda _, node: new.get(node.name, node)), RecommendedChange(
         "replace-servers",
         f"Replace {names_text(new)} with {kind}",
         (LOOK_UP, "VMs must be shut down to move between Intel and AMD processors.")
@@ -120,7 +127,7 @@ def _with_new_cards(places: Collection[Names], plan: Plan) -> Changed:
     if not new:
         return None
     nodes = nodes_text(plan, list(dict.fromkeys(node for node, _ in cards)))
-    change = Change(
+    change = RecommendedChange(
         "replace-cards",
         f"Replace the uncertified cards in {nodes}",
         (f"This applies to {join_names(card for _, card in cards)}.", LOOK_UP),
@@ -140,7 +147,7 @@ def _with_new_arrays(places: Collection[Names], plan: Plan) -> Changed:
     sizes = (
         f" with {storage_size(e.usable_gib)} usable" if e.usable_gib else "" for e in new.values()
     )
-    return map_parts(plan, "storage/arrays/*", new.get), Change(
+    return map_parts(plan, "storage/arrays/*", new.get), RecommendedChange(
         "replace-array",
         f"Replace {join_names(e.name for e in new.values())} with certified storage",
         (

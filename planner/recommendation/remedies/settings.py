@@ -9,7 +9,7 @@ from planner.core.name_series import next_name
 from planner.core.parts import with_value
 from planner.core.plan import Plan, names_in
 from planner.core.subject_labels import subject_label
-from planner.recommendation.change import Change, Changed, Option, Purchase, Remedy
+from planner.recommendation.change import Changed, Option, Purchase, RecommendedChange, Remedy
 from planner.rules import Finding
 from planner.rules.fixes import FIXES, ChosenFix, Fix, apply_fixes
 from planner.schema import DomainController, Witness
@@ -61,7 +61,7 @@ def _fixed(fix: Fix, subjects: Sequence[str], plan: Plan) -> Changed:
         (Purchase(upgraded, "Windows Server Datacenter licenses for one node"),) if upgraded else ()
     )
     parts = tuple(tuple(names_in(each)) for each in items)
-    return fixed.plan, Change(fix.name, fix.title, actions, licenses, parts)
+    return fixed.plan, RecommendedChange(fix.name, fix.title, actions, licenses, parts)
 
 
 def _usual_witness(plan: Plan) -> Changed:
@@ -69,19 +69,19 @@ def _usual_witness(plan: Plan) -> Changed:
         return None
     if volume := new.quorum.witness.volume:
         action = f"Present a small LUN of its own ({volume}) to all nodes, and make it the witness."
-        return new, Change("witness", "Use a disk witness", (action,))
+        return new, RecommendedChange("witness", "Use a disk witness", (action,))
     action = (
         "It needs an Azure storage account, and HTTPS access from every node. Without those, use a "
         "file share outside the cluster."
     )
-    return new, Change("witness", "Use a cloud witness", (action,))
+    return new, RecommendedChange("witness", "Use a cloud witness", (action,))
 
 
 def _share_witness(plan: Plan) -> Changed:
     site = next((each.name for each in plan.sites if each.witness_only), None)
     witness = Witness(type="file_share", site=site, on_cluster=False, uses_dfs=False)
     action = "Create the share on a server outside the cluster, and enter its path in the plan."
-    change = Change("witness", "Use a file share witness", (action,))
+    change = RecommendedChange("witness", "Use a file share witness", (action,))
     return with_value(plan, "quorum/witness", witness), change
 
 
@@ -95,7 +95,7 @@ def _outside_controller(plan: Plan) -> Changed:
     directory = replace(
         plan.directory, domain_controllers=listed, domain_controllers_outside_cluster=True
     )
-    return replace(plan, directory=directory), Change(
+    return replace(plan, directory=directory), RecommendedChange(
         "domain-controller",
         "Run a domain controller outside the cluster",
         ("Install DNS on it too, and add it to the nodes' DNS servers.",),

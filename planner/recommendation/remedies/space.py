@@ -14,7 +14,14 @@ from planner.core.guessed_hardware import guessed_topics
 from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan, names_in
 from planner.designer.stages.volumes import resiliency_values
-from planner.recommendation.change import Change, Changed, Option, Purchase, Remedy, nodes_text
+from planner.recommendation.change import (
+    Changed,
+    Option,
+    Purchase,
+    RecommendedChange,
+    Remedy,
+    nodes_text,
+)
 from planner.rules import Finding
 from planner.rules.fixes.edits import faulty_subjects
 from planner.schema import Drive, Node
@@ -52,7 +59,9 @@ def _with_space(full: Collection[str], plan: Plan) -> Changed:
     actions = (f"Extend {enlarged}.",) if sizes else ()
     if bought := _with_array_capacity(new) or _with_drives(new):
         return bought[0], replace(bought[1], actions=actions)
-    return (new, Change("space", f"Extend {join_names(sizes)}", actions)) if sizes else None
+    return (
+        (new, RecommendedChange("space", f"Extend {join_names(sizes)}", actions)) if sizes else None
+    )
 
 
 def _larger_volumes(plan: Plan, full: Collection[str]) -> dict[str, int]:
@@ -79,7 +88,7 @@ def _with_array_capacity(plan: Plan) -> Changed:
     def expanded(at: Names, size_gib: float) -> float:
         return ceil(size_gib + added_tb[at[2]] / gib_to_tb(1)) if at[2] in added_tb else size_gib
 
-    return map_parts(plan, "storage/arrays/*/usable_gib", expanded), Change(
+    return map_parts(plan, "storage/arrays/*/usable_gib", expanded), RecommendedChange(
         "space",
         "Add " + and_list(f"{n} TB of usable capacity to {name}" for name, n in added_tb.items()),
         purchases=tuple(
@@ -114,7 +123,7 @@ def _with_drives(plan: Plan) -> Changed:
         )
         if count % (cache or 1) == 0 and not _is_pool_short(new):
             nodes, numbers = nodes_text(plan, list(added)), set(added.values())
-            return new, Change(
+            return new, RecommendedChange(
                 "space",
                 f"Add {pluralize(min(numbers), 'capacity drive')} to {nodes}"
                 if len(numbers) == 1
@@ -155,7 +164,7 @@ def with_best_resiliency(plan: Plan) -> Changed:
         "storage/volumes/*",
         lambda _, e: replace(e, **resiliency_values(best)) if e.name in names else e,
     )
-    change = Change(
+    change = RecommendedChange(
         "resiliency",
         f"Use a {choice(best, 'resiliency').lower()} for {join_names(names)}",
         (

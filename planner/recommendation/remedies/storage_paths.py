@@ -16,7 +16,14 @@ from planner.designer.edit import Edit
 from planner.designer.questions.shared_storage import ports_for_controllers
 from planner.designer.stages import cables
 from planner.designer.stages.storage import has_direct_hbas
-from planner.recommendation.change import Change, Changed, Option, Purchase, Remedy, nodes_text
+from planner.recommendation.change import (
+    Changed,
+    Option,
+    Purchase,
+    RecommendedChange,
+    Remedy,
+    nodes_text,
+)
 from planner.recommendation.remedies.replacement import card_text, counted, to_buy
 from planner.recommendation.remedies.switches import partner_of, recabled, with_partners
 from planner.schema import ArrayPort, Hba, Node
@@ -55,7 +62,7 @@ def _with_second_hba(plan: Plan) -> Changed:
     new = with_mpio(map_parts(plan, "nodes/*", equipped))
     if (cabled := new if is_moved else with_direct_cables(plan, new)) is None:
         return None
-    return cabled, Change(
+    return cabled, RecommendedChange(
         "hba",
         f"Add a second HBA to {nodes_text(plan, list(cards))}",
         (
@@ -98,7 +105,7 @@ def _with_second_controller(plan: Plan) -> Changed:
     )
     if (cabled := with_direct_cables(plan, with_mpio(new))) is None:
         return None
-    return cabled, Change(
+    return cabled, RecommendedChange(
         "controller",
         f"Add a second controller to {and_list(single)}",
         (

@@ -17,7 +17,7 @@ from planner.core.parts import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.stages.cables import PORTS
 from planner.designer.stages.switches import LINK_CABLES
-from planner.recommendation.change import Change, Changed, Purchase
+from planner.recommendation.change import Changed, Purchase, RecommendedChange
 from planner.recommendation.remedies.port_instructions import cable_instructions
 from planner.schema import Switch
 
@@ -163,7 +163,7 @@ def recabled(kind: str, plan: Plan) -> Changed:
         return None
     new, actions = _moved(plan, moves)
     title = f"Move {pluralize(len(moves), 'cable')} to {join_names(sorted(moves.values()))}"
-    return new, Change(
+    return new, RecommendedChange(
         f"{KEYS[kind]}-cables",
         title,
         actions,
@@ -190,7 +190,7 @@ def with_partners(kind: str, plan: Plan) -> Changed:
     second = "a second Fibre Channel fabric" if kind == "fibre_channel" else "a second switch"
     names = [each.name for each in added.values()]
     is_only = sum(each.kind == kind for each in plan.switches) == 1
-    return changed, Change(
+    return changed, RecommendedChange(
         KEYS[kind],
         f"Add {second}"
         if is_only
@@ -273,7 +273,7 @@ def unstacked(plan: Plan) -> Changed:
         )
 
     new, actions = _with_independent_teams(map_parts(plan, "switches/*", separate))
-    return new, Change(
+    return new, RecommendedChange(
         "unstack",
         f"Run {and_list(members)} as independent switches",
         (

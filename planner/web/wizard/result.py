@@ -16,7 +16,7 @@ from planner.core.labels import lower_first
 from planner.core.plan import path
 from planner.diagrams.cluster.options import Pin
 from planner.models import Plan as PlanRow
-from planner.recommendation import Change, Recommendation, recommend
+from planner.recommendation import Recommendation, RecommendedChange, recommend
 from planner.rules.report import FAULTS
 from planner.services.offers.options import TooManyOptionsError, letter_to_add, save_as_option
 from planner.services.offers.storing import current_offer
@@ -43,7 +43,7 @@ class Line(NamedTuple):
     """A recommended change. One that is selected is not applied if it depends on another."""
 
     number: int
-    change: Change
+    change: RecommendedChange
     is_selected: bool
     is_applied: bool
 
