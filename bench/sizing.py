@@ -23,7 +23,7 @@ from planner.core.plan import Plan
 from planner.importers.server_list import ServerOffer
 from planner.schema import CapacityPolicy, Storage
 from planner.sizing.node_count import Workload
-from planner.sizing.prices import LICENCE_PRICES
+from planner.sizing.prices import LICENSE_PRICES
 from planner.sizing.server_choice import compare_servers
 
 MIXES = 60
@@ -58,7 +58,7 @@ def seconds(seed: int) -> float:
         price = 5000 + 120 * cores + 11 * memory + random.randint(0, 3000)
         servers.append(ServerOffer(name=str(index), cores=cores, memory_gib=memory, price=price))
     before = time.process_time()
-    compare_servers(PLAN, work, servers, LICENCE_PRICES)
+    compare_servers(PLAN, work, servers, LICENSE_PRICES)
     return time.process_time() - before
 
 

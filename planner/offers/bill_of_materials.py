@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.capacity.array_space import is_calculated_minimum
-from planner.analysis.capacity.licences import guests_per_license_set, licences, max_guests_by_node
 from planner.analysis.capacity.license_versions import oldest_license_version
+from planner.analysis.capacity.licenses import guests_per_license_set, licenses, max_guests_by_node
 from planner.analysis.capacity.storage_need import is_too_small
 from planner.analysis.capacity.storage_pool import drive_roles
 from planner.analysis.connections.file_servers import needs_lan_connection
@@ -33,11 +33,11 @@ from planner.core.labels import version_name
 from planner.core.ownership import added_cards, existing_array, existing_server, is_owned
 from planner.core.plan import VERSIONS, Plan, names_in
 from planner.offers.clusters import clusters_of
-from planner.offers.licences import (
+from planner.offers.licenses import (
     CORES_IN_A_PACK,
     DESKTOPS,
     is_pack,
-    licence_pieces,
+    license_pieces,
     single_licenses,
 )
 from planner.offers.materials import (
@@ -105,7 +105,7 @@ def bill_of_materials(plan: Plan) -> tuple[Material, ...]:
         *_upgrades(plan),
         *_other_drives(plan),
         *cable_lines(plan),
-        *(_license(plan, piece, count) for piece, count in licence_pieces(plan).items()),
+        *(_license(plan, piece, count) for piece, count in license_pieces(plan).items()),
     )
     return in_group_order(merge_identical(lines))
 
@@ -439,11 +439,11 @@ def _license(plan: Plan, piece: Piece, count: int) -> Material:
 
 def _license_basis(plan: Plan, piece: Piece) -> str:
     """Say how many VMs a node may run with licenses that do not cover an unlimited number."""
-    nodes = licences(plan, plan.capacity.node_failures_to_tolerate).nodes
+    nodes = licenses(plan, plan.capacity.node_failures_to_tolerate).nodes
     today = max(max_guests_by_node(plan).values(), default=0)
     growth = " The quantity includes the planned growth." * any(e.guests > today for e in nodes)
     sets = {node.sets for node in nodes}
-    is_uniform = len(sets) == 1 == sum(each.model != DESKTOPS for each in licence_pieces(plan))
+    is_uniform = len(sets) == 1 == sum(each.model != DESKTOPS for each in license_pieces(plan))
     allowed = guests_per_license_set(plan.edition, oldest_license_version(plan))
     if not is_uniform or not allowed or plan.host.other_roles:
         return f"The licenses depend on the number of Windows Server VMs.{growth}"

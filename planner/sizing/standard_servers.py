@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from planner.core.plan import Plan
 from planner.schema import Node, Processor
-from planner.sizing.licences import LicencePrices
+from planner.sizing.licenses import LicensePrices
 from planner.sizing.node_count import THREADS_PER_CORE, Workload
 from planner.sizing.node_size import SOCKETS, VCPUS_PER_CORE, sized_node, usual_node_count
 from planner.sizing.server_choice import ServerChoice, choice_of_nodes
@@ -22,5 +22,5 @@ def standard_servers(plan: Plan) -> ServerChoice | str:
     limited = replace(plan, capacity=replace(plan.capacity, vcpus_per_core_limit=ratio))
     node = sized_node(limited, Node(name="", processor=processor, numa_nodes=SOCKETS), count)
     nodes = tuple(replace(node, name=str(number)) for number in range(count))
-    work, prices = Workload.of_vms(plan.vms), LicencePrices(None, None)
+    work, prices = Workload.of_vms(plan.vms), LicensePrices(None, None)
     return choice_of_nodes(replace(plan, nodes=nodes), work, prices) or "There are no VMs."

@@ -13,7 +13,7 @@ from planner.core.renaming import remove_references
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.schema import Directory, Storage, Vm
-from planner.sizing.licences import LicencePrices
+from planner.sizing.licenses import LicensePrices
 from planner.sizing.node_count import Workload
 from planner.sizing.server_choice import ServerChoice, ServerComparison, compare_servers
 from planner.sizing.standard_servers import standard_servers
@@ -122,7 +122,7 @@ class SizedCluster:
     @property
     def licensed_cores(self) -> int:
         """Return the number of Windows Server core licenses that the cluster needs."""
-        return self.choice.licences.cores(self.choice.edition) if self.choice else 0
+        return self.choice.licenses.cores(self.choice.edition) if self.choice else 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,8 +147,8 @@ class ClusterComparison:
         return sum(each.spare for each in self.apart)
 
     @property
-    def licences_cost(self) -> int:
-        return sum(each.choice.licences_cost for each in self.apart if each.choice)
+    def licenses_cost(self) -> int:
+        return sum(each.choice.licenses_cost for each in self.apart if each.choice)
 
     @property
     def total(self) -> int:
@@ -159,7 +159,7 @@ def size_cluster(
     plan: Plan,
     part: ClusterPart,
     servers: Sequence[ServerOffer],
-    prices: LicencePrices,
+    prices: LicensePrices,
     pools: Pools,
 ) -> SizedCluster:
     """Return a ``SizedCluster`` with the best of ``servers`` for the VMs in ``part``.

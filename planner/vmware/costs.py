@@ -12,7 +12,7 @@ from fractions import Fraction
 from planner.core.formatting import and_list, pluralize
 from planner.core.price_list import ListedPrice
 from planner.importers.vms.inventory import SourceHost
-from planner.sizing.licences import exact, round_half_up
+from planner.sizing.licenses import exact, round_half_up
 from planner.sizing.prices import VMWARE, Price
 from planner.vmware.move_settings import CostSettings, Renewal
 from planner.vmware.team_prices import find_listed_cost

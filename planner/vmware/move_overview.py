@@ -14,7 +14,7 @@ from planner.importers.vms.inventory import SourceHost
 from planner.schema import Node, Processor, Storage
 from planner.sizing.alternatives import Alternative, SizedByUse, alternatives, sizes_by_use
 from planner.sizing.counted_vms import CountedVms
-from planner.sizing.licences import LicencePrices
+from planner.sizing.licenses import LicensePrices
 from planner.sizing.measured_use import measured_uses
 from planner.sizing.node_count import Workload
 from planner.sizing.prices import DATACENTER, STANDARD
@@ -52,7 +52,7 @@ class MoveOverview:
     """Lazily computed migration results for a plan, its VM export and the migration settings.
 
     ``servers`` holds the candidate servers. ``listed`` is the team's price list, and
-    ``known_licences`` its Windows Server prices by edition. ``period`` is the proposal's time for
+    ``known_licenses`` its Windows Server prices by edition. ``period`` is the proposal's time for
     the migration. Dates are based on ``today``, which is the date of the export, and costs on
     ``asked_on``.
     """
@@ -62,7 +62,7 @@ class MoveOverview:
     hosts: Sequence[SourceHost]
     settings: MoveSettings
     servers: Sequence[ServerOffer]
-    known_licences: Mapping[str, float] = field(default_factory=dict)
+    known_licenses: Mapping[str, float] = field(default_factory=dict)
     listed: Sequence[ListedPrice] = ()
     today: datetime.date
     period: MovePeriod | None = None
@@ -87,9 +87,9 @@ class MoveOverview:
         return Workload.of_vms(self.to_size.vms)
 
     @cached_property
-    def licence_prices(self) -> LicencePrices:
+    def license_prices(self) -> LicensePrices:
         """Return the Windows Server prices, with None for a price in another currency."""
-        costs, known = self.settings.costs, self.known_licences
+        costs, known = self.settings.costs, self.known_licenses
         amounts: list[float | None] = []
         for key, shipped in (("standard", STANDARD), ("datacenter", DATACENTER)):
             price = costs.prices.get(key)
@@ -98,14 +98,14 @@ class MoveOverview:
                 continue
             price = price or shipped
             amounts.append(price.amount if price.currency == costs.currency else None)
-        return LicencePrices(*amounts)
+        return LicensePrices(*amounts)
 
     @cached_property
     def found(self) -> ServerComparison | None:
         """Return the comparison of the candidate servers, or None without candidates or VMs."""
         if not (self.work.vms and self.servers):
             return None
-        return compare_servers(self.to_size, self.work, self.servers, self.licence_prices)
+        return compare_servers(self.to_size, self.work, self.servers, self.license_prices)
 
     @cached_property
     def proofs(self) -> tuple[tuple[Restarts, ...], ...]:
@@ -128,7 +128,7 @@ class MoveOverview:
         counted = CountedVms(self.work, off, guests, 0, (), vms=vms)
         if not self.found:
             return ()
-        return alternatives(self.to_size, counted, self.servers, self.licence_prices)
+        return alternatives(self.to_size, counted, self.servers, self.license_prices)
 
     @cached_property
     def by_use(self) -> tuple[SizedByUse, ...]:
@@ -139,7 +139,7 @@ class MoveOverview:
         """
         ratio = self.settings.pools.ratio(self.plan.vms)
         uses = measured_uses(self.existing.counted, ratio)
-        return sizes_by_use(self.to_size, self.work, self.servers, self.licence_prices, uses, ratio)
+        return sizes_by_use(self.to_size, self.work, self.servers, self.license_prices, uses, ratio)
 
     @cached_property
     def splits(self) -> tuple[SplitBy, ...]:
@@ -172,7 +172,7 @@ class MoveOverview:
         return ClusterComparison(
             best_of(plan, every, self.found),
             tuple(
-                size_cluster(plan, part, self.servers, self.licence_prices, self.settings.pools)
+                size_cluster(plan, part, self.servers, self.license_prices, self.settings.pools)
                 for part in self.parts
             ),
         )
@@ -181,7 +181,7 @@ class MoveOverview:
     def choice(self) -> ServerChoice | None:
         """Return the servers for costs and waves: the plan's nodes, or else the best candidate."""
         if self.plan.nodes:
-            return choice_of_nodes(self.plan, self.work, self.licence_prices)
+            return choice_of_nodes(self.plan, self.work, self.license_prices)
         return next(iter(self.found.choices), None) if self.found else None
 
     @cached_property

@@ -7,11 +7,11 @@ from collections.abc import Iterable, Sequence
 from planner.core.formatting import format_rounded
 from planner.core.price_list import HARDWARE, ListedPrice, plain_name
 from planner.importers.server_list import ServerOffer
-from planner.sizing.licences import CORES_PRICED
+from planner.sizing.licenses import CORES_PRICED
 from planner.sizing.prices import Price
 from planner.vmware.move_settings import MoveSettings
 
-LICENCES = {"windows server standard": "standard", "windows server datacenter": "datacenter"}
+LICENSES = {"windows server standard": "standard", "windows server datacenter": "datacenter"}
 
 
 def servers_of(prices: Iterable[ListedPrice], currency: str = "") -> tuple[ServerOffer, ...]:
@@ -71,7 +71,7 @@ def prices_from_settings(settings: MoveSettings) -> tuple[ListedPrice, ...]:
         )
         for each in settings.servers
     )
-    licences = (
+    licenses = (
         ListedPrice(
             kind="licences",
             name=name,
@@ -80,13 +80,13 @@ def prices_from_settings(settings: MoveSettings) -> tuple[ListedPrice, ...]:
             unit=price.unit,
             priced_on=datetime.date.fromisoformat(price.date),
         )
-        for name, key in LICENCES.items()
+        for name, key in LICENSES.items()
         if (price := settings.costs.prices.get(key))
     )
-    return (*servers, *licences)
+    return (*servers, *licenses)
 
 
-def licence_amounts(prices: Iterable[ListedPrice], currency: str) -> dict[str, float]:
+def license_amounts(prices: Iterable[ListedPrice], currency: str) -> dict[str, float]:
     """Map each Windows Server edition to its price per 16 cores in the team's price list.
 
     Amounts are in currency units rather than cents. Prices in a currency other than ``currency``
@@ -94,7 +94,7 @@ def licence_amounts(prices: Iterable[ListedPrice], currency: str) -> dict[str, f
     """
     amounts: dict[str, float] = {}
     for each in prices:
-        key = LICENCES.get(plain_name(each.name), "") if each.kind == "licences" else ""
+        key = LICENSES.get(plain_name(each.name), "") if each.kind == "licences" else ""
         is_pack = "core" not in each.unit or str(CORES_PRICED) in each.unit
         if key and is_pack and each.cents is not None and each.currency in ("", currency):
             amounts.setdefault(key, each.cents / 100)

@@ -6,7 +6,7 @@ import pytest
 
 import clusterwright
 from planner.documents.proposal.english.stored_prices import former_price_names
-from planner.offers.licences import DESKTOPS
+from planner.offers.licenses import DESKTOPS
 from planner.offers.schema import Piece
 from planner.schema import Storage, StorageArray
 from planner.services.plans.saving import create_plan

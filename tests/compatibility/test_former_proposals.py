@@ -11,7 +11,7 @@ from planner.documents.proposal.english.words import quantity
 from planner.documents.proposal.preparation import prepare
 from planner.former_wording.proposal_texts import CLAUSE_KEYS
 from planner.offers.clauses import Clause
-from planner.offers.licences import DESKTOPS
+from planner.offers.licenses import DESKTOPS
 from planner.offers.phases import MIGRATION
 from planner.offers.placeholders import map_standard_texts
 from planner.offers.schema import Goal, Offer, Phase, Piece

@@ -12,9 +12,9 @@ from planner.designer.answering import answers_of, change_answers, derive
 from planner.rules import Level, check
 from planner.schema import Vm, VmDisk
 from planner.sizing import quick_start
-from planner.sizing.licences import licences_by_placement
+from planner.sizing.licenses import licenses_by_placement
 from planner.sizing.node_count import Workload
-from planner.sizing.prices import LICENCE_PRICES
+from planner.sizing.prices import LICENSE_PRICES
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import storage
 
@@ -147,8 +147,8 @@ def test_linux_vms_do_not_call_for_datacenter_as_in_the_server_sizing():
 
     plan = derive(replace(THREE_NODES, vms=vms))
 
-    sized = licences_by_placement(plan, plan.nodes[0], 3, Workload.of_vms(plan.vms))
-    assert plan.edition == sized.cheaper(LICENCE_PRICES) == "standard"
+    sized = licenses_by_placement(plan, plan.nodes[0], 3, Workload.of_vms(plan.vms))
+    assert plan.edition == sized.cheaper(LICENSE_PRICES) == "standard"
 
 
 def test_reason_follows_the_edition_of_an_edited_plan():

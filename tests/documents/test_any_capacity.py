@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from planner.documents.chapters import capacity, failures, growth, licences, memory
+from planner.documents.chapters import capacity, failures, growth, licenses, memory
 from planner.web.analysis.capacity_answer import capacity_answer
 from tests.support.any_plan import BENT, INVENTED, for_any
 
@@ -12,8 +12,8 @@ SMALL = 40  # VMs; the placement has its own tests
 def told(plan):
     """Run every capacity calculation that the Capacity page and the build plan display."""
     memory.memory(plan)
-    licences.by_failures(plan)
-    licences.by_node(plan)
+    licenses.by_failures(plan)
+    licenses.by_node(plan)
     growth.growth_blocks(plan)
     capacity.volume_table(plan)
     capacity.array_table(plan)

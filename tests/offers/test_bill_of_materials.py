@@ -6,7 +6,7 @@ import pytest
 from planner.documents.cable_sheet import cables
 from planner.offers.bill_of_materials import bill_of_materials, not_included
 from planner.offers.clusters import plan_of_clusters
-from planner.offers.licences import DESKTOPS
+from planner.offers.licenses import DESKTOPS
 from planner.offers.pieces import pieces
 from planner.schema import Certification, NicTeam, Quorum, Witness
 from tests.documents.corpus import for_every_plan, plan_named

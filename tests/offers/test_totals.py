@@ -10,8 +10,8 @@ from dataclasses import replace
 from hypothesis import strategies as st
 
 from planner import plan_json
-from planner.analysis.capacity.licences import licences
 from planner.analysis.capacity.license_versions import license_edition, license_version
+from planner.analysis.capacity.licenses import licenses
 from planner.core.guest_os import is_desktop
 from planner.documents.proposal.hardware_prices import as_planned, plan_prices, with_pieces
 from planner.documents.proposal.languages import LANGUAGES
@@ -49,7 +49,7 @@ EDITIONS = {"standard": 5, "enterprise": 7, "datacenter": 31, "datacenter_azure"
 
 def cost(plan):
     """Return the expected total for a plan in cents, or ``None`` if a required value is missing."""
-    parts = [*map(server, plan.nodes), licence_packs(plan), desktops(plan), storage(plan)]
+    parts = [*map(server, plan.nodes), license_packs(plan), desktops(plan), storage(plan)]
     parts += [switch(each.kind, each.model) for each in plan.switches]
     hbas = [hba for node in plan.nodes for hba in node.hbas if hba.kind == "fibre_channel"]
     nics = [nic for node in plan.nodes for nic in node.nics]
@@ -92,13 +92,13 @@ def switch(kind, model):
     return 300_007 + (70_001 if kind == "fibre_channel" else 0) + 13 * len(model or "")
 
 
-def licence_packs(plan):
+def license_packs(plan):
     """Return the price in cents of the plan's Windows Server licenses, or ``None`` if unknown.
 
     The version and number of licenses for each node come from the production functions.
     """
     need = {}
-    minimum, maximum = (licences(each, tolerated(plan)).nodes for each in (plan, with_guest(plan)))
+    minimum, maximum = (licenses(each, tolerated(plan)).nodes for each in (plan, with_guest(plan)))
     for node, each, high in zip(plan.nodes, minimum, maximum, strict=True):
         version, edition = license_version(plan, node), license_edition(plan, node)
         smaller = "enterprise" if version == "2008r2" else "standard"
@@ -114,7 +114,7 @@ def licence_packs(plan):
         need[version, edition] = need.get((version, edition), 0) + number
     by_core = ("2016", "2019", "2022", "2025")
     return sum(
-        (math.ceil(number / 16) if version in by_core else number) * licence_price(version, edition)
+        (math.ceil(number / 16) if version in by_core else number) * license_price(version, edition)
         for (version, edition), number in need.items()
     )
 
@@ -138,7 +138,7 @@ def tolerated(plan):
     return plan.capacity.node_failures_to_tolerate
 
 
-def licence_price(version, edition):
+def license_price(version, edition):
     return 1009 * EDITIONS[edition] + sum(map(ord, version))
 
 
@@ -153,7 +153,7 @@ def price_of(piece):
         return desktop_price(int(piece.inside[0].partition(" ")[0].replace(",", "")))
     if piece.kind == "licences":
         edition = piece.model.removeprefix("Windows Server ").casefold()
-        return licence_price(piece.type, edition.replace(": azure edition", "_azure"))
+        return license_price(piece.type, edition.replace(": azure edition", "_azure"))
     if piece.kind == "switch":
         return switch(piece.type, piece.model)
     return (drive_price if piece.kind == "drive" else array_price)(piece.size_gib)

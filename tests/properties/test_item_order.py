@@ -3,7 +3,7 @@
 from collections import Counter
 from dataclasses import fields, is_dataclass, replace
 
-from planner.analysis.capacity.licences import licences
+from planner.analysis.capacity.licenses import licenses
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.pieces import owned_pieces, pieces
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
@@ -34,7 +34,7 @@ def with_mixed_guests(plan, random):
 
 
 def licenses_by_node(plan):
-    nodes = licences(plan, plan.capacity.node_failures_to_tolerate).nodes
+    nodes = licenses(plan, plan.capacity.node_failures_to_tolerate).nodes
     return {node.name: node for node in nodes}
 
 

@@ -13,7 +13,7 @@ from planner.core.plan import Plan
 from planner.designer.chosen_servers import Site, with_whole_plan
 from planner.importers.server_list import ServerOffer
 from planner.schema import CapacityPolicy, Storage
-from planner.sizing.licences import LicencePrices, licences_by_placement
+from planner.sizing.licenses import LicensePrices, licenses_by_placement
 from planner.sizing.node_count import (
     USUAL_RATIOS,
     Workload,
@@ -28,7 +28,7 @@ from tests.analysis.placement.cases import solved
 from tests.sizing.worked_examples import WITH_GIANT
 from tests.support.builders import a_vm, a_vm_disk
 
-PRICES = LicencePrices(1176, 6771)
+PRICES = LicensePrices(1176, 6771)
 SIZES_GIB = (1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48)
 
 
@@ -189,11 +189,11 @@ def cheapest_by_trying(plan, work, server):
     """Return the lowest total cost for this server by trying every node count from 2 to 16."""
     node = as_node(server)
     return min(
-        nodes * server.price + ceil(licences.cost(licences.cheaper(PRICES), PRICES))
+        nodes * server.price + ceil(licenses.cost(licenses.cheaper(PRICES), PRICES))
         for nodes in range(2, 17)
         if nodes >= nodes_needed(plan, nodes_by_limit(plan, node, work).values())
         and every_vm_restarts(plan, node, work, nodes)
-        for licences in (licences_by_placement(plan, node, nodes, work),)
+        for licenses in (licenses_by_placement(plan, node, nodes, work),)
     )
 
 
@@ -217,19 +217,19 @@ def test_server_choices_match_brute_force_totals_cheapest_first(seed):
 
 
 @pytest.mark.parametrize(
-    ("vms", "windows", "edition", "licences"),
+    ("vms", "windows", "edition", "licenses"),
     [
         (10, 10, "standard", 2 * 5 * 32 * 1176 / 16),
         (11, 11, "datacenter", 2 * 32 * 6771 / 16),
         (11, 0, "standard", 2 * 32 * 1176 / 16),
     ],
 )
-def test_cheaper_edition_is_chosen_by_windows_vms_per_node(vms, windows, edition, licences):
+def test_cheaper_edition_is_chosen_by_windows_vms_per_node(vms, windows, edition, licenses):
     work = with_windows({(4, 2): vms}, windows)
 
     (choice,) = compare_servers(a_cluster(), work, [a_server()], PRICES).choices
 
-    assert (choice.edition, choice.licences_cost) == (edition, licences)
+    assert (choice.edition, choice.licenses_cost) == (edition, licenses)
 
 
 def test_overall_vcpu_to_core_ratio_is_based_on_sum_of_cores_for_each_workload_type():
@@ -287,13 +287,13 @@ def test_costs_round_half_currency_units_up():
     """Two servers at 10,000.25 cost 20,000.50, and 24 cores at 6,771 per 16 cost 10,156.50."""
     work = with_windows({(4, 2): 20}, 20)
     (choice,) = compare_servers(a_cluster(), work, [a_server(24, price=10_000.25)], PRICES).choices
-    assert (choice.servers_cost, choice.licences_cost) == (20_001, 20_313)
+    assert (choice.servers_cost, choice.licenses_cost) == (20_001, 20_313)
     (choice,) = compare_servers(a_cluster(failures=2), work, [a_server(24)], PRICES).choices
-    assert choice.licences_cost == 30_470
+    assert choice.licenses_cost == 30_470
 
 
 def test_servers_with_equal_total_cost_are_ranked_by_fewest_nodes_then_fewest_cores():
-    free = LicencePrices(0, 0)
+    free = LicensePrices(0, 0)
     work = Workload({(100, 4): 8})
     few, many = a_server(32, 1024, 15_000), a_server(32, 512, 10_000)
     more_cores = replace(few, name="More cores", cores=64)

@@ -8,7 +8,7 @@ from planner.importers.server_list import ServerOffer
 from planner.schema import Site
 from planner.sizing import quick_start
 from planner.sizing.node_count import Workload
-from planner.sizing.prices import LICENCE_PRICES
+from planner.sizing.prices import LICENSE_PRICES
 from planner.sizing.restarts import restarts, with_servers
 from planner.sizing.server_choice import compare_servers
 from planner.web.wizard.node_counts import count_card
@@ -29,8 +29,8 @@ def test_server_choice_runs_all_vms_in_either_site():
     plan = replace(two_sites(), nodes=())
     work = Workload.of_vms(plan.vms)
 
-    (choice,) = compare_servers(plan, work, [SERVER], LICENCE_PRICES).choices
-    (local,) = compare_servers(replace(plan, sites=()), work, [SERVER], LICENCE_PRICES).choices
+    (choice,) = compare_servers(plan, work, [SERVER], LICENSE_PRICES).choices
+    (local,) = compare_servers(replace(plan, sites=()), work, [SERVER], LICENSE_PRICES).choices
 
     assert (local.nodes, choice.nodes) == (5, 8)
     last = list(restarts(with_servers(plan, choice, plan.vms)))[-1]

@@ -65,14 +65,14 @@ def test_split_and_combined_cluster_costs_match_manual_calculation():
     def row(each):
         choice = each.choice
         cores = each.licensed_cores
-        return choice.nodes, each.spare, choice.edition, cores, choice.licences_cost, choice.total
+        return choice.nodes, each.spare, choice.edition, cores, choice.licenses_cost, choice.total
 
     assert [part.name for part in parts] == ["Production", "DMZ"]
     assert row(production) == (3, 1, "datacenter", 96, 40_626, 82_626)
     assert row(dmz) == (2, 1, "standard", 320, 23_520, 51_520)
     assert row(one) == (3, 1, "datacenter", 96, 40_626, 82_626)
     assert (found.nodes, found.spare) == (5, 2)
-    assert (found.licences_cost, found.total) == (64_146, 134_146)
+    assert (found.licenses_cost, found.total) == (64_146, 134_146)
 
 
 def test_cluster_with_over_8000_vms_gets_no_server_choice():

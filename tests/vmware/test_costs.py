@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.importers.vms.inventory import SourceHost
-from planner.offers.licences import DESKTOPS
+from planner.offers.licenses import DESKTOPS
 from planner.offers.move_costs import (
     by_month,
     move_costs,
@@ -17,7 +17,7 @@ from planner.offers.move_costs import (
 from planner.offers.offer_json import InvalidOfferError, dumps, loads
 from planner.offers.schema import DESIGN, Migration, MoveCost, Offer, Phase, Piece, Price
 from planner.services.move_overview import running_costs
-from planner.sizing.licences import LicencePrices
+from planner.sizing.licenses import LicensePrices
 from planner.sizing.prices import (
     CLOUD_FOUNDATION,
     DATACENTER,
@@ -367,14 +367,14 @@ def test_datacenter_edition_is_cheaper_from_11_guests_per_node():
     """The example has 724 Windows VMs on ten nodes."""
     plan, work = a_cluster(growth=20), workload(LARGE_VMS, 724)
     (choice,) = compare_servers(plan, work, [a_server(96, 1536, 42_000)], PRICES).choices
-    licences = choice.licences
+    licenses = choice.licenses
 
     assert PRICES.datacenter_from == 11
-    assert licences.guests_per_node == 100  # 724 on 9 nodes is 81 each, plus 20% growth
-    assert licences.cost("standard", PRICES) == 10 * 50 * 96 * 1176 / 16
-    assert LicencePrices(0, 100).datacenter_from is None
-    assert licences.cheaper(LicencePrices(None, 5920)) == "datacenter"  # a missing price is not 0
-    assert licences.cheaper(LicencePrices(100, None)) == "standard"
+    assert licenses.guests_per_node == 100  # 724 on 9 nodes is 81 each, plus 20% growth
+    assert licenses.cost("standard", PRICES) == 10 * 50 * 96 * 1176 / 16
+    assert LicensePrices(0, 100).datacenter_from is None
+    assert licenses.cheaper(LicensePrices(None, 5920)) == "datacenter"  # a missing price is not 0
+    assert licenses.cheaper(LicensePrices(100, None)) == "standard"
 
 
 def test_built_in_prices_have_source_and_date_and_are_unconfirmed():

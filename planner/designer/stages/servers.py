@@ -10,10 +10,10 @@ from planner.core.plan import Plan
 from planner.designer.edit import Edit, stage
 from planner.designer.stages.nodes import WORKLOAD
 from planner.schema import Node
-from planner.sizing.licences import cheaper_edition
+from planner.sizing.licenses import cheaper_edition
 from planner.sizing.node_count import nodes_up
 from planner.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB, sized_node
-from planner.sizing.prices import LICENCE_PRICES
+from planner.sizing.prices import LICENSE_PRICES
 
 CORES, MEMORY = "nodes/*/processor/cores_per_socket", "nodes/*/memory_gib"
 SIZES = f"{CORES} {MEMORY} nodes/*/processor/sockets nodes/*/site"
@@ -85,7 +85,7 @@ def edition(plan: Plan, edit: Edit) -> Plan:
 def _best_edition(plan: Plan) -> str | None:
     is_sized = all(node.memory_gib and node.processor.cores for node in plan.nodes)
     can_run = is_sized and plan.vms and nodes_up(plan, len(plan.nodes)) > 0
-    return cheaper_edition(plan, LICENCE_PRICES) if can_run else None
+    return cheaper_edition(plan, LICENSE_PRICES) if can_run else None
 
 
 STAGES = (node_sizes, edition)

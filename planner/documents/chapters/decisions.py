@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.licences import windows_guests
+from planner.analysis.capacity.licenses import windows_guests
 from planner.analysis.capacity.storage_pool import pool_volumes
 from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNKNOWN, UNNOTICED

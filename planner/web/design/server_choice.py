@@ -177,7 +177,7 @@ def _answer(overview: MoveOverview) -> dict[str, Any]:
         "by_use": overview.by_use,
         "failures": overview.plan.capacity.node_failures_to_tolerate,
         "currency": overview.settings.costs.currency,
-        "open_editions": [e for e in EDITIONS if overview.licence_prices.of(e) is None],
+        "open_editions": [e for e in EDITIONS if overview.license_prices.of(e) is None],
     }
 
 

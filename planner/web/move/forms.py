@@ -265,7 +265,7 @@ class ServersForm(UploadForm):
             yield number, [self[f"{name}_{number}"] for name in TYPED], currency
 
     @property
-    def licences(self) -> list[forms.BoundField]:
+    def licenses(self) -> list[forms.BoundField]:
         """Return the price fields for Windows Server Standard and Datacenter."""
         return [self[name] for name in ("standard", "datacenter")]
 
@@ -288,7 +288,7 @@ class ServersForm(UploadForm):
                     f"price_{number}",
                     f"Enter this price in {self.currency} to match the other prices.",
                 )
-        self._check_licence_prices(given.get("standard"), given.get("datacenter"))
+        self._check_license_prices(given.get("standard"), given.get("datacenter"))
         return given
 
     def settings(self, now: MoveSettings, today: datetime.date) -> MoveSettings:
@@ -361,7 +361,7 @@ class ServersForm(UploadForm):
                 self.add_error(f"{name}_{number}", f"{LABELS[name]} {fault.message}")
             return {}
 
-    def _check_licence_prices(self, standard: float | None, datacenter: float | None) -> None:
+    def _check_license_prices(self, standard: float | None, datacenter: float | None) -> None:
         if (standard is None) == (datacenter is None):
             return
         missing = "standard" if standard is None else "datacenter"

@@ -21,7 +21,7 @@ from planner.core.formatting import (
 from planner.core.hardware import model_name
 from planner.core.plan import Plan
 from planner.documents.proposal.english.pieces import SWITCHES, price_name
-from planner.offers.licences import CORES_IN_A_PACK, DESKTOPS, is_pack
+from planner.offers.licenses import CORES_IN_A_PACK, DESKTOPS, is_pack
 from planner.offers.pieces import BUSES, MEDIA, has_pool, pieces, switch_piece
 from planner.offers.schema import Piece
 from planner.schema import Hba, Nic, Node, StorageArray

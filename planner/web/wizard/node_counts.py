@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.analysis.capacity.licences import licences_in_a_set
+from planner.analysis.capacity.licenses import licenses_in_a_set
 from planner.analysis.capacity.memory import memory_after_failures
 from planner.core.formatting import gib, pluralize
 from planner.core.plan import Plan, at_least
@@ -60,7 +60,7 @@ def count_card(plan: Plan, count: int) -> Option:
     copies = replace(copies, capacity=replace(plan.capacity, node_failures_to_tolerate=down))
     if (memory_after_failures(copies).spare_gib or 0) < 0:
         return card._replace(detail=detail, badge="Too little memory", is_warning=True)
-    cores = at_least(plan.windows_server, "2016") and licences_in_a_set(node, plan.windows_server)
+    cores = at_least(plan.windows_server, "2016") and licenses_in_a_set(node, plan.windows_server)
     return card._replace(
         detail=detail, badge=f"{count * cores:,} cores to license" if cores else ""
     )

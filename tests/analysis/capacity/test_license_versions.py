@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.chapters.licences import by_failures
-from planner.offers.licences import licence_pieces
+from planner.documents.chapters.licenses import by_failures
+from planner.offers.licenses import license_pieces
 from planner.rules.checks.nodes.licensing import guests_newer_than_license
 from planner.schema import Processor
 from tests.support.builders import a_node, a_plan, a_vm
@@ -36,7 +36,7 @@ def hosting(guest_os, version="2019", edition="datacenter", **values):
     ids=["newer guest", "possible owner", "per core instead of processor", "no Enterprise"],
 )
 def test_nodes_are_priced_for_the_newest_guest_that_they_may_run(plan, expected):
-    assert {(each.model, each.type): n for each, n in licence_pieces(plan).items()} == expected
+    assert {(each.model, each.type): n for each, n in license_pieces(plan).items()} == expected
     assert len(list(guests_newer_than_license(plan))) == 1
     assert by_failures(plan).caption.startswith("Core licenses")
 
@@ -49,7 +49,7 @@ def test_other_guests_need_no_newer_license(guest_os):
     plan = hosting(guest_os)
 
     assert list(guests_newer_than_license(plan)) == []
-    assert {each.type for each in licence_pieces(plan)} <= {"2019", ""}
+    assert {each.type for each in license_pieces(plan)} <= {"2019", ""}
 
 
 def test_newer_guest_is_reported_only_for_its_possible_owners():

@@ -52,7 +52,7 @@ def test_best_server_choice_shows_cost_limiting_resource_and_failover(web, row):
 
     (best,) = page.context["choices"]
     assert (best.choice.nodes, best.limited_by) == (5, "Memory")
-    assert (best.choice.servers_cost, best.choice.licences_cost) == (50_000, 5 * 2 * 6771)
+    assert (best.choice.servers_cost, best.choice.licenses_cost) == (50_000, 5 * 2 * 6771)
     assert best.outcome[0] == "pass"
     assert [each.down for each in best.failures] == ["HV01", "HV02", "HV03", "HV04", "HV05"]
     assert sum(len(each.found.restarted) for each in best.failures) == 40

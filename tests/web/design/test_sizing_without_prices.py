@@ -76,7 +76,7 @@ def test_server_sizing_uses_currency_and_license_price_of_earlier_proposal(team,
     overview, _ = move_overview(row, load_stored_plan(row))
 
     assert overview.settings.costs.currency == "EUR"
-    assert overview.licence_prices.datacenter == 5_000
+    assert overview.license_prices.datacenter == 5_000
 
 
 @pytest.mark.slow

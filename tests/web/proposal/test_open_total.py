@@ -228,8 +228,8 @@ def test_missing_core_count_leaves_total_incomplete_and_hides_license_price_fiel
     page = priced(sign_in(alice), proposal_url)
 
     assert totals(page) == ["Not priced"]
-    (licences,) = [row for name, row in rows_of(page).items() if name.startswith("Windows ")]
-    assert licences.field is None
+    (licenses,) = [row for name, row in rows_of(page).items() if name.startswith("Windows ")]
+    assert licenses.field is None
     (hurdle,) = page.context["hurdles"]
     assert hurdle.text == (
         "Pricing is incomplete. Windows Server 2022 Datacenter: the plan does not specify the "

@@ -6,7 +6,7 @@ from planner.core.formatting import format_rounded, gib_to_tb, join_names, numbe
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.documents.proposal.english.words import storage_size
-from planner.offers.licences import DESKTOPS, is_pack
+from planner.offers.licenses import DESKTOPS, is_pack
 from planner.offers.open_prices import OpenPrice
 from planner.offers.schema import Offer, Piece
 from planner.offers.upgrades import UPGRADES

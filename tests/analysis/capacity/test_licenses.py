@@ -5,7 +5,7 @@ from itertools import combinations, permutations
 import pytest
 from hypothesis import given, settings, strategies as st
 
-from planner.analysis.capacity.licences import licences, max_guests_by_node, needs_rights
+from planner.analysis.capacity.licenses import licenses, max_guests_by_node, needs_rights
 from planner.analysis.placement import place_after_failure, place_all
 from planner.schema import CapacityPolicy, Host
 from tests.analysis.placement.cases import a_case
@@ -36,7 +36,7 @@ def cluster(version, windows, *, sockets=2, cores=10, roles=(), guest="Windows S
 def test_license_count_depends_on_windows_version_and_tolerated_node_failures(
     version, failures, smaller, datacenter
 ):
-    found = licences(cluster(version, 12), failures)
+    found = licenses(cluster(version, 12), failures)
 
     assert (found.smaller, found.datacenter) == (smaller, datacenter)
 
@@ -46,19 +46,19 @@ def test_license_count_depends_on_windows_version_and_tolerated_node_failures(
     [(1, 4, 16), (2, 4, 16), (2, 8, 16), (4, 6, 32), (2, 9, 18), (3, 9, 28)],
 )
 def test_core_licenses_meet_minimum_and_round_up_to_pairs(sockets, cores, licensed):
-    node = licences(cluster("2022", 1, sockets=sockets, cores=cores), 0).nodes[0]
+    node = licenses(cluster("2022", 1, sockets=sockets, cores=cores), 0).nodes[0]
 
     assert (node.in_a_set, node.datacenter) == (licensed, licensed)
 
 
 def test_file_server_role_on_host_requires_additional_set_of_licenses():
-    assert licences(cluster("2019", 6, roles=("File server",)), 0).nodes[0].sets == 2
-    assert licences(cluster("2019", 6), 0).nodes[0].sets == 1
-    assert licences(cluster("2019", 6, guest="Debian"), 0).nodes[0].sets == 1
+    assert licenses(cluster("2019", 6, roles=("File server",)), 0).nodes[0].sets == 2
+    assert licenses(cluster("2019", 6), 0).nodes[0].sets == 1
+    assert licenses(cluster("2019", 6, guest="Debian"), 0).nodes[0].sets == 1
 
 
 def test_license_count_reports_missing_guest_os_and_cores():
-    unknown = licences(cluster("2019", 5, guest=None, cores=None), 1)
+    unknown = licenses(cluster("2019", 5, guest=None, cores=None), 1)
 
     assert (unknown.smaller, unknown.datacenter, unknown.unknown) == (None, None, 5)
     assert unknown.undecided[0] == ("nodes/A", "processor/cores_per_socket")
@@ -89,7 +89,7 @@ def test_license_count_is_sufficient_when_one_node_hosts_all_small_vms():
     max_guests = max(windows_after(plan, ()).values())
 
     assert max_guests > 27 / 3
-    assert all(node.guests >= max_guests for node in licences(plan, 1).nodes)
+    assert all(node.guests >= max_guests for node in licenses(plan, 1).nodes)
 
 
 @settings(max_examples=60)
@@ -109,7 +109,7 @@ def test_licenses_cover_vm_placement_after_every_tolerated_failure(seed, failure
     if None in after:
         return  # the plan does not tolerate this many failures
 
-    licensed = {node.name: node.guests for node in licences(plan, failures).nodes}
+    licensed = {node.name: node.guests for node in licenses(plan, failures).nodes}
 
     for running in after:
         assert all(licensed[name] >= number for name, number in running.items())
@@ -125,7 +125,7 @@ def test_vm_growth_is_rounded_down_to_whole_vms_when_counting_licenses():
     def guests(vms):
         plan = cluster("2019", vms)
         return (
-            licences(replace(plan, capacity=CapacityPolicy(growth_percent=20)), 1).nodes[0].guests
+            licenses(replace(plan, capacity=CapacityPolicy(growth_percent=20)), 1).nodes[0].guests
         )
 
     assert (guests(12), guests(2)) == (8, 1)
@@ -159,7 +159,7 @@ def test_license_count_does_not_depend_on_order_of_unlike_nodes():
 
     plans = [a_plan(*order, vms=vms, capacity=policy) for order in permutations(nodes)]
 
-    assert len({licences(plan, 1).smaller for plan in plans}) == 1
+    assert len({licenses(plan, 1).smaller for plan in plans}) == 1
 
 
 def test_license_count_does_not_depend_on_order_of_windows_and_linux_vms():
@@ -172,7 +172,7 @@ def test_license_count_does_not_depend_on_order_of_windows_and_linux_vms():
     for order in permutations(vms):
         plan = a_plan(a_node("A", memory_gib=128), a_node("B", memory_gib=128), vms=order)
 
-        assert [node.guests for node in licences(plan, 0).nodes] == [1, 1]
+        assert [node.guests for node in licenses(plan, 0).nodes] == [1, 1]
 
 
 def test_datacenter_plan_places_equal_vms_in_the_order_of_its_list():

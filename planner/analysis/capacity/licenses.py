@@ -30,7 +30,7 @@ MIN_CORES = 16  # LIC-03
 CORES_IN_A_PACK = 2  # LIC-03
 RIGHTS_OF_STANDARD = 2  # LIC-02, LIC-04
 RIGHTS_OF_ENTERPRISE = 4  # LIC-01
-PROCESSORS_PER_LICENCE = 2  # LIC-02
+PROCESSORS_PER_LICENSE = 2  # LIC-02
 MAX_PLACED = 60_000  # VM placements across all failure sets; takes a few tenths of a second
 
 
@@ -182,7 +182,7 @@ def guests_per_license_set(edition: Edition | None, version: Version) -> int | N
     return None
 
 
-def licences_in_a_set(node: Node, version: Version) -> int | None:
+def licenses_in_a_set(node: Node, version: Version) -> int | None:
     """Return how many licenses cover a node's hardware once, or None if its CPUs are not set.
 
     Windows Server 2016 and later is licensed per core, 2012 and 2012 R2 per two processors, and
@@ -197,11 +197,11 @@ def licences_in_a_set(node: Node, version: Version) -> int | None:
         return cores + cores % CORES_IN_A_PACK
     if version == "2008r2":
         return 1
-    return math.ceil(processor.sockets / PROCESSORS_PER_LICENCE) if processor.sockets else None
+    return math.ceil(processor.sockets / PROCESSORS_PER_LICENSE) if processor.sockets else None
 
 
 @dataclass(frozen=True, slots=True)
-class NodeLicences:
+class NodeLicenses:
     """The licenses that one node needs for its maximum number of Windows VMs, including growth.
 
     A license set covers the node's hardware once and consists of ``in_a_set`` licenses. ``sets`` is
@@ -224,7 +224,7 @@ class NodeLicences:
 
 
 @dataclass(frozen=True, slots=True)
-class Licences:
+class Licenses:
     """The Windows Server licenses that the cluster needs with ``failures`` nodes down.
 
     ``smaller`` is the total for the Standard edition, and ``datacenter`` is the total for
@@ -233,7 +233,7 @@ class Licences:
     """
 
     failures: int
-    nodes: tuple[NodeLicences, ...]
+    nodes: tuple[NodeLicenses, ...]
     unknown: int
     undecided: tuple[PlanField, ...]
 
@@ -246,7 +246,7 @@ class Licences:
         return _sum([node.datacenter for node in self.nodes])
 
 
-def licences(plan: Plan, failures: int) -> Licences:
+def licenses(plan: Plan, failures: int) -> Licenses:
     """Count the licenses needed for each node to run its VMs with ``failures`` nodes down.
 
     The planned growth is included, so that the editions are compared over the servers' lifetime.
@@ -263,9 +263,9 @@ def licences(plan: Plan, failures: int) -> Licences:
         for each in ("sockets", "cores_per_socket")
         if getattr(node.processor, each) is None and _counts(license_version(plan, node), each)
     ]
-    return Licences(
+    return Licenses(
         failures,
-        tuple(node_licences(plan, node, max_guests[node.name.casefold()]) for node in plan.nodes),
+        tuple(node_licenses(plan, node, max_guests[node.name.casefold()]) for node in plan.nodes),
         sum(vm.count for vm in unknown),
         (*open_nodes, *((path("vms", vm.name), "guest_os") for vm in unknown)),
     )
@@ -279,19 +279,19 @@ def _counts(version: Version, field: str) -> bool:
     return field == "sockets" or at_least(version, "2016")
 
 
-def node_licences(plan: Plan, node: Node, guests: int) -> NodeLicences:
+def node_licenses(plan: Plan, node: Node, guests: int) -> NodeLicenses:
     """Count the licenses for a node that may have to run ``guests`` Windows VMs."""
     version = license_version(plan, node)
     smaller: Edition = "enterprise" if version == "2008r2" else "standard"
     host = 1 if plan.host.other_roles and smaller == "standard" else 0  # LIC-06
     allowed = guests_per_license_set(smaller, version) or 1
-    covered = licences_in_a_set(node, version)
+    covered = licenses_in_a_set(node, version)
     datacenter = node.processor.sockets if version == "2008r2" else covered  # LIC-01
     sets = max(1, math.ceil((guests + host) / allowed))
-    return NodeLicences(node.name, guests, sets, covered, datacenter)
+    return NodeLicenses(node.name, guests, sets, covered, datacenter)
 
 
-def licence_key(node: NodeLicences) -> NodeLicences:
+def license_key(node: NodeLicenses) -> NodeLicenses:
     """Return a copy with the node name cleared, for grouping nodes that need equal licenses."""
     return replace(node, name="")
 

@@ -2,16 +2,16 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.licences import (
-    Licences,
-    NodeLicences,
+from planner.analysis.capacity.license_versions import oldest_license_version, upgraded_license
+from planner.analysis.capacity.licenses import (
+    Licenses,
+    NodeLicenses,
     desktop_note,
     desktops,
     guests_per_license_set,
-    licence_key,
-    licences,
+    license_key,
+    licenses,
 )
-from planner.analysis.capacity.license_versions import oldest_license_version, upgraded_license
 from planner.core.formatting import format_rounded, number, pluralize
 from planner.core.labels import version_name
 from planner.core.name_ranges import group_by_key
@@ -21,7 +21,7 @@ from planner.documents.content.blocks import Column, Table, table
 ONE_BY_ONE = 3  # with more nodes, identical ones share a row
 MAX_DOWN = 2
 
-Row = tuple[str, NodeLicences, int]
+Row = tuple[str, NodeLicenses, int]
 
 
 def smaller_edition(plan: Plan) -> str:
@@ -37,8 +37,8 @@ def by_failures(plan: Plan) -> Table:
     """Return a table of the licenses that the cluster needs for each number of failed nodes."""
     tolerated = plan.capacity.node_failures_to_tolerate
     downs = sorted({*range(MAX_DOWN + 1), tolerated})
-    needed = [licences(plan, down) for down in downs if down < max(1, len(plan.nodes))]
-    columns: tuple[Column[Licences], ...] = (
+    needed = [licenses(plan, down) for down in downs if down < max(1, len(plan.nodes))]
+    columns: tuple[Column[Licenses], ...] = (
         Column("Licensed for", 40, lambda each: _policy(each.failures, tolerated)),
         Column("Windows VMs per node", 18, _most_guests, "number"),
         Column(smaller_edition(plan), 21, _smaller, "number"),
@@ -60,12 +60,12 @@ def _policy(down: int, tolerated: int) -> str:
     return f"{text} (as planned)" if down == tolerated else text
 
 
-def _most_guests(needed: Licences) -> str:
+def _most_guests(needed: Licenses) -> str:
     prefix = "at least " if needed.unknown else ""
     return prefix + number(max((node.guests for node in needed.nodes), default=0))
 
 
-def _smaller(needed: Licences) -> str | None:
+def _smaller(needed: Licenses) -> str | None:
     """Format the number of Standard or Enterprise licenses needed.
 
     The number is prefixed with "at least" if the guest OS of any VM is not set.
@@ -75,11 +75,11 @@ def _smaller(needed: Licences) -> str | None:
     return f"{'at least ' if needed.unknown else ''}{number(needed.smaller)}"
 
 
-def _datacenter(needed: Licences) -> str | None:
+def _datacenter(needed: Licenses) -> str | None:
     return None if needed.datacenter is None else number(needed.datacenter)
 
 
-def _notes(plan: Plan, needed: list[Licences]) -> Iterator[str]:
+def _notes(plan: Plan, needed: list[Licenses]) -> Iterator[str]:
     growth = plan.capacity.growth_percent
     yield (
         "Each node is licensed for the highest number of Windows VMs placed on it or on an "
@@ -103,7 +103,7 @@ def _notes(plan: Plan, needed: list[Licences]) -> Iterator[str]:
 
 def by_node(plan: Plan) -> Table:
     """Return a table of the licenses per node, assuming the tolerated number of node failures."""
-    needed = licences(plan, plan.capacity.node_failures_to_tolerate)
+    needed = licenses(plan, plan.capacity.node_failures_to_tolerate)
     name = smaller_edition(plan)
     columns: tuple[Column[Row], ...] = (
         Column("Node", 22, lambda row: row[0]),
@@ -113,7 +113,7 @@ def by_node(plan: Plan) -> Table:
         Column(name, 14, lambda row: number(row[1].smaller), "number"),
         Column("Datacenter", 14, lambda row: number(row[1].datacenter), "number"),
     )
-    rows = group_by_key(needed.nodes, licence_key, ONE_BY_ONE)
+    rows = group_by_key(needed.nodes, license_key, ONE_BY_ONE)
     return table("Licenses per node", rows, columns, note=_workings(plan, needed.unknown))
 
 

@@ -5,8 +5,8 @@ from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
 
-from planner.analysis.capacity.licences import NodeLicences, desktops, licences
 from planner.analysis.capacity.license_versions import license_edition, license_version
+from planner.analysis.capacity.licenses import NodeLicenses, desktops, licenses
 from planner.core.caching import once_per_plan
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan, at_least
@@ -28,7 +28,7 @@ EDITIONS: dict[Edition | None, str] = {
 DESKTOPS = "Licences for desktop Windows"
 
 
-def licence_pieces(plan: Plan) -> dict[Piece, int]:
+def license_pieces(plan: Plan) -> dict[Piece, int]:
     """Map each Windows license item that a plan needs to its quantity.
 
     Quantities are 16-core packs, or individual licenses for versions before 2016. If a node's
@@ -46,8 +46,8 @@ def single_licenses(plan: Plan) -> Mapping[Piece, int]:
     """Map each Windows license item to the number of licenses, before cores are put into packs."""
     counts: Counter[Piece] = Counter()
     failures = plan.capacity.node_failures_to_tolerate
-    minimums = licences(plan, failures).nodes
-    maximums = licences(_with_windows(plan), failures).nodes
+    minimums = licenses(plan, failures).nodes
+    maximums = licenses(_with_windows(plan), failures).nodes
     for node, low, high in zip(plan.nodes, minimums, maximums, strict=True):
         version, edition = license_version(plan, node), license_edition(plan, node)
         if edition == "hyper_v_server":
@@ -87,7 +87,7 @@ def _smaller_edition(version: Version) -> Edition:
 
 
 def _number(
-    version: Version, edition: Edition | None, low: NodeLicences, high: NodeLicences
+    version: Version, edition: Edition | None, low: NodeLicenses, high: NodeLicenses
 ) -> tuple[str, int]:
     """Return ("", license count) for a node, or (missing value, 1) if the count is unknown.
 

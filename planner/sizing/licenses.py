@@ -5,11 +5,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 
-from planner.analysis.capacity.licences import (
+from planner.analysis.capacity.licenses import (
     RIGHTS_OF_STANDARD,
-    NodeLicences,
-    licences,
-    node_licences,
+    NodeLicenses,
+    licenses,
+    node_licenses,
     with_growth,
 )
 from planner.core.plan import Plan, at_least
@@ -31,7 +31,7 @@ def round_half_up(amount: Fraction) -> int:
 
 
 @dataclass(frozen=True, slots=True)
-class LicencePrices:
+class LicensePrices:
     """License prices for 16 cores of Windows Server 2016 or later, or None if unknown."""
 
     standard: float | None
@@ -56,7 +56,7 @@ class LicencePrices:
 
 
 @dataclass(frozen=True, slots=True)
-class ClusterLicences:
+class ClusterLicenses:
     """The core licenses that all nodes of a cluster need, for each edition.
 
     ``guests_per_node`` is the most Windows VMs that a node may have to run while other nodes are
@@ -69,7 +69,7 @@ class ClusterLicences:
     datacenter_cores: int
     needs_datacenter: bool = False
 
-    def cheaper(self, prices: LicencePrices) -> Edition:
+    def cheaper(self, prices: LicensePrices) -> Edition:
         """Return the Windows Server edition, Standard or Datacenter, that costs less.
 
         If only one edition is allowed or has a price, return that one.
@@ -84,12 +84,12 @@ class ClusterLicences:
     def cores(self, edition: Edition) -> int:
         return self.datacenter_cores if edition == "datacenter" else self.standard_cores
 
-    def cost(self, edition: Edition, prices: LicencePrices) -> Fraction:
+    def cost(self, edition: Edition, prices: LicensePrices) -> Fraction:
         """Return the total license cost for an edition, or 0 if its price is unknown."""
         return self.cores(edition) * exact(prices.of(edition) or 0) / CORES_PRICED
 
 
-def minimum_licences(plan: Plan, node: Node, nodes: int, windows_guests: int) -> ClusterLicences:
+def minimum_licenses(plan: Plan, node: Node, nodes: int, windows_guests: int) -> ClusterLicenses:
     """Return the fewest core licenses that a cluster of ``nodes`` copies of ``node`` needs.
 
     ``windows_guests`` is the number of Windows Server VMs. They are assumed to be spread evenly
@@ -99,10 +99,10 @@ def minimum_licences(plan: Plan, node: Node, nodes: int, windows_guests: int) ->
     up = max(1, nodes - plan.capacity.node_failures_to_tolerate)
     growth = plan.capacity.growth_percent
     guests = with_growth(math.ceil(windows_guests / up), windows_guests, growth)
-    return _together(plan, [node_licences(by_core, by_core.nodes[0], guests)] * nodes)
+    return _together(plan, [node_licenses(by_core, by_core.nodes[0], guests)] * nodes)
 
 
-def licences_by_placement(plan: Plan, node: Node, nodes: int, work: Workload) -> ClusterLicences:
+def licenses_by_placement(plan: Plan, node: Node, nodes: int, work: Workload) -> ClusterLicenses:
     """Return the core licenses that ``nodes`` copies of ``node`` need for the VMs in ``work``.
 
     The number of Windows VMs per node is found by simulating where the VMs restart after each
@@ -121,10 +121,10 @@ def licences_by_placement(plan: Plan, node: Node, nodes: int, work: Workload) ->
         if count
     )
     identical = tuple(replace(node, name=f"HV{index:02}") for index in range(1, nodes + 1))
-    return licences_of_nodes(replace(plan, vms=vms), identical)
+    return licenses_of_nodes(replace(plan, vms=vms), identical)
 
 
-def cheaper_edition(plan: Plan, prices: LicencePrices) -> Edition:
+def cheaper_edition(plan: Plan, prices: LicensePrices) -> Edition:
     """Return the edition that the server sizing would choose for the plan's identical nodes.
 
     Windows Server 2008 R2 Standard has no failover clustering, so that version gets Datacenter.
@@ -133,16 +133,16 @@ def cheaper_edition(plan: Plan, prices: LicencePrices) -> Edition:
         return "datacenter"
     node, nodes, work = plan.nodes[0], len(plan.nodes), Workload.of_vms(plan.vms)
     # Placing the VMs is slow, and matters only between an even spread and all VMs on one node.
-    if minimum_licences(plan, node, nodes, work.windows_guests).cheaper(prices) == "datacenter":
+    if minimum_licenses(plan, node, nodes, work.windows_guests).cheaper(prices) == "datacenter":
         return "datacenter"
-    if minimum_licences(plan, node, 1, work.windows_guests).cheaper(prices) == "standard":
+    if minimum_licenses(plan, node, 1, work.windows_guests).cheaper(prices) == "standard":
         return "standard"
-    return licences_by_placement(plan, node, nodes, work).cheaper(prices)
+    return licenses_by_placement(plan, node, nodes, work).cheaper(prices)
 
 
-def licences_of_nodes(plan: Plan, nodes: tuple[Node, ...]) -> ClusterLicences:
+def licenses_of_nodes(plan: Plan, nodes: tuple[Node, ...]) -> ClusterLicenses:
     by_core = _by_core(plan, nodes)
-    return _together(plan, licences(by_core, plan.capacity.node_failures_to_tolerate).nodes)
+    return _together(plan, licenses(by_core, plan.capacity.node_failures_to_tolerate).nodes)
 
 
 def _by_guest_os(vms: int, windows: int) -> tuple[tuple[str, int], ...]:
@@ -161,8 +161,8 @@ def _by_core(plan: Plan, nodes: tuple[Node, ...]) -> Plan:
     return replace(plan, nodes=nodes, windows_server="2016")
 
 
-def _together(plan: Plan, nodes: Sequence[NodeLicences]) -> ClusterLicences:
-    return ClusterLicences(
+def _together(plan: Plan, nodes: Sequence[NodeLicenses]) -> ClusterLicenses:
+    return ClusterLicenses(
         max(each.guests for each in nodes),
         sum(each.smaller or 0 for each in nodes),
         sum(each.datacenter or 0 for each in nodes),
