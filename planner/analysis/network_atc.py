@@ -6,7 +6,8 @@ from operator import itemgetter
 
 from planner.core.accepted_findings import move_accepted
 from planner.core.caching import once_per_plan
-from planner.core.plan import Connection, Plan, at_least, path
+from planner.core.paths import path
+from planner.core.plan import Connection, Plan, at_least
 from planner.core.renaming import rename_all_references
 from planner.schema import Network, Nic, Node, VirtualSwitch
 

@@ -11,7 +11,8 @@ from planner.analysis.failures import FailureResult
 from planner.analysis.failures.replicas import serving_arrays, storage_replica_of
 from planner.analysis.plan_field import PlanField
 from planner.core.hosted_arrays import is_hosted
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.schema import StorageArray
 
 

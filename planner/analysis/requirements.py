@@ -25,7 +25,8 @@ from planner.core.formatting import date, growth_text, join_names, pluralize, wh
 from planner.core.guessed_hardware import guessed_hardware
 from planner.core.host_ports import ports
 from planner.core.labels import label, lower_first
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.core.subject_labels import field_at, subject_label
 from planner.core.vms import total_load, virtual_nics
 from planner.schema import Node, Requirement, StorageArray, Switch

@@ -5,9 +5,10 @@ from dataclasses import replace
 from typing import Any
 
 from planner.as_built.results import ChangedValue
-from planner.core.plan import Plan, names_in
-from planner.core.references import member_name, part_of
+from planner.core.paths import find_item, find_value, names_in
+from planner.core.plan import Plan
 from planner.core.rename_detection import LISTS, apply_renames
+from planner.core.structure import part_of
 
 
 def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> Plan:
@@ -27,21 +28,9 @@ def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> P
 def differs(one: Plan, other: Plan, value: ChangedValue) -> bool:
     """Return whether two plans differ in the object or field that ``value`` refers to."""
     steps = names_in(value.subject) if value.subject else []
-    return bool(_value(one, steps, value.field) != _value(other, steps, value.field))
-
-
-def _value(part: Any, steps: list[str], field: str) -> Any:
-    """Follow the path ``steps`` from the plan object ``part``, and return ``field`` there.
-
-    Return the object at that path if ``field`` is empty, or None if the object does not exist.
-    """
-    steps = list(steps)
-    while steps and part is not None:
-        inner = part_of(type(part), key := steps.pop(0))
-        part = getattr(part, key)
-        if inner is not None and inner[1]:
-            part = _find_by_name(part, steps.pop(0))
-    return getattr(part, field) if field and part is not None else part
+    if value.field:
+        steps.append(value.field)
+    return bool(find_value(one, steps) != find_value(other, steps))
 
 
 def _rename_object(plan: Plan, steps: list[str], name: str) -> Plan:
@@ -70,7 +59,7 @@ def _copy_value(part: Any, source: Any, steps: list[str], field: str) -> Any:
 def _in_list(
     here: tuple[Any, ...], there: tuple[Any, ...], name: str, rest: list[str], field: str
 ) -> tuple[Any, ...]:
-    old, new = _find_by_name(here, name), _find_by_name(there, name)
+    old, new = find_item(here, name), find_item(there, name)
     if rest or field:
         if old is None or new is None:
             return here
@@ -81,8 +70,3 @@ def _in_list(
     if old is None:
         return (*here, new)
     return tuple(new if each is old else each for each in here)
-
-
-def _find_by_name(items: tuple[Any, ...], name: str) -> Any:
-    wanted = name.casefold()
-    return next((each for each in items if member_name(each).casefold() == wanted), None)

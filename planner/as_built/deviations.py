@@ -13,8 +13,9 @@ from planner.comparison.changes import ORDER, Change
 from planner.core.field_paths import empty_meaning, leaves
 from planner.core.formatting import join_names, labelled_values, pluralize, value_text
 from planner.core.host_devices import local_drives
-from planner.core.plan import Plan, path
-from planner.core.references import member_name, part_of
+from planner.core.paths import path
+from planner.core.plan import Plan
+from planner.core.structure import member_name, part_of
 from planner.core.vms import volumes_of
 from planner.importers.cluster_report import Remark, RemarkKind, UnevenValue
 from planner.rules import Level

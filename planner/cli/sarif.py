@@ -11,7 +11,7 @@ from typing import Any
 from planner import __version__
 from planner.cli.json_lines import line_of, locate
 from planner.core.faults import Fault
-from planner.core.plan import names_in
+from planner.core.paths import names_in
 from planner.rules import RULES
 
 SCHEMA = (

@@ -7,9 +7,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from planner.core.grouping import by_key
-from planner.core.plan import Plan, path
-from planner.core.references import KEYS, field_annotations, part_of
-from planner.core.rename_detection import LISTS, apply_renames, items_at
+from planner.core.paths import part_at, path
+from planner.core.plan import Plan
+from planner.core.rename_detection import LISTS, apply_renames
+from planner.core.structure import KEYS, field_annotations, part_of
 
 ORDER = "order"  # used in place of a field name when a list was reordered
 Key = tuple[str, ...]
@@ -61,7 +62,7 @@ def changes(before: Plan, after: Plan) -> Iterator[Change]:
     """
     renames: dict[tuple[str, ...], list[tuple[Any, Any]]] = {}
     for place, kind in LISTS:
-        pairs = renamed_items(items_at(before, place), items_at(after, place), ("name",))
+        pairs = renamed_items(part_at(before, place), part_at(after, place), ("name",))
         if pairs:
             before = apply_renames(before, place, kind, {was.name: now.name for was, now in pairs})
             renames[place] = pairs

@@ -4,7 +4,7 @@ import re
 from dataclasses import MISSING, fields, replace
 from typing import Any, TypeVar
 
-from planner.core.references import part_of
+from planner.core.structure import part_of
 from planner.schema import Node
 from planner.schema.field_info import fields_with
 

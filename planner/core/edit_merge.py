@@ -5,12 +5,13 @@ from dataclasses import replace
 
 from planner.core.assumptions import assumed_places, is_assumed
 from planner.core.merge import Conflict, Merge, Side, merge
-from planner.core.parts import Names, changes, names_at
-from planner.core.plan import Plan, path
+from planner.core.paths import Names, names_at, path
+from planner.core.plan import Plan
 from planner.core.plan_edit import PlanEdit
 from planner.core.references import reference_faults
 from planner.core.rename_detection import follow_path, moved_paths
 from planner.core.renaming import remove_references
+from planner.core.value_changes import changes
 from planner.schema import Assumption
 
 

@@ -9,7 +9,8 @@ from typing import Literal, NamedTuple
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.ownership import existing_array, existing_server, is_owned
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.schema import Node, StorageArray, Switch
 
 Topic = Literal["cores", "memory", "cards", "hbas", "drives", "switches", "capacity"]

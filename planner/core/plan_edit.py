@@ -4,9 +4,11 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Any, NamedTuple
 
-from planner.core.plan import Plan, names_in, path
-from planner.core.references import field_annotations, member_name, ref_of
+from planner.core.paths import names_in, path
+from planner.core.plan import Plan
+from planner.core.references import ref_of
 from planner.core.rename_detection import moved_paths
+from planner.core.structure import field_annotations, member_name
 
 
 class ValuePair(NamedTuple):
@@ -57,7 +59,7 @@ class PlanEdit:
 
     def pairs(self, pattern: str) -> Iterator[ValuePair]:
         """Yield each value that is set at a pattern such as ``nodes/*/name`` after the edit."""
-        return self._pairs(tuple(pattern.split("/")), ValuePair((), (), self.before, self.after))
+        return self._pairs(tuple(names_in(pattern)), ValuePair((), (), self.before, self.after))
 
     def former_name(self, *names: str) -> str:
         """Return the case-folded name that the item at a path had before the edit."""

@@ -6,19 +6,13 @@ from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass, fields, is_dataclass
 from itertools import filterfalse
 from types import UnionType
-from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Union, get_args, get_origin
 
 from planner.core.caching import cache_for_process
+from planner.core.paths import Position
 from planner.core.plan import Plan
+from planner.core.structure import KEYS, field_annotations, part_of
 from planner.schema.fields import Ref
-
-# Lists whose members have no name of their own, and the keys that identify them.
-KEYS: dict[str, tuple[str, ...]] = {
-    "addresses": ("network",),
-    "interfaces": ("network", "via"),
-    "accepted": ("rule", "subject"),
-    "assumed": ("field",),
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,17 +24,10 @@ class ReferenceFault:
     searched for it.
     """
 
-    place: tuple[str | int, ...]
+    place: Position
     message: str
     names: str | None = None
     kinds: tuple[str, ...] = ()
-
-
-@cache_for_process
-def field_annotations(part: type) -> dict[str, Any]:
-    """Return the type annotations of a plan class's fields, including ``Annotated`` metadata."""
-    hints = get_type_hints(part, include_extras=True)
-    return {each.name: hints[each.name] for each in fields(part)}
 
 
 @cache_for_process
@@ -53,19 +40,6 @@ def ref_of(annotation: Any) -> Ref | None:
         return next((m for m in annotation.__metadata__ if isinstance(m, Ref)), None)
     if get_origin(annotation) in (Union, UnionType, tuple):
         return next((r for r in map(ref_of, get_args(annotation)) if r), None)
-    return None
-
-
-@cache_for_process
-def part_of(part: type, name: str) -> tuple[type, bool] | None:
-    """Return (nested dataclass, is a list) for the field ``name`` of the dataclass ``part``.
-
-    Return None if the field holds plain values instead of nested objects.
-    """
-    annotation = field_annotations(part).get(name)
-    for each in (annotation, *get_args(annotation)):
-        if isinstance(each, type) and is_dataclass(each):
-            return each, get_origin(annotation) is tuple
     return None
 
 
@@ -205,7 +179,7 @@ def reference_faults(plan: Plan, stored: Plan | None = None) -> tuple[ReferenceF
 
 
 def _faults(
-    part: Any, place: tuple[str | int, ...], targets: Targets, skip: Set[str] = frozenset()
+    part: Any, place: Position, targets: Targets, skip: Set[str] = frozenset()
 ) -> Iterator[ReferenceFault]:
     refs, rest = references_in(type(part))
     if hasattr(part, "interfaces"):
@@ -225,7 +199,7 @@ def _faults(
 
 
 def _dangling(
-    value: str | tuple[str, ...] | None, ref: Ref, place: tuple[str | int, ...], targets: Targets
+    value: str | tuple[str, ...] | None, ref: Ref, place: Position, targets: Targets
 ) -> Iterator[ReferenceFault]:
     for where, each in _each(value or (), place):
         if not any(each.casefold() in targets[to] for to in ref.to):
@@ -235,9 +209,7 @@ def _dangling(
             yield ReferenceFault(where, message, names=each, kinds=ref.to)
 
 
-def _each(
-    value: str | tuple[str, ...], place: tuple[str | int, ...]
-) -> Iterator[tuple[tuple[str | int, ...], str]]:
+def _each(value: str | tuple[str, ...], place: Position) -> Iterator[tuple[Position, str]]:
     if isinstance(value, str):
         yield place, value
     else:
@@ -245,7 +217,7 @@ def _each(
 
 
 def _duplicate_name_faults(
-    list_name: str, things: tuple[Any, ...], place: tuple[str | int, ...]
+    list_name: str, things: tuple[Any, ...], place: Position
 ) -> Iterator[ReferenceFault]:
     keys = KEYS.get(list_name, ("name",))
     seen: dict[tuple[str, ...], int] = {}
@@ -259,7 +231,7 @@ def _duplicate_name_faults(
         seen.setdefault(key, index)
 
 
-def references_to(plan: Plan, kind: str, *names: str) -> tuple[tuple[str | int, ...], ...]:
+def references_to(plan: Plan, kind: str, *names: str) -> tuple[Position, ...]:
     """Return the path of every field in the plan that refers to one of the named objects.
 
     ``kind`` is the list that holds those objects, such as ``networks``. Each path is a tuple of
@@ -273,8 +245,3 @@ def references_to(plan: Plan, kind: str, *names: str) -> tuple[tuple[str | int, 
         for fault in _faults(plan, (), targets)
         if fault.names is not None and fault.names.casefold() in wanted
     )
-
-
-def member_name(member: Any) -> str:
-    """Return a list item's name, or the network name for a nameless item such as an interface."""
-    return str(getattr(member, "name", None) or member.network)

@@ -7,7 +7,8 @@ them.
 from collections.abc import Iterable
 from dataclasses import replace
 
-from planner.core.plan import Plan, names_in, path
+from planner.core.paths import names_in, path
+from planner.core.plan import Plan
 from planner.core.rename_detection import apply_renames, follow_path, moved_paths
 from planner.schema import Requirement
 

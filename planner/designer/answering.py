@@ -8,9 +8,11 @@ from typing import Any
 from planner.core.assumptions import confirm, follow_assumed, is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
-from planner.core.parts import UNSET, changes, field_of
-from planner.core.plan import Plan, path
+from planner.core.paths import path, pattern_of
+from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
+from planner.core.structure import UNSET
+from planner.core.value_changes import changes
 from planner.designer.assumptions import assume, assume_changes, assume_fields, with_current_reasons
 from planner.designer.design import design_edit
 from planner.designer.edit import Edit
@@ -192,4 +194,4 @@ def _marked(plan: Plan, question: Question, *, is_given: bool) -> Plan:
     wrong = [at for at, _ in values if is_assumed(plan, *at) == is_given]
     if is_given:
         return confirm(plan, {path(*at) for at in wrong}, question.at.split()) if wrong else plan
-    return assume(plan, by_key((field_of(at), path(*at)) for at in wrong))
+    return assume(plan, by_key((pattern_of(Plan, at), path(*at)) for at in wrong))

@@ -6,8 +6,10 @@ from typing import Any
 
 from planner.core.assumptions import assumed_fields, confirm, is_assumed, reason_key
 from planner.core.grouping import by_key
-from planner.core.parts import Names, changes, field_of, map_parts, shape_of, values_at
-from planner.core.plan import Plan, path
+from planner.core.paths import Names, map_parts, path, pattern_of, values_at
+from planner.core.plan import Plan
+from planner.core.structure import shape_of
+from planner.core.value_changes import changes
 from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
 from planner.schema import Assumption
@@ -56,7 +58,7 @@ def assume_changes(old: Plan, new: Plan) -> Plan:
 
 def with_entered(plan: Plan, values: Mapping[Names, Any]) -> Plan:
     """Write the values at these paths, and mark them as confirmed."""
-    fields = set(map(field_of, values))
+    fields = {pattern_of(Plan, names) for names in values}
     for field in fields:
         plan = map_parts(plan, field, values.get)
     return confirm(plan, {path(*at) for at in values}, fields) if values else plan

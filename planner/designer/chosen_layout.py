@@ -7,7 +7,7 @@ from functools import cache
 from planner.analysis.network_layout.cables import is_cabled_directly
 from planner.analysis.network_layout.requirements import storage_kind
 from planner.core.array_types import uses_single_subnet
-from planner.core.parts import Names, map_parts
+from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import nic_kind

@@ -3,7 +3,8 @@
 from dataclasses import asdict, dataclass, replace
 
 from planner.core.assumptions import assumed_places
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.designer.answering import answers_of, first_design, is_bare
 from planner.designer.assumptions import assume_fields, with_reason
 from planner.designer.reasons import SAN_KEPT

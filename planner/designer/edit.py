@@ -8,9 +8,11 @@ from functools import cached_property
 from typing import Any, TypeVar
 
 from planner.core.assumptions import assumed_fields, is_assumed
-from planner.core.parts import UNSET, Names, PartIndex, changes, differs, field_of, map_parts
+from planner.core.paths import Names, PartIndex, map_parts, pattern_of
 from planner.core.plan import Plan
 from planner.core.plan_edit import PlanEdit
+from planner.core.structure import UNSET
+from planner.core.value_changes import changes, differs
 
 Values = Mapping[str, Any]
 Part = TypeVar("Part", bound=Any)
@@ -115,14 +117,14 @@ class Edit:
             return self.replaces or (
                 is_assumed(self.after, *names) and not self._is_owned_size(names)
             )
-        pattern = field_of(names)
+        pattern = pattern_of(Plan, names)
         if self.is_first or pattern in self.asked or names in self.handed_back:
             return True
         return pattern in self._designed and self.former(*names[:-1]) is None
 
     def _is_owned_size(self, names: Names) -> bool:
         """Return whether a value is a size of hardware that the client already owned."""
-        depth = OWNED_SIZES.get(field_of(names))
+        depth = OWNED_SIZES.get(pattern_of(Plan, names))
         owned = (*names[:depth], "owned")
         return bool(depth and self._now[owned] and self.former(*owned))
 
@@ -178,7 +180,7 @@ def stage(*reads: str, writes: str = "") -> Callable[[Callable[[Plan, Edit], Pla
 
 
 def run_stages(stages: Iterable[DesignStage], plan: Plan, edit: Edit) -> Plan:
-    wanted = edit.asked.union(map(field_of, edit.handed_back))
+    wanted = edit.asked.union(pattern_of(Plan, names) for names in edit.handed_back)
     for each in stages:
         is_touched = any(getattr(plan, e) is not getattr(edit.before, e) for e in each.parts)
         is_wanted = edit.is_first or any(field.startswith(each.writes) for field in wanted)

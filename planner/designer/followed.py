@@ -6,9 +6,10 @@ from typing import Any
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, choice, gib, number, storage_size
 from planner.core.grouping import by_key, common
-from planner.core.parts import Change, changes
-from planner.core.plan import Plan, names_in
+from planner.core.paths import names_in
+from planner.core.plan import Plan
 from planner.core.rename_detection import moved_paths
+from planner.core.value_changes import ValueChange, changes
 from planner.designer.node_copies import has_usual_count
 
 Format = Callable[[Any], str]
@@ -64,7 +65,7 @@ def describe_followed(before: Plan, after: Plan) -> str:
     return " ".join(f"{each[0].upper()}{each[1:]}." for each in sentences)
 
 
-def _followed(before: Plan, after: Plan) -> Iterator[Change]:
+def _followed(before: Plan, after: Plan) -> Iterator[ValueChange]:
     """Yield the new assumed values, except those of a renamed item or a copied node."""
     renamed = {tuple(names_in(each)) for each in moved_paths(before, after).values()}
     renamed = {each for each in renamed if not is_assumed(after, *each, "name")}

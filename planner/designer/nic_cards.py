@@ -8,7 +8,7 @@ from math import ceil
 from typing import Literal, cast
 
 from planner.core.name_series import extend_names
-from planner.core.parts import Names, map_parts
+from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan, at_least
 from planner.schema import Nic
 

@@ -10,9 +10,10 @@ from planner.core.assumptions import confirm, is_assumed
 from planner.core.copies import copy_as
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
-from planner.core.parts import changes
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
+from planner.core.value_changes import changes
 from planner.designer.assumptions import assume, has_reason, with_reason
 from planner.designer.reasons import REASONS, USUAL_NODE_COUNT
 from planner.schema import Node
@@ -84,7 +85,7 @@ def _copied_values(before: Plan, after: Plan, *, assumed: bool) -> Iterator[tupl
             continue
         differences = {e.name: {c.names for c in changes(e, node)} for e in reversed(alike)}
         like = min(differences, key=lambda name: len(differences[name]))
-        for each in changes(None, node, start="nodes/*/"):
+        for each in changes(None, node, prefix="nodes/*/"):
             is_copied = each.names not in differences[like] or (assumed and each.field == NAMES)
             if is_copied and is_assumed(before, "nodes", like, *each.names) == assumed:
                 yield each.field, path("nodes", node.name, *each.names)

@@ -16,8 +16,8 @@ from planner.core.assumptions import (
     follow_assumed,
     is_assumed,
 )
-from planner.core.parts import Names, map_parts
-from planner.core.plan import Plan, at_least, names_in, path
+from planner.core.paths import Names, map_parts, names_in, path
+from planner.core.plan import Plan, at_least
 from planner.core.rename_detection import apply_renames, moved_paths
 from planner.core.renaming import canonical, without_broken_references
 from planner.core.vms import vm_by_name, volumes_of

@@ -6,7 +6,7 @@ from typing import Any
 from planner.analysis.network_layout.hosts import new_switch
 from planner.analysis.network_layout.networks import free_name
 from planner.analysis.network_layout.requirements import switch_team_of
-from planner.core.parts import map_parts
+from planner.core.paths import map_parts
 from planner.core.plan import Plan
 from planner.schema import VirtualSwitch
 

@@ -22,7 +22,8 @@ from planner.core.formatting import (
 )
 from planner.core.labels import version_name
 from planner.core.name_ranges import name_ranges
-from planner.core.plan import Plan, at_least, path
+from planner.core.paths import path
+from planner.core.plan import Plan, at_least
 from planner.schema import Node
 
 NOT_SET = "Not set"

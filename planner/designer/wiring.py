@@ -13,9 +13,10 @@ from planner.analysis.network_layout.nics import nics_in_use, slots
 from planner.analysis.network_layout.proposed_addresses import ENDS
 from planner.analysis.network_layout.suggestion import suggest_wiring
 from planner.core.grouping import by_key
-from planner.core.parts import Names, changes, map_parts, parts_at, with_value
+from planner.core.paths import Names, map_parts, parts_at, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references, without_broken_references
+from planner.core.value_changes import changes
 from planner.designer.edit import Edit
 from planner.designer.mixed_speeds import wired_on_fast_ports, with_heartbeat_on_slow_port
 from planner.designer.nic_cards import nic_kind

@@ -19,8 +19,8 @@ from planner.core.formatting import UNDECIDED
 from planner.core.grouping import by_key
 from planner.core.host_ports import card_text, is_direct
 from planner.core.labels import choices
+from planner.core.paths import part_at
 from planner.core.plan import Plan
-from planner.core.positions import part_at
 from planner.documents.build_steps.switch_ports import (
     carried_networks,
     vlan_and_name,

@@ -12,7 +12,7 @@ from django.db import models
 from planner.core import sections
 from planner.core.caching import cache_for_process
 from planner.core.plan import Plan
-from planner.core.references import field_annotations
+from planner.core.structure import field_annotations
 from planner.plan_json import part_from_text
 from planner.schema import Node
 from planner.schema.field_info import STRICT

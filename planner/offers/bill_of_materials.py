@@ -31,7 +31,8 @@ from planner.core.host_ports import physical_port, ports
 from planner.core.hosted_arrays import hosted_arrays, is_hosted, physical_arrays
 from planner.core.labels import version_name
 from planner.core.ownership import added_cards, existing_array, existing_server, is_owned
-from planner.core.plan import VERSIONS, Plan, names_in
+from planner.core.paths import names_in
+from planner.core.plan import VERSIONS, Plan
 from planner.offers.clusters import clusters_of
 from planner.offers.licenses import (
     CORES_IN_A_PACK,

@@ -30,8 +30,8 @@ from planner.core.formatting import NARROW, and_list, gbps, number, pluralize
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.ownership import added_cards
+from planner.core.paths import part_at
 from planner.core.plan import Plan
-from planner.core.positions import part_at
 from planner.offers.materials import OWNED, Material, join_details, not_set
 from planner.offers.pieces import priced_ports
 from planner.offers.schema import Piece

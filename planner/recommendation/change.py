@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple, Self
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.parts import Names
+from planner.core.paths import Names
 from planner.core.plan import Plan
 from planner.rules import Finding
 

@@ -5,10 +5,10 @@ from functools import partial
 
 from planner.analysis.network_layout.proposed_addresses import with_addresses
 from planner.core.assumptions import is_assumed
-from planner.core.parts import PartIndex, changes, names_at
+from planner.core.paths import PartIndex, Position, names_at, part_at
 from planner.core.plan import Plan
-from planner.core.positions import Place, part_at
 from planner.core.references import reference_faults
+from planner.core.value_changes import changes
 from planner.designer.design import as_entered
 from planner.plan_json import MAX_NUMBER
 from planner.recommendation.switch_ports import with_switch_ports
@@ -28,7 +28,7 @@ def completed(before: Plan, after: Plan, *, today: Plan, others: Sequence[Plan])
     return with_switch_ports(today, plan)
 
 
-def _is_new_address(former: PartIndex, plan: Plan, place: Place) -> bool:
+def _is_new_address(former: PartIndex, plan: Plan, place: Position) -> bool:
     """Return whether an empty address field belongs to a connection that a change has added."""
     *at, field = names_at(plan, place)
     if field != "address":

@@ -13,7 +13,8 @@ from planner.analysis.connections.storage_paths import (
 )
 from planner.analysis.failures.single_points import single_points
 from planner.core.grouping import by_key
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.core.standby import active_ports
 from planner.rules.base import array_subject
 from planner.rules.checks.failures.survival import teams_on_one_switch

@@ -5,7 +5,8 @@ from collections.abc import Iterable, Iterator
 from planner.analysis.connections.storage_paths import storage_ports
 from planner.analysis.failures.single_points import single_points, storage_network_points
 from planner.core.host_ports import ports
-from planner.core.plan import Plan, names_in, path
+from planner.core.paths import names_in, path
+from planner.core.plan import Plan
 from planner.rules.report import Finding
 from planner.schema import Hba, Nic, Node
 

@@ -18,7 +18,8 @@ from hypothesis import strategies as st
 
 from planner import plan_json
 from planner.core.plan import VERSIONS
-from planner.core.references import KEYS, reference_faults
+from planner.core.references import reference_faults
+from planner.core.structure import KEYS
 from planner.core.subject_labels import subject_label
 from planner.rules import RULES, Level, check
 from planner.rules.problems import problems

@@ -7,12 +7,11 @@ import pytest
 
 from planner.core.assumptions import assumed_places, confirm, confirm_edited, follow_assumed
 from planner.core.derived_values import DERIVATIONS
-from planner.core.parts import changes
-from planner.core.plan import path
+from planner.core.paths import change_part, path
 from planner.core.rename_detection import LISTS, apply_renames
+from planner.core.value_changes import changes
 from planner.designer.answering import derive
 from planner.designer.reasons import REASONS
-from planner.rules.fixes.edits import change_part
 from planner.web.grid.list_actions import with_copies
 from planner.web.grid.lists import NODES
 from tests.sizing.answer_sets import THREE_NODES

@@ -11,8 +11,9 @@ from planner.core import rename_detection
 from planner.core.accepted_findings import move_accepted
 from planner.core.merge import Conflict, merge
 from planner.core.plan import Plan
-from planner.core.references import KEYS, reference_faults, references_to
+from planner.core.references import reference_faults, references_to
 from planner.core.renaming import canonical, remove_references, rename_references
+from planner.core.structure import KEYS
 from planner.schema import (
     AcceptedFinding,
     Certification,

@@ -8,7 +8,7 @@ from hypothesis import given, settings, strategies as st
 from planner import plan_json
 from planner.core.labels import FIELDS, choices
 from planner.core.plan import Plan
-from planner.core.references import field_annotations, part_of
+from planner.core.structure import field_annotations, part_of
 from planner.schema import Drive
 from tests.support.builders import EXAMPLES
 

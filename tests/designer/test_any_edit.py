@@ -18,10 +18,10 @@ from planner.core.assumptions import (
     follow_assumed,
     is_assumed,
 )
-from planner.core.parts import changes, map_parts, values_at, with_value
-from planner.core.plan import Plan, path
-from planner.core.positions import replace_at
+from planner.core.paths import map_parts, path, replace_at, values_at, with_value
+from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
+from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.designer.design import as_entered, design
 from planner.designer.followed import describe_followed

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.parts import changes
 from planner.core.renaming import without_broken_references
+from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.design import as_entered, design
 from planner.designer.port_traffic import ports_of

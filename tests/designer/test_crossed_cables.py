@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.core.parts import map_parts
+from planner.core.paths import map_parts
 from planner.designer.answering import answers_of, change_answers
 from planner.sizing import quick_start
 

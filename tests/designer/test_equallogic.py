@@ -4,7 +4,7 @@ import pytest
 
 from planner.analysis.failures import failure_matrix
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
-from planner.core.parts import with_value
+from planner.core.paths import with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.questions.question import AnswersError
 from planner.documents.build_steps.node_data import node_data

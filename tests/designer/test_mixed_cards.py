@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.parts import map_parts
+from planner.core.paths import map_parts
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.port_traffic import ports_of

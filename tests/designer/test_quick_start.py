@@ -5,8 +5,8 @@ import pytest
 from planner import plan_json
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.assumptions import assumed_places
-from planner.core.parts import changes
-from planner.core.plan import path
+from planner.core.paths import path
+from planner.core.value_changes import changes
 from planner.core.vms import volumes_of
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers

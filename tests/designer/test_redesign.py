@@ -7,9 +7,9 @@ import pytest
 from planner import plan_json
 from planner.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.core.assumptions import assumed_places
-from planner.core.parts import changes
+from planner.core.paths import replace_at
 from planner.core.plan import Plan
-from planner.core.positions import replace_at
+from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers, with_design
 from planner.designer.port_traffic import ports_of
 from planner.designer.questions.cards import added_card

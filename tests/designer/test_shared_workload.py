@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.assumptions import assumed_places, confirm, confirm_edited
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.core.references import reference_faults
 from planner.core.rename_detection import apply_renames
 from planner.core.vms import volumes_of

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.core.renaming import without_broken_references
 from planner.core.vms import volumes_of
 from planner.designer.design import as_entered, design

@@ -7,7 +7,8 @@ from typing import Annotated, Union, get_args, get_origin
 from zlib import crc32
 
 from planner.core.branding import LOGO_START
-from planner.core.references import field_annotations, ref_of
+from planner.core.references import ref_of
+from planner.core.structure import field_annotations
 from planner.documents.content.document_info import DocumentInfo
 from planner.schema.fields import FreeText, Normalized
 

@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from planner.analysis.placement.drain import drain_node
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.documents.acceptance.conditions import maintenance_limit
 from planner.documents.chapters.node_drain import drain_answer, drain_one_by_one, round_answer
 from planner.documents.proposal.facts import Facts

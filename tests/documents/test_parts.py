@@ -12,7 +12,7 @@ from planner import plan_json
 from planner.analysis.failures.effects import Outage
 from planner.cli import main
 from planner.core.formatting import gib
-from planner.core.parts import map_parts
+from planner.core.paths import map_parts
 from planner.documents.chapters.bill_of_materials import materials, purchases
 from planner.documents.chapters.failure_summary import OUTAGES, failures_by_kind
 from planner.documents.chapters.values import values

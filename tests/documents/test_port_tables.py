@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.analysis.connections.cabled_ports import cabled_ports
-from planner.core.parts import map_parts
+from planner.core.paths import map_parts
 from planner.documents.chapters.port_tables import port_tables
 from planner.documents.content.blocks import DASH, Panels, Table
 from planner.schema import ArrayPort, Storage, Switch, VirtualSwitch

@@ -7,7 +7,7 @@ import pytest
 
 from planner.analysis.capacity.memory import memory_with_nodes_down
 from planner.analysis.failures import failure_matrix
-from planner.core.parts import map_parts
+from planner.core.paths import map_parts
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.assumptions import tables_to_confirm
 from planner.documents.chapters.decisions import decisions

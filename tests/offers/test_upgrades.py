@@ -7,7 +7,7 @@ import pytest
 
 from planner.core.guessed_hardware import guessed_hardware
 from planner.core.ownership import with_purchases_marked
-from planner.core.parts import map_parts, with_value
+from planner.core.paths import map_parts, with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.questions.cards import Card
 from planner.documents.proposal.preparation import prepare

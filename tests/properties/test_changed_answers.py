@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.parts import parts_at
+from planner.core.paths import parts_at
 from planner.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.designer.questions.answers import EMPTY, QUESTIONS
 from planner.designer.questions.cards import added_card

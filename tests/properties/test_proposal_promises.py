@@ -11,7 +11,7 @@ from planner.analysis.failures.components import components_of
 from planner.analysis.failures.effects import OUTAGE, RANKS
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.placement.drain import drain_node
-from planner.core.parts import with_value
+from planner.core.paths import with_value
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.failures import SUBJECTS
 from planner.documents.proposal.preparation import prepare

@@ -9,7 +9,7 @@ import pytest
 
 from planner import plan_json
 from planner.core.accepted_findings import subject_state
-from planner.core.parts import changes
+from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers
 from planner.rules import check
 from planner.sizing import quick_start

@@ -6,7 +6,8 @@ import pytest
 
 from planner import plan_json
 from planner.core.assumptions import is_assumed
-from planner.core.parts import changes, map_parts
+from planner.core.paths import map_parts
+from planner.core.value_changes import changes
 from planner.recommendation import recommend
 from planner.recommendation.completion import is_storable
 from planner.rules import Level

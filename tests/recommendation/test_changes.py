@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.faults import ArgumentError
-from planner.core.parts import with_value
+from planner.core.paths import with_value
 from planner.recommendation import recommend, search
 from planner.recommendation.remedies.port_assignment import Need, Port, assign
 from planner.schema import AcceptedFinding

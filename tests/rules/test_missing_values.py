@@ -11,8 +11,9 @@ from typing import get_args
 import pytest
 from hypothesis import strategies as st
 
-from planner.core.plan import path
-from planner.core.references import field_annotations, ref_of
+from planner.core.paths import path
+from planner.core.references import ref_of
+from planner.core.structure import field_annotations
 from planner.rules import check
 from tests.designs import DESIGNS
 from tests.support.any_plan import SOUND, for_any, handy

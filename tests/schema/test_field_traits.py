@@ -12,7 +12,8 @@ from typing import get_args
 
 from planner.core.labels import FIELDS
 from planner.core.plan import Plan
-from planner.core.references import field_annotations, part_of, ref_of
+from planner.core.references import ref_of
+from planner.core.structure import field_annotations, part_of
 from planner.schema import Cable
 from planner.schema.field_info import field_infos
 

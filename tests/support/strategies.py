@@ -16,8 +16,9 @@ from hypothesis import strategies as st
 
 from planner.core.caching import cache_for_process
 from planner.core.plan import Plan
-from planner.core.references import KEYS, field_annotations, ref_of
+from planner.core.references import ref_of
 from planner.core.renaming import canonical
+from planner.core.structure import KEYS, field_annotations
 from planner.rules import RULES, Level
 from planner.rules.team_policy import TeamPolicy
 from planner.schema.fields import Amount, FreeText, Normalized, Ref, WholeNumber

@@ -1,7 +1,7 @@
 """Compares the switch ports of a cluster before and after a change."""
 
 from planner.analysis.connections.port_numbers import ports_by_switch, with_port_numbers
-from planner.core.parts import parts_at
+from planner.core.paths import parts_at
 from planner.designer.stages.cables import PORTS
 
 

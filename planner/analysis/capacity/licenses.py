@@ -19,7 +19,8 @@ from planner.analysis.plan_field import PlanField
 from planner.core.caching import once_per_plan
 from planner.core.formatting import pluralize
 from planner.core.guest_os import is_desktop, parse_guest_os
-from planner.core.plan import Plan, at_least, path
+from planner.core.paths import path
+from planner.core.plan import Plan, at_least
 from planner.core.vms import vms_by_guest, vms_by_owners
 from planner.schema import Node
 from planner.schema.fields import Edition, Version

@@ -11,8 +11,8 @@ from planner.analysis.connections.direct_cables import direct_partners, second_e
 from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.connections.switch_links import switch_links
 from planner.core.caching import once_per_plan
+from planner.core.paths import part_at
 from planner.core.plan import Plan
-from planner.core.positions import part_at
 from planner.schema import Hba, Nic, Node, StorageArray, Switch
 
 Purpose = Literal[

@@ -9,8 +9,8 @@ from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.core.caching import once_per_plan
 from planner.core.host_ports import is_direct, physical_port, ports
 from planner.core.hosted_arrays import is_hosted
-from planner.core.plan import Plan, path
-from planner.core.positions import Place
+from planner.core.paths import Position, path
+from planner.core.plan import Plan
 from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray
 
 Use = tuple[str, str]  # a cable's purpose, such as ("network", its name)
@@ -32,7 +32,7 @@ class CabledPort:
     """
 
     subject: str
-    place: Place
+    place: Position
     device: Device
     name: str
     switch: str | None

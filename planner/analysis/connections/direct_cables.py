@@ -7,7 +7,8 @@ from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.analysis.connections.storage_paths import array_cables
 from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.schema import Hba, Nic, Node, StorageArray
 
 

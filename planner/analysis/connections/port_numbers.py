@@ -10,8 +10,8 @@ from planner.analysis.connections.switch_links import SwitchLink, switch_links
 from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
 from planner.core.name_ranges import natural_sorted
+from planner.core.paths import part_at, replace_at
 from planner.core.plan import Plan
-from planner.core.positions import part_at, replace_at
 from planner.schema import Node, Switch
 
 NUMBERED = re.compile(r"(.*?)(\d{1,9})")

@@ -19,9 +19,8 @@ from planner.analysis.connections.subnets import (
 )
 from planner.analysis.network_layout.free_ranges import CLUSTER_AT, NODES_AT, SMALL, STORAGE_AT
 from planner.core.caching import once_per_plan
-from planner.core.parts import map_parts
+from planner.core.paths import Position, map_parts, part_at, replace_at
 from planner.core.plan import Plan
-from planner.core.positions import Place, part_at, replace_at
 from planner.core.standby import dormant_ports, with_expected_standby
 from planner.schema import Hba, Interface
 
@@ -45,16 +44,16 @@ class _Series:
     start: int
     leads: bool = True  # whether a series without any address may copy its host numbers
     known: Offsets = field(default_factory=dict)
-    missing: dict[int, Place] = field(default_factory=dict)
+    missing: dict[int, Position] = field(default_factory=dict)
 
-    def add(self, index: int, place: Place, address: str | None) -> None:
+    def add(self, index: int, place: Position, address: str | None) -> None:
         if address is None:
             self.missing[index] = place
         elif (known := ip_address(address)) in self.subnet:
             self.known[index] = int(known) - int(self.subnet.network_address)
 
 
-def proposed_addresses(plan: Plan, others: Sequence[Plan] = ()) -> Mapping[Place, str]:
+def proposed_addresses(plan: Plan, others: Sequence[Plan] = ()) -> Mapping[Position, str]:
     """Suggest a unique, unused IP address for each empty address field in the plan.
 
     The result is keyed by location in the plan. The addresses of ``others`` count as used.
@@ -63,7 +62,7 @@ def proposed_addresses(plan: Plan, others: Sequence[Plan] = ()) -> Mapping[Place
 
 
 def with_addresses(
-    plan: Plan, is_wanted: Callable[[Place], bool], others: Sequence[Plan] = ()
+    plan: Plan, is_wanted: Callable[[Position], bool], others: Sequence[Plan] = ()
 ) -> Plan:
     """Fill in the wanted empty address fields, avoiding the addresses of ``others`` too."""
     if others:  # The cluster comes first, or the nodes would leave no address free below them.
@@ -86,16 +85,16 @@ def without_new_conflicts(before: Plan, after: Plan, others: Sequence[Plan]) -> 
     return _with_values(after, _propose(emptied, lambda at: part_at(after, at) in taken, others))
 
 
-def _with_values(plan: Plan, addresses: Mapping[Place, str]) -> Plan:
+def _with_values(plan: Plan, addresses: Mapping[Position, str]) -> Plan:
     for place, address in addresses.items():
         plan = replace_at(plan, place, address)
     return plan
 
 
 def _propose(
-    plan: Plan, is_wanted: Callable[[Place], bool], clusters: Sequence[Plan]
-) -> dict[Place, str]:
-    found: dict[Place, str] = {}
+    plan: Plan, is_wanted: Callable[[Position], bool], clusters: Sequence[Plan]
+) -> dict[Position, str]:
+    found: dict[Position, str] = {}
     free: dict[Subnet, tuple[AddressRange, ...]] = {}
     taken = {int(address) for each in clusters for address in addresses_in_use(each)}
     for alike in _kinds(plan):

@@ -12,7 +12,8 @@ from typing import Literal
 
 from planner.core.caching import once_per_plan
 from planner.core.derived_values import processor_vendor
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.schema import Node, Processor
 
 # Each vendor's server families, oldest first. The group captures the generation within a family.

@@ -13,7 +13,8 @@ from planner.analysis.placement.placement import place_all
 from planner.analysis.quorum.sites import SiteNodes, site_topology
 from planner.core.caching import once_per_plan
 from planner.core.formatting import format_rounded, pluralize
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 
 
 @dataclass(frozen=True, slots=True)

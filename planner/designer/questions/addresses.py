@@ -13,8 +13,8 @@ from planner.analysis.network_layout.proposed_addresses import ENDS
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
-from planner.core.parts import Names, field_of, map_parts, parts_at
-from planner.core.plan import Plan, path
+from planner.core.paths import Names, map_parts, parts_at, path, pattern_of
+from planner.core.plan import Plan
 from planner.designer.assumptions import assume, assume_changes, with_entered
 from planner.designer.questions.answer_checks import subnet_fault, vlan_fault
 from planner.designer.questions.question import AnswersError
@@ -67,13 +67,13 @@ def _with_subnet(plan: Plan, network: Network, subnet: str) -> Plan:
             return address
         if (number := int(ip_address(address)) - int(old.network_address)) < new.num_addresses - 1:
             return str(new[number])
-        unfit.append((field_of(at), path(*at)))
+        unfit.append((pattern_of(Plan, at), path(*at)))
         return address
 
     changed = map_parts(
         plan, "networks/*", lambda _, e: replace(e, subnet=subnet) if e is network else e
     )
-    for field in set(map(field_of, places)):
+    for field in {pattern_of(Plan, names) for names in places}:
         changed = map_parts(changed, field, moved)
     return assume(changed, by_key(unfit))
 
@@ -173,7 +173,9 @@ def _with_first_address(plan: Plan, network: Network, entered: Numbering) -> Pla
         _host_address(str(first + n), subnet, "networks", part) for n in count(0, len(plan.nodes))
     )
     plan = with_entered(plan, {place: str(first)})
-    return map_parts(plan, field_of(place), lambda at, old: next(series) if at == place else old)
+    return map_parts(
+        plan, pattern_of(Plan, place), lambda at, old: next(series) if at == place else old
+    )
 
 
 def _rows(plan: Plan, answers: Answers) -> list[tuple[str, Numbering, Numbering]]:
@@ -229,6 +231,6 @@ def with_vm_vlan(plan: Plan, answers: Answers) -> Plan:
         ]
     new = with_networks(plan, [*first, *(e for e in plan.networks if e not in (lan, own))])
     at, former = ("networks", name, "vlan"), (own or lan).vlan
-    new = assume(assume_changes(plan, new), {field_of(at): [path(*at)]})
+    new = assume(assume_changes(plan, new), {pattern_of(Plan, at): [path(*at)]})
     new = map_parts(new, "vms/*/nics/*/vlan", lambda _, old: vlan if old == former else old)
     return new if answers.vm_vlan is None else with_entered(new, {at: vlan})

@@ -14,7 +14,7 @@ from planner.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.core import derived_values
 from planner.core.formatting import pluralize
 from planner.core.labels import version_name
-from planner.core.parts import with_value
+from planner.core.paths import with_value
 from planner.core.plan import Plan
 from planner.core.quantities import GROWTH
 from planner.designer.nic_cards import MAX_NICS

@@ -6,7 +6,7 @@ from typing import Any, Literal, get_args
 
 from planner.core import quantities
 from planner.core.faults import FieldFault
-from planner.core.parts import parts_at
+from planner.core.paths import parts_at
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.nic_cards import NicKind, usual_nics
 from planner.designer.port_traffic import Ports, entered_ports

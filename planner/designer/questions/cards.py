@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from planner.core.assumptions import confirm, is_assumed
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
-from planner.core.parts import Names, map_parts
-from planner.core.plan import Plan, path
+from planner.core.paths import Names, map_parts, path
+from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, assume_fields
 from planner.designer.nic_cards import Rdma, nic_kind
 from planner.schema import Nic

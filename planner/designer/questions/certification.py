@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.core.hardware import model_name, split_vendor
-from planner.core.parts import map_parts, parts_at
+from planner.core.paths import map_parts, parts_at
 from planner.core.plan import Plan
 from planner.designer.questions.question import AnswersError
 from planner.schema import Certification, Hba, Nic, Node, StorageArray

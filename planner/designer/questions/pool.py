@@ -7,7 +7,7 @@ from math import floor
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.core.grouping import common
-from planner.core.parts import map_parts, parts_at
+from planner.core.paths import map_parts, parts_at
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.stages.storage import POOL

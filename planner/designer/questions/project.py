@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING, Any
 from planner.core.assumptions import confirm_edited
 from planner.core.copies import copy_as
 from planner.core.derived_values import YEARS_OF_GROWTH, default_title, total_growth_percent
-from planner.core.parts import UNSET, shape_of
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
+from planner.core.structure import UNSET, shape_of
 from planner.core.vms import vm_by_name
 from planner.designer.assumptions import assume
 from planner.schema import Vm

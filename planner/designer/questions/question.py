@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 from planner.core.assumptions import is_assumed
 from planner.core.faults import FieldFault, InputError
-from planner.core.parts import UNSET, Names, map_parts, parts_at
+from planner.core.paths import Names, map_parts, parts_at
 from planner.core.plan import Plan
+from planner.core.structure import UNSET
 from planner.designer.stages.addresses import lan_of
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from planner.analysis.several_clusters import names_in_use
 from planner.core.assumptions import is_assumed
 from planner.core.derived_values import processor_vendor
 from planner.core.name_series import free_names
-from planner.core.parts import Names, PartIndex, map_parts
+from planner.core.paths import Names, PartIndex, map_parts
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, with_entered, with_reason
 from planner.designer.node_copies import (

@@ -12,7 +12,7 @@ from planner.analysis.network_layout.cables import port_groups
 from planner.core.array_types import is_equallogic_or_nimble
 from planner.core.copies import copy_as
 from planner.core.name_series import extend_names
-from planner.core.parts import Names, map_parts, with_value
+from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.core.standby import dormant_ports, standby_ports

@@ -10,8 +10,8 @@ from planner.analysis.network_layout.cables import TO_CLIENTS, port_groups
 from planner.analysis.network_layout.networks import free_name
 from planner.analysis.network_layout.requirements import storage_kind
 from planner.core.assumptions import is_assumed
-from planner.core.parts import Names, map_parts
-from planner.core.plan import Plan, path
+from planner.core.paths import Names, map_parts, path
+from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.designer.assumptions import assume, assume_changes, with_entered
 from planner.designer.port_traffic import has_direct_nics, storage_nics

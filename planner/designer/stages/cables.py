@@ -22,7 +22,7 @@ from planner.core.array_types import has_one_port_per_controller, has_port_failo
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
 from planner.core.ownership import added_controllers
-from planner.core.parts import Names, map_parts, parts_at, with_value
+from planner.core.paths import Names, map_parts, parts_at, with_value
 from planner.core.plan import Plan
 from planner.core.standby import twin_ports, with_expected_standby
 from planner.designer.edit import Edit, stage

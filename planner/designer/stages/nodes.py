@@ -5,8 +5,10 @@ from typing import Any
 
 from planner.core.copies import copy_as
 from planner.core.derived_values import processor_vendor
-from planner.core.parts import UNSET, Names, changes, map_parts, shape_of
+from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan, at_least
+from planner.core.structure import UNSET, shape_of
+from planner.core.value_changes import changes
 from planner.designer.assumptions import has_reason
 from planner.designer.edit import Edit, Values, stage
 from planner.designer.nic_cards import cards_for, has_like_nics, nic_kind, usual_nics

@@ -9,7 +9,7 @@ from planner.analysis.network_layout.cables import is_cabled_directly, port_grou
 from planner.analysis.network_layout.networks import with_vm_vlans
 from planner.analysis.network_layout.nics import slots
 from planner.analysis.network_layout.requirements import MIN_NICS, storage_kind
-from planner.core.parts import parts_at
+from planner.core.paths import parts_at
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
 from planner.core.renaming import without_broken_references

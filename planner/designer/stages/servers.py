@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.analysis.capacity.memory import memory_after_failures
 from planner.analysis.capacity.processors import processors_with_nodes_down
-from planner.core.parts import parts_at
+from planner.core.paths import parts_at
 from planner.core.plan import Plan
 from planner.designer.edit import Edit, stage
 from planner.designer.stages.nodes import WORKLOAD

@@ -12,7 +12,7 @@ from planner.core.derived_values import (
     default_witness_path,
 )
 from planner.core.name_series import free_names
-from planner.core.parts import with_value
+from planner.core.paths import with_value
 from planner.core.plan import Plan, at_least
 from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values, stage

@@ -7,7 +7,7 @@ from typing import Any
 from planner.analysis.network_layout.cables import is_cabled_directly
 from planner.analysis.network_layout.networks import free_name
 from planner.core.name_series import free_names
-from planner.core.parts import Names, map_parts, with_value
+from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Plan, at_least
 from planner.core.renaming import without_broken_references
 from planner.designer.edit import Edit, Values, stage

@@ -6,7 +6,7 @@ from functools import lru_cache, partial
 from planner.core.assumptions import confirm, is_assumed
 from planner.core.guest_os import parse_guest_os
 from planner.core.labels import version_name
-from planner.core.parts import Names, map_parts
+from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan, at_least
 from planner.core.renaming import without_broken_references
 from planner.designer.edit import Edit, Values, stage

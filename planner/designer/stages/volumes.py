@@ -8,7 +8,7 @@ from math import ceil, inf
 from planner.core.assumptions import is_assumed
 from planner.core.grouping import by_key
 from planner.core.name_series import names_after
-from planner.core.parts import with_value
+from planner.core.paths import with_value
 from planner.core.plan import Plan
 from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values, stage

@@ -10,7 +10,8 @@ from planner.analysis.failures import Component, FailureResult
 from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
 from planner.core.host_ports import physical_port, ports
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.diagrams.cluster.model import CLIENT_NETWORK, Cable, Port, Role
 from planner.diagrams.failure_overlay import FailureOverlay
 from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch

@@ -10,7 +10,8 @@ from planner.analysis.placement import place_all
 from planner.core.formatting import gbps, ms
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.diagrams.cluster.model import (
     CLIENT_NETWORK,
     Cluster,

@@ -12,7 +12,8 @@ from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_inst
 from planner.core.formatting import choice, gib, pluralize
 from planner.core.host_ports import ports
 from planner.core.name_ranges import are_consecutive, name_span
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.core.unread_nodes import unread_nodes
 from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.folding import Stack, fold_nodes

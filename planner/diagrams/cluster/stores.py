@@ -7,7 +7,8 @@ from planner.analysis.failures.components import with_kind
 from planner.core.formatting import pluralize, storage_size
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import is_hosted
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.core.standby import standby_ports
 from planner.core.unread_nodes import nodes_with_unknown_drives
 from planner.diagrams.cluster.certification import worst_mark

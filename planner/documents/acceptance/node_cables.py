@@ -5,7 +5,8 @@ from typing import NamedTuple
 from planner.analysis.connections.direct_cables import direct_partners
 from planner.core.host_ports import is_direct
 from planner.core.hosted_arrays import physical_arrays
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.schema import Node
 
 

@@ -7,7 +7,8 @@ from planner.core.assumptions import assumed_places
 from planner.core.formatting import and_list, choice, pluralize, whole_gib
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.labels import version_name
-from planner.core.plan import Plan, at_least, path
+from planner.core.paths import path
+from planner.core.plan import Plan, at_least
 from planner.core.vms import total_load
 from planner.documents.acceptance.conditions import uncabled_file_servers
 from planner.documents.chapters.question_owners import Who

@@ -8,8 +8,8 @@ from planner.analysis.connections.port_numbers import SwitchPort, link_of, ports
 from planner.analysis.connections.switch_networks import link_networks, network_nics
 from planner.core.formatting import number
 from planner.core.name_ranges import natural_sorted
+from planner.core.paths import part_at
 from planner.core.plan import Plan
-from planner.core.positions import part_at
 from planner.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.documents.chapters.configuration import rows_table, with_key
 from planner.documents.content.blocks import BLANK, Block, Panel, Panels, Table, Text

@@ -6,11 +6,11 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from planner.core.labels import choices
+from planner.core.paths import Position, owner_class
 from planner.core.plan import Plan
-from planner.core.positions import Place
 from planner.importers.build_workbook.about_sheet import ABOUT, stated_label_pattern
 from planner.importers.build_workbook.layout import Cell, SheetLayout, comparable_text, next_row_key
-from planner.importers.build_workbook.plan_fields import Values, class_at, convert, value_at
+from planner.importers.build_workbook.plan_fields import Values, convert, value_at
 from planner.importers.build_workbook.upload import NotABuildWorkbookError, UploadedSheet
 from planner.importers.column_headers import plain_header
 from planner.importers.import_report import (
@@ -83,7 +83,7 @@ class _Reading:
     plan: Plan
     before: Mapping[str, SheetLayout]
     is_older_format: bool
-    values: dict[Place, tuple[Any, str]] = field(default_factory=dict)
+    values: dict[Position, tuple[Any, str]] = field(default_factory=dict)
     notes: list[Note] = field(default_factory=list)
     reports: list[ImportReport] = field(default_factory=list)
 
@@ -196,7 +196,7 @@ class _Reading:
             self._add_note(sheet, row, column, f"{header} “{text}” {error}.")
             return
         # Compare converted values, so that 3.0 equals a suggested 3, and Grey a suggested Gray.
-        label = choices(class_at(now.place).__name__, str(now.place[-1])).get(value, value)
+        label = choices(owner_class(Plan, now.place).__name__, str(now.place[-1])).get(value, value)
         if value == value_at(self.plan, now.place) or {value, label} & {now.value, then.value}:
             return
         if comparable_text(now.value) != comparable_text(then.value) and not now.proposed:

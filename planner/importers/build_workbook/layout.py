@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from planner.core.formatting import plain_text
-from planner.core.positions import Place
+from planner.core.paths import Position
 from planner.importers.columns import LONGEST
 
 
@@ -20,13 +20,13 @@ class Cell(NamedTuple):
     """
 
     value: str | float | None = None
-    place: Place | None = None
+    place: Position | None = None
     proposed: bool = False
     noted: bool = False
     earlier: str = ""
 
 
-def cells_to_fill(part: object, place: Place, *names: str) -> tuple[Cell, ...]:
+def cells_to_fill(part: object, place: Position, *names: str) -> tuple[Cell, ...]:
     """Return an editable workbook cell for each of the fields ``names`` of ``part``.
 
     ``part`` is an object in the plan, such as a node, and ``place`` is its path in the plan.

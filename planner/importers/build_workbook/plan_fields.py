@@ -6,9 +6,10 @@ from typing import Any, get_args
 
 from planner.core.formatting import and_list
 from planner.core.labels import choices, field_info
+from planner.core.paths import Position, owner_class, part_at, replace_at
 from planner.core.plan import Plan
-from planner.core.positions import Place, part_at, replace_at
-from planner.core.references import field_annotations, list_of, part_of, ref_of
+from planner.core.references import list_of, ref_of
+from planner.core.structure import field_annotations
 from planner.importers.build_workbook.layout import comparable_text
 from planner.importers.column_headers import matching_option
 from planner.importers.dates import read_date
@@ -21,39 +22,30 @@ AMOUNT = re.compile(r"[0-9]{1,9}([.,][0-9]{1,3})?")
 AS_NUMBER = re.compile(r"[0-9.]+e\+?[0-9]+", re.IGNORECASE)
 
 
-Values = tuple[tuple[Place, Any], ...]
+Values = tuple[tuple[Position, Any], ...]
 
 
 def put_values(plan: Plan, values: Values) -> Plan:
     for place, value in values:
         if value_at(plan, place[:-1]) is None:
-            plan = replace_at(plan, place[:-1], class_at(place)())
+            plan = replace_at(plan, place[:-1], owner_class(Plan, place)())
         plan = replace_at(plan, place, value)
     return plan
 
 
-def class_at(place: Place) -> type:
-    """Return the plan class, such as ``Node``, that has the field at the path ``place``."""
-    kind: type = Plan
-    for step in place[:-1]:
-        inner = part_of(kind, step) if isinstance(step, str) else None
-        kind = inner[0] if inner else kind
-    return kind
-
-
-def value_at(plan: Plan, place: Place) -> Any:
+def value_at(plan: Plan, place: Position) -> Any:
     """Return the value of the field at ``place``, or None if its parent object is missing."""
     holder = part_at(plan, place[:-1])
     return None if holder is None else part_at(holder, place[-1:])
 
 
-def convert(plan: Plan, place: Place, text: str) -> Any:
+def convert(plan: Plan, place: Position, text: str) -> Any:
     """Convert a cell's text to the type of the plan field at ``place``.
 
     Raise ``ValueError`` if the text is invalid. The message is a sentence ending such as "is not a
     whole number", which the caller appends to the column header and the cell's text.
     """
-    kind = class_at(place)
+    kind = owner_class(Plan, place)
     name = str(place[-1])
     annotation = field_annotations(kind)[name]
     options = choices(kind.__name__, name)

@@ -8,6 +8,7 @@ from operator import getitem
 from typing import Any, cast
 
 from planner import plan_json
+from planner.core.paths import Position
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
 from planner.importers.cluster_report.adapters import read_hbas, read_interfaces
@@ -47,7 +48,6 @@ STEPS = (
     *(read_storage, read_drives, read_volumes, read_quorum, read_live_migration, read_vms),
     read_enforcement,
 )
-Place = tuple[str | int, ...]
 REPAIRS = 9
 IMPOSSIBLE = f"The report contains values that Windows would not have generated. {CHANGED}"
 NAMING = ("network", "via")  # reference fields that identify list items without a name
@@ -187,7 +187,7 @@ def _steps(place: str) -> Iterator[str | int]:
         yield key or int(position)
 
 
-def _remove(document: Part, places: Iterable[Place]) -> None:
+def _remove(document: Part, places: Iterable[Position]) -> None:
     """Remove the values at these paths from a plan document.
 
     Later list items and inner values go first, so that the remaining paths stay valid.
@@ -198,7 +198,7 @@ def _remove(document: Part, places: Iterable[Place]) -> None:
             del holder[last]
 
 
-def _removable(document: Part, place: Place) -> Place:
+def _removable(document: Part, place: Position) -> Position:
     """Return ``place``, or the path of its whole object if the value identifies that object."""
     *above, last = place
     holder = reduce(getitem, above, cast(Any, document))

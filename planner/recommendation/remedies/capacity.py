@@ -9,7 +9,7 @@ from planner.analysis.failures.phrases import names_text
 from planner.core.formatting import gib
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics
-from planner.core.parts import map_parts
+from planner.core.paths import map_parts
 from planner.core.plan import Plan
 from planner.designer.node_copies import with_node_count
 from planner.recommendation.change import (

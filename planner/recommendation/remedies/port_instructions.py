@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from planner.analysis.network_layout.cables import STORAGE, port_groups
 from planner.core.formatting import and_list, gbps, pluralize
 from planner.core.grouping import by_key
-from planner.core.parts import Names, PartIndex, parts_at
+from planner.core.paths import Names, PartIndex, parts_at
 from planner.core.plan import Plan
 from planner.designer.teaming import switches_open_to_vms
 from planner.recommendation.change import nodes_text

@@ -11,8 +11,8 @@ from planner.core.formatting import and_list, gbps, gib, join_names, pluralize, 
 from planner.core.grouping import by_key
 from planner.core.hardware import model_name
 from planner.core.host_ports import physical_port
-from planner.core.parts import Names, map_parts, parts_at
-from planner.core.plan import Plan, names_in
+from planner.core.paths import Names, map_parts, names_in, parts_at
+from planner.core.plan import Plan
 from planner.designer.stages.nodes import FEATURES
 from planner.recommendation.change import (
     Changed,

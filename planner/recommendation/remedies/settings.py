@@ -6,8 +6,8 @@ from functools import partial
 
 from planner.core.formatting import join_names
 from planner.core.name_series import next_name
-from planner.core.parts import with_value
-from planner.core.plan import Plan, names_in
+from planner.core.paths import names_in, with_value
+from planner.core.plan import Plan
 from planner.core.subject_labels import subject_label
 from planner.recommendation.change import Changed, Option, Purchase, RecommendedChange, Remedy
 from planner.rules import Finding

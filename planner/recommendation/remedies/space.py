@@ -11,8 +11,8 @@ from planner.analysis.network_layout.networks import free_name
 from planner.core.formatting import and_list, choice, gib, gib_to_tb, join_names, pluralize, tb
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics
-from planner.core.parts import Names, map_parts
-from planner.core.plan import Plan, names_in
+from planner.core.paths import Names, map_parts, names_in
+from planner.core.plan import Plan
 from planner.designer.stages.volumes import resiliency_values
 from planner.recommendation.change import (
     Changed,

@@ -10,7 +10,7 @@ from planner.core.copies import copy_as
 from planner.core.formatting import and_list
 from planner.core.grouping import common
 from planner.core.name_series import next_name
-from planner.core.parts import map_parts, with_value
+from planner.core.paths import map_parts, with_value
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.questions.shared_storage import ports_for_controllers

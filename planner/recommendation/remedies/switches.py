@@ -13,7 +13,7 @@ from planner.core.copies import copy_as
 from planner.core.formatting import and_list, gbps, join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
-from planner.core.parts import Names, map_parts
+from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.stages.cables import PORTS
 from planner.designer.stages.switches import LINK_CABLES

@@ -5,7 +5,8 @@ from dataclasses import replace
 from typing import Any, NamedTuple, get_args
 
 from planner.core.host_ports import vm_switches
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.rules.base import Problem
 from planner.rules.checks.nodes.certification import (
     certified_for_another_version,

@@ -8,16 +8,15 @@ from django import forms
 
 from planner import plan_json
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
-from planner.core import positions
 from planner.core.assumptions import confirm
 from planner.core.field_paths import leaves
 from planner.core.guessed_hardware import guessed_places
 from planner.core.labels import field_info
+from planner.core.paths import change_part, find_part, part_at
 from planner.core.plan import Plan
-from planner.core.references import field_annotations
+from planner.core.structure import field_annotations
 from planner.core.subject_labels import field_at
 from planner.models import Question
-from planner.rules.fixes.edits import change_part, part_at
 from planner.schema.field_info import FieldInfo
 from planner.services.client_question_answers import answer_text, class_at, note_text
 from planner.services.client_questions import MAX_VALUES, Answer, value_key
@@ -78,9 +77,9 @@ class QuestionForm(forms.Form):
             k: e.places[0] for k, e in self.values.items() if e.field in ADDRESSES and e.places
         }
         free = proposed_addresses(plan, others) if asked else {}
-        by_part = {id(positions.part_at(plan, place[:-1])): text for place, text in free.items()}
+        by_part = {id(part_at(plan, place[:-1])): text for place, text in free.items()}
         for key, subject in asked.items():
-            if address := by_part.get(id(part_at(plan, subject))):
+            if address := by_part.get(id(find_part(plan, subject))):
                 yield key, address
 
     @property
@@ -185,7 +184,7 @@ def _field(value: Question, plan: Plan | None) -> forms.Field:
         original = plan_json.part_from_document(annotation, value.value)
     if plan:  # a value already in the plan takes precedence over the answer, unless it is a guess
         guessed = guessed_places(plan)
-        parts = [part_at(plan, e) for e in value.places if f"{e}/{value.field}" not in guessed]
+        parts = [find_part(plan, e) for e in value.places if f"{e}/{value.field}" not in guessed]
         known = {getattr(each, value.field) for each in parts if each} - {None, ()}
         if known:
             original = known.pop() if len(known) == 1 else None

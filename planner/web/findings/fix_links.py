@@ -8,8 +8,9 @@ from django.urls import reverse
 
 from planner.core import sections
 from planner.core.assumptions import assumed_places
-from planner.core.plan import Plan, names_in
-from planner.core.references import member_name, part_of
+from planner.core.paths import names_in
+from planner.core.plan import Plan
+from planner.core.structure import member_name, part_of
 from planner.rules import Finding
 from planner.web.grid.blocks import Block
 from planner.web.grid.common_values import common_columns

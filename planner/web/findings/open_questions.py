@@ -7,6 +7,7 @@ from planner import schema
 from planner.comparison.changed_values import WHOLE_PLAN
 from planner.core.hardware import like_subjects
 from planner.core.labels import label
+from planner.core.paths import first_field
 from planner.core.plan import Plan
 from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import field_at, question_key, subject_label, subjects_label
@@ -115,7 +116,7 @@ def _rank(section: PlanSection, subject: str, part: str, name: str) -> tuple[int
     name.
     """
     kind = Plan if part == "Plan" else getattr(schema, part)
-    top = _position(Plan, subject.partition("/")[0])
+    top = _position(Plan, first_field(subject))
     return (PLAN_SECTIONS.index(section), top, _position(kind, name))
 
 

@@ -9,11 +9,11 @@ from planner import schema
 from planner.core.field_paths import leaves
 from planner.core.grouping import by_key
 from planner.core.hardware import LikeParts, like_parts, like_subjects
-from planner.core.plan import Plan, names_in, path
+from planner.core.paths import find_part, names_in, path
+from planner.core.plan import Plan
 from planner.core.subject_labels import LISTS, field_at, subjects_label
 from planner.models import Question
 from planner.rules import Finding, Rule
-from planner.rules.fixes.edits import part_at
 from planner.rules.stages import STAGE_TITLES, STAGES, Stage, stage_of
 from planner.services.client_question_answers import class_at, format_answer_author
 from planner.services.client_questions import MAX_VALUES
@@ -209,7 +209,7 @@ def hardware_questions(plan: Plan) -> Iterator[OpenQuestion]:
         values = []
         for part, field in (each.split(".") for each in text.fields.split()):
             places = [f"{each}/processor" if part == "Processor" else each for each in like.paths]
-            known = {getattr(part_at(plan, each), field) for each in places}
+            known = {getattr(find_part(plan, each), field) for each in places}
             common = known.pop() if len(known) == 1 else None
             values.append(Question(places=places, field=field, value=common))
         number = f"-{counts[text.slug]}" if counts[text.slug] > 1 else ""

@@ -11,8 +11,9 @@ from itertools import zip_longest
 from django.utils.html import format_html
 
 from planner.core.assumptions import assumed_places
-from planner.core.plan import Plan, path
-from planner.core.references import member_name
+from planner.core.paths import path
+from planner.core.plan import Plan
+from planner.core.structure import member_name
 from planner.designer.current_reasons import current_reason
 from planner.schema import Assumption
 from planner.web.findings.fix_links import section_of

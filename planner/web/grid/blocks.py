@@ -14,8 +14,8 @@ from django.http import QueryDict
 from planner.core.accepted_findings import move_accepted
 from planner.core.field_paths import leaves
 from planner.core.name_series import next_name
-from planner.core.plan import Plan, path
-from planner.core.positions import Place, part_at, replace_at
+from planner.core.paths import Position, part_at, path, replace_at
+from planner.core.plan import Plan
 from planner.core.renaming import rename_nics, rename_references
 from planner.schema import Node
 from planner.schema.field_info import fields_with
@@ -32,7 +32,7 @@ class Block:
     Empty ``rare`` fields are hidden unless ``needs_rare`` says that the plan needs them.
     """
 
-    place: Place
+    place: Position
     kind: type
     title: str = ""
     only: tuple[str, ...] = ()
@@ -50,7 +50,7 @@ class Block:
         An ``index`` equal to the length of the list stands for a new item.
         """
         common = spec.usual_keys(plan)
-        place: Place = (*spec.place, index)
+        place: Position = (*spec.place, index)
         unneeded = tuple(key for key in spec.keys if key not in common)
         groups = spec.groups or ((FieldGroup("", common, unneeded),) if common else ())
         return cls(place, spec.kind, only=spec.fields, common=common, rows=spec.rows, groups=groups)
@@ -168,7 +168,7 @@ class BoundBlock:
                 plan = rename_nics(plan, ((new.name, was, now) for _, was, now in rows.renames()))
         return plan
 
-    def complain(self, place: Place, message: str) -> bool:
+    def complain(self, place: Position, message: str) -> bool:
         """Add an error to the form field that edits the plan path ``place``.
 
         Return whether this block contains that field.

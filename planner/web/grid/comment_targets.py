@@ -9,11 +9,11 @@ from urllib.parse import urlencode
 
 from django.http import QueryDict
 
-from planner.core.accepted_findings import item_at
 from planner.core.field_paths import Leaf, leaves
 from planner.core.labels import label
-from planner.core.plan import Plan, path
-from planner.core.references import field_annotations, part_of
+from planner.core.paths import find_value, names_in, path
+from planner.core.plan import Plan
+from planner.core.structure import field_annotations, part_of
 from planner.core.subject_labels import field_at, subject_label
 from planner.models import Comment
 from planner.rules import RULES, Report
@@ -69,7 +69,7 @@ class CommentTarget:
 
     def explain_if_missing(self, plan: Plan, report: Report) -> str:
         """Return a message if the target no longer exists, or else ""."""
-        if self.subject and item_at(plan, self.subject) is None:
+        if self.subject and find_value(plan, names_in(self.subject)) is None:
             return "This item is no longer in the plan."
         if self.rule and not any(
             self._is(each.rule.id, each.subject) for each in report.all_findings
@@ -118,7 +118,7 @@ def _read_target(sent: QueryDict, plan: Plan) -> CommentTarget:
 
 def _has_field(plan: Plan, subject: str, field: str) -> bool:
     """Return whether the plan object at ``subject`` has this field."""
-    kind: type = type(item_at(plan, subject)) if subject else Plan
+    kind: type = type(find_value(plan, names_in(subject))) if subject else Plan
     for name in field.split("/"):
         if not hasattr(kind, "__dataclass_fields__") or name not in field_annotations(kind):
             return False
@@ -138,7 +138,9 @@ def _locate_focused_input(
     """
     input_name, was, of = (sent.get(key, "").replace("\r\n", "\n") for key in ("at", "was", "of"))
     if subject:
-        return subject, _field(type(item_at(plan, subject)), input_name.partition("-")[2])
+        return subject, _field(
+            type(find_value(plan, names_in(subject))), input_name.partition("-")[2]
+        )
     for spec in step.grids:
         key = re.fullmatch(rf"{spec.name}-\d+-(.+)", input_name)
         if key and was:
@@ -176,7 +178,7 @@ def _inside(topic: CommentTarget, plan: Plan) -> Iterator[CommentTarget]:
     if step is None:
         return
     if topic.subject:
-        for leaf in _questions(step, type(item_at(plan, topic.subject))):
+        for leaf in _questions(step, type(find_value(plan, names_in(topic.subject)))):
             yield CommentTarget(topic.section, topic.subject, "/".join(leaf.path))
         return
     for block in step.blocks:

@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.core.formatting import join_names, pluralize
+from planner.core.paths import Position, part_at, replace_at
 from planner.core.plan import Plan
-from planner.core.positions import Place, part_at, replace_at
 from planner.web.grid.blocks import BoundBlock
 from planner.web.grid.fill_actions import FillAction
 from planner.web.grid.lists import INTERFACES
@@ -87,7 +87,7 @@ def _has_addresses(form: PageForm, shown: Sequence[ShownGrid]) -> bool:
     return not FIELDS.isdisjoint(columns) or any(FIELDS & each.fields.keys() for each in forms)
 
 
-def _suggest_page_addresses(form: PageForm, free: Mapping[Place, str]) -> dict[Place, str]:
+def _suggest_page_addresses(form: PageForm, free: Mapping[Position, str]) -> dict[Position, str]:
     """Return the suggested IP addresses for the page's fields and for all rows of its lists."""
     specs = [INTERFACES] if form.matrix else [grid.spec for grid in form.grids]
     return {
@@ -98,12 +98,12 @@ def _suggest_page_addresses(form: PageForm, free: Mapping[Place, str]) -> dict[P
     }
 
 
-def _list_path(place: Place) -> str:
+def _list_path(place: Position) -> str:
     """Return the path of the list that a field belongs to, in ``ListSpec.list_path`` format."""
     return "/".join(step for step in place[:-1] if isinstance(step, str))
 
 
-def _is_in_block(block: BoundBlock, place: Place) -> bool:
+def _is_in_block(block: BoundBlock, place: Position) -> bool:
     own = block.spec.place
     lists = {rows.spec.name for rows in block.rows}
     return place[: len(own)] == own and place[len(own)] in {*block.form.fields, *lists}

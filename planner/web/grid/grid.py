@@ -15,9 +15,9 @@ from django.http import QueryDict
 
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
-from planner.core.plan import Plan, path
-from planner.core.positions import Place, identity
-from planner.core.references import KEYS, part_of
+from planner.core.paths import Position, path
+from planner.core.plan import Plan
+from planner.core.structure import KEYS, identity, part_of
 from planner.web.forms.fields import SeveralAmounts
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.list_spec import ListSpec
@@ -307,7 +307,7 @@ class Grid:
                 renames.append((row.owner, row.was, name))
         return renames
 
-    def complain(self, place: Place, message: str) -> bool:
+    def complain(self, place: Position, message: str) -> bool:
         """Add an error to the grid cell that edits the plan path ``place``.
 
         Return whether the grid has that cell. List indexes in ``place`` refer to the plan that

@@ -9,7 +9,7 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.core.plan import Plan
-from planner.core.positions import position_text
+from planner.core.subject_labels import position_text
 from planner.models import Plan as PlanRow
 from planner.plan_json import InvalidPlanError
 from planner.services.plans.designing import other_clusters

@@ -11,10 +11,11 @@ from planner.core.accepted_findings import remove_accepted
 from planner.core.copies import copy_as
 from planner.core.field_paths import leaves
 from planner.core.name_series import next_name
-from planner.core.plan import Plan, path
-from planner.core.positions import Place, part_at
-from planner.core.references import field_annotations, part_of, references_to
+from planner.core.paths import Position, part_at, path
+from planner.core.plan import Plan
+from planner.core.references import references_to
 from planner.core.renaming import remove_references
+from planner.core.structure import field_annotations, part_of
 from planner.schema import DynamicMemory, Hba, Interface, Nic, Node
 from planner.schema.field_info import fields_with
 from planner.web.grid.list_spec import ListSpec
@@ -133,7 +134,7 @@ def copy_network_layout(plan: Plan, index: int) -> Plan:
         for node_index, node in enumerate(plan.nodes)
     )
 
-    def is_wanted(place: Place) -> bool:
+    def is_wanted(place: Position) -> bool:
         return place[0] == "nodes" and place[-1] == "address" and bool(part_at(model, place[2:]))
 
     return with_addresses(replace(plan, nodes=nodes), is_wanted)
@@ -185,7 +186,7 @@ def _keep_unique_values(port: Port, before: Port | None) -> Port:
     return replace(port, **{key: getattr(before, key) for key in unique})
 
 
-def references_from_elsewhere(plan: Plan, spec: ListSpec, index: int) -> tuple[Place, ...]:
+def references_from_elsewhere(plan: Plan, spec: ListSpec, index: int) -> tuple[Position, ...]:
     """Return the paths of the plan fields that refer to the list item at ``index``.
 
     References from within the item itself are excluded.

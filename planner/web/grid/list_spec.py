@@ -10,9 +10,10 @@ from typing import Any
 from planner.core.field_paths import Leaf, leaves
 from planner.core.formatting import LabelledValue, leaf_value
 from planner.core.labels import field_info, lower_first
-from planner.core.plan import Plan, path
-from planner.core.positions import part_at, replace_at
-from planner.core.references import WORDS, part_of
+from planner.core.paths import part_at, path, replace_at
+from planner.core.plan import Plan
+from planner.core.references import WORDS
+from planner.core.structure import part_of
 from planner.web.forms.field_groups import FieldGroup
 
 LABELS = {"certification_status": "Certification", "certification_windows_server": "Certified for"}

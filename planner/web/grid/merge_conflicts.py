@@ -11,7 +11,7 @@ from django.utils import formats, timezone
 from planner.core.formatting import NOT_DECIDED, UNDECIDED, labelled_values, value_text
 from planner.core.labels import label
 from planner.core.merge import Conflict, Side
-from planner.core.references import field_annotations, part_of
+from planner.core.structure import field_annotations, part_of
 from planner.models import User
 from planner.services.plans.merging import ConflictChoices, StaleSaveError
 

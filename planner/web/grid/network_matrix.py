@@ -12,8 +12,8 @@ from itertools import chain, repeat
 from django.http import QueryDict
 
 from planner.core.formatting import join_names, pluralize
-from planner.core.plan import Plan, path
-from planner.core.positions import Place
+from planner.core.paths import Position, path
+from planner.core.plan import Plan
 from planner.core.typed_addresses import read_address
 from planner.importers.list_rows import quote_row
 from planner.importers.text_tables import parse_pasted_cells
@@ -172,7 +172,7 @@ class NetworkMatrix(PageTable):
         )
         return replace(plan, nodes=nodes)
 
-    def complain(self, plan: Plan, place: Place, message: str) -> bool:
+    def complain(self, plan: Plan, place: Position, message: str) -> bool:
         """Add an error to the matrix cell for the host interface at the plan path ``place``.
 
         Return whether the page has an editable cell for that interface.

@@ -7,10 +7,11 @@ from django.http import QueryDict
 from django.utils.functional import cached_property
 
 from planner.core.create_referenced import create_referenced
-from planner.core.plan import Plan, path
-from planner.core.positions import part_at, position_text
+from planner.core.paths import part_at, path
+from planner.core.plan import Plan
 from planner.core.references import ReferenceFault, reference_faults
 from planner.core.renaming import canonical
+from planner.core.subject_labels import position_text
 from planner.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import sentence
 from planner.web.forms.part_form import PartForm

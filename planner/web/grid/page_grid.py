@@ -7,8 +7,8 @@ from django.utils.text import capfirst
 
 from planner.core.accepted_findings import move_accepted, remove_accepted
 from planner.core.create_referenced import with_named
+from planner.core.paths import Position
 from planner.core.plan import Plan
-from planner.core.positions import Place
 from planner.core.references import reference_faults
 from planner.core.renaming import remove_references, rename_all_references, rename_nics
 from planner.web.forms.part_form import PartForm, row_count
@@ -158,7 +158,7 @@ class PageGrid(PageTable):
         self.in_the_way, self.plan_in_the_way = places, plan
         return plan
 
-    def complain(self, plan: Plan, place: Place, message: str) -> bool:
+    def complain(self, plan: Plan, place: Position, message: str) -> bool:
         """Add an error to the grid cell that edits the plan path ``place``.
 
         Return whether the grid has that cell.

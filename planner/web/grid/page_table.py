@@ -4,8 +4,8 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 
+from planner.core.paths import Position
 from planner.core.plan import Plan
-from planner.core.positions import Place
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.new_names import CreateOffer
 
@@ -41,7 +41,7 @@ class PageTable(ABC):
     is_change: bool = field(default=False, init=False)
     remarks: list[str] = field(default_factory=list, init=False)
     created: list[tuple[str, str]] = field(default_factory=list, init=False)
-    in_the_way: Sequence[Place] = field(default=(), init=False)
+    in_the_way: Sequence[Position] = field(default=(), init=False)
     plan_in_the_way: Plan | None = field(default=None, init=False)
 
     def forms(self) -> Iterable[PartForm]:
@@ -57,7 +57,7 @@ class PageTable(ABC):
         """Return the plan with all rows applied. Call ``is_valid()`` first."""
 
     @abstractmethod
-    def complain(self, plan: Plan, place: Place, message: str) -> bool:
+    def complain(self, plan: Plan, place: Position, message: str) -> bool:
         """Add an error to the table cell that edits the plan path ``place``.
 
         Return whether the table has that cell.

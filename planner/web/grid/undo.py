@@ -13,7 +13,7 @@ from django.views.decorators.http import require_POST
 
 from planner.core.formatting import and_list, join_names
 from planner.core.plan import Plan
-from planner.core.positions import position_text
+from planner.core.subject_labels import position_text
 from planner.designer.followed import describe_followed
 from planner.models import Plan as PlanRow, User
 from planner.services.clients.client_choice import ClientChange

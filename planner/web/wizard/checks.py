@@ -7,7 +7,8 @@ from itertools import chain, islice
 from planner.core.formatting import pluralize
 from planner.core.grouping import common
 from planner.core.labels import lower_first
-from planner.core.plan import Plan, names_in
+from planner.core.paths import names_in
+from planner.core.plan import Plan
 from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import subjects_label
 from planner.diagrams.cluster.options import Pin

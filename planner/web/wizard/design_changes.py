@@ -7,7 +7,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, choice, join_names, storage_size
 from planner.core.grouping import by_key
 from planner.core.labels import lower_first
-from planner.core.parts import Names, parts_at
+from planner.core.paths import Names, parts_at
 from planner.core.plan import Plan
 from planner.designer.wiring import duties
 from planner.schema import Network, Volume

@@ -6,7 +6,7 @@ from typing import Any, ClassVar
 from crispy_forms.layout import Layout
 
 from planner.core.guessed_hardware import guessed_topics
-from planner.core.parts import with_value
+from planner.core.paths import with_value
 from planner.core.plan import Plan, at_least
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.answers import Answers

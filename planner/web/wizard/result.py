@@ -13,7 +13,7 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.core.formatting import join_names, pluralize
 from planner.core.labels import lower_first
-from planner.core.plan import path
+from planner.core.paths import path
 from planner.diagrams.cluster.options import Pin
 from planner.models import Plan as PlanRow
 from planner.recommendation import Recommendation, RecommendedChange, recommend

@@ -11,7 +11,7 @@ from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.analysis.placement import place_all
 from planner.analysis.placement.model import instance_names
 from planner.core.host_ports import physical_port
-from planner.core.plan import path
+from planner.core.paths import path
 from planner.diagrams.cluster.memory_grid import GAPS
 from planner.schema import Certification
 from tests.designs import DESIGNS

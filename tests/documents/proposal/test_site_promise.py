@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.documents.proposal.failures import open_places, site_failure
 from planner.documents.proposal.preparation import prepare
 from planner.schema import RecoveryGroup, Requirement, StorageArray, Witness

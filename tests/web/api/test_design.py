@@ -3,7 +3,7 @@
 import pytest
 
 from planner import plan_json
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
 from tests.support.stored import now

@@ -10,8 +10,8 @@ from planner.core.amounts import AmountReader
 from planner.core.field_paths import leaves
 from planner.core.name_series import next_name
 from planner.core.plan import Plan
-from planner.core.positions import position_text
-from planner.core.references import field_annotations, part_of
+from planner.core.structure import field_annotations, part_of
+from planner.core.subject_labels import position_text
 from planner.core.typed_addresses import read_subnet
 from planner.schema import (
     AcceptedFinding,

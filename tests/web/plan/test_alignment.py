@@ -8,7 +8,7 @@ import pytest
 from django.urls import reverse
 
 from planner import plan_json
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.core.vms import total_load
 from planner.importers.vms.inventory import Inventory, SourceDisk, SourceVm
 from planner.models import Guest, Membership, Plan as PlanRow

@@ -8,7 +8,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from planner.core.assumptions import confirm
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
 from planner.models import Export, Membership, Plan as PlanRow

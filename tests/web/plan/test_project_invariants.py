@@ -24,7 +24,7 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.core.rename_detection import apply_renames
 from planner.models import Guest
 from planner.schema import Client, Cluster

@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from planner.core.parts import changes
+from planner.core.value_changes import changes
 from planner.designer.port_traffic import TRAFFIC
 from planner.sizing import quick_start
 

@@ -5,8 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.assumptions import assumed_places, confirm
-from planner.core.parts import map_parts, with_value
-from planner.core.positions import replace_at
+from planner.core.paths import map_parts, replace_at, with_value
 from planner.rules import check
 from planner.schema import Certification
 from planner.sizing import quick_start

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.rules import RULES, check
 from planner.sizing import quick_start
 from planner.web.wizard.checks import checks_for

@@ -7,8 +7,8 @@ import pytest
 
 from planner.core.assumptions import assumed_places
 from planner.core.hardware import change_parts
+from planner.core.paths import replace_at
 from planner.core.plan import Plan
-from planner.core.positions import replace_at
 from planner.rules import check
 from planner.schema import Vm, VmDisk
 from planner.web.wizard.certification import models_of

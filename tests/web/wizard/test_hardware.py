@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from django.urls import reverse
 
-from planner.core.positions import replace_at
+from planner.core.paths import replace_at
 from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.support.stored import now

@@ -15,7 +15,8 @@ from planner.analysis.network_atc import (
 from planner.core.formatting import and_list, join_names, pluralize
 from planner.core.host_ports import host_networks, is_direct, uses_weights
 from planner.core.labels import version_name
-from planner.core.plan import Plan, at_least, path
+from planner.core.paths import path
+from planner.core.plan import Plan, at_least
 from planner.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.rules.facts import source
 from planner.schema import Nic, Node

@@ -9,7 +9,8 @@ from dataclasses import dataclass
 
 from planner.core.formatting import join_names
 from planner.core.grouping import by_key
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.core.update_level import Update, parse_update_level
 from planner.rules.base import Level, Problem, Unknown, rule, since
 from planner.rules.facts import source

@@ -6,7 +6,8 @@ from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
 from planner.core.applications import Application, applications_of
 from planner.core.formatting import format_rounded, join_names, pluralize
 from planner.core.labels import choices, version_name
-from planner.core.plan import Plan, at_least, path
+from planner.core.paths import path
+from planner.core.plan import Plan, at_least
 from planner.core.vms import volumes_of
 from planner.rules.base import Level, Problem, Unknown, rule, until
 from planner.rules.facts import source

@@ -6,7 +6,8 @@ from planner.analysis.connections.storage_paths import cabled_paths, independent
 from planner.core.array_types import is_equallogic_or_nimble
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import join_names
-from planner.core.plan import Plan, path
+from planner.core.paths import path
+from planner.core.plan import Plan
 from planner.core.standby import standby_ports, with_expected_standby
 from planner.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.rules.facts import source
