@@ -238,7 +238,7 @@ def test_annex_shows_a_storage_failure_on_the_cluster_drawing():
     blocks = failure_matrix_blocks(example("iscsi-6node-2022"))
 
     (figure,) = (block for block in blocks if isinstance(block, Figure))
-    assert figure.description.startswith("Cluster drawing after the failure of ")
+    assert figure.description.startswith("Cluster drawing after the failure of PST01")
 
 
 def test_annex_shows_a_rack_failure_on_the_cluster_drawing():

@@ -1,0 +1,41 @@
+"""Runs the designer's network stages on a plan whose nodes were entered by hand."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from planner.analysis.network_layout.nics import with_nics
+from planner.core.plan import Plan
+from planner.core.renaming import without_broken_references
+from planner.designer.assumptions import assume_changes, with_current_reasons
+from planner.designer.edit import Edit, run_stages
+from planner.designer.stages import addresses, cables, ports
+from planner.designer.wiring import extended, has_entered_addresses
+
+
+def complete_layout(plan: Plan, others: Sequence[Plan] = ()) -> Plan:
+    """Connect the nodes as if they were new, and mark the added values as assumed.
+
+    Existing values stay, except that a host network moves to the virtual switch that is bound to
+    its NIC. ``others`` are the project's other clusters, whose addresses are not reused.
+    """
+    # Earlier assumptions count as entered, because the connected nodes may already be built.
+    confirmed = replace(plan, assumed=())
+    edit = Edit(replace(confirmed, nodes=()), confirmed, tuple(others), is_first=True)
+    wired = ports.wiring.run(addresses.with_lan(with_nics(plan)), edit)
+    if not all(node.interfaces for node in wired.nodes):
+        # The wiring stage skips irregular plans, such as those whose nodes have different cards.
+        wired = extended(wired, edit)
+
+    stages = [ports.teams, ports.vm_networks, *cables.STAGES, *addresses.STAGES]
+    if _rules_out_example_subnet(plan, edit):
+        stages.remove(addresses.lan)
+    completed = without_broken_references(run_stages(stages, wired, edit), plan)
+    return with_current_reasons(assume_changes(plan, completed))
+
+
+def _rules_out_example_subnet(plan: Plan, edit: Edit) -> bool:
+    """Return whether the LAN's missing subnet comes from DHCP or follows from entered addresses."""
+    lan = addresses.lan_of(plan)
+    if lan is None or lan.subnet:
+        return False
+    return bool(lan.dhcp) or has_entered_addresses(plan, edit, lan)
