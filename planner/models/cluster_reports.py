@@ -1,6 +1,7 @@
 """The model for uploaded reports of running clusters and their comparison with the plan."""
 
 from django.db import models
+from django.urls import reverse
 
 from planner.models.jobs import Job
 from planner.models.plans import Plan
@@ -35,3 +36,6 @@ class ClusterReport(Job):
 
     def __str__(self) -> str:
         return self.file_name
+
+    def get_absolute_url(self) -> str:
+        return reverse("plan-validation-as-built-report", args=[self.plan.code, self.code])

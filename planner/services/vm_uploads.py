@@ -149,7 +149,7 @@ def hold_inventory(
 def pending_import(row: PlanRow, user: User) -> QuerySet[VmImport]:
     """Return the user's unexpired uploads for this plan that have not been imported yet."""
     since = timezone.now() - HELD_FOR
-    return VmImport.objects.filter(plan=row, read_by=user, read_at__gt=since)
+    return row.vm_imports.filter(read_by=user, read_at__gt=since)
 
 
 def delete_old_imports() -> None:

@@ -169,13 +169,13 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
             request,
             "The plan was not updated because the selected difference is not in the report.",
         )
-        return redirect("plan-validation-as-built-report", code, cluster_report)
+        return redirect(shown)
     values = None if chosen == "all" else result.deviations[number].values
     try:
         plan = cluster_reports.plan_after(opened.plan, shown, values)
     except RefusedReportError as error:
         messages.error(request, f"The plan was not updated. {error}")
-        return redirect("plan-validation-as-built-report", code, cluster_report)
+        return redirect(shown)
     what = "all values" if values is None else "1 difference"
     description = f"Updated the plan with {what} from cluster {result.cluster}"
     row = save_from_button(request, opened, plan, summary=description, save=save_plan)
@@ -183,4 +183,4 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
         message_done(request, row, f"{description}.")
         if cluster_reports.is_outdated(shown, row):
             cluster_reports.compare_again(shown, at_once=True)
-    return redirect("plan-validation-as-built-report", code, cluster_report)
+    return redirect(shown)

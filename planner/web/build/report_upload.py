@@ -79,7 +79,7 @@ def _store_validation_report(request: PageRequest, opened: OpenedPlan, file: Any
         by=request.user,
     )
     messages.success(request, "Report uploaded." if is_new else DUPLICATE)
-    return redirect("plan-validation-report", opened.row.code, stored.code)
+    return redirect(stored)
 
 
 def _store_cluster_report(request: PageRequest, opened: OpenedPlan, file: Any) -> HttpResponse:
@@ -90,4 +90,4 @@ def _store_cluster_report(request: PageRequest, opened: OpenedPlan, file: Any) -
     )
     if not is_new:
         messages.info(request, DUPLICATE)
-    return redirect("plan-validation-as-built-report", opened.row.code, stored.code)
+    return redirect(stored)

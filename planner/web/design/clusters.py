@@ -104,4 +104,4 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
     messages.success(
         request, f"{message} The original plan still contains all VMs and is unchanged."
     )
-    return redirect("plan", rows[0].code)
+    return redirect(rows[0])

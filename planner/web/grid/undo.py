@@ -168,18 +168,18 @@ def go_back(request: PageRequest, row: PlanRow) -> HttpResponse:
     try:
         match = resolve(request.POST.get("back", ""))
     except Resolver404:
-        return redirect("plan", row.code)
+        return redirect(row)
     where = match.kwargs
     rows = PlanRow.objects.visible_to(request.user).of_project(row)
     shown = rows.filter(code=where["code"]).first() if "code" in where else None
     is_proposal_tab = (match.url_name or "").startswith("plan-proposal-edit-")
     if shown is None or not (match.url_name in PAGES or is_proposal_tab):
-        return redirect("plan", (shown or row).code)
+        return redirect(shown or row)
     code, plan = shown.code, load_stored_plan(shown)
     if match.url_name == "plan-item":
         place = list_on_page(where["page"], where["kind"])
         if place is None:
-            return redirect("plan", code)
+            return redirect(shown)
         section, spec = place
         if not 1 <= where["number"] <= len(spec.items(plan)):
             return redirect(section.list_url(code, spec))

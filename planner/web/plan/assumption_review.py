@@ -25,16 +25,16 @@ def page(request: PageRequest, code: UUID, clientreply: int) -> HttpResponse:
     row = opened.row
     reply = get_object_or_404(all_replies(row.proposal_plan), pk=clientreply)
     if opened.is_closed:
-        return redirect("plan", code)
+        return redirect(row)
     if request.method == "POST":
         apply = "apply" in request.POST
         if review_assumptions(row=row, reply=reply, by=request.user, apply=apply):
             done = "applied to the plan" if apply else "marked as reviewed"
             messages.success(request, f"The client's answers were {done}.")
-            return redirect("plan", code)
+            return redirect(row)
     if not (answers := to_review(reply)):
         messages.info(request, "The client's answers have already been reviewed.")
-        return redirect("plan", code)
+        return redirect(row)
     context = {
         "row": row,
         "reply": reply,

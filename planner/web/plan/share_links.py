@@ -81,12 +81,12 @@ def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResp
     answer = "" if "read" in request.POST else request.POST.get("answer", "").strip()[:LONGEST]
     if reply.kind == reply.Kind.QUESTION and not answer and "read" not in request.POST:
         messages.error(request, "Enter a reply, or mark the question as read.")
-        return redirect("plan", code)
+        return redirect(opened.row)
     client_replies.settle_reply(
         reply=reply, answer=answer, by=request.user, address=get_share_link_url(request, reply.link)
     )
     messages.success(request, "Reply sent." if answer else "Marked as read.")
-    return redirect("plan", code)
+    return redirect(opened.row)
 
 
 @plan_page

@@ -37,7 +37,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
             set_held_since(saved, None)
         if saved and saved.version != row.version:
             message_done(request, saved, f"{summary}.")
-        return redirect("plan", code)
+        return redirect(row)
     context = {
         "row": row,
         "editable": opened.editable,

@@ -73,7 +73,7 @@ def from_cluster(request: PageRequest) -> HttpResponse:
             row = create_plan(team=team, plan=plan, by=request.user, summary=summary)
             store_cluster_report(row=row, data=data, file_name=form.name, by=request.user)
             messages.success(request, f"Plan “{row.title}” was created from the cluster report.")
-            return redirect("plan", row.code)
+            return redirect(row)
     context = {"form": form, "can_create": teams.exists(), "script": report_script()}
     return render(request, "plans/from_cluster.html", context)
 

@@ -50,7 +50,7 @@ def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) 
     if not opened.editable:
         if request.method == "POST":  # ``open_plan`` has already refused those who may not edit
             raise ClosedOptionError
-        return redirect("plan", opened.row.code)
+        return redirect(opened.row)
     draft, conflict, outdated = _read_draft(request, opened, steps)
     if outdated and request.htmx:
         return refuse_live_checks()

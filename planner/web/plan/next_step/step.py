@@ -51,5 +51,5 @@ def other_option(accepted: PlanRow | None) -> NextStep:
         return NextStep("The client accepted another option", "This option is now read-only.")
     name = f"option {accepted.letter}"
     text = f"The client accepted {name}, so this option is now read-only."
-    url = reverse("plan", args=[accepted.code])
+    url = accepted.get_absolute_url()
     return NextStep(f"Continue working in {name}", text, f"Open {name}", url)
