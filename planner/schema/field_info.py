@@ -16,6 +16,7 @@ class FieldInfo:
     help: str = ""
     unit: str = ""
     empty: str | None = None  # meaning of an empty input, if other than "not set"
+    comma_separated: bool = False  # a list of texts that is entered on one line
     # A test requires text fields and cables to state these two, so None means "not decided".
     client_data: bool | None = None  # removed when the plan is copied for another client
     unique: bool | None = None  # left empty in a copy of the node, NIC or other list item

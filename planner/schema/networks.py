@@ -80,6 +80,7 @@ class Switch:
     power_feeds: tuple[Text, ...] = optional(
         "Power feeds",
         "Separate the feeds with commas. Example: A, B.",
+        comma_separated=True,
         default=(),
         client_data=False,
         unique=False,

@@ -273,6 +273,7 @@ class Node:
     power_feeds: tuple[Text, ...] = optional(
         "Power feeds",
         "Separate the feeds with commas. Example: A, B.",
+        comma_separated=True,
         default=(),
         client_data=False,
         unique=False,

@@ -102,6 +102,7 @@ class StorageArray:
     power_feeds: tuple[Text, ...] = optional(
         "Power feeds",
         "Separate the feeds with commas. Example: A, B.",
+        comma_separated=True,
         default=(),
         client_data=False,
         unique=False,
