@@ -3,6 +3,7 @@
 import hashlib
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from typing import Literal
 
 SIZES = "disks.size_gib"
 TOGETHER = "disks.together_gib"
@@ -51,6 +52,7 @@ MEANINGS = {
 SIZE_KEYS = frozenset({"vcpus", "memory_gib", SIZES, TOGETHER})  # a list needs one of these
 WITH_UNIT = frozenset({"memory_gib", "assigned_memory_gib", SIZES, TOGETHER, "used_gib"})
 UNITS = ("bytes", "KiB", "MiB", "GiB", "TiB")
+NoteTopic = Literal["vcpus", "disks", "utilization", "number_format"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +68,14 @@ class AssignedColumn:
     header: str = ""
     fingerprint: str = ""
     index: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class ColumnNote:
+    """A message about how a column was interpreted."""
+
+    topic: NoteTopic
+    text: str
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,6 +15,7 @@ from planner.importers.vms.column_meanings import (
     DISK_NAMES,
     SIZES,
     TOGETHER,
+    ColumnNote,
 )
 from planner.importers.vms.list_columns import ListColumns
 from planner.importers.vms.list_layout import DISK_FILE
@@ -150,9 +151,10 @@ def _disks(
 def _note_unused(columns: ListColumns, row: Row, disks: int) -> None:
     for key in (DISK_NAMES, "disks.volume"):
         if any(columns.texts(row, key)[disks:]):
-            columns.said[columns.header(key)] = (
+            columns.said[columns.header(key)] = ColumnNote(
+                "disks",
                 f"The “{columns.header(key)}” column was used only for disks that have their own "
-                "size in the list."
+                "size in the list.",
             )
 
 

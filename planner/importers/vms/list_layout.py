@@ -24,6 +24,7 @@ from planner.importers.vms.column_meanings import (
     SIZES,
     TOGETHER,
     AssignedColumn,
+    ColumnNote,
     assigned_by_index,
 )
 from planner.importers.vms.list_choices import CHOICES, read_choice
@@ -85,7 +86,7 @@ class ListLayout:
         names = next((index for index, each in candidates if each.key == "name"), None)
         self.left_out = reasons_left_out(table.rows, texts, names)
         self.rows = [row for row, why in zip(table.rows, self.left_out, strict=True) if not why]
-        self.said: dict[str, str] = {}
+        self.said: dict[str, ColumnNote] = {}  # by header
         self._labels = [n for n in range(len(texts)) if self._labels_disks(n, names)]
         self._ignore_misleading_columns(texts)
         self.places: dict[str, list[int]] = defaultdict(list)
@@ -176,7 +177,9 @@ class ListLayout:
         for index in others:
             self._move(index, "" if self.places["used_gib"] or others[1:] else "used_gib")
             header = self.headers[index].text
-            self.said[header] = f"Disks were sized by their maximum size instead of “{header}”."
+            self.said[header] = ColumnNote(
+                "disks", f"Disks were sized by their maximum size instead of “{header}”."
+            )
 
     def _ignore_misleading_columns(self, texts: Sequence[str]) -> None:
         """Ignore columns whose cells contradict their header, and use the next best instead."""
@@ -224,8 +227,8 @@ class ListLayout:
                 re.fullmatch("[0-9]{1,2}", cell) and int(cell) < few for cell in cells
             ):
                 self._move(index, DISK_COUNT)
-                self.said[header.text] = (
-                    f"The “{header.text}” column was interpreted as the number of disks."
+                self.said[header.text] = ColumnNote(
+                    "disks", f"The “{header.text}” column was interpreted as the number of disks."
                 )
 
     def _find_cores(self) -> bool | None:
@@ -261,14 +264,16 @@ class ListLayout:
         if PROCESSORS.search(per):
             return True
         if all(total % cores == 0 for total, cores in self._pairs(count, each)):
-            self.said[header] = (
+            self.said[header] = ColumnNote(
+                "vcpus",
                 f"The “{header}” column was interpreted as each VM's total vCPUs. If it contains "
-                "the number of processors, rename it to “Sockets”."
+                "the number of processors, rename it to “Sockets”.",
             )
             return False
-        self.said[header] = (
+        self.said[header] = ColumnNote(
+            "vcpus",
             f"The “{header}” column was interpreted as the number of processors and multiplied by "
-            f"“{per}”. If it contains each VM's total, rename it to “vCPUs”."
+            f"“{per}”. If it contains each VM's total, rename it to “vCPUs”.",
         )
         return True
 
@@ -285,15 +290,17 @@ class ListLayout:
             if pairs and all(cpus <= cores for cpus, cores in pairs):
                 self._move(count, "")
                 self._move(index, "vcpus")
-                self.said[other] = (
+                self.said[other] = ColumnNote(
+                    "vcpus",
                     f"The “{other}” column was interpreted as the total for all processors. If it "
-                    "contains the cores of one processor, rename it to “Cores per processor”."
+                    "contains the cores of one processor, rename it to “Cores per processor”.",
                 )
             elif pairs:
-                self.said[other] = (
+                self.said[other] = ColumnNote(
+                    "vcpus",
                     f"The “{header}” column was interpreted as each VM's total vCPUs, and "
                     f"“{other}” was ignored. To multiply them, rename the latter to “Cores per "
-                    "processor”."
+                    "processor”.",
                 )
             return
 
@@ -315,15 +322,17 @@ class ListLayout:
         for index in (index for index, number in largest.items() if 0 < number <= 1):
             header, number = self.headers[index].text, largest[index]
             if max(largest.values()) > 1:
-                self.said[header] = (
+                self.said[header] = ColumnNote(
+                    "utilization",
                     f"The “{header}” column was interpreted like the other utilization columns, "
                     f"so {number:g} means {number:g}%. If it means {number * 100:g}%, add a "
-                    "percent sign to each value."
+                    "percent sign to each value.",
                 )
                 continue
             self._move(index, "")
-            self.said[header] = (
+            self.said[header] = ColumnNote(
+                "utilization",
                 f"The “{header}” column was not used because {number:g} could mean "
                 f"{number * 100:g}% or {number:g}%. Write each value with a percent sign, or "
-                "format the cells as percentages, and import the file again."
+                "format the cells as percentages, and import the file again.",
             )

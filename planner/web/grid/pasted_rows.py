@@ -219,7 +219,7 @@ def _with_vcpus(
         unread: Texts = []
         row[vcpus[0]] = str(columns.vcpus(row, unread) or row[vcpus[0]])
         remarks += (f"{columns.text(row, 'name') or quote_row(row)}: {each}." for each in unread)
-    remarks += (note for note in columns.said.values() if "vCPUs" in note or "processor" in note)
+    remarks += columns.notes_about("vcpus")
     headers = [replace(each, key="") if each.key == "vcpus" else each for each in headers]
     headers[vcpus[0]] = replace(headers[vcpus[0]], key="vcpus")
     for index in sockets:
