@@ -199,7 +199,7 @@ def _draft(group: Sequence[Change]) -> Draft:
     name, subject = name_of(first), subject_of(first)
     tops = [item_name(change.location.items[0]) for change in group if change.location.items]
     tops = list(dict.fromkeys(tops))
-    inner = [item_name(item) for item in first.location.items[1:]]
+    inner = first.location.items[-1] if len(first.location.items) > 1 else None
     values = [
         ChangedValue(subject_of(each), each.field, str(each.after) if each.field == "name" else "")
         for each in group
@@ -209,7 +209,7 @@ def _draft(group: Sequence[Change]) -> Draft:
         found = dict.fromkeys(str(change.after) for change in group)
         labels = {"Node.update_level": "update levels", "Node.firmware": "firmware versions"}
         what = labels.get(name, "driver versions")
-        of = f" for {inner[-1]}" if inner else ""
+        of = f" for {item_name(inner)}" if inner else ""
         text = f"{join_names(tops)} have different {what}{of}: {join_names(found)}."
         draft = Draft(
             "",
@@ -238,7 +238,7 @@ def _draft(group: Sequence[Change]) -> Draft:
     return draft
 
 
-def _hardware(group: Sequence[Change], tops: list[str], inner: list[str]) -> str:
+def _hardware(group: Sequence[Change], tops: list[str], inner: object | None) -> str:
     found = [value_text(change.part, change.field, change.after) for change in group]
     have, do = ("have", "do") if len(tops) > 1 else ("has", "does")
     return (

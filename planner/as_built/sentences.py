@@ -2,8 +2,10 @@
 
 from typing import Any
 
+from planner.comparison.change_lines import item_name
 from planner.core.formatting import join_names, value_text
 from planner.core.labels import label, lower_first
+from planner.schema import Interface
 
 # Sentence templates for the value found on the cluster, by field. The keys ``on`` and ``off`` are
 # for booleans, and ``none`` is for a missing value. Fields that are not listed get a generic
@@ -165,27 +167,28 @@ VERBS = {
 NAMES = 4
 
 
-def place_text(tops: list[str], inner: list[str]) -> str:
+def place_text(tops: list[str], inner: object | None) -> str:
     """Format object names for a sentence, such as ``HV01 and HV02`` or ``SET-1 on HV01``.
 
-    ``tops`` names top-level objects, such as nodes. ``inner`` is the path to an object inside them,
-    and may be empty.
+    ``tops`` names top-level objects, such as nodes. ``inner`` is the affected object inside them,
+    such as a NIC, if there is one.
     """
     owners = join_names(tops, NAMES)
-    if inner and " on " in inner[-1]:  # an IP interface, such as "Management on SET-1"
-        return f"{inner[-1]} ({owners})"
-    return f"{inner[-1]} on {owners}" if inner else owners
+    if inner is None:
+        return owners
+    if isinstance(inner, Interface):  # avoids "Management on SET-1 on HV01"
+        return f"{item_name(inner)} ({owners})"
+    return f"{item_name(inner)} on {owners}"
 
 
 def value_sentence(
-    part: type, field: str, value: Any, tops: list[str], inner: list[str] | None = None
+    part: type, field: str, value: Any, tops: list[str], inner: object | None = None
 ) -> str:
     """Return a sentence that states which value a setting has on the running cluster.
 
-    The setting is ``field`` of the plan class ``part``. ``tops`` and ``inner`` name the affected
+    The setting is ``field`` of the plan class ``part``. ``tops`` and ``inner`` are the affected
     objects, as in ``place_text``.
     """
-    inner = inner or []
     where, text = place_text(tops, inner), value_text(part, field, value)
     if field == "name" and tops:
         return f"{where} has been renamed to {value}."
@@ -208,7 +211,7 @@ def value_sentence(
         owner=join_names(tops, NAMES),
         owner_have=VERBS["have"][len(tops) > 1],
         value_have=VERBS["have"][isinstance(value, tuple) and len(value) > 1],
-        drives=lower_first(inner[-1]) if inner else "",
+        drives=lower_first(item_name(inner)) if inner else "",
         **verbs,
     )
 
