@@ -1,17 +1,16 @@
 """Summarizes how changed answers affect hardware, risks, price and dates."""
 
 import datetime
-import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from planner.core.formatting import TIMES, and_list, pluralize
+from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
-from planner.offers.pieces import pieces
+from planner.offers.pieces import pieces, with_times_sign
 from planner.offers.schema import Offer
 from planner.services.move_overview import calendar_of_draft
 from planner.services.offer_defaults import find_list_price
@@ -148,13 +147,14 @@ def _price_change(row: PlanRow, old: Plan, new: Plan) -> PriceChange | None:
     if all(each is None for each in entered):
         return None
     before, after = Counter(pieces(old)), Counter(pieces(new))
-    names = TEXTS.price_names({**before, **after})
+    piece_by_displayed = {with_times_sign(piece): piece for piece in (*before, *after)}
     currency = offer.currency or next((each.currency for each in listed), "")
     lines = [line for line in offer.prices or () if not line.is_extra]
     owned = {line.piece for line in lines if line.unit_price_cents == 0}
     known = {line.piece: line.unit_price_cents for line in lines if line.unit_price_cents}
     cents, missing = 0, []
-    for piece, name in names.items():
+    for displayed, name in TEXTS.price_names(piece_by_displayed).items():
+        piece = piece_by_displayed[displayed]
         number = after[piece] - before[piece]
         if not number:
             continue
@@ -166,7 +166,7 @@ def _price_change(row: PlanRow, old: Plan, new: Plan) -> PriceChange | None:
         ):
             price = entry.cents
         if price is None:
-            missing.append(re.sub(r"(?<=\d) x ", f" {TIMES} ", name))
+            missing.append(name)
         else:
             cents += number * price
     return PriceChange(None if missing else cents, currency, tuple(missing))
