@@ -429,8 +429,8 @@ def _license(plan: Plan, piece: Piece, count: int) -> Material:
     elif piece.type != "2008r2":
         specification = "License for two processors"
     else:
-        specification = "Processor license" if "Datacenter" in item else "Server license"
-    if "Datacenter" not in item:
+        specification = "Processor license" if "Datacenter" in piece.model else "Server license"
+    if "Datacenter" not in piece.model:
         remark += f" {_license_basis(plan, piece)}"
     remark += downgrade
     if not is_pack(piece):

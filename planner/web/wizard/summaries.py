@@ -15,7 +15,7 @@ from planner.core.formatting import (
     storage_size,
 )
 from planner.core.grouping import common
-from planner.core.labels import version_name
+from planner.core.labels import SHORT_VERSIONS, version_name
 from planner.core.plan import Plan
 from planner.designer.nic_cards import has_like_nics
 from planner.schema import Node
@@ -40,7 +40,7 @@ def _join(*parts: object) -> str:
 
 def project(plan: Plan) -> Summary:
     version = version_name(plan.windows_server)
-    brief = _join(version.removeprefix("Windows Server "), plan.environment)
+    brief = _join(SHORT_VERSIONS[plan.windows_server], plan.environment)
     return Summary(brief, _join(plan.client.name, version, plan.environment))
 
 
