@@ -160,10 +160,10 @@ class CertificationForm(StepForm):
         return self.status_fields.get(key, f"{key}_status")
 
     def _ask_for(self, key: str, label: str, model: str | None, status: str | None) -> None:
-        self.ask(
-            f"{key}_model", TextField(f"{label}: model", placeholder="Model (optional)"), model
-        )
-        self.ask(self._status_field(key), Choice(f"{label}: certification", STATUSES), status)
+        model_field = TextField(f"{label}: model", placeholder="Model (optional)")
+        self.ask(f"{key}_model", model_field, model, plain_label=f"{label} model")
+        choice = Choice(f"{label}: certification", STATUSES)
+        self.ask(self._status_field(key), choice, status, plain_label=f"{label} certification")
 
     def layout(self) -> Layout:
         return stacked(Live("models", Include("wizard/_models.html", *self.fields)), MoreOptions())

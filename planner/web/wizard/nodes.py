@@ -50,7 +50,7 @@ FEATURES = {
 SIZES = {"sockets": "sockets", "cores": "cores_per_socket", "memory": "memory_gib"}
 COLUMNS = (
     Column("count", AmountField("Quantity", quantities.NODES), "xs"),
-    Column("product", TextField("Model (optional)")),
+    Column("product", TextField("Model (optional)"), plain_label="Model"),
     Column("processor", TextField("Processor", placeholder="Intel or AMD"), "m"),
     Column("sockets", AmountField("Sockets", quantities.SOCKETS), "xs"),
     Column("cores", AmountField("Cores per socket", quantities.CORES), "xs"),

@@ -23,7 +23,7 @@ class ProjectForm(StepForm):
     def questions(self) -> None:
         answers = self.answers
         versions = ((each, version_name(each)) for each in reversed(VERSIONS))
-        self.ask("client", TextField("Client (optional)"), answers.client)
+        self.ask("client", TextField("Client (optional)"), answers.client, plain_label="Client")
         version = select("Windows Server version", versions)
         self.ask("windows_server", version, answers.windows_server)
         self.ask("environment", Choice("Environment", ENVIRONMENTS, "row"), answers.environment)

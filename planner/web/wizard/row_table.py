@@ -25,6 +25,7 @@ class Column(NamedTuple):
     field: forms.Field
     width: str = ""  # "xs", "s" or "m". The other columns share the remaining space.
     initial: str = ""  # in a new row
+    plain_label: str = ""  # for sentences, if the header does not fit into one
 
 
 class Row(NamedTuple):
@@ -75,11 +76,13 @@ class RowTable:
         return [int(e) for e in dict.fromkeys(text.split()) if KEY.fullmatch(e)][: self.max_rows]
 
     def _ask_for_row(self, number: int, key: int, *, is_new: bool) -> None:
+        row = f"{self.noun.capitalize()} {number}"
         for column in self.columns:
-            field = cell_field(f"{self.noun.capitalize()} {number}", column)
+            field = cell_field(row, column)
             field.widget.attrs["autofocus"] = is_new and column is self.columns[0]
             value = self.stored.get(key, {}).get(column.name, column.initial)
-            self.form.ask(self.field(key, column.name), field, value)
+            plain_label = f"{row} {lower_first(column.plain_label)}" if column.plain_label else ""
+            self.form.ask(self.field(key, column.name), field, value, plain_label=plain_label)
 
     def field(self, key: int, column: str) -> str:
         return f"{self.noun}_{key}_{column}"

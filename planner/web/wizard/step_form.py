@@ -57,6 +57,7 @@ class StepForm(forms.Form):
         self.plan, self.answers, self.sent = plan, answers_of(plan), sent
         self.shown: dict[str, str] = {}
         self.suggested: dict[str, str] = {}
+        self.plain_labels: dict[str, str] = {}
         self.tables: list[RowTable] = []
         self.questions()
         self.data = {name: self.sent.get(name, text) for name, text in self.shown.items()}
@@ -70,9 +71,20 @@ class StepForm(forms.Form):
         if value and not field.valid_value(value):
             self.data = {**self.data, name: self.shown[name], other: self.data[other] or value}
 
-    def ask(self, name: str, field: forms.Field, value: str | float | None = None) -> None:
-        """Add a field, with the value that the plan has for it."""
+    def ask(
+        self,
+        name: str,
+        field: forms.Field,
+        value: str | float | None = None,
+        *,
+        plain_label: str = "",
+    ) -> None:
+        """Add a field, with the value that the plan has for it.
+
+        Sentences use ``plain_label`` in place of a label such as "Client (optional)".
+        """
         self.fields[name] = field
+        self.plain_labels[name] = plain_label
         self.shown[name] = ("on" if value else "") if isinstance(value, bool) else plain_text(value)
 
     def ask_to_suggest(self, answer: str, label: str) -> None:
@@ -159,8 +171,8 @@ class StepForm(forms.Form):
 
     def label(self, name: str) -> str:
         """Return a field's label for use in a sentence."""
-        label = str(self.fields[name.removesuffix("_other")].label)
-        return label.removesuffix(" (optional)").replace(":", "")
+        name = name.removesuffix("_other")
+        return self.plain_labels.get(name) or str(self.fields[name].label)
 
     def describe(self, name: str, text: str) -> str:
         """Return a field's ``text`` as the user reads it, which for a choice is its label."""

@@ -122,7 +122,8 @@ class StorageForm(StepForm):
                 _in_tb(answers.usable_gib),
             )
         if len(set(map(model_name, arrays))) <= 1:
-            self.ask("array", TextField("Array model (optional)"), common(map(model_name, arrays)))
+            model = common(map(model_name, arrays))
+            self.ask("array", TextField("Array model (optional)"), model, plain_label="Array model")
         is_guess = any(has_guessed_controllers(self.plan, each) for each in arrays)
         count = "" if is_guess else str(controllers(self.plan) or ("" if arrays else 2))
         options = (

@@ -160,13 +160,16 @@ class WorkloadForm(StepForm):
     def _ask_for_row(self, row: Row) -> None:
         name = row.vm.name if row.vm else "New size"
         if row.vm is None:
-            self.ask(row.field("name"), TextField(f"{name}: name", placeholder="Name"))
+            name_field = TextField(f"{name}: name", placeholder="Name")
+            self.ask(row.field("name"), name_field, plain_label=f"{name} name")
         elif self._may_rename:
-            self.ask(row.field("name"), TextField(f"{name}: name", needed="Enter a name"), name)
+            name_field = TextField(f"{name}: name", needed="Enter a name")
+            self.ask(row.field("name"), name_field, name, plain_label=f"{name} name")
         for column, value in row.sizes.items():
             is_needed = value is not None and column != "count"
             field = AmountField(f"{name}: {LABELS[column]}", COLUMNS[column], needed=is_needed)
-            self.ask(row.field(column), field, value and round(value, 2))
+            plain_label = f"{name} {LABELS[column]}"
+            self.ask(row.field(column), field, value and round(value, 2), plain_label=plain_label)
 
     @property
     def _may_rename(self) -> bool:
