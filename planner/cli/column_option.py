@@ -6,15 +6,58 @@ from collections.abc import Sequence
 from planner.cli.files import UnusableError
 from planner.core.units import conversion_factor
 from planner.importers.vms.column_meanings import (
-    MEANINGS,
+    DISK_COUNT,
+    DISK_NAMES,
+    SIZES,
+    TOGETHER,
     UNITS,
     WITH_UNIT,
     AssignedColumn,
 )
 from planner.importers.vms.inventory import Inventory
 
-KEYS = {label.lower().removesuffix(" %").replace(" ", "-"): key for key, label in MEANINGS.items()}
-KEYS["ignore"] = ""
+# The values of --column, each with its key in ``MEANINGS``.
+KEYS = {
+    "name": "name",
+    "count": "count",
+    "vcpus": "vcpus",
+    "processors": "sockets",
+    "cores-per-processor": "cores_per_socket",
+    "memory": "memory_gib",
+    "assigned-memory": "assigned_memory_gib",
+    "generation": "generation",
+    "startup-priority": "priority",
+    "anti-affinity-group": "anti_affinity",
+    "guest-os": "guest_os",
+    "disks": SIZES,
+    "number-of-disks": DISK_COUNT,
+    "total-disk-size": TOGETHER,
+    "disk-names": DISK_NAMES,
+    "volumes": "disks.volume",
+    "nic-names": "nics.name",
+    "virtual-switches": "nics.virtual_switch",
+    "vlans": "nics.vlan",
+    "addresses": "nics.address",
+    "cluster": "cluster",
+    "application": "application",
+    "power-state": "power",
+    "is-running": "running",
+    "template": "template",
+    "datacenter": "datacenter",
+    "firmware": "firmware",
+    "physical-or-virtual": "kind",
+    "disks-in-use": "used_gib",
+    "cpu-average": "use.cpu_percent",
+    "cpu-95th-percentile": "use.cpu_95_percent",
+    "cpu-peak": "use.peak_cpu_percent",
+    "memory-average": "use.memory_percent",
+    "memory-95th-percentile": "use.memory_95_percent",
+    "memory-peak": "use.peak_memory_percent",
+    "iops": "use.iops",
+    "vm-id": "instance_uuid",
+    "vcenter-object-id": "mob_id",
+    "ignore": "",
+}
 ADVICE = 'To assign a column, use --column, as in --column "HEADER=name" or "HEADER=memory:MiB".'
 
 
