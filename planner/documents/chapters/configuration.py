@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 from planner.core.caching import once_per_plan
 from planner.core.formatting import and_list, gib, whole_gib
 from planner.core.grouping import by_key
-from planner.core.name_ranges import name_ranges
+from planner.core.name_ranges import list_items
 from planner.core.plan import Plan
 from planner.diagrams.wiring import network_family
 from planner.documents.build_steps.data_file import plan_data
@@ -42,7 +42,7 @@ def script_values_of(plan: Plan, node: Node) -> Values:
 
 def names_text(names: Iterable[str]) -> str:
     """Join names in the form ``HV01 to HV04, HV07 and HV08``."""
-    return and_list(name for each in name_ranges(names) for name in each.split(", "))
+    return and_list(list_items(names))
 
 
 def size_text(plan: Plan, size_gib: float | None) -> str | None:
