@@ -1,6 +1,7 @@
 """Tests for what the review of a change says about hardware, risks, price and dates."""
 
 from collections import Counter
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -17,6 +18,7 @@ from planner.services.offer_defaults import new_offer
 from planner.services.offers.storing import create_offer, save_offer
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
+from planner.web.wizard import change_summary
 from tests.support.builders import example
 from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
@@ -154,6 +156,16 @@ def test_zero_price_does_not_apply_to_additional_servers(web, row, alice):
     assert "price change not yet known" in headline(one_more_node(web, row))
     unpriced = effects(open_step(web, row, "storage").submit(storage="fibre_channel"))[-1]
     assert f"2 {TIMES} HBA" in unpriced
+
+
+def test_reworded_name_of_unpriced_item_is_shown_as_written(web, row, alice, monkeypatch):
+    name = "Server with 24 x 7 support"
+    texts = replace(change_summary.TEXTS, price_names=lambda items: dict.fromkeys(items, name))
+    monkeypatch.setattr(change_summary, "TEXTS", texts)
+    rack = Price(group="hardware", name="Rack", unit_price_cents=100_000, quantity={"A": 1})
+    offer_with(row, [rack], alice)
+
+    assert f"Not yet priced: {name}" in effects(one_more_node(web, row))[-1]
 
 
 def test_prices_in_older_proposal_are_found_by_item_name(web, store, alice):
