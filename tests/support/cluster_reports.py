@@ -1,7 +1,5 @@
 """Builds the output of Get-ClusterReport.ps1 for a cluster that matches its plan exactly."""
 
-# ruff: noqa: PERF401 - lists that several loops fill
-
 import ipaddress
 import json
 import uuid
