@@ -37,11 +37,11 @@ def answers_of(plan: Plan) -> Answers:
     Where the plan lacks a value, or only assumes it, the answer counts as a default.
     """
     values, defaults = {}, {"nodes"} if has_usual_count(plan) else set()
-    for name, each in QUESTIONS.items():
-        value = each.read_from(plan)
-        if each.usual and (value in UNSET or each.is_assumed(plan)):
+    for name, question in QUESTIONS.items():
+        value = question.read_from(plan)
+        if question.usual and (value in UNSET or question.is_assumed(plan)):
             defaults.add(name)
-            value = each.usual(plan) if value in UNSET else value
+            value = question.usual(plan) if value in UNSET else value
         if value is not None:
             values[name] = value
     return Answers(**values, defaults=frozenset(defaults))
@@ -54,10 +54,18 @@ def change_answers(plan: Plan, answers: Answers) -> Plan:
     """
     before = answers_of(plan)
     changed = answers.changed_from(before)
-    given = (e for e in changed & before.defaults if getattr(answers, e) not in (None, ""))
-    answers = replace(answers, defaults=answers.defaults.difference(given))
-    repeated = (name for name, e in QUESTIONS.items() if changed & set(e.repeats_after.split()))
-    return _answered(plan, answers, changed.union(e for e in repeated if _is_given(answers, e)))
+    entered_names = (
+        name for name in changed & before.defaults if getattr(answers, name) not in (None, "")
+    )
+    answers = replace(answers, defaults=answers.defaults.difference(entered_names))
+    repeated = (
+        name
+        for name, question in QUESTIONS.items()
+        if changed & set(question.repeats_after.split())
+    )
+    return _answered(
+        plan, answers, changed.union(name for name in repeated if _is_given(answers, name))
+    )
 
 
 @lru_cache(maxsize=KEPT)
@@ -80,8 +88,12 @@ def default_plan(policy: TeamPolicy) -> Plan:
     usual = answers_of(plan)
     strict = answers_of(replace(plan, capacity=policy.tighten(plan.capacity)))
     strict = replace(strict, failures=min(strict.failures, max_cluster_nodes(plan) - 1))
-    given = {e: getattr(strict, e) for e in QUESTIONS if getattr(strict, e) != getattr(usual, e)}
-    return derive(default_answers(**given))
+    stricter = {
+        name: getattr(strict, name)
+        for name in QUESTIONS
+        if getattr(strict, name) != getattr(usual, name)
+    }
+    return derive(default_answers(**stricter))
 
 
 def is_bare(plan: Plan) -> bool:
@@ -108,15 +120,22 @@ def with_design(plan: Plan, others: tuple[Plan, ...] = ()) -> Plan:
 
 def replaces_entered_values(before: Plan, after: Plan) -> bool:
     """Return whether a change overwrites or removes anything that a user entered."""
-    was, now = answers_of(before), answers_of(after)
-    if any(getattr(was, e) != getattr(now, e) for e in {"nodes", "nics"} - was.defaults):
+    old_answers, now = answers_of(before), answers_of(after)
+    if any(
+        getattr(old_answers, name) != getattr(now, name)
+        for name in {"nodes", "nics"} - old_answers.defaults
+    ):
         return True  # Even adding some replaces the number that was entered.
-    if now.node_names and not was.node_names and was.nodes == now.nodes:
+    if now.node_names and not old_answers.node_names and old_answers.nodes == now.nodes:
         before = with_renamed_nodes(before, [node.name for node in after.nodes])
-    replaced = (e for e in changes(before, after) if e.old is not None)
+    replaced = (change for change in changes(before, after) if change.old is not None)
     # The names of the example VMs, their disks and their NICs are not recorded as assumed.
-    counted = (e.names for e in replaced if (e.names[0], e.names[-1]) != ("vms", "name"))
-    return not all(is_assumed(before, *names) for names in counted)
+    replaced_paths = (
+        change.names
+        for change in replaced
+        if (change.names[0], change.names[-1]) != ("vms", "name")
+    )
+    return not all(is_assumed(before, *names) for names in replaced_paths)
 
 
 def _answered(
@@ -131,9 +150,9 @@ def _answered(
             plan = _designed(plan, answers, due, is_first=is_first and turn is Turn.FIRST)
     if answers.teaming and "teaming" not in names and QUESTIONS["teaming"].is_assumed(plan):
         plan = _designed(plan, answers, ["teaming"])  # A new layout has brought new teams.
-    for name, each in QUESTIONS.items():
+    for name, question in QUESTIONS.items():
         is_checked = name in names and _is_given(answers, name)
-        if message := each.unmet(plan, answers) if each.unmet and is_checked else None:
+        if message := question.unmet(plan, answers) if question.unmet and is_checked else None:
             raise AnswersError(name, message)
     return plan
 
@@ -147,21 +166,32 @@ def _is_given(answers: Answers, name: str) -> bool:
 def _designed(
     plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
 ) -> Plan:
-    new, asked = plan, set() if plan.nodes else {CORES, MEMORY}
-    for name in (each for each in QUESTIONS if each in names):
-        answers, each = _checked(new, answers, name), QUESTIONS[name]
-        new = _with_lan(new) if each.at.startswith("networks/") else new
-        written = each.write_to(new, answers, getattr(answers, name))
-        asked.update(each.asks.split() if each.is_designed or written != new else ())
+    new, requested = plan, set() if plan.nodes else {CORES, MEMORY}
+    for name in (question for question in QUESTIONS if question in names):
+        answers, question = _checked(new, answers, name), QUESTIONS[name]
+        new = _with_lan(new) if question.at.startswith("networks/") else new
+        answered_plan = question.write_to(new, answers, getattr(answers, name))
+        requested.update(
+            question.asks.split() if question.is_designed or answered_plan != new else ()
+        )
         is_given = _is_given(answers, name)
-        is_pending = each.is_designed and is_given  # Its values are confirmed once they exist.
-        new = written if is_pending else _marked(written, each, is_given=is_given)
+        is_pending = question.is_designed and is_given  # Its values are confirmed once they exist.
+        new = answered_plan if is_pending else _marked(answered_plan, question, is_given=is_given)
     values = {name: getattr(answers, name) for name in names}
     edit = Edit(
-        plan, follow_assumed(plan, new), answers.others, is_first, frozenset(asked), answers=values
+        plan,
+        follow_assumed(plan, new),
+        answers.others,
+        is_first,
+        frozenset(requested),
+        answers=values,
     )
     new = with_current_reasons(without_broken_references(design_edit(edit), plan))
-    for name in (e for e in names if QUESTIONS[e].is_designed and _is_given(answers, e)):
+    for name in (
+        candidate
+        for candidate in names
+        if QUESTIONS[candidate].is_designed and _is_given(answers, candidate)
+    ):
         new = _marked(new, QUESTIONS[name], is_given=True)
     return new
 
@@ -174,15 +204,15 @@ def _with_lan(plan: Plan) -> Plan:
 
 def _checked(plan: Plan, answers: Answers, name: str) -> Answers:
     """Return the answers with one of them ready to write, or raise ``AnswersError``."""
-    each = QUESTIONS[name]
-    usual = each.usual if name in answers.defaults else None
+    question = QUESTIONS[name]
+    usual = question.usual if name in answers.defaults else None
     value: Any = usual(plan) if usual else getattr(answers, name)
     try:
         value = normalize_line(value) if isinstance(value, str) else value
     except ValueError as error:
         raise AnswersError(name, f"The text {error}.") from None
     answers = replace(answers, **{name: value})
-    if message := each.check and each.check(plan, answers):
+    if message := question.check and question.check(plan, answers):
         raise AnswersError(name, message)
     return answers
 
@@ -191,7 +221,9 @@ def _marked(plan: Plan, question: Question, *, is_given: bool) -> Plan:
     """Mark an answer's values as confirmed or assumed. A default subnet leaves the VLAN alone."""
     only_first = not is_given and question is QUESTIONS["subnet"]
     values = question.values(plan, only_first=only_first)
-    wrong = [at for at, _ in values if is_assumed(plan, *at) == is_given]
+    wrong = [names for names, _ in values if is_assumed(plan, *names) == is_given]
     if is_given:
-        return confirm(plan, {path(*at) for at in wrong}, question.at.split()) if wrong else plan
-    return assume(plan, by_key((pattern_of(Plan, at), path(*at)) for at in wrong))
+        return (
+            confirm(plan, {path(*names) for names in wrong}, question.at.split()) if wrong else plan
+        )
+    return assume(plan, by_key((pattern_of(Plan, names), path(*names)) for names in wrong))

@@ -16,9 +16,9 @@ from planner.schema import Assumption
 
 
 def _fields(kind: type, start: str = "") -> Iterator[str]:
-    for name, inner in shape_of(kind).items():
-        if inner:
-            yield from _fields(inner[0], f"{start}{name}/{'*/' * inner[1]}")
+    for name, nested in shape_of(kind).items():
+        if nested:
+            yield from _fields(nested[0], f"{start}{name}/{'*/' * nested[1]}")
         else:
             yield start + name
 
@@ -28,32 +28,35 @@ ORDER = {field: number for number, field in enumerate(_fields(Plan))}
 
 def assume(plan: Plan, places: Mapping[str, Collection[str]]) -> Plan:
     """Mark values as assumed. ``places`` maps a field to the paths of those values."""
-    entries = {each.field: each for each in plan.assumed}
+    entries = {assumption.field: assumption for assumption in plan.assumed}
     for field in places.keys() & (REASONS.keys() | entries.keys()):
         values, new = values_at(plan, field), set(places[field])
         confirmed = assumed_fields(plan).get(field, values)
-        settled = tuple(each for each in values if each in confirmed and each not in new)
+        settled = tuple(value for value in values if value in confirmed and value not in new)
         entry = entries.pop(field, None)
         if entry is None or (new and field in DECISIONS):
             entry = _entry(field, _reason(field, plan), entry)
         if len(settled) < len(values):
             entries[field] = replace(entry, settled=settled)
-    if tuple(entries.get(each.field) for each in plan.assumed) == plan.assumed and len(
+    if tuple(entries.get(assumption.field) for assumption in plan.assumed) == plan.assumed and len(
         entries
     ) == len(plan.assumed):
         return plan
     return replace(
-        plan, assumed=tuple(sorted(entries.values(), key=lambda e: ORDER.get(e.field, 0)))
+        plan,
+        assumed=tuple(
+            sorted(entries.values(), key=lambda assumption: ORDER.get(assumption.field, 0))
+        ),
     )
 
 
 def assume_fields(plan: Plan, *fields: str) -> Plan:
-    return assume(plan, {each: values_at(plan, each) for each in fields})
+    return assume(plan, {field: values_at(plan, field) for field in fields})
 
 
 def assume_changes(old: Plan, new: Plan) -> Plan:
     """Return ``new`` with every value that differs from ``old`` marked as assumed."""
-    return assume(new, by_key((each.field, path(*each.names)) for each in changes(old, new)))
+    return assume(new, by_key((change.field, path(*change.names)) for change in changes(old, new)))
 
 
 def with_entered(plan: Plan, values: Mapping[Names, Any]) -> Plan:
@@ -61,33 +64,37 @@ def with_entered(plan: Plan, values: Mapping[Names, Any]) -> Plan:
     fields = {pattern_of(Plan, names) for names in values}
     for field in fields:
         plan = map_parts(plan, field, values.get)
-    return confirm(plan, {path(*at) for at in values}, fields) if values else plan
+    return confirm(plan, {path(*names) for names in values}, fields) if values else plan
 
 
 def has_reason(plan: Plan, field: str, reason: Reason) -> bool:
-    return any(each.field == field and reason_key(each) == reason.key for each in plan.assumed)
+    return any(
+        assumption.field == field and reason_key(assumption) == reason.key
+        for assumption in plan.assumed
+    )
 
 
 def with_reason(plan: Plan, field: str, reason: Reason) -> Plan:
     """Return the plan with another reason for a field's assumed values."""
     entries = tuple(
-        _entry(field, reason, each) if each.field == field else each for each in plan.assumed
+        _entry(field, reason, assumption) if assumption.field == field else assumption
+        for assumption in plan.assumed
     )
     return plan if entries == plan.assumed else replace(plan, assumed=entries)
 
 
 def with_current_reasons(plan: Plan) -> Plan:
     """Bring the reasons up to date that depend on other values."""
-    for each in plan.assumed:
-        is_decision = reason_key(each) in DECISION_TEXTS and each.field in REASONS
-        if is_decision or each.field in ("nodes/*/nics/*/card", "networks/*/subnet"):
-            plan = with_reason(plan, each.field, _reason(each.field, plan))
+    for assumption in plan.assumed:
+        is_decision = reason_key(assumption) in DECISION_TEXTS and assumption.field in REASONS
+        if is_decision or assumption.field in ("nodes/*/nics/*/card", "networks/*/subnet"):
+            plan = with_reason(plan, assumption.field, _reason(assumption.field, plan))
     return plan
 
 
 def has_example_lan(plan: Plan) -> bool:
     lans = plan.networks_for("management")
-    return any(is_assumed(plan, "networks", each.name, "subnet") for each in lans)
+    return any(is_assumed(plan, "networks", network.name, "subnet") for network in lans)
 
 
 def _entry(field: str, reason: Reason, stored: Assumption | None) -> Assumption:

@@ -66,11 +66,11 @@ def _with_known_facts(site: Site, other: Plan) -> Site:
     if not site.domain and "directory/domain" not in assumed:
         site = replace(site, domain=other.directory.domain or "")
     for lan in other.networks_for("management"):
-        known = {
+        entered_values = {
             name: value
             for name in ("subnet", "gateway", "vlan")
             if path("networks", lan.name, name) not in assumed and (value := getattr(lan, name))
         }
-        if lan.subnet == (site.subnet or known.get("subnet", SUBNET)):
-            return replace(site, **known)
+        if lan.subnet == (site.subnet or entered_values.get("subnet", SUBNET)):
+            return replace(site, **entered_values)
     return site

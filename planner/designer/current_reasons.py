@@ -17,7 +17,7 @@ from planner.designer.stages.servers import memory_fits, vcpus_fit
 from planner.schema import Assumption
 
 # These say where a value came from, which no edit changes.
-ORIGINS = {each.key: each.text for each in (EXAMPLE_SUBNET, USUAL_NODE_COUNT, SAN_KEPT)}
+ORIGINS = {reason.key: reason.text for reason in (EXAMPLE_SUBNET, USUAL_NODE_COUNT, SAN_KEPT)}
 
 
 def _are_doubled(groups: Iterable[Iterable[str | None]]) -> bool:
@@ -31,96 +31,122 @@ def _pool_fits(plan: Plan) -> bool:
 
 
 def _arrays_fit(plan: Plan) -> bool:
-    return all(each.spare_gib is not None and each.spare_gib >= 0 for each in array_spaces(plan))
+    return all(space.spare_gib is not None and space.spare_gib >= 0 for space in array_spaces(plan))
 
 
 def _vms_are_on_lan(plan: Plan) -> bool:
-    vlans = {each.vlan for each in plan.networks_for("management")}
+    vlans = {network.vlan for network in plan.networks_for("management")}
     return all(nic.vlan in vlans for vm in plan.vms for nic in vm.nics)
 
 
 def _switches_have_uplinks(plan: Plan) -> bool:
-    ethernet = {each.name for each in plan.switches if each.kind == "ethernet"}
-    return len(ethernet) > 1 and ethernet <= {each.switch for each in uplinks(plan)}
+    ethernet = {switch.name for switch in plan.switches if switch.kind == "ethernet"}
+    return len(ethernet) > 1 and ethernet <= {uplink.switch for uplink in uplinks(plan)}
 
 
 # Columns: object path, fields, and the condition under which their entry in ``REASONS`` is true.
 ROWS: tuple[tuple[str, str, Callable[[Plan], object]], ...] = (
-    ("", "windows_server", lambda p: p.windows_server == VERSIONS[-1]),
-    ("", "edition", lambda p: p.edition == "datacenter"),
-    ("storage", "type", lambda p: p.storage.type == "iscsi"),
-    ("directory", "domain_controllers_outside_cluster", lambda p: p.directory.controller_outside),
-    ("switches/*", "power_feeds", lambda p: _are_doubled(e.power_feeds for e in p.switches)),
+    ("", "windows_server", lambda plan: plan.windows_server == VERSIONS[-1]),
+    ("", "edition", lambda plan: plan.edition == "datacenter"),
+    ("storage", "type", lambda plan: plan.storage.type == "iscsi"),
+    (
+        "directory",
+        "domain_controllers_outside_cluster",
+        lambda plan: plan.directory.controller_outside,
+    ),
+    (
+        "switches/*",
+        "power_feeds",
+        lambda plan: _are_doubled(switch.power_feeds for switch in plan.switches),
+    ),
     (
         "switches/*",
         "connected_to link_cables",
-        lambda p: switch_links(p) and all(e.cables > 1 for e in switch_links(p)),
+        lambda plan: switch_links(plan) and all(link.cables > 1 for link in switch_links(plan)),
     ),
     ("switches/*", "uplink_cables", _switches_have_uplinks),
-    ("switches/*", "fabric", lambda p: _are_doubled([[e.fabric for e in p.switches]])),
+    (
+        "switches/*",
+        "fabric",
+        lambda plan: _are_doubled([[switch.fabric for switch in plan.switches]]),
+    ),
     ("nodes/*/processor", "sockets cores_per_socket", vcpus_fit),
     ("nodes/*", "memory_gib", memory_fits),
-    ("nodes/*", "numa_nodes", lambda p: all(e.numa_nodes == e.processor.sockets for e in p.nodes)),
-    ("nodes/*", "power_feeds", lambda p: _are_doubled(e.power_feeds for e in p.nodes)),
+    (
+        "nodes/*",
+        "numa_nodes",
+        lambda plan: all(node.numa_nodes == node.processor.sockets for node in plan.nodes),
+    ),
+    ("nodes/*", "power_feeds", lambda plan: _are_doubled(node.power_feeds for node in plan.nodes)),
     (
         "nodes/*/nics/*",
         "name card",
-        lambda p: _are_doubled([e.card for e in node.nics] for node in p.nodes),
+        lambda plan: _are_doubled([nic.card for nic in node.nics] for node in plan.nodes),
     ),
     (
         "nodes/*/nics/*",
         "switch switch_port team",
-        lambda p: _are_doubled([e.switch for e in node.nics] for node in p.nodes),
+        lambda plan: _are_doubled([nic.switch for nic in node.nics] for node in plan.nodes),
     ),
     (
         "nodes/*/hbas/*",
         "name kind card",
-        lambda p: _are_doubled([e.card for e in node.hbas] for node in p.nodes),
+        lambda plan: _are_doubled([hba.card for hba in node.hbas] for node in plan.nodes),
     ),
     (
         "nodes/*/hbas/*",
         "switch switch_port",
-        lambda p: _are_doubled([e.switch for e in node.hbas] for node in p.nodes),
+        lambda plan: _are_doubled([hba.switch for hba in node.hbas] for node in plan.nodes),
     ),
     ("nodes/*/drives/*", "name media bus count size_gib role", _pool_fits),
     ("storage/arrays/*", "usable_gib", _arrays_fit),
     (
         "storage/arrays/*",
         "power_feeds",
-        lambda p: _are_doubled(e.power_feeds for e in p.storage.arrays),
+        lambda plan: _are_doubled(array.power_feeds for array in plan.storage.arrays),
     ),
     (
         "storage/arrays/*/ports/*",
         "name controller switch network address",
-        lambda p: _are_doubled([e.controller for e in array.ports] for array in p.storage.arrays),
+        lambda plan: _are_doubled(
+            [port.controller for port in array.ports] for array in plan.storage.arrays
+        ),
     ),
     (
         "storage/volumes/*",
         "name array size_gib purpose",
-        lambda p: all(e.taken_gib <= (e.volume.size_gib or 0) for e in volume_spaces(p)),
+        lambda plan: all(
+            space.taken_gib <= (space.volume.size_gib or 0) for space in volume_spaces(plan)
+        ),
     ),
     (
         "storage/volumes/*",
         "resiliency",
-        lambda p: {e.resiliency for e in p.storage.volumes} <= {None, "three_way_mirror"},
+        lambda plan: (
+            {volume.resiliency for volume in plan.storage.volumes} <= {None, "three_way_mirror"}
+        ),
     ),
     (
         "quorum/witness",
         "type volume path on_cluster uses_dfs",
-        lambda p: p.quorum.witness.type not in ("none", "disk_only"),
+        lambda plan: plan.quorum.witness.type not in ("none", "disk_only"),
     ),
     (
         "live_migration",
         "processor_compatibility",
-        lambda p: len({(e.processor.vendor, e.processor.model) for e in p.nodes}) == 1,
+        lambda plan: (
+            len({(node.processor.vendor, node.processor.model) for node in plan.nodes}) == 1
+        ),
     ),
     ("vms/*/nics/*", "virtual_switch vlan", _vms_are_on_lan),
     (
         "vms/*",
         "priority highly_available",
-        lambda p: all(e.highly_available and e.priority in (None, "medium") for e in p.vms),
+        lambda plan: all(
+            vm.highly_available and vm.priority in (None, "medium") for vm in plan.vms
+        ),
     ),
-    ("operations", "backup_interval_days", lambda p: p.operations.backup_interval_days == 1),
+    ("operations", "backup_interval_days", lambda plan: plan.operations.backup_interval_days == 1),
 )
 CONDITIONS = {
     "/".join(filter(None, (part, field))): condition

@@ -46,10 +46,12 @@ def _edition(plan: Plan) -> str | None:
 
 
 def _resiliency(plan: Plan) -> str | None:
-    chosen = next((each.resiliency for each in plan.storage.volumes if each.resiliency), "")
-    if chosen == "two_way_mirror" and not at_least(plan.windows_server, "2019"):
+    resiliency = next(
+        (volume.resiliency for volume in plan.storage.volumes if volume.resiliency), ""
+    )
+    if resiliency == "two_way_mirror" and not at_least(plan.windows_server, "2019"):
         return "too_early_to_nest"
-    return chosen if chosen in DECISION_TEXTS else None
+    return resiliency if resiliency in DECISION_TEXTS else None
 
 
 def _cards(plan: Plan) -> str | None:

@@ -22,8 +22,8 @@ FIGURES: dict[str, tuple[str, Format, Format]] = {
     "nodes/*/drives/*/count": ("drives per node", number, number),
     "edition": (
         "the edition",
-        lambda e: choice(e, "Plan.edition"),
-        lambda e: choice(e, "Plan.edition"),
+        lambda edition: choice(edition, "Plan.edition"),
+        lambda edition: choice(edition, "Plan.edition"),
     ),
 }
 # What to call the other values, by the first of these words that their field has.
@@ -50,35 +50,42 @@ def describe_followed(before: Plan, after: Plan) -> str:
     """Return sentences on the assumed values that changed, or "" if there are none."""
     if not after.assumed:
         return ""
-    followed = by_key((each.field, each) for each in _followed(before, after))
+    followed = by_key((change.field, change) for change in _followed(before, after))
     sentences = []
     if before.nodes and len(before.nodes) != len(after.nodes) and has_usual_count(after):
         sentences.append(f"the number of nodes went from {len(before.nodes)} to {len(after.nodes)}")
     for field, (subject, old_text, new_text) in FIGURES.items():
-        values = common((e.old, e.new) for e in followed.get(field, ()) if e.old is not None)
+        values = common(
+            (change.old, change.new) for change in followed.get(field, ()) if change.old is not None
+        )
         if values:
             del followed[field]
             sentences.append(f"{subject} went from {old_text(values[0])} to {new_text(values[1])}")
-    found = set(map(_subject, followed))
-    if subjects := [each for each in SUBJECTS if each in found]:
+    changed_subjects = set(map(_subject, followed))
+    if subjects := [name for name in SUBJECTS if name in changed_subjects]:
         sentences.append(f"the {and_list(subjects)} {'also ' * bool(sentences)}changed to match")
-    return " ".join(f"{each[0].upper()}{each[1:]}." for each in sentences)
+    return " ".join(f"{sentence[0].upper()}{sentence[1:]}." for sentence in sentences)
 
 
 def _followed(before: Plan, after: Plan) -> Iterator[ValueChange]:
     """Yield the new assumed values, except those of a renamed item or a copied node."""
-    renamed = {tuple(names_in(each)) for each in moved_paths(before, after).values()}
-    renamed = {each for each in renamed if not is_assumed(after, *each, "name")}
-    names = {each[-1] for each in renamed}
-    for each in changes(before, after):
-        if each.new is None or not is_assumed(after, *each.names):
+    renamed = {tuple(names_in(path)) for path in moved_paths(before, after).values()}
+    renamed = {part_names for part_names in renamed if not is_assumed(after, *part_names, "name")}
+    names = {part_names[-1] for part_names in renamed}
+    for change in changes(before, after):
+        if change.new is None or not is_assumed(after, *change.names):
             continue
-        mentioned = (*each.names, *(each.new if isinstance(each.new, tuple) else (each.new,)))
-        is_copy = each.names[0] == "nodes" and each.names[1].casefold() not in before.node_by_name
+        mentioned = (
+            *change.names,
+            *(change.new if isinstance(change.new, tuple) else (change.new,)),
+        )
+        is_copy = (
+            change.names[0] == "nodes" and change.names[1].casefold() not in before.node_by_name
+        )
         if names.isdisjoint(mentioned) and (
-            not is_copy or each.names[-1] in ("address", "switch_port")
+            not is_copy or change.names[-1] in ("address", "switch_port")
         ):
-            yield each
+            yield change
 
 
 def _subject(field: str) -> str | None:

@@ -22,9 +22,11 @@ def wired_on_fast_ports(plan: Plan, variant: Variant) -> Plan | None:
     def only_fast(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
         return tuple(nic for nic in nics if nic.name.casefold() not in slow)
 
-    def with_slow(at: Names, fast: tuple[Nic, ...]) -> tuple[Nic, ...]:
+    def with_slow(names: Names, fast: tuple[Nic, ...]) -> tuple[Nic, ...]:
         by_name = {nic.name: nic for nic in fast}
-        return tuple(by_name.get(nic.name, nic) for nic in plan.node_by_name[at[1].casefold()].nics)
+        return tuple(
+            by_name.get(nic.name, nic) for nic in plan.node_by_name[names[1].casefold()].nics
+        )
 
     wired = suggest_wiring(map_parts(plan, "nodes/*/nics", only_fast), variant)
     return wired and map_parts(wired, "nodes/*/nics", with_slow)
@@ -32,8 +34,8 @@ def wired_on_fast_ports(plan: Plan, variant: Variant) -> Plan | None:
 
 def with_heartbeat_on_slow_port(plan: Plan) -> Plan:
     """Move the heartbeat to a spare slow port, so that it does not fail with the fast card."""
-    used = nics_in_use(plan)
-    spare = [name for name in slow_ports(plan) if name.casefold() not in used]
+    used_names = nics_in_use(plan)
+    spare = [name for name in slow_ports(plan) if name.casefold() not in used_names]
     heartbeats = [network.name for network in plan.networks if network.purposes == ("cluster",)]
     if not (spare and heartbeats):
         return plan

@@ -34,7 +34,10 @@ def has_like_nics(plan: Plan) -> bool:
 def has_like_cards(plan: Plan) -> bool:
     """Return whether all nodes have the same NIC ports, with the same names on the same cards."""
     return (
-        len({tuple((e.name, e.card, nic_kind(e)) for e in node.nics) for node in plan.nodes}) == 1
+        len(
+            {tuple((nic.name, nic.card, nic_kind(nic)) for nic in node.nics) for node in plan.nodes}
+        )
+        == 1
     )
 
 
@@ -52,7 +55,7 @@ def with_spread_nics(plan: Plan, kinds: Sequence[NicKind]) -> Plan:
         ports = (*nics, *(Nic(name=name) for name in names[len(nics) :]))
         facts = zip(ports, cards_for(kinds), kinds, strict=False)
         return tuple(
-            replace(e, card=card, speed_gbps=gbps, rdma=rdma) for e, card, (gbps, rdma) in facts
+            replace(nic, card=card, speed_gbps=gbps, rdma=rdma) for nic, card, (gbps, rdma) in facts
         )
 
     return map_parts(plan, "nodes/*/nics", spread)
@@ -69,7 +72,10 @@ def cards_for(kinds: Sequence[NicKind]) -> list[str]:
     half_full: list[NicKind] = []
     for kind, number in Counter(kinds).items():
         is_pair = number == PORTS_PER_CARD
-        other = next((e for e in half_full if is_pair and _fit_one_card(e, kind)), None)
+        other = next(
+            (candidate for candidate in half_full if is_pair and _fit_one_card(candidate, kind)),
+            None,
+        )
         if other:
             half_full.remove(other)
             cards[kind] = cards[other]
@@ -77,13 +83,13 @@ def cards_for(kinds: Sequence[NicKind]) -> list[str]:
             needed = max(min(number, 2), ceil(number / PORTS_PER_CARD))
             cards[kind] = list(islice(numbers, needed))
             half_full += [kind] if is_pair else []
-    turns = {kind: cycle(each) for kind, each in cards.items()}
+    turns = {kind: cycle(card_numbers) for kind, card_numbers in cards.items()}
     return [f"Card {next(turns[kind])}" for kind in kinds]
 
 
-def _fit_one_card(one: NicKind, other: NicKind) -> bool:
+def _fit_one_card(kind: NicKind, other: NicKind) -> bool:
     """Return whether the card for the faster of two ports can also provide the slower one."""
-    speeds, rdma = {one[0], other[0]}, {one[1], other[1]} - {"none"}
+    speeds, rdma = {kind[0], other[0]}, {kind[1], other[1]} - {"none"}
     return len(rdma) <= 1 and (len(speeds) == 1 or speeds in SPEEDS_OF_ONE_CARD)
 
 

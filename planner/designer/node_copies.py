@@ -43,25 +43,31 @@ def with_node_count(
     nodes, changed = list(plan.nodes), plan
 
     def in_site(node: Node) -> int:
-        return sum(each.site == node.site for each in nodes)
+        return sum(other.site == node.site for other in nodes)
 
     def oddness(node: Node) -> tuple[int, int, bool]:
         is_entered = not is_assumed(plan, "nodes", node.name, "memory_gib")
-        return in_site(node), [each.site for each in nodes].index(node.site), is_entered
+        return in_site(node), [other.site for other in nodes].index(node.site), is_entered
 
     while len(nodes) > count:
-        nodes.remove(last := max(reversed(nodes), key=lambda e: (e.name in leaving, in_site(e))))
+        nodes.remove(
+            last := max(reversed(nodes), key=lambda node: (node.name in leaving, in_site(node)))
+        )
         changed = remove_accepted(changed, path("nodes", last.name))
     while len(nodes) < count:
         like = min(reversed(plan.nodes), key=oddness)
-        taken = [*names_in_use((plan, *others)), *(each.name for each in nodes)]
+        used_names = [*names_in_use((plan, *others)), *(node.name for node in nodes)]
         series = (
-            e.name for e in reversed(nodes) if e.site == like.site and any(map(str.isdigit, e.name))
+            node.name
+            for node in reversed(nodes)
+            if node.site == like.site and any(map(str.isdigit, node.name))
         )
-        copy = copy_as(like, next_name(next(series, f"HV{len(nodes):02}"), taken))
+        copy = copy_as(like, next_name(next(series, f"HV{len(nodes):02}"), used_names))
         copy = replace(copy, owned=False, owned_memory_gib=None) if like.owned else copy
         direct = {nic.name for nic in like.nics if is_cabled_directly(nic)}  # nothing to plug into
-        interfaces = tuple(each for each in copy.interfaces if each.via not in direct)
+        interfaces = tuple(
+            interface for interface in copy.interfaces if interface.via not in direct
+        )
         nodes.append(replace(copy, interfaces=interfaces))
     return without_broken_references(replace(changed, nodes=tuple(nodes)), plan)
 
@@ -80,12 +86,19 @@ def with_copied_confirmations(before: Plan, after: Plan) -> Plan:
 def _copied_values(before: Plan, after: Plan, *, assumed: bool) -> Iterator[tuple[str, str]]:
     """Yield fields and paths. A new node is a copy of the most similar one with the same NICs."""
     for node in after.nodes[len(before.nodes) :]:
-        alike = [e for e in before.nodes if [n.name for n in e.nics] == [n.name for n in node.nics]]
-        if node.name.casefold() in before.node_by_name or not alike:
+        candidates = [
+            original
+            for original in before.nodes
+            if [nic.name for nic in original.nics] == [nic.name for nic in node.nics]
+        ]
+        if node.name.casefold() in before.node_by_name or not candidates:
             continue
-        differences = {e.name: {c.names for c in changes(e, node)} for e in reversed(alike)}
+        differences = {
+            original.name: {change.names for change in changes(original, node)}
+            for original in reversed(candidates)
+        }
         like = min(differences, key=lambda name: len(differences[name]))
-        for each in changes(None, node, prefix="nodes/*/"):
-            is_copied = each.names not in differences[like] or (assumed and each.field == NAMES)
-            if is_copied and is_assumed(before, "nodes", like, *each.names) == assumed:
-                yield each.field, path("nodes", node.name, *each.names)
+        for change in changes(None, node, prefix="nodes/*/"):
+            is_copied = change.names not in differences[like] or (assumed and change.field == NAMES)
+            if is_copied and is_assumed(before, "nodes", like, *change.names) == assumed:
+                yield change.field, path("nodes", node.name, *change.names)

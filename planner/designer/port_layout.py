@@ -41,9 +41,11 @@ def wired(plan: Plan, wiring: Wiring) -> Plan:
     """Lay out a plan that has only the client's networks, and whose NICs are all free."""
     builder = _Builder(plan, wiring)
     groups = by_key(
-        (each, name) for name, each in wiring.ports if each and not is_storage_path(each)
+        (traffic, name)
+        for name, traffic in wiring.ports
+        if traffic and not is_storage_path(traffic)
     )
-    for traffic in sorted(groups, key=lambda each: [kind not in each for kind in TRAFFIC]):
+    for traffic in sorted(groups, key=lambda traffic: [kind not in traffic for kind in TRAFFIC]):
         builder.add_group(traffic, groups[traffic])
     builder.add_storage_paths()
     return with_teaming(builder.result(), wiring.teaming)
@@ -59,10 +61,12 @@ class _Path(NamedTuple):
 class _Builder:
     def __init__(self, plan: Plan, wiring: Wiring) -> None:
         self.plan, self.wiring, self.kind = plan, wiring, storage_kind(plan)
-        self.networks = {each.name: each for each in plan.networks}
+        self.networks = {network.name: network for network in plan.networks}
         self.lan = plan.networks_for("management")[0].name
         self.team_of: dict[str, str] = {}
-        self.unbound = [e for e in plan.virtual_switches if e.type in (None, "external")]
+        self.unbound = [
+            switch for switch in plan.virtual_switches if switch.type in (None, "external")
+        ]
         self.switches: list[VirtualSwitch] = []
         self.interfaces: dict[str, list[Interface]] = {node.name: [] for node in plan.nodes}
         self.shared_paths: list[_Path] = []
@@ -82,21 +86,23 @@ class _Builder:
             shared = for_host - LAN if self.kind == "smb" else frozenset({"storage"})
             self.shared_paths += [_Path(via, shared)] * len(nics)
             for_host -= shared
-        for each in TRAFFIC:
-            self._add_adapter(via, for_host & {each})
+        for kind in TRAFFIC:
+            self._add_adapter(via, for_host & {kind})
 
     def _add_switch(self, uplink: str, *, is_shared: bool) -> str:
         """Bind the plan's next virtual switch, which keeps its settings, or else a new one."""
-        taken = (each.name for each in (*self.plan.virtual_switches, *self.switches))
-        switch = new_switch(self.plan, free_name(SWITCH_NAME, taken), uplink, is_shared)
+        used_names = (
+            virtual_switch.name for virtual_switch in (*self.plan.virtual_switches, *self.switches)
+        )
+        switch = new_switch(self.plan, free_name(SWITCH_NAME, used_names), uplink, is_shared)
         if self.unbound:
-            was = self.unbound.pop(0)
+            existing = self.unbound.pop(0)
             switch = replace(
-                was,
+                existing,
                 via=uplink,
                 type=switch.type,
                 allow_management_os=is_shared,
-                bandwidth_mode=was.bandwidth_mode or switch.bandwidth_mode,
+                bandwidth_mode=existing.bandwidth_mode or switch.bandwidth_mode,
             )
         self.switches.append(switch)
         return switch.name
@@ -111,24 +117,26 @@ class _Builder:
             self._connect(free_name(name, self.networks), _Path(via, traffic), self.plan.nodes)
 
     def add_storage_paths(self) -> None:
-        nodes, own = (
+        nodes, dedicated_paths = (
             self.plan.nodes,
-            [_Path(*e) for e in self.wiring.ports if is_storage_path(e[1])],
+            [_Path(*port) for port in self.wiring.ports if is_storage_path(port[1])],
         )
-        paths = self.shared_paths if self.wiring.is_direct else [*self.shared_paths, *own]
+        paths = (
+            self.shared_paths if self.wiring.is_direct else [*self.shared_paths, *dedicated_paths]
+        )
         is_one = self.kind == "iscsi" and (self.wiring.has_one_subnet or len(paths) == 1)
         only = free_name("iSCSI", self.networks)
         for index, path in enumerate(dict.fromkeys(paths) if is_one else paths):
             self._connect(only if is_one else self._path_name(index), path, nodes)
         if self.wiring.is_direct and self.kind == "iscsi":  # Each cable is a network of its own.
             for number, node in enumerate(nodes, 1):
-                for index, path in enumerate(own):
+                for index, path in enumerate(dedicated_paths):
                     self._connect(self._path_name(index, str(number)), path, [node])
         elif self.wiring.is_direct:
-            for index, cable in enumerate(_mesh(len(nodes), len(own)), len(paths)):
+            for index, cable in enumerate(_mesh(len(nodes), len(dedicated_paths)), len(paths)):
                 name = self._path_name(index)
                 for number, port in cable:
-                    self._connect(name, own[port], [nodes[number]])
+                    self._connect(name, dedicated_paths[port], [nodes[number]])
 
     def _path_name(self, index: int, node: str = "") -> str:
         name = (
@@ -140,7 +148,9 @@ class _Builder:
 
     def _connect(self, name: str, path: _Path, nodes: Sequence[Node]) -> None:
         network = self.networks.get(name) or Network(name=name)
-        added: Any = (self.kind if e == "storage" else e for e in TRAFFIC if e in path.traffic)
+        added: Any = (
+            self.kind if kind == "storage" else kind for kind in TRAFFIC if kind in path.traffic
+        )
         self.networks[name] = replace(
             network, purposes=tuple(dict.fromkeys((*network.purposes, *added)))
         )
@@ -152,20 +162,24 @@ class _Builder:
         nodes = (
             replace(
                 node,
-                nics=tuple(replace(e, team=self.team_of.get(e.name)) for e in node.nics),
+                nics=tuple(replace(nic, team=self.team_of.get(nic.name)) for nic in node.nics),
                 interfaces=tuple(self.interfaces[node.name]),
             )
             for node in self.plan.nodes
         )
-        inner = (e for e in self.plan.virtual_switches if e.type in ("internal", "private"))
+        local_switches = (
+            switch
+            for switch in self.plan.virtual_switches
+            if switch.type in ("internal", "private")
+        )
         plan = replace(
             self.plan,
             networks=tuple(self.networks.values()),
             teams=tuple(NicTeam(name=name) for name in dict.fromkeys(self.team_of.values())),
-            virtual_switches=(*self.switches, *inner),
+            virtual_switches=(*self.switches, *local_switches),
             nodes=tuple(nodes),
         )
-        moves = {each.name: self.switches[0].name for each in self.unbound}
+        moves = {virtual_switch.name: self.switches[0].name for virtual_switch in self.unbound}
         return rename_all_references(plan, "virtual_switches", moves) if moves else plan
 
 
@@ -177,13 +191,13 @@ def _team_name(traffic: Traffic) -> str:
 
 def _mesh(nodes: int, ports: int) -> Iterator[list[tuple[int, int]]]:
     """Yield the node and the port at both ends of each cable, joining all pairs in turn."""
-    used = [0] * nodes
+    next_port = [0] * nodes
     for _ in range(ports):
         for pair in combinations(range(nodes), 2):
-            if all(used[node] < ports for node in pair):
-                yield [(node, used[node]) for node in pair]
+            if all(next_port[node] < ports for node in pair):
+                yield [(node, next_port[node]) for node in pair]
                 for node in pair:
-                    used[node] += 1
+                    next_port[node] += 1
 
 
 def with_storage_apart(plan: Plan, peers: int) -> Ports:
@@ -200,11 +214,13 @@ def with_storage_apart(plan: Plan, peers: int) -> Ports:
     ]
     has_room = len(best) >= PATHS * peers and len(nics) > PATHS * peers
     storage = best[-min(PATHS * peers if has_room else peers, len(nics) - 1) :]
-    rest = {kind: [e for e in names if e not in storage] for kind, names in kinds.items()}
-    team_kind = max(rest, key=lambda kind: (min(len(rest[kind]), PATHS), kind[0]))
+    remaining = {
+        kind: [name for name in names if name not in storage] for kind, names in kinds.items()
+    }
+    team_kind = max(remaining, key=lambda kind: (min(len(remaining[kind]), PATHS), kind[0]))
     # No network of a mesh reaches all nodes, so live migration uses the team if it is fast.
     on_team = LAN | {"live_migration"} if peers > 1 and team_kind[0] >= FAST_GBPS else LAN
     traffic = dict.fromkeys(storage, frozenset(TRAFFIC) - on_team) | dict.fromkeys(
-        rest[team_kind], on_team
+        remaining[team_kind], on_team
     )
     return tuple((nic.name, traffic.get(nic.name, frozenset())) for nic in nics)

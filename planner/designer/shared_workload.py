@@ -44,17 +44,19 @@ Part = TypeVar("Part", VmDisk, VmNic)
 T = TypeVar("T")
 
 
-def differing_vms(one: Plan, other: Plan) -> list[str]:
+def differing_vms(plan: Plan, other: Plan) -> list[str]:
     """Return the names of the VM rows that only one of the plans has, or that differ in load."""
-    if one.vms == other.vms:
+    if plan.vms == other.vms:
         return []
-    with_guest = one.windows_server == other.windows_server  # the assumed guest OS follows it
-    mine, theirs = ({vm.name: _load(vm, with_guest) for vm in e.vms} for e in (one, other))
-    return [name for name in mine | theirs if mine.get(name) != theirs.get(name)]
+    with_guest = plan.windows_server == other.windows_server  # the assumed guest OS follows it
+    loads, other_loads = (
+        {vm.name: _load(vm, with_guest) for vm in option.vms} for option in (plan, other)
+    )
+    return [name for name in loads | other_loads if loads.get(name) != other_loads.get(name)]
 
 
-def has_same_workload(one: Plan, other: Plan) -> bool:
-    return _scope(one) == _scope(other) and not differing_vms(one, other)
+def has_same_workload(plan: Plan, other: Plan) -> bool:
+    return _scope(plan) == _scope(other) and not differing_vms(plan, other)
 
 
 def may_affect_workload(old: Plan, new: Plan) -> bool:
@@ -74,11 +76,11 @@ def follow_workload(plan: Plan, old: Plan, new: Plan, *, resize: bool = False) -
     followed = _with_changes(plan, old, new)
     if not (resize and plan.nodes and followed.vms) or has_same_workload(plan, followed):
         return followed
-    known = vm_by_name(plan)
+    old_vms = vm_by_name(plan)
 
     def unplaced(at: Names, vm: Vm) -> Vm:
         is_open = all(is_assumed(new, *at, "disks", disk.name, "volume") for disk in vm.disks)
-        is_added = vm.name.casefold() not in known and edit.former(*at) is None
+        is_added = vm.name.casefold() not in old_vms and edit.former(*at) is None
         return at_place(vm, ((None,) * len(vm.disks), ())) if is_added and is_open else vm
 
     edit = Edit(plan, followed)
@@ -102,8 +104,12 @@ def _confirmed(old: Plan, new: Plan) -> set[str]:
     """Return the paths of the workload's values that are assumed in ``old``, but not in ``new``."""
     if old.assumed == new.assumed:
         return set()
-    was = {place for place, each in assumed_places(old).items() if each.field in SHARED_PATTERNS}
-    return was - assumed_places(new).keys()
+    assumed_before = {
+        place
+        for place, assumption in assumed_places(old).items()
+        if assumption.field in SHARED_PATTERNS
+    }
+    return assumed_before - assumed_places(new).keys()
 
 
 def _with_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
@@ -122,32 +128,34 @@ def _with_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
 
 def _copy_changes(own: T, old: T, new: T, names: Iterable[str]) -> T:
     """Return ``own`` with each of the named fields that differs between ``old`` and ``new``."""
-    values: Any = {e: getattr(new, e) for e in names if getattr(old, e) != getattr(new, e)}
+    values: Any = {
+        name: getattr(new, name) for name in names if getattr(old, name) != getattr(new, name)
+    }
     return replace(own, **values) if values else own  # type: ignore[type-var]  # a dataclass
 
 
 def _with_vm_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
     moves = moved_paths(old, new)
     renames = {
-        vm.name: names_in(there)[-1]
+        vm.name: names_in(new_path)[-1]
         for vm in old.vms
-        if (there := moves.get(path("vms", vm.name).casefold()))
+        if (new_path := moves.get(path("vms", vm.name).casefold()))
     }
     target, unplaced = _Target(plan, old, new), []
-    changed, old = (apply_renames(each, ("vms",), "vms", renames) for each in (plan, old))
+    changed, old = (apply_renames(option, ("vms",), "vms", renames) for option in (plan, old))
     before, after, vms = vm_by_name(old), vm_by_name(new), dict(vm_by_name(changed))
     for key in before.keys() - after.keys():
         if removed := vms.pop(key, None):
             changed = remove_accepted(changed, path("vms", removed.name))
     for key, vm in after.items():
-        own, was = vms.get(key), before.get(key)
-        if own and was != vm:
-            vms[key] = target.change_vm(own, was or own, vm)
-        elif not (own or was):
+        target_vm, old_vm = vms.get(key), before.get(key)
+        if target_vm and old_vm != vm:
+            vms[key] = target.change_vm(target_vm, old_vm or target_vm, vm)
+        elif not (target_vm or old_vm):
             vms[key] = target.add_vm(vm)
         else:
             continue
-        if vm.disks and not (own and own.disks) and not target.has_volumes_of(vm):
+        if vm.disks and not (target_vm and target_vm.disks) and not target.has_volumes_of(vm):
             unplaced.append(key)
     for key in unplaced:
         vms[key] = at_place(vms[key], ((None,) * len(vms[key].disks), ()))
@@ -156,14 +164,16 @@ def _with_vm_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
         vms.update(zip(unplaced, place_vms([vms[key] for key in unplaced], loads), strict=True))
     is_in_step = list(before) == list(vm_by_name(changed)) and vms.keys() == after.keys()
     order = after if is_in_step else vms
-    return canonical(without_broken_references(replace(changed, vms=tuple(vms[e] for e in order))))
+    return canonical(
+        without_broken_references(replace(changed, vms=tuple(vms[key] for key in order)))
+    )
 
 
 def _vm_volumes(plan: Plan) -> list[str]:
     """Return the names of a plan's CSVs or, if it has none, of its other volumes for VMs."""
     volumes = plan.storage.volumes
-    shared = [each.name for each in volumes if each.purpose == "csv"]
-    return shared or [each.name for each in volumes if each.purpose in (None, "disk")]
+    shared = [volume.name for volume in volumes if volume.purpose == "csv"]
+    return shared or [volume.name for volume in volumes if volume.purpose in (None, "disk")]
 
 
 class _Target:
@@ -179,11 +189,23 @@ class _Target:
         self._vm_fields = (*VM_FIELDS, *("guest_os",) * is_same_version)
         if is_same_version and plan.windows_server == new.windows_server:
             self._vm_fields += ("generation",)
-        own, theirs = plan.networks_for("vm"), new.networks_for("vm")
-        self._vlans = {a.vlan: b.vlan for a, b in zip(theirs[:1], own[:1], strict=False)}
-        self._vlans |= {a.vlan: b.vlan for a in theirs for b in own if a.name == b.name}
-        used = (nic.virtual_switch for vm in plan.vms for nic in vm.nics if nic.virtual_switch)
-        self._switch = next(used, None) or next((e.name for e in plan.virtual_switches), None)
+        target_networks, source_networks = plan.networks_for("vm"), new.networks_for("vm")
+        self._vlans = {
+            source.vlan: target.vlan
+            for source, target in zip(source_networks[:1], target_networks[:1], strict=False)
+        }
+        self._vlans |= {
+            source.vlan: target.vlan
+            for source in source_networks
+            for target in target_networks
+            if source.name == target.name
+        }
+        vm_switches = (
+            nic.virtual_switch for vm in plan.vms for nic in vm.nics if nic.virtual_switch
+        )
+        self._switch = next(vm_switches, None) or next(
+            (switch.name for switch in plan.virtual_switches), None
+        )
 
     def has_volumes_of(self, vm: Vm) -> bool:
         """Return whether the VM can stay on the volumes that it has in the other option."""
@@ -203,19 +225,19 @@ class _Target:
             generation=vm.generation if has_generations else vm.generation and 1,
         )
 
-    def change_vm(self, own: Vm, old: Vm, new: Vm) -> Vm:
+    def change_vm(self, vm: Vm, old: Vm, new: Vm) -> Vm:
         def add_disk(disk: VmDisk) -> VmDisk:
-            beside = (e.volume for e in own.disks if e.format != "pass_through")
-            volume = disk.volume if self.has_volumes_of(new) else next(beside, None)
+            vm_volumes = (other.volume for other in vm.disks if other.format != "pass_through")
+            volume = disk.volume if self.has_volumes_of(new) else next(vm_volumes, None)
             return replace(self._add_disk(disk), volume=volume)
 
-        def change_disk(disk: VmDisk, was: VmDisk, now: VmDisk) -> VmDisk:
-            return _copy_changes(disk, was, now, ("name", "size_gib"))
+        def change_disk(disk: VmDisk, old_disk: VmDisk, new_disk: VmDisk) -> VmDisk:
+            return _copy_changes(disk, old_disk, new_disk, ("name", "size_gib"))
 
         return replace(
-            _copy_changes(own, old, new, self._vm_fields),
-            disks=_follow_parts(own.disks, old.disks, new.disks, add_disk, change_disk),
-            nics=_follow_parts(own.nics, old.nics, new.nics, self._add_nic, self._change_nic),
+            _copy_changes(vm, old, new, self._vm_fields),
+            disks=_follow_parts(vm.disks, old.disks, new.disks, add_disk, change_disk),
+            nics=_follow_parts(vm.nics, old.nics, new.nics, self._add_nic, self._change_nic),
         )
 
     def _add_disk(self, disk: VmDisk) -> VmDisk:
@@ -229,11 +251,11 @@ class _Target:
             switch = self._switch
         return replace(nic, virtual_switch=switch, vlan=self._vlans.get(nic.vlan, nic.vlan))
 
-    def _change_nic(self, own: VmNic, old: VmNic, new: VmNic) -> VmNic:
+    def _change_nic(self, nic: VmNic, old: VmNic, new: VmNic) -> VmNic:
         if not self._is_same_lan:
-            return _copy_changes(own, old, new, ("name",))
-        own = _copy_changes(own, old, new, ("name", "address"))
-        return own if old.vlan == new.vlan else replace(own, vlan=self._add_nic(new).vlan)
+            return _copy_changes(nic, old, new, ("name",))
+        nic = _copy_changes(nic, old, new, ("name", "address"))
+        return nic if old.vlan == new.vlan else replace(nic, vlan=self._add_nic(new).vlan)
 
 
 def _follow_parts(
@@ -247,14 +269,16 @@ def _follow_parts(
 
     A part that has another name at the same position counts as renamed.
     """
-    parts, before, after = ({e.name.casefold(): e for e in each} for each in (own, old, new))
-    for was, now in zip(before.copy(), after, strict=False):
-        if was not in after and now not in before and now not in parts:
-            before[now] = before.pop(was)
-            parts = {now if key == was else key: each for key, each in parts.items()}
+    parts, before, after = (
+        {part.name.casefold(): part for part in group} for group in (own, old, new)
+    )
+    for old_key, now in zip(before.copy(), after, strict=False):
+        if old_key not in after and now not in before and now not in parts:
+            before[now] = before.pop(old_key)
+            parts = {now if key == old_key else key: part for key, part in parts.items()}
     for key, part in after.items():
         if key in parts:
             parts[key] = change(parts[key], before.get(key, parts[key]), part)
         elif key not in before:
             parts[key] = add(part)
-    return tuple(each for key, each in parts.items() if key in after or key not in before)
+    return tuple(part for key, part in parts.items() if key in after or key not in before)

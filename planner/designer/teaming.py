@@ -24,8 +24,8 @@ def usual_teaming(plan: Plan) -> str:
 
 def teaming_of(plan: Plan) -> str | None:
     """Return the kind of the VMs' team, or else of the first one."""
-    uplinks = {each.via for each in switches_open_to_vms(plan)}
-    team = max(plan.teams, key=lambda each: each.name in uplinks, default=None)
+    uplinks = {virtual_switch.via for virtual_switch in switches_open_to_vms(plan)}
+    team = max(plan.teams, key=lambda team: team.name in uplinks, default=None)
     if team is None:
         return None
     return "lacp" if (team.kind, team.mode) == ("lbfo", "lacp") else team.kind
@@ -35,22 +35,28 @@ def switches_open_to_vms(plan: Plan) -> list[VirtualSwitch]:
     """Return the virtual switches that are there for VMs, and not only for the host's SET team."""
     sets = {team.name for team in plan.teams if team.kind == "set"}
     for_hosts = {
-        e.name for e in plan.virtual_switches[1:] if e.via in sets and e.allow_management_os
+        switch.name
+        for switch in plan.virtual_switches[1:]
+        if switch.via in sets and switch.allow_management_os
     }
     if for_hosts:
         for_hosts -= {nic.virtual_switch for vm in plan.vms for nic in vm.nics}
-    return [each for each in plan.virtual_switches if each.name not in for_hosts]
+    return [switch for switch in plan.virtual_switches if switch.name not in for_hosts]
 
 
 def with_teaming(plan: Plan, teaming: str) -> Plan:
     """Make all teams of one kind, adding or removing the virtual switches that SET needs."""
     is_set = teaming == "set"
     switches = list(plan.virtual_switches) if is_set else switches_open_to_vms(plan)
-    adapters = {each.name: each.via for each in plan.virtual_switches if each not in switches}
-    plan = replace(plan, teams=tuple(replace(each, **TEAMINGS[teaming]) for each in plan.teams))
+    adapters = {
+        switch.name: switch.via for switch in plan.virtual_switches if switch not in switches
+    }
+    plan = replace(plan, teams=tuple(replace(team, **TEAMINGS[teaming]) for team in plan.teams))
     for team in plan.teams:
-        if is_set and not any(each.via == team.name for each in switches):
-            name = free_name(f"{team.name.replace('-Team', '')}-Switch", (e.name for e in switches))
+        if is_set and not any(switch.via == team.name for switch in switches):
+            name = free_name(
+                f"{team.name.replace('-Team', '')}-Switch", (switch.name for switch in switches)
+            )
             switches.append(
                 replace(new_switch(plan, name, team.name, hosts_meet=True), sr_iov=False)
             )

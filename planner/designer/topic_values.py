@@ -62,7 +62,10 @@ def domain_controllers(plan: Plan) -> str:
 
 
 def switches(plan: Plan) -> str:
-    return _list_names(f"{s.name} in rack {s.rack}" if s.rack else s.name for s in plan.switches)
+    return _list_names(
+        f"{switch.name} in rack {switch.rack}" if switch.rack else switch.name
+        for switch in plan.switches
+    )
 
 
 def vlans_and_subnets(plan: Plan) -> str:
@@ -120,8 +123,8 @@ def storage_access(plan: Plan) -> str:
         mpio.enabled and dsm,
         mpio.enabled and mpio.policy,
         *(
-            f"{choice(each, 'StorageArray.chap').lower()} CHAP"
-            for each in sorted(filter(None, chap))
+            f"{choice(mode, 'StorageArray.chap').lower()} CHAP"
+            for mode in sorted(filter(None, chap))
         ),
     )
 
@@ -130,8 +133,8 @@ def file_shares(plan: Plan) -> str:
     """Summarize the properties that the file server's shares must have."""
     shares = plan.storage.volumes
     return _join_values(
-        "Continuously available" if any(each.continuously_available for each in shares) else "",
-        "full control for the nodes" if any(each.full_control for each in shares) else "",
+        "Continuously available" if any(volume.continuously_available for volume in shares) else "",
+        "full control for the nodes" if any(volume.full_control for volume in shares) else "",
     )
 
 
@@ -146,11 +149,11 @@ def host_security(plan: Plan) -> str:
 
 
 def operations(plan: Plan) -> str:
-    planned = plan.operations
-    days = planned.backup_interval_days
-    every = "daily backup" if days == 1 else f"backup every {number(days)} days"
+    settings = plan.operations
+    days = settings.backup_interval_days
+    backup = "daily backup" if days == 1 else f"backup every {number(days)} days"
     return _join_values(
-        planned.updating and choice(planned.updating, "Operations.updating"), days and every
+        settings.updating and choice(settings.updating, "Operations.updating"), days and backup
     )
 
 
@@ -162,7 +165,9 @@ def guests(plan: Plan) -> str:
         return path("vms", *place) in places
 
     systems = {vm.guest_os for vm in plan.vms if vm.guest_os and is_assumed(vm.name, "guest_os")}
-    nics = [e for vm in plan.vms for e in vm.nics if is_assumed(vm.name, "nics", e.name, "vlan")]
+    nics = [
+        nic for vm in plan.vms for nic in vm.nics if is_assumed(vm.name, "nics", nic.name, "vlan")
+    ]
     has_generations = at_least(plan.oldest_version, "2012r2")
     generations = sorted(
         {
@@ -191,8 +196,8 @@ def edition(plan: Plan) -> str:
 def processors(plan: Plan) -> str:
     models = (node.processor for node in plan.nodes)
     return _per_node(
-        f"{each.sockets} {TIMES} {each.cores_per_socket} cores" if each.cores else ""
-        for each in models
+        f"{processor.sockets} {TIMES} {processor.cores_per_socket} cores" if processor.cores else ""
+        for processor in models
     )
 
 
@@ -210,7 +215,9 @@ def hbas(plan: Plan) -> str:
 
 def _ports(speeds: Iterable[float | None]) -> str:
     counts = Counter(speeds).items()
-    return ", ".join(f"{n} {TIMES} {gbps(speed)}" if speed else str(n) for speed, n in counts)
+    return ", ".join(
+        f"{count} {TIMES} {gbps(speed)}" if speed else str(count) for speed, count in counts
+    )
 
 
 def drives(plan: Plan) -> str:
@@ -219,19 +226,21 @@ def drives(plan: Plan) -> str:
 
 def _drives(node: Node) -> str:
     return ", ".join(
-        f"{each.count} {TIMES} {tb(each.size_gib, 2)} {choice(each.media, 'Drive.media')}"
-        for each in node.drives
-        if each.count and each.size_gib and each.media
+        f"{drive.count} {TIMES} {tb(drive.size_gib, 2)} {choice(drive.media, 'Drive.media')}"
+        for drive in node.drives
+        if drive.count and drive.size_gib and drive.media
     )
 
 
 def arrays(plan: Plan) -> str:
-    planned = plan.storage.arrays
-    feeds = {len(array.power_feeds) for array in planned} - {0}
-    usable = sum(array.usable_gib or 0 for array in planned)
+    storage_arrays = plan.storage.arrays
+    feeds = {len(array.power_feeds) for array in storage_arrays} - {0}
+    usable_gib = sum(array.usable_gib or 0 for array in storage_arrays)
     return _join_values(
-        f"{gib(round(usable))} usable" if usable else "",
-        "SCSI-3 reservations" if any(array.persistent_reservations for array in planned) else "",
+        f"{gib(round(usable_gib))} usable" if usable_gib else "",
+        "SCSI-3 reservations"
+        if any(array.persistent_reservations for array in storage_arrays)
+        else "",
         pluralize(min(feeds), "power feed") if feeds else "",
     )
 
@@ -255,7 +264,10 @@ def networks(plan: Plan) -> str:
 
 
 def virtual_switches(plan: Plan) -> str:
-    return _list_names(f"{s.name} on {s.via}" if s.via else s.name for s in plan.virtual_switches)
+    return _list_names(
+        f"{switch.name} on {switch.via}" if switch.via else switch.name
+        for switch in plan.virtual_switches
+    )
 
 
 def volumes(plan: Plan) -> str:
@@ -263,28 +275,32 @@ def volumes(plan: Plan) -> str:
     shared = [volume for volume in plan.storage.volumes if volume.purpose == "csv"]
     sizes = Counter(volume.size_gib for volume in shared).items()
     systems = {
-        choice(each.file_system, "Volume.file_system") for each in shared if each.file_system
+        choice(volume.file_system, "Volume.file_system") for volume in shared if volume.file_system
     }
     return _join_values(
-        join_names(pluralize(n, "CSV") + (f" of {gib(size)}" if size else "") for size, n in sizes),
+        join_names(
+            pluralize(count, "CSV") + (f" of {gib(size)}" if size else "") for size, count in sizes
+        ),
         join_names(sorted(systems)),
     )
 
 
 def virtual_disks(plan: Plan) -> str:
     disk_kinds = {(disk.format, disk.kind) for vm in plan.vms for disk in vm.disks}
-    formats = sorted({choice(each, "VmDisk.format") for each, _ in disk_kinds if each})
-    kinds = sorted({choice(each, "VmDisk.kind").lower() for _, each in disk_kinds if each})
+    formats = sorted(
+        {choice(disk_format, "VmDisk.format") for disk_format, _ in disk_kinds if disk_format}
+    )
+    kinds = sorted({choice(kind, "VmDisk.kind").lower() for _, kind in disk_kinds if kind})
     return _join_values(join_names(formats), join_names(kinds))
 
 
 def live_migration(plan: Plan) -> str:
     """Summarize the live migration networks, authentication and performance option."""
-    planned = plan.live_migration
+    settings = plan.live_migration
     return _join_values(
-        ", then ".join(planned.networks[:2]),
-        planned.authentication and choice(planned.authentication, "LiveMigration.authentication"),
-        planned.performance and choice(planned.performance, "LiveMigration.performance"),
+        ", then ".join(settings.networks[:2]),
+        settings.authentication and choice(settings.authentication, "LiveMigration.authentication"),
+        settings.performance and choice(settings.performance, "LiveMigration.performance"),
     )
 
 
@@ -295,16 +311,16 @@ def cluster(plan: Plan) -> str:
 
 def growth(plan: Plan) -> str:
     """Summarize the planned VM growth and the free space to keep on each volume."""
-    planned = plan.capacity
+    policy = plan.capacity
     return _join_values(
-        f"{growth_text(planned.growth)} growth over current requirements",
-        f"{percent(planned.volume_free_percent)} free space on each volume",
+        f"{growth_text(policy.growth)} growth over current requirements",
+        f"{percent(policy.volume_free_percent)} free space on each volume",
     )
 
 
 def _join_values(*texts: str | float | None) -> str:
     """Join the non-empty values with commas, or return "Not set" if there are none."""
-    text = ", ".join(str(each) for each in texts if each)
+    text = ", ".join(str(value) for value in texts if value)
     return text[:1].upper() + text[1:] if text.islower() else text or NOT_SET
 
 

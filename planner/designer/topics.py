@@ -163,11 +163,13 @@ class AssumedTopic:
 def assumed_topics(plan: Plan) -> tuple[AssumedTopic, ...]:
     """Return the topics for which the plan has assumed values, in the order of ``TOPICS``."""
     places: dict[str, list[str]] = {}
-    kinds: dict[str, Assumption] = {}
+    assumption_by_field: dict[str, Assumption] = {}
     for place, assumption in assumed_places(plan).items():
         places.setdefault(assumption.field, []).append(place)
-        kinds[assumption.field] = assumption
-    by_topic = by_key((topic_of(assumption), assumption) for assumption in kinds.values())
+        assumption_by_field[assumption.field] = assumption
+    by_topic = by_key(
+        (topic_of(assumption), assumption) for assumption in assumption_by_field.values()
+    )
     return tuple(
         _describe_topic(plan, topic, by_topic[topic], places)
         for topic in TOPICS
@@ -182,17 +184,17 @@ def topic_of(assumption: Assumption) -> Topic:
     with the same ``sort`` (who confirms the value) as the assumption are considered.
     """
     fitting = (
-        (len(start), topic)
+        (len(prefix), topic)
         for topic in TOPICS
         if topic.sort == assumption.sort
-        for start in topic.fields
-        if _begins(assumption.field, start)
+        for prefix in topic.fields
+        if _begins(assumption.field, prefix)
     )
-    return max(fitting, key=lambda each: each[0])[1]
+    return max(fitting, key=lambda match: match[0])[1]
 
 
-def _begins(field: str, start: str) -> bool:
-    return not start or f"{field}/".startswith(f"{start}/")
+def _begins(field: str, prefix: str) -> bool:
+    return not prefix or f"{field}/".startswith(f"{prefix}/")
 
 
 def _describe_topic(
@@ -206,15 +208,19 @@ def _describe_topic(
 
     def rank(assumption: Assumption) -> int:
         return next(
-            index for index, start in enumerate(topic.fields) if _begins(assumption.field, start)
+            index for index, prefix in enumerate(topic.fields) if _begins(assumption.field, prefix)
         )
 
     assumptions = sorted(assumptions, key=rank)
-    names = dict.fromkeys(label(None, each.field.rpartition("/")[2]) for each in assumptions)
+    names = dict.fromkeys(
+        label(None, assumption.field.rpartition("/")[2]) for assumption in assumptions
+    )
     return AssumedTopic(
         topic=topic,
         value=topic.value(plan) if topic.value else ", ".join(names),
-        reason=next(filter(None, (current_reason(plan, each) for each in assumptions)), ""),
+        reason=next(
+            filter(None, (current_reason(plan, assumption) for assumption in assumptions)), ""
+        ),
         field=assumptions[0].field,
-        places=tuple(place for each in assumptions for place in places[each.field]),
+        places=tuple(place for assumption in assumptions for place in places[assumption.field]),
     )

@@ -27,10 +27,10 @@ def quick_start(
     from planner.designer.questions.answer_file import answer_warnings, read_answers
 
     reports: list[ImportReport] = []
-    given = read_answers(json.dumps(dict(answers)), folder, reports)
-    plan = derive(given)
-    if doubts := answer_warnings(given, plan):
-        warnings.warn("\n".join(["Review these answers:", *doubts]), stacklevel=stacklevel)
+    parsed_answers = read_answers(json.dumps(dict(answers)), folder, reports)
+    plan = derive(parsed_answers)
+    if answer_remarks := answer_warnings(parsed_answers, plan):
+        warnings.warn("\n".join(["Review these answers:", *answer_remarks]), stacklevel=stacklevel)
     if remarks := [str(remark) for report in reports for remark in report.remarks]:
         text = "\n".join(["Review these remarks on the VM export:", *remarks])
         warnings.warn(text, stacklevel=stacklevel)

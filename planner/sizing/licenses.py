@@ -78,7 +78,9 @@ class ClusterLicenses:
             return "datacenter"
         if prices.datacenter is None:
             return "standard"
-        standard, datacenter = (self.cost(each, prices) for each in ("standard", "datacenter"))
+        standard, datacenter = (
+            self.cost(edition, prices) for edition in ("standard", "datacenter")
+        )
         return "datacenter" if datacenter <= standard else "standard"
 
     def cores(self, edition: Edition) -> int:
@@ -96,9 +98,9 @@ def minimum_licenses(plan: Plan, node: Node, nodes: int, windows_guests: int) ->
     over the nodes that remain after the tolerated failures.
     """
     by_core = _by_core(plan, (node,))
-    up = max(1, nodes - plan.capacity.node_failures_to_tolerate)
+    surviving_nodes = max(1, nodes - plan.capacity.node_failures_to_tolerate)
     growth = plan.capacity.growth_percent
-    guests = with_growth(math.ceil(windows_guests / up), windows_guests, growth)
+    guests = with_growth(math.ceil(windows_guests / surviving_nodes), windows_guests, growth)
     return _together(plan, [node_licenses(by_core, by_core.nodes[0], guests)] * nodes)
 
 
@@ -163,8 +165,8 @@ def _by_core(plan: Plan, nodes: tuple[Node, ...]) -> Plan:
 
 def _together(plan: Plan, nodes: Sequence[NodeLicenses]) -> ClusterLicenses:
     return ClusterLicenses(
-        max(each.guests for each in nodes),
-        sum(each.smaller or 0 for each in nodes),
-        sum(each.datacenter or 0 for each in nodes),
+        max(node.guests for node in nodes),
+        sum(node.smaller or 0 for node in nodes),
+        sum(node.datacenter or 0 for node in nodes),
         needs_datacenter=plan.storage.type == "storage_spaces_direct",
     )

@@ -57,28 +57,28 @@ def measured_uses(vms: Iterable[SourceVm], usual_ratio: float) -> tuple[Measured
     """
     sized = [vm for vm in vms if is_sized(vm)]
     uses = (_use(sized, basis, usual_ratio) for basis in FIGURES)
-    return tuple(each for each in uses if each.measured)
+    return tuple(use for use in uses if use.measured)
 
 
 def _use(vms: Sequence[SourceVm], basis: Basis, usual_ratio: float) -> MeasuredUse:
-    processors, memory = FIGURES[basis]
+    cpu_field, memory_field = FIGURES[basis]
     measured = vcpus = 0
     cores = memory_gib = 0.0
     for vm in vms:
-        own = vm.count * (vm.vcpus or 0)
-        percent = getattr(vm.use, processors, None)
-        used_gib = getattr(vm.use, memory, None)
-        vcpus += own
+        row_vcpus = vm.count * (vm.vcpus or 0)
+        percent = getattr(vm.use, cpu_field, None)
+        used_gib = getattr(vm.use, memory_field, None)
+        vcpus += row_vcpus
         memory_gib += vm.count * (used_gib or vm.memory_gib or 0)
         if percent:
             measured += vm.count
-            cores += own * min(100, percent) / 100 / TARGET_LOAD
+            cores += row_vcpus * min(100, percent) / 100 / TARGET_LOAD
         else:  # tools report 0 for a VM that was off
-            cores += own / usual_ratio
+            cores += row_vcpus / usual_ratio
     max_ratio = max(MAX_PER_CORE, usual_ratio)
-    fitting = math.floor(round(100 * vcpus / cores, 6)) / 100 if cores else usual_ratio
+    ratio = math.floor(round(100 * vcpus / cores, 6)) / 100 if cores else usual_ratio
     return MeasuredUse(
-        basis, sum(vm.count for vm in vms), measured, min(max_ratio, fitting), memory_gib
+        basis, sum(vm.count for vm in vms), measured, min(max_ratio, ratio), memory_gib
     )
 
 
@@ -123,7 +123,7 @@ def too_large(vms: Sequence[SourceVm]) -> tuple[TooLarge, ...]:
         and vm.use.peak_memory_gib
         and vm.use.peak_memory_gib < LITTLE * vm.memory_gib
     ]
-    return tuple(sorted(vms_too_large, key=lambda each: each.peak_memory_gib - each.memory_gib))
+    return tuple(sorted(vms_too_large, key=lambda vm: vm.peak_memory_gib - vm.memory_gib))
 
 
 def idle(vms: Sequence[SourceVm]) -> Iterator[str]:

@@ -46,8 +46,10 @@ def sized_node(plan: Plan, node: Node, count: int) -> Node:
     work, up = Workload.of_vms(filter(is_sized, plan.vms)), max(1, nodes_up(plan, count))
     largest_gib, largest_vcpus = work.largest if work.sizes else (0, 0)
 
-    def has_enough(each: Node, resource: str) -> bool:
-        return round(nodes_by_limit(plan, each, work)[resource], 9) <= up  # ignore rounding errors
+    def has_enough(candidate: Node, resource: str) -> bool:
+        return (
+            round(nodes_by_limit(plan, candidate, work)[resource], 9) <= up
+        )  # ignore rounding errors
 
     for cores in CORES_PER_SOCKET if node.processor.cores_per_socket is None else ():
         node = replace(node, processor=replace(node.processor, cores_per_socket=cores))

@@ -30,6 +30,6 @@ def _vms(plan: Plan) -> int:
 
 def _volumes(plan: Plan) -> int:
     """Count the volumes for VMs, including those that the designer would add."""
-    present = sum(each.purpose == "csv" for each in plan.storage.volumes)
+    present = sum(volume.purpose == "csv" for volume in plan.storage.volumes)
     is_designed = "storage/volumes/*/size_gib" in assumed_fields(plan)
     return max(present, volumes_needed(plan, len(plan.nodes)) if is_designed else 0)

@@ -46,15 +46,22 @@ class Pool:
     def possible_resiliencies(self) -> tuple[Resiliency, ...]:
         """Return all resiliency types that the cluster has enough nodes for."""
         return tuple(
-            e
-            for e in get_args(Resiliency)
-            if e in self.resiliencies or MIN_SERVERS.get(e, inf) <= self.nodes
+            resiliency
+            for resiliency in get_args(Resiliency)
+            if resiliency in self.resiliencies or MIN_SERVERS.get(resiliency, inf) <= self.nodes
         )
 
     def resiliency(self, volumes_gib: float) -> Resiliency:
         """Return the best resiliency that the drives have room for."""
         wanted_gib, suitable = max(self.wanted_gib, volumes_gib), self.resiliencies
-        return next((e for e in suitable if wanted_gib <= self.max_volumes_gib(e)), suitable[-1])
+        return next(
+            (
+                resiliency
+                for resiliency in suitable
+                if wanted_gib <= self.max_volumes_gib(resiliency)
+            ),
+            suitable[-1],
+        )
 
     def max_volumes_gib(self, resiliency: Resiliency) -> float:
         """Return the total size of the volumes that the drives, or else the largest ones, hold."""
@@ -81,4 +88,4 @@ class Pool:
     def _footprint(self, resiliency: Resiliency, drives: int) -> float:
         """Return the raw pool space that one GiB of a volume takes."""
         servers = PoolServers(self.nodes, drives, all_flash=True)
-        return sum(each.footprint for each in spread_volume(resiliency, servers, MIRROR_PERCENT))
+        return sum(tier.footprint for tier in spread_volume(resiliency, servers, MIRROR_PERCENT))

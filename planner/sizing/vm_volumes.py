@@ -37,28 +37,32 @@ def place_vms(vms: Sequence[Vm], loads: dict[str, float]) -> tuple[Vm, ...]:
     added_gib = sum(vm.count * size for vm, size in zip(vms, sizes, strict=True))
     share_gib = (sum(loads.values()) + added_gib) / len(loads)
     limit_gib = SIMILAR_LOAD * max(share_gib, *loads.values(), *sizes)
-    used: defaultdict[Hashable, set[str]] = defaultdict(set)
+    volumes_by_similarity: defaultdict[Hashable, set[str]] = defaultdict(set)
     placed = list(vms)
     for row in sorted(range(len(vms)), key=sizes.__getitem__, reverse=True):
         vm, size_gib = vms[row], sizes[row]
-        of_similar = used[_similarity(vm, size_gib)]
+        volumes_of_similar_vms = volumes_by_similarity[_similarity(vm, size_gib)]
         if vm.count == 1:
-            chosen = [_choose_volume(loads, limit_gib - size_gib, of_similar)]
+            volume_names = [_choose_volume(loads, limit_gib - size_gib, volumes_of_similar_vms)]
         else:
-            chosen = _choose_volumes(loads, vm.count, size_gib, share_gib, limit_gib)
-        of_similar.update(chosen)
-        each, rest = divmod(vm.count, len(chosen))
-        for turn, name in enumerate(chosen):
-            loads[name] += (each + (turn < rest)) * size_gib
-        first, *more = chosen
-        placed[row] = at_place(vm, ((first,) * len(vm.disks), tuple(more) if vm.disks else ()))
+            volume_names = _choose_volumes(loads, vm.count, size_gib, share_gib, limit_gib)
+        volumes_of_similar_vms.update(volume_names)
+        vms_per_volume, remainder = divmod(vm.count, len(volume_names))
+        for turn, name in enumerate(volume_names):
+            loads[name] += (vms_per_volume + (turn < remainder)) * size_gib
+        first, *more_volumes = volume_names
+        placed[row] = at_place(
+            vm, ((first,) * len(vm.disks), tuple(more_volumes) if vm.disks else ())
+        )
     return tuple(placed)
 
 
 def at_place(vm: Vm, place: VmVolumes) -> Vm:
-    volumes, more = place
-    disks = tuple(replace(disk, volume=e) for disk, e in zip(vm.disks, volumes, strict=True))
-    return replace(vm, disks=disks, more_volumes=more)
+    volumes, more_volumes = place
+    disks = tuple(
+        replace(disk, volume=volume) for disk, volume in zip(vm.disks, volumes, strict=True)
+    )
+    return replace(vm, disks=disks, more_volumes=more_volumes)
 
 
 def _similarity(vm: Vm, size_gib: float) -> Hashable:
@@ -85,12 +89,14 @@ def _choose_volumes(
     take it further from the even load, ``share_gib``, than it already is. It may fill up to
     ``limit_gib`` if it takes only one VM, or if the VMs would otherwise all be on one volume.
     """
-    chosen = sorted(loads, key=loads.__getitem__)[:count]
-    while (load_gib := loads[chosen[-1]]) > loads[chosen[0]]:
-        each = count // len(chosen)
-        if load_gib + each * size_gib / 2 <= share_gib:
+    volume_names = sorted(loads, key=loads.__getitem__)[:count]
+    while (load_gib := loads[volume_names[-1]]) > loads[volume_names[0]]:
+        vms_per_volume = count // len(volume_names)
+        if load_gib + vms_per_volume * size_gib / 2 <= share_gib:
             break
-        if (each == 1 or len(chosen) == 2) and load_gib + each * size_gib <= limit_gib:
+        if (
+            vms_per_volume == 1 or len(volume_names) == 2
+        ) and load_gib + vms_per_volume * size_gib <= limit_gib:
             break
-        chosen.pop()
-    return chosen
+        volume_names.pop()
+    return volume_names

@@ -55,47 +55,57 @@ def volumes_needed(plan: Plan, nodes: int) -> int:
     return max(1, min(step * max(1, rounds), sum(vm.count for vm in plan.vms)))
 
 
-def volume_sizes(loads: Sizes, room: float, kept: Sizes, limit_gib: float = inf) -> Sizes:
+def volume_sizes(
+    loads: Sizes, size_factor: float, fixed_sizes: Sizes, limit_gib: float = inf
+) -> Sizes:
     """Return sizes for the ``loads``, which are round if ``limit_gib`` leaves room for that.
 
-    Volumes with similar loads get the same size, except for those whose size is in ``kept``.
+    Volumes with similar loads get the same size, except for those whose size is in ``fixed_sizes``.
     """
-    needs = _needs(loads, room)
-    rounded = {name: kept.get(name) or _round_size(e) for name, e in needs.items()}
+    needs = _needs(loads, size_factor)
+    rounded = {
+        name: fixed_sizes.get(name) or _round_size(need_gib) for name, need_gib in needs.items()
+    }
     if sum(rounded.values()) <= limit_gib:
         return rounded
-    free = {name: _round_up(e, FINE_STEP_GIB) for name, e in needs.items() if name not in kept}
-    free_gib, left_gib = sum(free.values()), limit_gib - sum(kept.values())
-    exact = {name: max(1, ceil(loads[name] * room)) for name in free}
+    free = {
+        name: _round_up(need_gib, FINE_STEP_GIB)
+        for name, need_gib in needs.items()
+        if name not in fixed_sizes
+    }
+    free_gib, left_gib = sum(free.values()), limit_gib - sum(fixed_sizes.values())
+    exact = {name: max(1, ceil(loads[name] * size_factor)) for name in free}
     # Small storage gives up equal sizes first, and then headroom. If it is too small even for
     # today's VMs, the volumes keep their sizes so that the rules report it.
     if free and sum(exact.values()) <= left_gib < free_gib:
         extra_gib = floor((left_gib - sum(exact.values())) / len(free))
         free = {name: size_gib + extra_gib for name, size_gib in exact.items()}
-    elif free and 1 / room <= (part := left_gib / free_gib) < 1:
+    elif free and 1 / size_factor <= (part := left_gib / free_gib) < 1:
         free = {name: max(1, floor(size_gib * part)) for name, size_gib in free.items()}
-    return {**kept, **free}
+    return {**fixed_sizes, **free}
 
 
-def resiliency_for(pool: Pool, loads: Sizes, room: float, kept: Sizes) -> Resiliency:
-    needs = _needs(loads, room).items()
-    return pool.resiliency(sum(kept.get(name) or _round_up(e, FINE_STEP_GIB) for name, e in needs))
+def resiliency_for(pool: Pool, loads: Sizes, size_factor: float, fixed_sizes: Sizes) -> Resiliency:
+    needs = _needs(loads, size_factor).items()
+    return pool.resiliency(
+        sum(fixed_sizes.get(name) or _round_up(need_gib, FINE_STEP_GIB) for name, need_gib in needs)
+    )
 
 
 def drives_for(plan: Plan, nodes: int) -> Drive:
     """Return the drives that each node of a new Storage Spaces Direct cluster needs."""
     loads = dict.fromkeys(map(str, range(volume_count(plan, nodes))), 0.0)
     place_vms(plan.vms, loads)
-    pool, room = Pool(nodes, plan.windows_server), volume_room(plan)
-    resiliency = resiliency_for(pool, loads, room, {})
-    sizes = volume_sizes(loads, room, {}, pool.max_volumes_gib(resiliency))
+    pool, size_factor = Pool(nodes, plan.windows_server), volume_room(plan)
+    resiliency = resiliency_for(pool, loads, size_factor, {})
+    sizes = volume_sizes(loads, size_factor, {}, pool.max_volumes_gib(resiliency))
     return pool.drives(resiliency, sum(sizes.values()))
 
 
-def _needs(loads: Sizes, room: float) -> Sizes:
+def _needs(loads: Sizes, size_factor: float) -> Sizes:
     share_gib = sum(loads.values()) / len(loads)
     usual_gib = max(load for load in loads.values() if load <= share_gib * SIMILAR_LOAD)
-    return {name: max(load, usual_gib) * room for name, load in loads.items()}
+    return {name: max(load, usual_gib) * size_factor for name, load in loads.items()}
 
 
 def _round_size(size_gib: float) -> int:

@@ -31,24 +31,38 @@ def is_cabled_directly(port: Nic | Hba) -> bool:
 
 def port_groups(plan: Plan, node: Node) -> list[PortGroup]:
     """Return a node's NICs that are in use, grouped by team."""
-    carried: dict[tuple[Nic, ...], tuple[set[str], set[str]]] = {}
-    for each in plan.connections_by_node[node.name.casefold()]:
-        networks, purposes = carried.setdefault(each.nics, (set(), set()))
-        networks.add(each.network.name)
-        purposes.update(each.network.purposes)
+    traffic_by_nics: dict[tuple[Nic, ...], tuple[set[str], set[str]]] = {}
+    for connection in plan.connections_by_node[node.name.casefold()]:
+        networks, purposes = traffic_by_nics.setdefault(connection.nics, (set(), set()))
+        networks.add(connection.network.name)
+        purposes.update(connection.network.purposes)
     for switch in plan.virtual_switches:
-        carried.setdefault(plan.nics_below(node, switch.name)[0], (set(), set()))[1].add("vm")
-    return [PortGroup(nics, *map(frozenset, each)) for nics, each in carried.items() if nics]
+        traffic_by_nics.setdefault(plan.nics_below(node, switch.name)[0], (set(), set()))[1].add(
+            "vm"
+        )
+    return [
+        PortGroup(nics, *map(frozenset, traffic))
+        for nics, traffic in traffic_by_nics.items()
+        if nics
+    ]
 
 
 def ethernet_switches(plan: Plan, node: Node) -> list[str]:
-    return [e.name for e in plan.switches if e.kind == "ethernet" and e.site in (None, node.site)]
+    return [
+        switch.name
+        for switch in plan.switches
+        if switch.kind == "ethernet" and switch.site in (None, node.site)
+    ]
 
 
 def switches_of(plan: Plan, network: str | None) -> list[str]:
     """Return the switches to which the nodes' NICs on a network are cabled."""
     connections = plan.connections_by_network.get((network or "").casefold(), ())
-    return list(dict.fromkeys(e.switch for each in connections for e in each.nics if e.switch))
+    return list(
+        dict.fromkeys(
+            nic.switch for connection in connections for nic in connection.nics if nic.switch
+        )
+    )
 
 
 def with_cables(
@@ -62,20 +76,23 @@ def with_cables(
     The order of priority is to spread a team, the ports of one card in it, the storage paths, and
     the paths between the nodes.
     """
-    groups, chosen = port_groups(plan, node), {nic.name: nic.switch for nic in node.nics}
+    groups, switch_by_nic = port_groups(plan, node), {nic.name: nic.switch for nic in node.nics}
     for group in groups:
         switches = list(switches_for(group))
         if group.purposes & {"cluster", "vm"} and "management" not in group.purposes:
             switches.reverse()  # management starts on the first switch
         partners = [
-            [nic for each in groups if each.purposes & kind for nic in each.nics]
+            [nic for other in groups if other.purposes & kind for nic in other.nics]
             for kind in (STORAGE, BETWEEN_NODES)
             if group.purposes & kind
         ]
-        for nic in (each for each in group.nics if each.name in loose and switches):
-            on_card = [each for each in group.nics if nic.card and each.card == nic.card]
-            ends = [[chosen[e.name] for e in each] for each in (group.nics, on_card, *partners)]
-            shared = {name: [each.count(name) for each in ends] for name in switches}
-            chosen[nic.name] = min(shared, key=shared.__getitem__)
-    nics = (replace(e, switch=chosen[e.name]) if e.name in loose else e for e in node.nics)
+        for nic in (member for member in group.nics if member.name in loose and switches):
+            on_card = [member for member in group.nics if nic.card and member.card == nic.card]
+            ends = [
+                [switch_by_nic[peer.name] for peer in peers]
+                for peers in (group.nics, on_card, *partners)
+            ]
+            shared = {name: [end.count(name) for end in ends] for name in switches}
+            switch_by_nic[nic.name] = min(shared, key=shared.__getitem__)
+    nics = (replace(e, switch=switch_by_nic[e.name]) if e.name in loose else e for e in node.nics)
     return replace(node, nics=tuple(nics))

@@ -49,8 +49,8 @@ class _Series:
     def add(self, index: int, place: Position, address: str | None) -> None:
         if address is None:
             self.missing[index] = place
-        elif (known := ip_address(address)) in self.subnet:
-            self.known[index] = int(known) - int(self.subnet.network_address)
+        elif (parsed := ip_address(address)) in self.subnet:
+            self.known[index] = int(parsed) - int(self.subnet.network_address)
 
 
 def proposed_addresses(plan: Plan, others: Sequence[Plan] = ()) -> Mapping[Position, str]:
@@ -66,7 +66,9 @@ def with_addresses(
 ) -> Plan:
     """Fill in the wanted empty address fields, avoiding the addresses of ``others`` too."""
     if others:  # The cluster comes first, or the nodes would leave no address free below them.
-        first = _propose(plan, lambda place: place[0] == "cluster" and is_wanted(place), others)
+        first = _propose(
+            plan, lambda position: position[0] == "cluster" and is_wanted(position), others
+        )
         plan = _with_values(plan, first)
     return _with_values(plan, _propose(plan, is_wanted, others))
 
@@ -74,51 +76,62 @@ def with_addresses(
 def without_new_conflicts(before: Plan, after: Plan, others: Sequence[Plan]) -> Plan:
     """Replace each address that is new in ``after`` and in use in ``others``, if one is free."""
     added = addresses_in_use(after) - addresses_in_use(before)
-    taken = {str(address) for each in others for address in added & addresses_in_use(each)}
-    if not taken:
+    conflicts = {str(address) for plan in others for address in added & addresses_in_use(plan)}
+    if not conflicts:
         return after
     emptied = after
     for pattern in ENDS:
         emptied = map_parts(
-            emptied, pattern, lambda _, e: replace(e, address=None) if e.address in taken else e
+            emptied,
+            pattern,
+            lambda _, endpoint: (
+                replace(endpoint, address=None) if endpoint.address in conflicts else endpoint
+            ),
         )
-    return _with_values(after, _propose(emptied, lambda at: part_at(after, at) in taken, others))
+    return _with_values(
+        after, _propose(emptied, lambda at: part_at(after, at) in conflicts, others)
+    )
 
 
 def _with_values(plan: Plan, addresses: Mapping[Position, str]) -> Plan:
-    for place, address in addresses.items():
-        plan = replace_at(plan, place, address)
+    for position, address in addresses.items():
+        plan = replace_at(plan, position, address)
     return plan
 
 
 def _propose(
     plan: Plan, is_wanted: Callable[[Position], bool], clusters: Sequence[Plan]
 ) -> dict[Position, str]:
-    found: dict[Position, str] = {}
+    proposals: dict[Position, str] = {}
     free: dict[Subnet, tuple[AddressRange, ...]] = {}
-    taken = {int(address) for each in clusters for address in addresses_in_use(each)}
-    for alike in _kinds(plan):
-        for series in alike:
+    used_addresses = {int(address) for cluster in clusters for address in addresses_in_use(cluster)}
+    for family in _kinds(plan):
+        for series in family:
             others = [
-                each.known for each in alike if each is not series and (series.known or each.leads)
+                other.known
+                for other in family
+                if other is not series and (series.known or other.leads)
             ]
-            for index, place in series.missing.items():
-                if not is_wanted(place):
+            for index, position in series.missing.items():
+                if not is_wanted(position):
                     continue
                 if series.subnet not in free:
                     free[series.subnet] = free_ranges(plan, series.subnet)
-                wanted = _predict_offset(index, series, others)
-                address = _next_free(series.subnet, wanted, free[series.subnet], taken)
+                offset = _predict_offset(index, series, others)
+                address = _next_free(series.subnet, offset, free[series.subnet], used_addresses)
                 if address is not None:
-                    found[place] = str(address)
+                    proposals[position] = str(address)
                     series.known[index] = int(address) - int(series.subnet.network_address)
-    return found
+    return proposals
 
 
 @once_per_plan
 def free_address_by_part(plan: Plan) -> Mapping[int, str]:
     """Return the suggested addresses, keyed by the ``id`` of the object that lacks one."""
-    return {id(part_at(plan, place[:-1])): text for place, text in proposed_addresses(plan).items()}
+    return {
+        id(part_at(plan, position[:-1])): text
+        for position, text in proposed_addresses(plan).items()
+    }
 
 
 def _kinds(plan: Plan) -> Iterator[list[_Series]]:
@@ -145,22 +158,24 @@ def _subnets(plan: Plan) -> dict[str, Subnet]:
 def _hosts(plan: Plan) -> Iterator[_Series]:
     """Yield a series of host addresses per network, plus one for each additional adapter."""
     subnets = _subnets(plan)
-    found: dict[tuple[str, int], _Series] = {}
+    series_by_adapter: dict[tuple[str, int], _Series] = {}
     for index, node in enumerate(plan.nodes):
-        seen = Counter[str]()
+        adapter_counts = Counter[str]()
         lists: tuple[tuple[str, Iterable[Interface | Hba]], ...] = (
             ("interfaces", node.interfaces),
             ("hbas", node.hbas),
         )
-        for name, members in lists:
-            for number, member in enumerate(members):
-                network = (member.network or "").casefold()
+        for list_field, adapters in lists:
+            for number, adapter in enumerate(adapters):
+                network = (adapter.network or "").casefold()
                 if network in subnets:
-                    key = network, seen[network]
-                    seen[network] += 1
-                    series = found.setdefault(key, _Series(subnets[network], NODES_AT))
-                    series.add(index, ("nodes", index, name, number, "address"), member.address)
-    yield from found.values()
+                    key = network, adapter_counts[network]
+                    adapter_counts[network] += 1
+                    series = series_by_adapter.setdefault(key, _Series(subnets[network], NODES_AT))
+                    series.add(
+                        index, ("nodes", index, list_field, number, "address"), adapter.address
+                    )
+    yield from series_by_adapter.values()
 
 
 def _controllers(plan: Plan) -> Iterator[_Series]:
@@ -168,12 +183,16 @@ def _controllers(plan: Plan) -> Iterator[_Series]:
 
     The first BMC address in the plan determines the subnet.
     """
-    known = next((node.management_address for node in plan.nodes if node.management_address), None)
-    if known is None:
+    first_address = next(
+        (node.management_address for node in plan.nodes if node.management_address), None
+    )
+    if first_address is None:
         return
-    address = ip_address(known)
-    around = ip_network((known, BMC_PREFIX[address.version]), strict=False)
-    subnet = next((each for each in _subnets(plan).values() if address in each), around)
+    address = ip_address(first_address)
+    around = ip_network((first_address, BMC_PREFIX[address.version]), strict=False)
+    subnet = next(
+        (candidate for candidate in _subnets(plan).values() if address in candidate), around
+    )
     series = _Series(subnet, NODES_AT, leads=False)
     for index, node in enumerate(plan.nodes):
         series.add(index, ("nodes", index, "management_address"), node.management_address)
@@ -183,18 +202,18 @@ def _controllers(plan: Plan) -> Iterator[_Series]:
 def _ports(plan: Plan) -> Iterator[_Series]:
     """Yield a series of array and file server port addresses for each network."""
     start = max(STORAGE_AT, NODES_AT + len(plan.nodes))
-    found = {name: _Series(subnet, start) for name, subnet in _subnets(plan).items()}
-    seen = Counter[str]()
-    for number, array in enumerate(plan.storage.arrays):
+    series_by_network = {name: _Series(subnet, start) for name, subnet in _subnets(plan).items()}
+    port_counts = Counter[str]()
+    for array_index, array in enumerate(plan.storage.arrays):
         is_unnumbered = not any(port.address for port in array.ports)
         dormant = dormant_ports(with_expected_standby(array) if is_unnumbered else array)
         for index, port in enumerate(array.ports):
             network = (port.network or "").casefold()
-            if network in found and port not in dormant:
-                place = ("storage", "arrays", number, "ports", index, "address")
-                found[network].add(seen[network], place, port.address)
-                seen[network] += 1
-    yield from found.values()
+            if network in series_by_network and port not in dormant:
+                position = ("storage", "arrays", array_index, "ports", index, "address")
+                series_by_network[network].add(port_counts[network], position, port.address)
+                port_counts[network] += 1
+    yield from series_by_network.values()
 
 
 def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
@@ -209,7 +228,9 @@ def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
         subnet = subnets.get(entry.network.casefold())
         if subnet is not None:
             nodes = [
-                min(each.known.values()) for each in hosts if each.subnet == subnet and each.known
+                min(series.known.values())
+                for series in hosts
+                if series.subnet == subnet and series.known
             ]
             series = _Series(subnet, min(nodes, default=CLUSTER_AT + 1) - 1)
             series.add(0, ("cluster", "addresses", index, "address"), entry.address)
@@ -222,17 +243,20 @@ def _predict_offset(index: int, series: _Series, others: Iterable[Offsets]) -> i
     ``others`` holds the host numbers in related sequences, such as the same nodes on other
     networks, whose pattern is tried first. The predicted address may already be in use.
     """
-    known, size = series.known, series.subnet.num_addresses
+    offsets, size = series.known, series.subnet.num_addresses
     for other in others:
-        shifts = {known[each] - other[each] for each in known.keys() & other.keys()}
-        if index in other and (len(shifts) == 1 or not known):
+        shifts = {
+            offsets[shared_index] - other[shared_index]
+            for shared_index in offsets.keys() & other.keys()
+        }
+        if index in other and (len(shifts) == 1 or not offsets):
             offset = other[index] + (shifts.pop() if shifts else 0)
             if 0 < offset < size:
                 return offset
-    before = [each for each in known if each < index]
-    if known:
-        nearest = max(before) if before else min(known)
-        return known[nearest] + _step(known) * (index - nearest)
+    before = [known_index for known_index in offsets if known_index < index]
+    if offsets:
+        nearest = max(before) if before else min(offsets)
+        return offsets[nearest] + _step(offsets) * (index - nearest)
     return index + (series.start if size >= SMALL else ROUTER_AT + 1)
 
 
@@ -243,26 +267,26 @@ def _step(known: Offsets) -> int:
     """
     pairs = list(pairwise(sorted(known)))
     steps = {divmod(known[after] - known[before], after - before) for before, after in pairs}
-    step, rest = steps.pop() if len(steps) == 1 else (1, 0)
-    is_pattern = step > 0 and not rest and (len(pairs) > 1 or step % ROUND_STEP == 0)
+    step, remainder = steps.pop() if len(steps) == 1 else (1, 0)
+    is_pattern = step > 0 and not remainder and (len(pairs) > 1 or step % ROUND_STEP == 0)
     return step if is_pattern else 1
 
 
 def _next_free(
-    subnet: Subnet, wanted: int, free: Iterable[AddressRange], taken: set[int]
+    subnet: Subnet, offset: int, free: Iterable[AddressRange], used_addresses: set[int]
 ) -> Address | None:
-    """Return the first free address from host number ``wanted`` on, and add it to ``taken``.
+    """Return the first free address from host number ``offset`` on, and mark it as used.
 
     The search wraps around to the start of the subnet, but leaves the first address free for a
     router. Return None if no address is free.
     """
     first_usable = int(subnet.network_address) + ROUTER_AT + 1
-    for lowest in (int(subnet.network_address) + wanted, first_usable):
-        for each in free:
-            address = max(lowest, first_usable, int(each.first))
-            while address in taken:
+    for lowest in (int(subnet.network_address) + offset, first_usable):
+        for address_range in free:
+            address = max(lowest, first_usable, int(address_range.first))
+            while address in used_addresses:
                 address += 1
-            if address <= int(each.last):
-                taken.add(address)
-                return type(each.first)(address)
+            if address <= int(address_range.last):
+                used_addresses.add(address)
+                return type(address_range.first)(address)
     return None

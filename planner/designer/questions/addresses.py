@@ -45,7 +45,9 @@ def dns_servers(plan: Plan) -> tuple[str, ...]:
 def with_dns_servers(plan: Plan, answers: Answers) -> Plan:
     """Return the plan with new DNS servers wherever it lists the domain's."""
     old, new = dns_servers(plan), answers.dns_servers
-    plan = map_parts(plan, "networks/*/dns_servers", lambda _, e: new if e == old != () else e)
+    plan = map_parts(
+        plan, "networks/*/dns_servers", lambda _, servers: new if servers == old != () else servers
+    )
     return replace(plan, directory=replace(plan.directory, dns_servers=new))
 
 
@@ -56,22 +58,24 @@ def with_lan_subnet(plan: Plan, answers: Answers) -> Plan:
 def _with_subnet(plan: Plan, network: Network, subnet: str) -> Plan:
     """Move a network with its entered addresses. The designer replaces those that do not fit."""
     old, new = ip_network(network.subnet or subnet), ip_network(subnet)
-    ends = (each for pattern in (*ENDS, "nodes/*/hbas/*") for each in parts_at(plan, pattern))
-    places = {(*at, "address") for at, end in ends if end.network == network.name}
+    ends = (part for pattern in (*ENDS, "nodes/*/hbas/*") for part in parts_at(plan, pattern))
+    places = {(*value_path, "address") for value_path, end in ends if end.network == network.name}
     places.add(("networks", network.name, "gateway"))
     unfit = []
 
-    def moved(at: Names, address: str | None) -> str | None:
-        is_entered = at in places and not is_assumed(plan, *at)
+    def moved(value_path: Names, address: str | None) -> str | None:
+        is_entered = value_path in places and not is_assumed(plan, *value_path)
         if not (is_entered and address and is_host(address, old)) or is_host(address, new):
             return address
         if (number := int(ip_address(address)) - int(old.network_address)) < new.num_addresses - 1:
             return str(new[number])
-        unfit.append((pattern_of(Plan, at), path(*at)))
+        unfit.append((pattern_of(Plan, value_path), path(*value_path)))
         return address
 
     changed = map_parts(
-        plan, "networks/*", lambda _, e: replace(e, subnet=subnet) if e is network else e
+        plan,
+        "networks/*",
+        lambda _, other: replace(other, subnet=subnet) if other is network else other,
     )
     for field in {pattern_of(Plan, names) for names in places}:
         changed = map_parts(changed, field, moved)
@@ -106,17 +110,25 @@ def _host_address(text: str, subnet: str, answer: str, part: tuple[str, str] | N
 
 
 def numberings(plan: Plan) -> tuple[Numbering, ...]:
-    used = (e for e in plan.networks if plan.connections_by_network[e.name.casefold()])
-    return tuple(_numbering(plan, each) for each in used)
+    connected = (
+        network for network in plan.networks if plan.connections_by_network[network.name.casefold()]
+    )
+    return tuple(_numbering(plan, network) for network in connected)
 
 
 def _numbering(plan: Plan, network: Network) -> Numbering:
-    at, address = _first_address(plan, network)
+    value_path, address = _first_address(plan, network)
     keys = () if network is lan_of(plan) else ("vlan", "subnet")
     entered = {
-        e: getattr(network, e) for e in keys if not is_assumed(plan, "networks", network.name, e)
+        key: getattr(network, key)
+        for key in keys
+        if not is_assumed(plan, "networks", network.name, key)
     }
-    first = shortened(address, network.subnet) if address and not is_assumed(plan, *at) else None
+    first = (
+        shortened(address, network.subnet)
+        if address and not is_assumed(plan, *value_path)
+        else None
+    )
     return Numbering(network.name, first_address=first, **entered)
 
 
@@ -138,27 +150,31 @@ def _first_address(plan: Plan, network: Network) -> tuple[Names, str | None]:
 
 
 def with_numberings(plan: Plan, answers: Answers) -> Plan:
-    for network, was, now in _rows(plan, answers):
-        if now.vlan != was.vlan:
+    for network, old_numbering, now in _rows(plan, answers):
+        if now.vlan != old_numbering.vlan:
             if message := vlan_fault(now.vlan):
                 raise AnswersError("networks", message, (now.name, "vlan"))
             plan = with_entered(plan, {("networks", network, "vlan"): now.vlan})
-        if now.subnet != was.subnet:
+        if now.subnet != old_numbering.subnet:
             plan = _with_entered_subnet(plan, plan.network_by_name[network.casefold()], now)
-        if now.first_address != was.first_address:
+        if now.first_address != old_numbering.first_address:
             plan = _with_first_address(plan, plan.network_by_name[network.casefold()], now)
     return plan
 
 
 def _with_entered_subnet(plan: Plan, network: Network, entered: Numbering) -> Plan:
-    at = ("networks", network.name, "subnet")
+    value_path = ("networks", network.name, "subnet")
     if not entered.subnet:
-        return with_entered(plan, {at: None})
-    ends = sum(e.network == network.name for each in ENDS for _, e in parts_at(plan, each))
+        return with_entered(plan, {value_path: None})
+    ends = sum(
+        endpoint.network == network.name
+        for pattern in ENDS
+        for _, endpoint in parts_at(plan, pattern)
+    )
     if message := subnet_fault(entered.subnet, ends):
         raise AnswersError("networks", message, (entered.name, "subnet"))
     subnet = normalize_subnet(entered.subnet)
-    return with_entered(_with_subnet(plan, network, subnet), {at: subnet})
+    return with_entered(_with_subnet(plan, network, subnet), {value_path: subnet})
 
 
 def _with_first_address(plan: Plan, network: Network, entered: Numbering) -> Plan:
@@ -170,26 +186,31 @@ def _with_first_address(plan: Plan, network: Network, entered: Numbering) -> Pla
     first = ip_address(_host_address(entered.first_address, subnet, "networks", part))
     # A node's second port on the network follows the first ports of all nodes.
     series = (
-        _host_address(str(first + n), subnet, "networks", part) for n in count(0, len(plan.nodes))
+        _host_address(str(first + offset), subnet, "networks", part)
+        for offset in count(0, len(plan.nodes))
     )
     plan = with_entered(plan, {place: str(first)})
     return map_parts(
-        plan, pattern_of(Plan, place), lambda at, old: next(series) if at == place else old
+        plan,
+        pattern_of(Plan, place),
+        lambda value_path, old: next(series) if value_path == place else old,
     )
 
 
 def _rows(plan: Plan, answers: Answers) -> list[tuple[str, Numbering, Numbering]]:
     """Return each answered network's name, with its present numbering and the new one."""
     present = numberings(plan)
-    known = {name_key(e.name): e for e in present} | {e.name: e for e in present}
+    by_name = {name_key(numbering.name): numbering for numbering in present} | {
+        numbering.name: numbering for numbering in present
+    }
     rows = []
-    for each in answers.networks:
-        if was := known.get(each.name) or known.get(name_key(each.name)):
-            rows.append((was.name, was, each))
-        elif each != Numbering(each.name):
-            names = and_list([e.name for e in present])
-            message = f"This design has no network “{each.name}”. Its networks are {names}."
-            raise AnswersError("networks", message, (each.name, "subnet"))
+    for network in answers.networks:
+        if old_numbering := by_name.get(network.name) or by_name.get(name_key(network.name)):
+            rows.append((old_numbering.name, old_numbering, network))
+        elif network != Numbering(network.name):
+            names = and_list([numbering.name for numbering in present])
+            message = f"This design has no network “{network.name}”. Its networks are {names}."
+            raise AnswersError("networks", message, (network.name, "subnet"))
     return rows
 
 
@@ -200,7 +221,9 @@ def name_key(name: str) -> str:
 
 def _vm_network(plan: Plan) -> Network | None:
     """Return the network that VMs are on by default, unless they share it with the hosts."""
-    return next((e for e in plan.networks_for("vm")[:1] if e.purposes == ("vm",)), None)
+    return next(
+        (network for network in plan.networks_for("vm")[:1] if network.purposes == ("vm",)), None
+    )
 
 
 def vm_vlan(plan: Plan) -> int | None:
@@ -212,25 +235,27 @@ def vm_vlan(plan: Plan) -> int | None:
 
 def with_vm_vlan(plan: Plan, answers: Answers) -> Plan:
     """Give the VMs a network of their own, or put them back on the LAN."""
-    lan, own = lan_of(plan), _vm_network(plan)
+    lan, vm_network = lan_of(plan), _vm_network(plan)
     if lan is None or answers.vm_vlan == vm_vlan(plan):
         return plan
     is_shared = any(
-        e.virtual_switch in plan.virtual_switches[:1]
-        for e in plan.connections_by_network[lan.name.casefold()]
+        connection.virtual_switch in plan.virtual_switches[:1]
+        for connection in plan.connections_by_network[lan.name.casefold()]
     )
     vlan = lan.vlan if answers.vm_vlan is None else answers.vm_vlan
-    name = own.name if own else free_name(VM_NETWORK, plan.network_by_name)
-    for_hosts: Any = tuple(each for each in lan.purposes if each != "vm")
+    name = vm_network.name if vm_network else free_name(VM_NETWORK, plan.network_by_name)
+    for_hosts: Any = tuple(purpose for purpose in lan.purposes if purpose != "vm")
     if answers.vm_vlan is None and is_shared:
         first = [replace(lan, purposes=(*for_hosts, "vm"))]
     else:
         first = [
             replace(lan, purposes=for_hosts),
-            replace(own or Network(name=name, purposes=("vm",)), vlan=vlan),
+            replace(vm_network or Network(name=name, purposes=("vm",)), vlan=vlan),
         ]
-    new = with_networks(plan, [*first, *(e for e in plan.networks if e not in (lan, own))])
-    at, former = ("networks", name, "vlan"), (own or lan).vlan
-    new = assume(assume_changes(plan, new), {pattern_of(Plan, at): [path(*at)]})
+    new = with_networks(
+        plan, [*first, *(network for network in plan.networks if network not in (lan, vm_network))]
+    )
+    value_path, former = ("networks", name, "vlan"), (vm_network or lan).vlan
+    new = assume(assume_changes(plan, new), {pattern_of(Plan, value_path): [path(*value_path)]})
     new = map_parts(new, "vms/*/nics/*/vlan", lambda _, old: vlan if old == former else old)
-    return new if answers.vm_vlan is None else with_entered(new, {at: vlan})
+    return new if answers.vm_vlan is None else with_entered(new, {value_path: vlan})

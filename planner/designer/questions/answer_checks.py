@@ -38,7 +38,7 @@ def _unless(is_valid: object, message: str) -> str | None:
 
 
 def _are_positive(*numbers: float | None) -> bool:
-    return all(each is None or (isfinite(each) and each > 0) for each in numbers)
+    return all(number is None or (isfinite(number) and number > 0) for number in numbers)
 
 
 def client(_: Plan, answers: Answers) -> str | None:
@@ -60,14 +60,16 @@ def edition(plan: Plan, answers: Answers) -> str | None:
 def vms(_: Plan, answers: Answers) -> str | None:
     if not answers.vms:
         return "Enter at least one VM."
-    names = Counter(each.name.casefold() for each in answers.vms if each.name)
-    if twice := next((name for name, count in names.items() if count > 1), None):
-        return f"More than one row is named “{twice}”. Give each row a unique name."
+    names = Counter(vm.name.casefold() for vm in answers.vms if vm.name)
+    if duplicate := next((name for name, count in names.items() if count > 1), None):
+        return f"More than one row is named “{duplicate}”. Give each row a unique name."
     for row, vm in enumerate(answers.vms, 1):
         sizes = [("quantity", vm.count), ("vCPU count", vm.vcpus), ("memory size", vm.memory_gib)]
-        for what, value in (*sizes, *(("disk size", disk.size_gib) for disk in vm.disks)):
+        for label, value in (*sizes, *(("disk size", disk.size_gib) for disk in vm.disks)):
             if not _are_positive(value):
-                return f"Enter a number greater than 0 as the {what} for {vm.name or f'row {row}'}."
+                return (
+                    f"Enter a number greater than 0 as the {label} for {vm.name or f'row {row}'}."
+                )
     message = (
         "None of the VMs in the inventory file have both a vCPU count and a memory size. "
         "Select a file that includes both values."
@@ -88,9 +90,9 @@ def failures(plan: Plan, answers: Answers, nodes: int = 0) -> str | None:
 
 
 def nodes(plan: Plan, answers: Answers) -> str | None:
-    most = max_cluster_nodes(with_value(plan, "storage/type", answers.storage))
-    if not 2 <= answers.nodes <= most:
-        return f"Enter a number of nodes from 2 to {most}."
+    max_nodes = max_cluster_nodes(with_value(plan, "storage/type", answers.storage))
+    if not 2 <= answers.nodes <= max_nodes:
+        return f"Enter a number of nodes from 2 to {max_nodes}."
     if message := failures(plan, answers, answers.nodes):
         raise AnswersError("failures", message)
     return None
@@ -167,8 +169,8 @@ def single_subnet(_: Plan, answers: Answers) -> str | None:
 
 def drives(_: Plan, answers: Answers) -> str | None:
     is_valid = all(
-        isfinite(each) and each >= 1
-        for each in (*(answers.drives or ()), *(answers.cache or ())[:2])
+        isfinite(number) and number >= 1
+        for number in (*(answers.drives or ()), *(answers.cache or ())[:2])
     )
     return _unless(is_valid, "Enter the number of drives per node and the size of each.")
 
@@ -183,9 +185,9 @@ def nics(_: Plan, answers: Answers) -> str | None:
 def cards(_: Plan, answers: Answers) -> str | None:
     if not answers.cards:
         return None
-    if not all(_are_positive(each.ports) and isfinite(each.speed_gbps) for each in answers.cards):
+    if not all(_are_positive(card.ports) and isfinite(card.speed_gbps) for card in answers.cards):
         return "Enter each card's number of ports, and their speed in Gbit/s."
-    ports = sum(each.ports for each in answers.cards)
+    ports = sum(card.ports for card in answers.cards)
     return _unless(
         ports <= MAX_NICS, f"The cards have {ports} ports. Enter up to {MAX_NICS} per node."
     )
@@ -209,13 +211,15 @@ def vlan_fault(number: int | None) -> str | None:
 
 def subnet_fault(text: str, needed: int, others: Iterable[Plan] = ()) -> str | None:
     try:
-        found = ip_network(normalize_subnet(text))
+        network = ip_network(normalize_subnet(text))
     except ValueError as error:
         return f"{text} {error}."
-    used = {each for other in others for each in addresses_in_use(other) if each in found}
-    needed -= bool(used)  # The gateway is among them.
-    message = f"{found} is too small. Enter a subnet with at least {needed} free addresses."
-    return _unless(found.num_addresses - 2 - len(used) >= needed, message)
+    used_addresses = {
+        address for other in others for address in addresses_in_use(other) if address in network
+    }
+    needed -= bool(used_addresses)  # The gateway is among them.
+    message = f"{network} is too small. Enter a subnet with at least {needed} free addresses."
+    return _unless(network.num_addresses - 2 - len(used_addresses) >= needed, message)
 
 
 def subnet(plan: Plan, answers: Answers) -> str | None:

@@ -17,11 +17,13 @@ from planner.schema.fields import Version, normalize_line
 from planner.sizing.plan_limits import limit_fault
 from planner.sizing.vms import count_powered_off, running_vms
 
-KEYS = {each.key: each.parse for each in QUESTIONS.values() if each.parse}
-SHAPES = {each.key: each.shape for each in QUESTIONS.values() if each.parse}
+KEYS = {question.key: question.parse for question in QUESTIONS.values() if question.parse}
+SHAPES = {question.key: question.shape for question in QUESTIONS.values() if question.parse}
 ADDITIVE = {"networks", "warnings"}  # Several keys contribute to these.
 ALTERNATIVES = (("server", "servers"), ("nics", "cards"), ("layout", "ports"))
-ANSWERS = {name: each.key for name, each in QUESTIONS.items() if each.key}  # for error messages
+ANSWERS = {
+    name: question.key for name, question in QUESTIONS.items() if question.key
+}  # for error messages
 
 
 def read_answers(
@@ -41,56 +43,66 @@ def read_answers(
             "", 'The file must contain a JSON object, such as {"client": "Fabrikam", …}.'
         )
     if unknown := next((key for key in data if key not in KEYS), None):
-        known = ", ".join(KEYS)
-        raise AnswersError(str(unknown), f"This key is not recognized. The valid keys are {known}.")
+        valid_keys = ", ".join(KEYS)
+        raise AnswersError(
+            str(unknown), f"This key is not recognized. The valid keys are {valid_keys}."
+        )
     values = {key: value for key in KEYS if (value := _value(data.get(key), key))}
     for short, detailed in ALTERNATIVES:
         if short in values and detailed in values:
             raise AnswersError(detailed, f"This answer replaces “{short}”. Remove one of them.")
-    given: dict[str, Any] = {}
+    answers: dict[str, Any] = {}
     for key, value in values.items():
         if key == "vms" and value.startswith("file:") and folder is not None:
             file, version = (
                 folder / value.removeprefix("file:").strip(),
-                default_answers(**given).windows_server,
+                default_answers(**answers).windows_server,
             )
-            given |= _read_vm_export(file, version, [] if reports is None else reports)
+            answers |= _read_vm_export(file, version, [] if reports is None else reports)
         else:
-            given = _merged(given, KEYS[key](value), key)
-    return default_answers(**_completed(given))
+            answers = _merged(answers, KEYS[key](value), key)
+    return default_answers(**_completed(answers))
 
 
 def answer_warnings(answers: Answers, plan: Plan) -> list[str]:
     """Return what the wizard would have refused in an answer file, given the resulting plan."""
-    beyond = limit_fault(None, plan)
-    return [*map(str, answers.warnings), *([f"vms: {beyond}"] if beyond else [])]
+    fault = limit_fault(None, plan)
+    return [*map(str, answers.warnings), *([f"vms: {fault}"] if fault else [])]
 
 
-def _completed(given: dict[str, Any]) -> dict[str, Any]:
+def _completed(answers: dict[str, Any]) -> dict[str, Any]:
     """Add what one answer implies about another."""
-    if len(given.get("node_names", ())) > 1:
-        given.setdefault("nodes", len(given["node_names"]))
-    if given.get("switches") == 4:  # With Fibre Channel, the pair for storage are the fabrics.
-        given.setdefault("fabrics", 2)
-    if given.get("storage") == POOL and "owns_storage" in given and "owns_servers" not in given:
+    if len(answers.get("node_names", ())) > 1:
+        answers.setdefault("nodes", len(answers["node_names"]))
+    if answers.get("switches") == 4:  # With Fibre Channel, the pair for storage are the fabrics.
+        answers.setdefault("fabrics", 2)
+    if (
+        answers.get("storage") == POOL
+        and "owns_storage" in answers
+        and "owns_servers" not in answers
+    ):
         message = (
             "Storage Spaces Direct uses the servers' own drives. Add “servers”, or remove "
             "“storage”."
         )
         raise AnswersError("owned", message)
-    return given
+    return answers
 
 
-def _merged(given: Mapping[str, Any], more: Mapping[str, Any], key: str) -> dict[str, Any]:
+def _merged(answers: Mapping[str, Any], more: Mapping[str, Any], key: str) -> dict[str, Any]:
     """Add the answers in one more key, which must agree with the earlier ones."""
-    for name in sorted(given.keys() & more.keys() - ADDITIVE):
-        if given[name] != more[name]:
+    for name in sorted(answers.keys() & more.keys() - ADDITIVE):
+        if answers[name] != more[name]:
             message = (
-                f"This answer gives {more[name]}, but “{ANSWERS[name]}” gives {given[name]}. "
+                f"This answer gives {more[name]}, but “{ANSWERS[name]}” gives {answers[name]}. "
                 "Correct one of them."
             )
             raise AnswersError(key, message)
-    return {**given, **more, **{e: given.get(e, ()) + more.get(e, ()) for e in ADDITIVE}}
+    return {
+        **answers,
+        **more,
+        **{name: answers.get(name, ()) + more.get(name, ()) for name in ADDITIVE},
+    }
 
 
 def _value(value: Any, key: str) -> Any:
@@ -98,12 +110,13 @@ def _value(value: Any, key: str) -> Any:
     if SHAPES[key] is str or value in (None, ""):
         return _text(value, key)
     if SHAPES[key] is list:
-        return [_line(each, key) for each in (value if isinstance(value, list) else [value])]
+        return [_line(line, key) for line in (value if isinstance(value, list) else [value])]
     if not isinstance(value, dict):
         raise AnswersError(key, 'The value must be an object in the format {"name": "text"}.')
-    lists = {name: each if isinstance(each, list) else [each] for name, each in value.items()}
+    lists = {name: texts if isinstance(texts, list) else [texts] for name, texts in value.items()}
     return {
-        _line(name, key): ", ".join(_line(e, key) for e in each) for name, each in lists.items()
+        _line(name, key): ", ".join(_line(text, key) for text in texts)
+        for name, texts in lists.items()
     }
 
 

@@ -63,8 +63,8 @@ def domain(text: str) -> dict[str, Any]:
     domain, *dns_servers = re.split(r"(?:[\s,;]+|^(?=dns\s))(?:dns\s+)?", text.lower())
     reader = ValueReader("domain")
     reader.check(read_domain, domain)
-    for each in dns_servers:
-        reader.check(read_dns_server, each)
+    for server in dns_servers:
+        reader.check(read_dns_server, server)
     return reader.answers(dns_servers=tuple(dns_servers)) | ({"domain": domain} if domain else {})
 
 
@@ -101,7 +101,7 @@ def one_of(key: str, *choices: str) -> Callable[[str], dict[str, str]]:
 
 def owned(texts: Sequence[str]) -> dict[str, bool]:
     parse = one_of("owned", "servers", "storage", "switches")
-    words = (e for text in texts for e in re.findall(r"[^\s,;]+", text) if e != "and")
+    words = (word for text in texts for word in re.findall(r"[^\s,;]+", text) if word != "and")
     return {f"owns_{parse(word)['owned']}": True for word in words}
 
 
@@ -185,14 +185,14 @@ def _processor_counts(text: str, reader: ValueReader) -> tuple[dict[str, int], s
         message = f"“{text}” is ambiguous. Use the format “2 x Intel Xeon Gold 6526Y (16 cores)”."
         raise AnswersError("server", message)
     times = TIMES.match(text)
-    rest, counts = text[times.end() if times else 0 :], {}
+    remainder, counts = text[times.end() if times else 0 :], {}
     if times:
         counts["sockets"] = NUMBERS.get(times[1].lower()) or reader.count(
             quantities.SOCKETS, times[1]
         )
-    if each := EACH.search(rest):
-        counts["cores_per_socket"] = reader.count(quantities.CORES, each[1])
-    return counts, EACH.sub("", rest).strip()
+    if cores_match := EACH.search(remainder):
+        counts["cores_per_socket"] = reader.count(quantities.CORES, cores_match[1])
+    return counts, EACH.sub("", remainder).strip()
 
 
 def vms(text: str) -> dict[str, Any]:
@@ -226,7 +226,7 @@ def vms(text: str) -> dict[str, Any]:
 def certification(text: str) -> dict[str, Any]:
     """Parse models and their Windows Server Catalog results, such as "NIC E810 not certified"."""
     lookups, checked_on = [], None
-    for part in filter(None, (" ".join(each.split()) for each in re.split(r"[,;]", text))):
+    for part in filter(None, (" ".join(phrase.split()) for phrase in re.split(r"[,;]", text))):
         if day := CHECKED_ON.fullmatch(part):
             checked_on = _normalized(normalize_date, day[1], "certification", f"“{day[1]}”")
         elif lookup := LOOKUP.fullmatch(part):

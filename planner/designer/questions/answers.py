@@ -51,10 +51,10 @@ def _owned(pattern: str, **declaration: Any) -> Any:
 
     The answer applies to the devices that the plan has at the time. Those added later are new.
     """
-    at = f"{pattern}/owned"
+    owned_pattern = f"{pattern}/owned"
     return question(
-        at,
-        read=lambda plan: any(e for _, e in parts_at(plan, at)) or None,
+        owned_pattern,
+        read=lambda plan: any(is_owned for _, is_owned in parts_at(plan, owned_pattern)) or None,
         key="owned",
         **declaration,
     )
@@ -445,11 +445,13 @@ class Answers:
 
 
 QUESTIONS: Mapping[str, Question] = {
-    e.name: e.metadata["question"] for e in fields(Answers) if e.metadata
+    answer.name: answer.metadata["question"] for answer in fields(Answers) if answer.metadata
 }
 EMPTY = Answers()
 
 
 def default_answers(**given: Any) -> Answers:
     """Return the ``given`` answers. Every other question gets its default when it is written."""
-    return EMPTY.handed_back(*(name for name, e in QUESTIONS.items() if e.usual)).given(**given)
+    return EMPTY.handed_back(
+        *(name for name, declaration in QUESTIONS.items() if declaration.usual)
+    ).given(**given)

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
 
 FACTS = ("card", "speed_gbps", "rdma")  # the fields of a NIC that a card gives
-FIELDS = [f"nodes/*/nics/*/{each}" for each in FACTS]
+FIELDS = [f"nodes/*/nics/*/{fact}" for fact in FACTS]
 OF_MODEL = ("model", "certification", "driver", "firmware", "sr_iov", "slot", "mtu", "owned")
 
 
@@ -48,8 +48,10 @@ def _nics_by_card(plan: Plan) -> list[list[Nic]]:
 
 def cards(plan: Plan) -> tuple[Card, ...]:
     def card(nics: Sequence[Nic]) -> Card:
-        places = [("nodes", node.name, "nics", e.name) for node in plan.nodes for e in nics]
-        suggested = (e for e in FACTS if any(is_assumed(plan, *at, e) for at in places))
+        places = [("nodes", node.name, "nics", nic.name) for node in plan.nodes for nic in nics]
+        suggested = (
+            fact for fact in FACTS if any(is_assumed(plan, *names, fact) for names in places)
+        )
         return Card(nics[0].card or "", len(nics), *nic_kind(nics[0]), frozenset(suggested))
 
     return tuple(map(card, _nics_by_card(plan)))
@@ -57,35 +59,39 @@ def cards(plan: Plan) -> tuple[Card, ...]:
 
 def added_card(present: Sequence[Card], ports: int) -> Card:
     """Return one more card, whose ports are like those of the last."""
-    name = next_name(f"Card {len(present)}", (each.name for each in present))
+    name = next_name(f"Card {len(present)}", (card.name for card in present))
     return Card(name, ports, present[-1].speed_gbps, present[-1].rdma)
 
 
-def _present_nics(plan: Plan, wanted: Sequence[Card]) -> list[list[Nic]]:
+def _present_nics(plan: Plan, new_cards: Sequence[Card]) -> list[list[Nic]]:
     """Return each card's present NICs. A card is known by its name, or else by its position."""
-    left, found = _nics_by_card(plan), dict[int, list[Nic]]()
+    unmatched, nics_by_row = _nics_by_card(plan), dict[int, list[Nic]]()
     for facts in (len(FACTS), 1, 0):
-        for row, card in enumerate(wanted):
-            own = (card.name, card.speed_gbps, card.rdma)[:facts]
-            like = (e for e in left if (e[0].card or "", *nic_kind(e[0]))[:facts] == own)
-            if row not in found and (nics := next(like, None)):
-                found[row] = nics
-                left.remove(nics)
-    return [found.get(row, []) for row in range(len(wanted))]
+        for row, card in enumerate(new_cards):
+            card_facts = (card.name, card.speed_gbps, card.rdma)[:facts]
+            like = (
+                group
+                for group in unmatched
+                if (group[0].card or "", *nic_kind(group[0]))[:facts] == card_facts
+            )
+            if row not in nics_by_row and (nics := next(like, None)):
+                nics_by_row[row] = nics
+                unmatched.remove(nics)
+    return [nics_by_row.get(row, []) for row in range(len(new_cards))]
 
 
-def card_ports(plan: Plan, wanted: Sequence[Card]) -> list[CardPort]:
+def card_ports(plan: Plan, new_cards: Sequence[Card]) -> list[CardPort]:
     """Name the cards' ports. They are numbered in order, unless the present names are in use."""
     node = plan.nodes[0]
-    places = [(row, number) for row, card in enumerate(wanted) for number in range(card.ports)]
+    places = [(row, number) for row, card in enumerate(new_cards) for number in range(card.ports)]
     are_in_use = any(
         getattr(nic, key) and not is_assumed(plan, "nodes", node.name, "nics", nic.name, key)
         for nic in node.nics
         for key in ("name", "switch", "switch_port", "port", "cable")
     )
-    if not are_in_use and not _has_these_cards(plan, wanted):
-        return [CardPort(f"NIC{n}", *place) for n, place in enumerate(places, 1)]
-    present, names, ports = _present_nics(plan, wanted), [nic.name for nic in node.nics], []
+    if not are_in_use and not _has_these_cards(plan, new_cards):
+        return [CardPort(f"NIC{number}", *place) for number, place in enumerate(places, 1)]
+    present, names, ports = _present_nics(plan, new_cards), [nic.name for nic in node.nics], []
     for row, number in places:
         if is_new := number >= len(present[row]):
             names.append(next_name(f"NIC{len(names)}", names))
@@ -93,27 +99,29 @@ def card_ports(plan: Plan, wanted: Sequence[Card]) -> list[CardPort]:
     return sorted(ports, key=lambda port: names.index(port.name))
 
 
-def _has_these_cards(plan: Plan, wanted: Sequence[Card]) -> bool:
+def _has_these_cards(plan: Plan, new_cards: Sequence[Card]) -> bool:
     """Return whether the cards are the plan's own, or only confirm those of a suggested layout."""
 
     def confirmed(card: Card) -> Card:
         return card._replace(suggested=frozenset())
 
     if not plan.nodes[0].interfaces:  # An answer file counts on its ports being numbered in order.
-        return tuple(wanted) == cards(plan)
-    return list(map(confirmed, wanted)) == list(map(confirmed, cards(plan)))
+        return tuple(new_cards) == cards(plan)
+    return list(map(confirmed, new_cards)) == list(map(confirmed, cards(plan)))
 
 
 def with_cards(plan: Plan, answers: Answers) -> Plan:
-    if not (wanted := answers.cards):
+    if not (new_cards := answers.cards):
         return plan
-    ports, present = card_ports(plan, wanted), _present_nics(plan, wanted)
+    ports, present = card_ports(plan, new_cards), _present_nics(plan, new_cards)
 
     def equipped(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
-        own = {nic.name: nic for nic in nics}
+        nic_by_name = {nic.name: nic for nic in nics}
         return tuple(
             _on_card(
-                own.get(name) or Nic(name=name), wanted[row], [own[e.name] for e in present[row]]
+                nic_by_name.get(name) or Nic(name=name),
+                new_cards[row],
+                [nic_by_name[nic.name] for nic in present[row]],
             )
             for name, row, _ in ports
         )
@@ -124,7 +132,7 @@ def with_cards(plan: Plan, answers: Answers) -> Plan:
         for node in plan.nodes
         for port in ports
         for key in FACTS
-        if key not in wanted[port.row].suggested
+        if key not in new_cards[port.row].suggested
     }
     return confirm(new, entered, FIELDS)
 

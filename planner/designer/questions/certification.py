@@ -48,10 +48,12 @@ def _with_lookup(plan: Plan, lookup: Lookup) -> Plan:
     """Apply a result. A name that no part has is the model of all parts, if they are alike."""
     pattern, name = HARDWARE[lookup.kind], lookup.name
     parts = [part for _, part in parts_at(plan, pattern)]
-    named = [e for e in parts if name and any(same_name(name, each) for each in _names(e))]
+    named_parts = [
+        part for part in parts if name and any(same_name(name, alias) for alias in _names(part))
+    ]
     result = lookup.result and replace(lookup.result, windows_server=plan.windows_server)
     values: dict[str, Any] = {"certification": result}
-    if name and not named:
+    if name and not named_parts:
         if len(set(map(model_name, parts))) > 1:
             message = f"The plan has no model “{name}”. Spell it as in the other answers."
             raise AnswersError("certifications", message)
@@ -59,7 +61,9 @@ def _with_lookup(plan: Plan, lookup: Lookup) -> Plan:
         is_port = lookup.kind in ("nic", "hba")
         values |= {"model": name} if is_port else {"vendor": vendor, "model": model}
     return map_parts(
-        plan, pattern, lambda _, e: replace(e, **values) if e in (named or parts) else e
+        plan,
+        pattern,
+        lambda _, part: replace(part, **values) if part in (named_parts or parts) else part,
     )
 
 

@@ -22,20 +22,33 @@ if TYPE_CHECKING:
 def node_names(plan: Plan) -> tuple[str, ...]:
     """Return the nodes' names up to the last one that was entered."""
     entered = (
-        n for n, e in enumerate(plan.nodes, 1) if not is_assumed(plan, "nodes", e.name, "name")
+        number
+        for number, node in enumerate(plan.nodes, 1)
+        if not is_assumed(plan, "nodes", node.name, "name")
     )
     return tuple(node.name for node in plan.nodes[: max(entered, default=0)])
 
 
 def with_node_names(plan: Plan, answers: Answers) -> Plan:
-    given, count, taken = list(answers.node_names), len(plan.nodes), names_in_use(answers.others)
-    if not given:
-        names = free_names(FIRST_NODE, count, taken)
+    entered_names, count, used_names = (
+        list(answers.node_names),
+        len(plan.nodes),
+        names_in_use(answers.others),
+    )
+    if not entered_names:
+        names = free_names(FIRST_NODE, count, used_names)
     else:
-        last = given[-1] if any(map(str.isdigit, given[-1])) else f"{given[-1]}{len(given)}"
-        names = given + extend_names([*given[:-1], last], count, taken)[len(given) :]
+        last = (
+            entered_names[-1]
+            if any(map(str.isdigit, entered_names[-1]))
+            else f"{entered_names[-1]}{len(entered_names)}"
+        )
+        names = (
+            entered_names
+            + extend_names([*entered_names[:-1], last], count, used_names)[len(entered_names) :]
+        )
     plan = assume_fields(with_renamed_nodes(plan, names), NAMES)
-    return with_entered(plan, {("nodes", name, "name"): name for name in given})
+    return with_entered(plan, {("nodes", name, "name"): name for name in entered_names})
 
 
 def with_renamed_nodes(plan: Plan, names: Sequence[str]) -> Plan:
@@ -45,8 +58,8 @@ def with_renamed_nodes(plan: Plan, names: Sequence[str]) -> Plan:
 
 
 def _renamed(plan: Plan, names: Sequence[str]) -> Plan:
-    moves = {node.name: name for node, name in zip(plan.nodes, names, strict=True)}
-    return follow_assumed(plan, apply_renames(plan, ("nodes",), "nodes", moves))
+    renames = {node.name: name for node, name in zip(plan.nodes, names, strict=True)}
+    return follow_assumed(plan, apply_renames(plan, ("nodes",), "nodes", renames))
 
 
 def domain_controllers(plan: Plan) -> str | None:
@@ -56,16 +69,18 @@ def domain_controllers(plan: Plan) -> str | None:
 
 
 def with_domain_controllers(plan: Plan, answers: Answers) -> Plan:
-    was, where = plan.directory, answers.domain_controllers
-    if where == "none":
-        now = replace(was, mode="workgroup", domain_controllers_outside_cluster=None)
-    else:
-        now = replace(
-            was,
-            mode="ad_detached" if was.mode == "ad_detached" else "domain",
-            domain_controllers_outside_cluster=where == "outside",
+    old_directory, location = plan.directory, answers.domain_controllers
+    if location == "none":
+        directory = replace(
+            old_directory, mode="workgroup", domain_controllers_outside_cluster=None
         )
-    return replace(plan, directory=now)
+    else:
+        directory = replace(
+            old_directory,
+            mode="ad_detached" if old_directory.mode == "ad_detached" else "domain",
+            domain_controllers_outside_cluster=location == "outside",
+        )
+    return replace(plan, directory=directory)
 
 
 def unmet_domain_controllers(plan: Plan, answers: Answers) -> str | None:

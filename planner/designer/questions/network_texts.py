@@ -60,29 +60,29 @@ def _nics(text: str, reader: ValueReader) -> tuple[tuple[float, Rdma], ...]:
 
 
 def cards(texts: Mapping[str, str]) -> dict[str, Any]:
-    found, reader = [], ValueReader("cards")
+    parsed_cards, reader = [], ValueReader("cards")
     for name, text in texts.items():
         kinds = Counter(_nics(text, reader))
         if not (name and kinds and all(speed for speed, _ in kinds)):
             raise AnswersError(
                 "cards", 'Enter a name and ports for each card, as in {"Onboard": "4 x 1"}.'
             )
-        found += [Card(name, number, *kind) for kind, number in kinds.items()]
-    return reader.answers(cards=tuple(found))
+        parsed_cards += [Card(name, number, *kind) for kind, number in kinds.items()]
+    return reader.answers(cards=tuple(parsed_cards))
 
 
 def ports(texts: Mapping[str, str]) -> dict[str, Any]:
     """Parse the traffic of each port or list of ports. A port that is left out is a spare."""
     table: dict[str, frozenset[str]] = {}
     for names, text in texts.items():
-        words = [each for each in re.split(r"\s*(?:[,;+]|\band\b)\s*", text) if each]
-        if unknown := next((each for each in words if name_key(each) not in TRAFFIC), None):
+        words = [word for word in re.split(r"\s*(?:[,;+]|\band\b)\s*", text) if word]
+        if unknown := next((word for word in words if name_key(word) not in TRAFFIC), None):
             message = (
                 f"“{unknown}” is not a type of traffic. Use management, VMs, heartbeat, live "
                 "migration, and iSCSI or storage."
             )
             raise AnswersError("ports", message)
-        traffic = frozenset(TRAFFIC[name_key(each)] for each in words) - {""}
+        traffic = frozenset(TRAFFIC[name_key(word)] for word in words) - {""}
         for name in split_parts(names.upper().replace(" ", "")):
             table[name] = traffic.union(table.get(name, ()))
     return {"ports": tuple(table.items())}
@@ -105,7 +105,7 @@ def node_names(texts: Sequence[str]) -> dict[str, Any]:
 def split_names(text: str) -> tuple[str, ...]:
     """Split a list such as "OAK, ELM and ASH". A computer name never has a space."""
     words = re.findall(r"[^\s,;]+", text.replace(" to ", "-"))
-    return tuple(each for word in words if word not in ("and", "&") for each in _spelled_out(word))
+    return tuple(name for word in words if word not in ("and", "&") for name in _spelled_out(word))
 
 
 def _spelled_out(name: str) -> list[str]:
@@ -116,28 +116,33 @@ def _spelled_out(name: str) -> list[str]:
 
 def lan(text: str, key: str = "lan") -> dict[str, Any]:
     """Parse a subnet, a gateway, a VLAN and the first node's address. All are optional."""
-    found, gateway = _numbering("LAN", text, key)
-    first = found.first_address and (Numbering("LAN", first_address=found.first_address),)
-    values = {"subnet": found.subnet, "gateway": gateway, "vlan": found.vlan, "networks": first}
-    return {name: each for name, each in values.items() if each}
+    numbering, gateway = _numbering("LAN", text, key)
+    first = numbering.first_address and (Numbering("LAN", first_address=numbering.first_address),)
+    values = {
+        "subnet": numbering.subnet,
+        "gateway": gateway,
+        "vlan": numbering.vlan,
+        "networks": first,
+    }
+    return {name: value for name, value in values.items() if value}
 
 
 def networks(texts: Mapping[str, str]) -> dict[str, Any]:
     values: dict[str, Any] = {}
     rows: list[Numbering] = []
     for name, text in texts.items():
-        found, gateway = _numbering(name, text, "networks")
+        numbering, gateway = _numbering(name, text, "networks")
         if name_key(name) in ("lan", "management"):
             values |= lan(text, "networks")
         elif gateway:
             raise AnswersError("networks", f"Only the LAN has a gateway. Remove it from {name}.")
         elif name_key(name) not in ("vm", "vms"):
-            rows.append(found)
-        elif found.subnet or found.first_address:
+            rows.append(numbering)
+        elif numbering.subnet or numbering.first_address:
             message = "The nodes have no addresses on the VMs' network. Enter only its VLAN."
             raise AnswersError("networks", message)
         else:
-            values["vm_vlan"] = found.vlan
+            values["vm_vlan"] = numbering.vlan
     return values | {"networks": (*values.get("networks", ()), *rows)}
 
 
@@ -148,15 +153,17 @@ def _numbering(name: str, text: str, key: str) -> tuple[Numbering, str | None]:
     except ValueError as error:
         raise AnswersError(key, f"The {name} network {error}.") from None
     matches = NUMBERING.finditer(re.sub("[,;]", " ", text.lower()))
-    pairs = [(label, e) for each in matches for label, e in each.groupdict().items() if e]
-    found = dict(pairs)
-    is_repeated = key != "lan" and len(found) < len(set(pairs))  # ``lan`` uses the last value.
-    if "unknown" in found or is_repeated:
+    pairs = [
+        (label, value) for match in matches for label, value in match.groupdict().items() if value
+    ]
+    values = dict(pairs)
+    is_repeated = key != "lan" and len(values) < len(set(pairs))  # ``lan`` uses the last value.
+    if "unknown" in values or is_repeated:
         gateway = "gateway 10.20.10.1, " * (name == "LAN")
         message = (
             f"Enter the {name} network in the format “10.20.10.0/24, {gateway}VLAN 10, first node "
             ".21”."
         )
         raise AnswersError(key, message)
-    vlan = int(found.get("vlan", 0)) if found.keys() & {"vlan", "untagged"} else None
-    return Numbering(name, vlan, found.get("subnet"), found.get("first")), found.get("gateway")
+    vlan = int(values.get("vlan", 0)) if values.keys() & {"vlan", "untagged"} else None
+    return Numbering(name, vlan, values.get("subnet"), values.get("first")), values.get("gateway")

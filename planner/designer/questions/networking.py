@@ -39,19 +39,23 @@ def check_ports(plan: Plan, answers: Answers) -> str | None:
             return f"This storage runs over HBAs. Remove the storage traffic from {name}."
     if missing := missing_traffic(fitted(answers.ports, plan), plan):
         return (
-            f"Select at least one port for {and_list('VMs' if e == 'vm' else e for e in missing)}."
+            "Select at least one port for "
+            f"{and_list('VMs' if kind == 'vm' else kind for kind in missing)}."
         )
     return None
 
 
 def unmet_ports(plan: Plan, answers: Answers) -> str | None:
     """Refuse a table that no set of networks has, because ports on one network carry the same."""
-    wanted = fitted(answers.ports, plan)
-    other = next((e for e, has in zip(wanted, ports_of(plan), strict=True) if e != has), None)
+    wanted_ports = fitted(answers.ports, plan)
+    other = next(
+        (port for port, actual in zip(wanted_ports, ports_of(plan), strict=True) if port != actual),
+        None,
+    )
     if other is None:
         return None
-    shared = next((e for e in ("management", "vm") if e in other[1]), "storage")
-    names = and_list(name for name, traffic in wanted if shared in traffic)
+    shared = next((kind for kind in ("management", "vm") if kind in other[1]), "storage")
+    names = and_list(name for name, traffic in wanted_ports if shared in traffic)
     return (
         f"{names} share {'VM' if shared == 'vm' else shared} traffic, so select the same traffic "
         "for them."

@@ -33,23 +33,36 @@ class Cache(NamedTuple):
 def has_simple_drives(plan: Plan) -> bool:
     """Return whether the nodes all have one kind of capacity drive, and at most one for a cache."""
     kinds = {
-        tuple((e.role == "cache", e.media, e.count, e.size_gib) for e in node.drives)
+        tuple(
+            (drive.role == "cache", drive.media, drive.count, drive.size_gib)
+            for drive in node.drives
+        )
         for node in plan.nodes
     }
-    return len(kinds) <= 1 and all(len({e[0] for e in each}) == len(each) for each in kinds)
+    return len(kinds) <= 1 and all(len({drive[0] for drive in kind}) == len(kind) for kind in kinds)
 
 
 def drive_of(plan: Plan, *, is_cache: bool = False) -> Drive | None:
     return next(
-        (e for node in plan.nodes[:1] for e in node.drives if (e.role == "cache") == is_cache), None
+        (
+            drive
+            for node in plan.nodes[:1]
+            for drive in node.drives
+            if (drive.role == "cache") == is_cache
+        ),
+        None,
     )
 
 
 def _with_capacity_drives(plan: Plan, **values: Any) -> Plan:
     if plan.storage.type != POOL:
         return plan
-    new = assume_changes(plan, map_parts(plan, "nodes/*/drives", lambda _, each: each or (NVME,)))
-    return map_parts(new, DRIVES, lambda _, e: e if e.role == "cache" else replace(e, **values))
+    new = assume_changes(
+        plan, map_parts(plan, "nodes/*/drives", lambda _, node_drives: node_drives or (NVME,))
+    )
+    return map_parts(
+        new, DRIVES, lambda _, drive: drive if drive.role == "cache" else replace(drive, **values)
+    )
 
 
 def _bus(media: str) -> Any:
@@ -84,45 +97,58 @@ def cache(plan: Plan) -> Cache | None:
 
 
 def with_cache(plan: Plan, answers: Answers) -> Plan:
-    if plan.storage.type != POOL or not (wanted := answers.cache):
+    if plan.storage.type != POOL or not (new_cache := answers.cache):
         return map_parts(
-            plan, "nodes/*/drives", lambda _, each: tuple(e for e in each if e.role != "cache")
+            plan,
+            "nodes/*/drives",
+            lambda _, node_drives: tuple(drive for drive in node_drives if drive.role != "cache"),
         )
     added = Drive(name="Cache", role="cache")
     new = (
         plan
         if drive_of(plan, is_cache=True)
-        else map_parts(plan, "nodes/*/drives", lambda _, each: (*each, added))
+        else map_parts(plan, "nodes/*/drives", lambda _, node_drives: (*node_drives, added))
     )
     new = map_parts(
         new,
         DRIVES,
-        lambda _, e: (
-            replace(e, bus=_bus(wanted.media))
-            if e.role == "cache" and e.media != wanted.media
-            else e
+        lambda _, drive: (
+            replace(drive, bus=_bus(new_cache.media))
+            if drive.role == "cache" and drive.media != new_cache.media
+            else drive
         ),
     )
-    values = {"count": wanted.drives, "size_gib": floor(wanted.size_gib), "media": wanted.media}
-    places = (at for at, drive in parts_at(new, DRIVES) if drive.role == "cache")
+    values = {
+        "count": new_cache.drives,
+        "size_gib": floor(new_cache.size_gib),
+        "media": new_cache.media,
+    }
+    places = (names for names, drive in parts_at(new, DRIVES) if drive.role == "cache")
     return with_entered(
-        assume_changes(plan, new), {(*at, key): e for at in places for key, e in values.items()}
+        assume_changes(plan, new),
+        {(*names, key): value for names in places for key, value in values.items()},
     )
 
 
 def resiliency(plan: Plan) -> str | None:
-    return common(e.resiliency for e in shared_volumes(plan) if plan.storage_of(e) == POOL)
+    return common(
+        volume.resiliency for volume in shared_volumes(plan) if plan.storage_of(volume) == POOL
+    )
 
 
 def with_resiliency(plan: Plan, answers: Answers) -> Plan:
-    chosen = answers.resiliency
+    new_resiliency = answers.resiliency
     values = (
-        resiliency_values(chosen) if chosen else dict.fromkeys(("resiliency", "mirror_percent"))
+        resiliency_values(new_resiliency)
+        if new_resiliency
+        else dict.fromkeys(("resiliency", "mirror_percent"))
     )
-    in_pool = [e for e in shared_volumes(plan) if plan.storage_of(e) == POOL]
+    in_pool = [volume for volume in shared_volumes(plan) if plan.storage_of(volume) == POOL]
     return assume_changes(
         plan,
         map_parts(
-            plan, "storage/volumes/*", lambda _, e: replace(e, **values) if e in in_pool else e
+            plan,
+            "storage/volumes/*",
+            lambda _, volume: replace(volume, **values) if volume in in_pool else volume,
         ),
     )

@@ -44,46 +44,54 @@ def with_growth(plan: Plan, answers: Answers) -> Plan:
 
 def with_vms(plan: Plan, answers: Answers) -> Plan:
     """Return the plan with the answered rows. A known VM keeps the values that its row lacks."""
-    known, vms = vm_by_name(plan), []
+    old_vms, vms = vm_by_name(plan), []
     for vm in named_vms(answers.vms):
-        if not any(each.volume for each in vm.disks):  # The designer chooses the type of new disks.
-            is_listed = vm is known.get(vm.name.casefold())
+        if not any(disk.volume for disk in vm.disks):  # The designer chooses the type of new disks.
+            is_listed = vm is old_vms.get(vm.name.casefold())
             vm = (
                 vm
                 if is_listed
-                else replace(vm, disks=tuple(replace(e, format=None, kind=None) for e in vm.disks))
+                else replace(
+                    vm, disks=tuple(replace(disk, format=None, kind=None) for disk in vm.disks)
+                )
             )
-        was = known.get(vm.name.casefold(), vm)
-        vm = _completed(vm, was)
-        vms.append(copy_as(vm, vm.name) if vm.count > 1 == was.count else vm)  # no shared address
+        old_vm = old_vms.get(vm.name.casefold(), vm)
+        vm = _completed(vm, old_vm)
+        vms.append(
+            copy_as(vm, vm.name) if vm.count > 1 == old_vm.count else vm
+        )  # no shared address
     new = confirm_edited(plan, without_broken_references(replace(plan, vms=tuple(vms)), plan))
     unnamed = [
-        path("vms", vm.name, "name") for vm, e in zip(vms, answers.vms, strict=True) if not e.name
+        path("vms", vm.name, "name")
+        for vm, row in zip(vms, answers.vms, strict=True)
+        if not row.name
     ]
     return assume(new, {"vms/*/name": unnamed}) if unnamed else new
 
 
-def _completed(part: Any, was: Any) -> Any:
+def _completed(part: Any, old_part: Any) -> Any:
     values = {}
-    for name, inner in shape_of(type(part)).items() if part is not was else ():
-        own, former = getattr(part, name), getattr(was, name)
-        if own in UNSET or name == "highly_available":
+    for name, nested in shape_of(type(part)).items() if part is not old_part else ():
+        value, former = getattr(part, name), getattr(old_part, name)
+        if value in UNSET or name == "highly_available":
             values[name] = former
-        elif inner and inner[1]:
-            values[name] = (*map(_completed, own, former), *own[len(former) :])
+        elif nested and nested[1]:
+            values[name] = (*map(_completed, value, former), *value[len(former) :])
     return replace(part, **values) if values else part
 
 
 def named_vms(vms: Sequence[Vm]) -> Iterator[Vm]:
     """Yield the rows, naming those without a name VM-A to VM-Z, then VM-AA and so on."""
-    taken = {each.name.casefold() for each in vms}
+    used_names = {vm.name.casefold() for vm in vms}
     for row, vm in enumerate(vms):
         names = (f"VM-{_letters(number)}" for number in count(row, len(vms)))
         yield (
-            vm if vm.name else replace(vm, name=next(e for e in names if e.casefold() not in taken))
+            vm
+            if vm.name
+            else replace(vm, name=next(name for name in names if name.casefold() not in used_names))
         )
 
 
 def _letters(number: int) -> str:
-    rest, last = divmod(number, len(ascii_uppercase))
-    return (_letters(rest - 1) if rest else "") + ascii_uppercase[last]
+    leading, last = divmod(number, len(ascii_uppercase))
+    return (_letters(leading - 1) if leading else "") + ascii_uppercase[last]

@@ -70,14 +70,18 @@ class Question:
 
     def values(self, plan: Plan, *, only_first: bool = False) -> list[tuple[Names, Any]]:
         patterns = self.at.split()[: 1 if only_first else None]
-        found = (each for pattern in patterns for each in parts_at(plan, pattern))
-        return [(at, value) for at, value in found if value not in UNSET and _is_asked(plan, at)]
+        matches = (part for pattern in patterns for part in parts_at(plan, pattern))
+        return [
+            (names, value)
+            for names, value in matches
+            if value not in UNSET and _is_asked(plan, names)
+        ]
 
     def is_assumed(self, plan: Plan) -> bool:
         values = self.values(plan, only_first=True)
         if not self.is_count:
-            return any(is_assumed(plan, *at) for at, _ in values)
-        entered = {value for at, value in values if not is_assumed(plan, *at)}
+            return any(is_assumed(plan, *names) for names, _ in values)
+        entered = {value for names, value in values if not is_assumed(plan, *names)}
         return any(value not in entered for _, value in values)
 
     def read_from(self, plan: Plan) -> Any:
@@ -87,7 +91,7 @@ class Question:
         return (
             self.read(plan)
             if self.read
-            else next((e for _, e in self.values(plan, only_first=True)), None)
+            else next((value for _, value in self.values(plan, only_first=True)), None)
         )
 
     def write_to(self, plan: Plan, answers: Answers, value: Any) -> Plan:
@@ -104,7 +108,7 @@ class Question:
 def _is_asked(plan: Plan, at: Names) -> bool:
     if at[2:3] == ("drives",):
         drives = plan.node_by_name[at[1].casefold()].drives
-        return all(each.role != "cache" for each in drives if each.name == at[3])
+        return all(drive.role != "cache" for drive in drives if drive.name == at[3])
     return at[0] != "networks" or at[1] == getattr(lan_of(plan), "name", None)
 
 

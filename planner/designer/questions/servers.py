@@ -77,7 +77,7 @@ def servers(plan: Plan) -> tuple[Server, ...]:
         return None if is_assumed(plan, *at) else index[at]
 
     return tuple(
-        Server(*(entered("nodes", node.name, *each) for each in IN_NODE.values()))
+        Server(*(entered("nodes", node.name, *names) for names in IN_NODE.values()))
         for node in plan.nodes
     )
 
@@ -90,13 +90,13 @@ def with_servers(plan: Plan, answers: Answers) -> Plan:
             "servers", f"Describe all {len(plan.nodes)} nodes, or change their number."
         )
     nodes, values = [], dict[Names, Any]()
-    for row, (node, was, now) in enumerate(
+    for row, (node, old_server, now) in enumerate(
         zip(plan.nodes, servers(plan), answers.servers, strict=True)
     ):
         _check(row, now)
         nodes.append(with_model(node, now.server_model))
-        pairs = zip(IN_NODE.values(), was, now, strict=True)
-        values |= {("nodes", node.name, *at): new for at, old, new in pairs if new != old}
+        pairs = zip(IN_NODE.values(), old_server, now, strict=True)
+        values |= {("nodes", node.name, *names): new for names, old, new in pairs if new != old}
     return with_entered(replace(plan, nodes=tuple(nodes)), values)
 
 

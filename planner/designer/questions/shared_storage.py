@@ -32,65 +32,78 @@ OVER_HBAS = ("fibre_channel", "sas")
 
 
 def with_array(plan: Plan, answers: Answers) -> Plan:
-    return map_parts(plan, HARDWARE["array"], lambda _, e: with_model(e, answers.array_model))
+    return map_parts(
+        plan, HARDWARE["array"], lambda _, array: with_model(array, answers.array_model)
+    )
 
 
 def with_storage(plan: Plan, answers: Answers) -> Plan:
     """Replace the storage. What only the former type could use goes too, whoever entered it."""
-    kind, was = answers.storage, plan.storage.type
-    if kind == was and (plan.storage.volumes or plan.storage.arrays):
+    kind, old_kind = answers.storage, plan.storage.type
+    if kind == old_kind and (plan.storage.volumes or plan.storage.arrays):
         return plan
-    typed = with_value(plan, "storage/type", kind)
+    with_type = with_value(plan, "storage/type", kind)
     if not storage.has_simple_storage(plan):
-        return typed
-    edit = Edit(plan, typed, answers.others, is_first=kind == was, replaces=True)
+        return with_type
+    edit = Edit(plan, with_type, answers.others, is_first=kind == old_kind, replaces=True)
     new = edit.suggest(
-        typed,
+        with_type,
         "storage/arrays/*",
-        lambda e: {
+        lambda array: {
             "type": None,
             "target": None,
             "single_subnet": None,
-            "certification": e.certification if e.model else None,
+            "certification": array.certification if array.model else None,
         },
     )
     new = without_idle_storage_networks(
         run_stages((storage.storage_type, storage.fabrics), new, edit), edit
     )
     if kind not in BLOCK_STORAGE:
-        used = {disk.volume for vm in plan.vms for disk in vm.disks}
-        kept = (e for e in new.storage.volumes if e.purpose == "csv" or e.name in used)
-        new = with_value(new, "storage/volumes", tuple(replace(e, purpose="csv") for e in kept))
+        vm_volumes = {disk.volume for vm in plan.vms for disk in vm.disks}
+        volumes = (
+            volume
+            for volume in new.storage.volumes
+            if volume.purpose == "csv" or volume.name in vm_volumes
+        )
+        new = with_value(
+            new, "storage/volumes", tuple(replace(volume, purpose="csv") for volume in volumes)
+        )
         if plan.quorum.witness.volume:
             new = with_value(new, "quorum/witness", Witness())
     if kind in OVER_HBAS:
         new = _without_storage_cables(new, plan)
-    new = assume_changes(typed, without_broken_references(new, plan))
-    return assume_fields(new, "host/vm_path") if "smb" in (kind, was) else new
+    new = assume_changes(with_type, without_broken_references(new, plan))
+    return assume_fields(new, "host/vm_path") if "smb" in (kind, old_kind) else new
 
 
 def _without_storage_cables(new: Plan, plan: Plan) -> Plan:
     """Unplug the NICs of the former storage, and remove the switches that only they used."""
-    was, now = (
+    old_switches, now = (
         {
-            (node.name, e.name): e.switch
-            for node in each.nodes
-            for group in port_groups(each, node)
-            for e in group.nics
+            (node.name, nic.name): nic.switch
+            for node in state.nodes
+            for group in port_groups(state, node)
+            for nic in group.nics
         }
-        for each in (plan, new)
+        for state in (plan, new)
     )
-    freed = was.keys() - now.keys()
+    freed = old_switches.keys() - now.keys()
     unplugged: dict[str, Any] = dict.fromkeys(("switch", "switch_port", "direct_cable"))
     new = map_parts(
-        new, HARDWARE["nic"], lambda at, e: replace(e, **unplugged) if at[1::2] in freed else e
+        new,
+        HARDWARE["nic"],
+        lambda at, nic: replace(nic, **unplugged) if at[1::2] in freed else nic,
     )
-    idle = {was[each] for each in freed} - {
+    idle = {old_switches[port] for port in freed} - {
         *now.values(),
-        *(e.management_switch for e in new.nodes),
+        *(node.management_switch for node in new.nodes),
     }
     return replace(
-        new, switches=tuple(e for e in new.switches if e.name not in idle or e.uplink_cables)
+        new,
+        switches=tuple(
+            switch for switch in new.switches if switch.name not in idle or switch.uplink_cables
+        ),
     )
 
 
@@ -101,31 +114,40 @@ def with_capacity(plan: Plan, answers: Answers) -> Plan:
 
 def controllers(plan: Plan) -> int | None:
     return (
-        len({e.controller for each in plan.storage.arrays[:1] for e in each.ports} - {None}) or None
+        len({port.controller for array in plan.storage.arrays[:1] for port in array.ports} - {None})
+        or None
     )
 
 
 def with_controllers(plan: Plan, answers: Answers) -> Plan:
     number = answers.controllers or len(SIDES)
-    new = map_parts(plan, "storage/arrays/*/ports", lambda _, e: ports_for_controllers(e, number))
+    new = map_parts(
+        plan, "storage/arrays/*/ports", lambda _, ports: ports_for_controllers(ports, number)
+    )
     return assume_changes(plan, new)
 
 
 def ports_for_controllers(ports: Sequence[ArrayPort], number: int) -> tuple[ArrayPort, ...]:
     """Return an array's ports with one controller fewer, or with a copy of the first controller."""
-    ports = ports or [ArrayPort(name=f"A{n}", controller="A") for n in range(len(SIDES))]
+    ports = ports or [ArrayPort(name=f"A{index}", controller="A") for index in range(len(SIDES))]
     if not any(port.controller for port in ports):
-        each = ceil(len(ports) / number)
-        ports = [replace(e, controller=ascii_uppercase[n // each]) for n, e in enumerate(ports)]
+        per_controller = ceil(len(ports) / number)
+        ports = [
+            replace(port, controller=ascii_uppercase[index // per_controller])
+            for index, port in enumerate(ports)
+        ]
     names = list(dict.fromkeys(port.controller for port in ports))
-    kept = tuple(port for port in ports if port.controller in names[:number])
+    kept_ports = tuple(port for port in ports if port.controller in names[:number])
     if len(names) >= number:
-        return kept
+        return kept_ports
     other = next(letter for letter in ascii_uppercase[1:] if letter not in names)
-    new = extend_names([port.name for port in kept], 2 * len(kept))[len(kept) :]
-    if all(port.name.startswith("A") and port.controller == "A" for port in kept):
-        new = [other + port.name[1:] for port in kept]
-    return (*kept, *(replace(each, controller=other) for each in map(copy_as, kept, new)))
+    new = extend_names([port.name for port in kept_ports], 2 * len(kept_ports))[len(kept_ports) :]
+    if all(port.name.startswith("A") and port.controller == "A" for port in kept_ports):
+        new = [other + port.name[1:] for port in kept_ports]
+    return (
+        *kept_ports,
+        *(replace(array_port, controller=other) for array_port in map(copy_as, kept_ports, new)),
+    )
 
 
 def has_standby(plan: Plan) -> bool:
@@ -145,7 +167,9 @@ def with_standby(plan: Plan, answers: Answers) -> Plan:
             raise AnswersError("standby", message)
         names = list(dict.fromkeys(port.controller for port in array.ports))
         dormant = dormant_ports(array)  # They get addresses of their own.
-        ports = tuple(replace(e, address=None) if e in dormant else e for e in array.ports)
+        ports = tuple(
+            replace(port, address=None) if port in dormant else port for port in array.ports
+        )
         return replace(
             array,
             ports=ports,
@@ -158,9 +182,9 @@ def with_standby(plan: Plan, answers: Answers) -> Plan:
 def storage_hbas(hbas: Sequence[Hba], kind: str | None) -> list[Hba]:
     """Return the ports that reach Fibre Channel or SAS storage."""
     return [
-        e
-        for e in hbas
-        if e.kind in {"fibre_channel": IN_FABRIC, "sas": ("sas",)}.get(kind or "", ())
+        hba
+        for hba in hbas
+        if hba.kind in {"fibre_channel": IN_FABRIC, "sas": ("sas",)}.get(kind or "", ())
     ]
 
 
@@ -185,7 +209,7 @@ def with_hba_ports(plan: Plan, answers: Answers) -> Plan:
                     switch=like.switch if ports[1:] else None,
                 ),
             )
-        return tuple(each for each in hbas if each not in ports[number:])
+        return tuple(hba for hba in hbas if hba not in ports[number:])
 
     return (
         assume_changes(plan, map_parts(plan, "nodes/*/hbas", change)) if kind in OVER_HBAS else plan
@@ -195,7 +219,11 @@ def with_hba_ports(plan: Plan, answers: Answers) -> Plan:
 def hba_cards(plan: Plan) -> int | None:
     return (
         len(
-            {e.card for node in plan.nodes[:1] for e in storage_hbas(node.hbas, plan.storage.type)}
+            {
+                hba.card
+                for node in plan.nodes[:1]
+                for hba in storage_hbas(node.hbas, plan.storage.type)
+            }
             - {None}
         )
         or None
@@ -208,8 +236,8 @@ def with_hba_cards(plan: Plan, answers: Answers) -> Plan:
     def change(_: Names, hbas: tuple[Hba, ...]) -> tuple[Hba, ...]:
         ports = storage_hbas(hbas, plan.storage.type)
         return tuple(
-            replace(e, card=f"HBA card {1 + ports.index(e) % number}") if e in ports else e
-            for e in hbas
+            replace(hba, card=f"HBA card {1 + ports.index(hba) % number}") if hba in ports else hba
+            for hba in hbas
         )
 
     return plan if hba_cards(plan) == number else map_parts(plan, "nodes/*/hbas", change)

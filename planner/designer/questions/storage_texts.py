@@ -47,8 +47,8 @@ STANDBY = re.compile(
 )
 SUBNETS = re.compile(r"(?:(one|single|1)|two|separate|2) (?:iscsi )?subnets?", re.IGNORECASE)
 PHRASES: dict[str, dict[str, Any]] = {
-    **{name_key(each): {"resiliency": each} for each in get_args(Resiliency)},
-    **{each: {"storage_cabling": "direct"} for each in DIRECT},
+    **{name_key(resiliency): {"resiliency": resiliency} for resiliency in get_args(Resiliency)},
+    **{phrase: {"storage_cabling": "direct"} for phrase in DIRECT},
 }
 WITNESS = re.compile(
     r"(disk|cloud|none|file[ _]share)(?: witness)?(?: on| at)?[\s,:]*|", re.IGNORECASE
@@ -81,7 +81,7 @@ def storage(text: str) -> dict[str, Any]:
         raise AnswersError("storage", message)
     values: dict[str, Any] = {"storage": STORAGE[kind.lower()]}
     reader = ValueReader("storage")
-    for part in (each for each in parts if not SPEED.fullmatch(each)):
+    for part in (phrase for phrase in parts if not SPEED.fullmatch(phrase)):
         if detail := _detail(part, reader):
             if any(values["storage"] not in ONLY_FOR[name] for name in detail.keys() & ONLY_FOR):
                 raise AnswersError("storage", f"“{part}” does not apply to {kind}. Remove it.")
@@ -107,11 +107,14 @@ def _detail(text: str, reader: ValueReader) -> dict[str, Any]:
     """Parse a part of the storage answer, or return nothing if it may be the array's model."""
     if size := SIZE.fullmatch(text):
         return {"usable_gib": reader.amount(in_terabytes(CAPACITY), size[1])}
-    if counted := COUNTED.fullmatch(text):
-        return {COUNTS[counted[2].lower()]: NUMBERS.get(counted[1].lower()) or int(counted[1])}
+    if count_match := COUNTED.fullmatch(text):
+        return {
+            COUNTS[count_match[2].lower()]: NUMBERS.get(count_match[1].lower())
+            or int(count_match[1])
+        }
     if drives := DRIVES.fullmatch(text):
         count, size_gib = int(drives[1]), reader.amount(in_terabytes(DRIVE_SIZE), drives[2])
-        media = next((each for each in MEDIA if each in text.lower()), None)
+        media = next((name for name in MEDIA if name in text.lower()), None)
         if "cache" in text.lower():
             return {"cache": Cache(count, size_gib, media or "nvme")}
         return {"drives": (count, size_gib)} | ({"drive_media": media} if media else {})

@@ -31,14 +31,17 @@ ETHERNET = (
     *(Switch(name=f"STOR-{side}", kind="ethernet", uplink_cables=0) for side in SIDES),
 )
 FABRICS = tuple(
-    Switch(name=f"SAN-{e}", kind="fibre_channel", fabric=e, power_feeds=POWER_FEEDS) for e in SIDES
+    Switch(name=f"SAN-{side}", kind="fibre_channel", fabric=side, power_feeds=POWER_FEEDS)
+    for side in SIDES
 )
 
 
 def entered_count(plan: Plan, kind: str = "ethernet") -> int | None:
     names = switch_names(plan, kind)
     return (
-        None if any(is_assumed(plan, "switches", e, "kind") for e in names) else len(names) or None
+        None
+        if any(is_assumed(plan, "switches", name, "kind") for name in names)
+        else len(names) or None
     )
 
 
@@ -60,35 +63,46 @@ def with_fabrics(plan: Plan, answers: Answers) -> Plan:
 def _with_count(plan: Plan, answers: Answers, usual: Sequence[Switch], *, is_given: bool) -> Plan:
     """Keep as many switches of a kind as are ``usual``. With another number, all cables move."""
     kind = usual[0].kind
-    present = [each for each in plan.switches if each.kind == kind]
+    present = [switch for switch in plan.switches if switch.kind == kind]
     if len(present) != len(usual):
-        groups = (each for node in plan.nodes for each in port_groups(plan, node))
-        to_clients = {nic.switch for e in groups if e.purposes & TO_CLIENTS for nic in e.nics}
-        kept = sorted(present, key=lambda each: each.name not in to_clients)[
+        groups = (group for node in plan.nodes for group in port_groups(plan, node))
+        to_clients = {
+            nic.switch for group in groups if group.purposes & TO_CLIENTS for nic in group.nics
+        }
+        switches = sorted(present, key=lambda switch: switch.name not in to_clients)[
             : min(len(usual), PAIR)
         ]
-        kept.sort(key=present.index)
-        taken = [e.name for each in (plan, *answers.others) for e in each.switches]
+        switches.sort(key=present.index)
+        used_names = [
+            switch.name for cluster in (plan, *answers.others) for switch in cluster.switches
+        ]
         # A number that replaces a guess describes the client's switches. Any other adds new ones.
-        is_theirs = any(each.owned for each in present) and not entered_count(plan, kind or "")
-        added = (replace(each, owned=is_theirs or None) for each in usual[len(kept) :])
-        kept += [replace(each, name=free_name(each.name, taken)) for each in added]
-        rest = [each for each in plan.switches if each not in present]
-        new = replace(plan, switches=tuple(kept + rest if kind == "ethernet" else rest + kept))
-        new = _unplugged_from(new, {each.name for each in present})
-        plan, present = assume_changes(plan, without_broken_references(new, plan)), kept
-    kinds: dict[Names, Any] = {("switches", each.name, "kind"): kind for each in present}
+        is_theirs = any(switch.owned for switch in present) and not entered_count(plan, kind or "")
+        added = (replace(switch, owned=is_theirs or None) for switch in usual[len(switches) :])
+        switches += [replace(switch, name=free_name(switch.name, used_names)) for switch in added]
+        other_switches = [switch for switch in plan.switches if switch not in present]
+        new = replace(
+            plan,
+            switches=tuple(
+                switches + other_switches if kind == "ethernet" else other_switches + switches
+            ),
+        )
+        new = _unplugged_from(new, {switch.name for switch in present})
+        plan, present = assume_changes(plan, without_broken_references(new, plan)), switches
+    kinds: dict[Names, Any] = {("switches", switch.name, "kind"): kind for switch in present}
     return (
         with_entered(plan, kinds)
         if is_given
-        else assume(plan, {"switches/*/kind": [path(*at) for at in kinds]})
+        else assume(plan, {"switches/*/kind": [path(*names) for names in kinds]})
     )
 
 
 def _unplugged_from(plan: Plan, switches: Collection[str]) -> Plan:
     for pattern in PORTS:
         plan = map_parts(
-            plan, pattern, lambda _, e: replace(e, **UNPLUGGED) if e.switch in switches else e
+            plan,
+            pattern,
+            lambda _, port: replace(port, **UNPLUGGED) if port.switch in switches else port,
         )
     return plan
 
@@ -106,7 +120,7 @@ def unmet_switches(plan: Plan, _: Answers) -> str | None:
 
 
 def are_stacked(plan: Plan) -> bool:
-    return any(each.stacked_with for each in plan.switches if each.kind == "ethernet")
+    return any(switch.stacked_with for switch in plan.switches if switch.kind == "ethernet")
 
 
 def with_stacks(plan: Plan, answers: Answers) -> Plan:
@@ -115,7 +129,9 @@ def with_stacks(plan: Plan, answers: Answers) -> Plan:
     if answers.stacked == are_stacked(plan):
         return plan
     partners = dict(zip(names[1:PAIR], names, strict=False)) if answers.stacked else {}
-    return with_entered(plan, {("switches", e, "stacked_with"): partners.get(e) for e in names})
+    return with_entered(
+        plan, {("switches", name, "stacked_with"): partners.get(name) for name in names}
+    )
 
 
 def storage_cabling(plan: Plan) -> str | None:
@@ -132,22 +148,25 @@ def with_storage_cabling(plan: Plan, answers: Answers) -> Plan:
         return plan
     idle = _only_for_storage(plan) if is_direct else set()
     new = _unplugged_from(
-        replace(plan, switches=tuple(e for e in plan.switches if e.name not in idle)), idle
+        replace(
+            plan, switches=tuple(switch for switch in plan.switches if switch.name not in idle)
+        ),
+        idle,
     )
-    new = map_parts(new, ARRAY_PORTS, lambda _, each: replace(each, **UNPLUGGED))
+    new = map_parts(new, ARRAY_PORTS, lambda _, port: replace(port, **UNPLUGGED))
     if plan.storage.type == "fibre_channel":
         new = map_parts(
-            new, HBAS, lambda _, e: replace(e, **UNPLUGGED, direct_cable=is_direct or None)
+            new, HBAS, lambda _, hba: replace(hba, **UNPLUGGED, direct_cable=is_direct or None)
         )
     return without_broken_references(new, plan)
 
 
 def _only_for_storage(plan: Plan) -> set[str]:
-    groups = [each for node in plan.nodes for each in port_groups(plan, node)]
-    cabled = {nic.switch for each in groups for nic in each.nics if nic.switch}
-    others = {nic.switch for each in groups if not each.is_for_storage for nic in each.nics}
-    others |= {e.management_switch for e in plan.nodes} | {
-        e.name for e in plan.switches if e.uplink_cables
+    groups = [group for node in plan.nodes for group in port_groups(plan, node)]
+    cabled = {nic.switch for group in groups for nic in group.nics if nic.switch}
+    others = {nic.switch for group in groups if not group.is_for_storage for nic in group.nics}
+    others |= {node.management_switch for node in plan.nodes} | {
+        switch.name for switch in plan.switches if switch.uplink_cables
     }
     return {*(cabled - others), *storage_switches(plan), *switch_names(plan, "fibre_channel")}
 
