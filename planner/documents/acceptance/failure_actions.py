@@ -60,20 +60,20 @@ def failure_title(parts: Sequence[Component]) -> str:
         TITLES[parts[0].kind],
         parts[0].kind in ("nic", "hba", "switch", "link", "site"),
     )
-    return f"{title} ({names_text({each.last for each in parts})})" if is_named else title
+    return f"{title} ({names_text({component.last for component in parts})})" if is_named else title
 
 
-def precautions(after: Impact) -> Iterator[Caution]:
-    plan, (part,) = after.plan, after.parts
+def precautions(impact: Impact) -> Iterator[Caution]:
+    plan, (part,) = impact.plan, impact.parts
     if part.kind == "drive":
         yield Caution(
             "Identify the drive by its serial number in the pool, so that you do not pull a boot "
             "drive."
         )
-    if after.now.broken.switches:
+    if impact.now.broken.switches:
         yield Caution("Save the switch configuration first.")
     if part.kind == "feed":
-        is_partial = after.now.broken.nodes or after.now.broken.switches
+        is_partial = impact.now.broken.nodes or impact.now.broken.switches
         yield Caution(
             f"Confirm that every {'dual-powered ' if is_partial else ''}device has a working "
             "power supply on another feed."
@@ -83,18 +83,18 @@ def precautions(after: Impact) -> Iterator[Caution]:
             f"Confirm that every storage network has its own connection to {names_text(servers)}. "
             "Otherwise, the test can stop all VMs."
         )
-    if after.unmanaged:
+    if impact.unmanaged:
         yield Caution("Use the local console, because remote sessions will drop.")
-    if cuts_csvs_off_from_domain(after):
+    if cuts_csvs_off_from_domain(impact):
         yield Caution(
             "Do not start or move a VM or CSV during the failure, because a node needs a domain "
             "controller to connect to a CSV."
         )
 
 
-def how_to_fail(after: Impact) -> str:
-    """Return the instruction that causes the failure whose impact is ``after``."""
-    plan, (part,) = after.plan, after.parts
+def how_to_fail(impact: Impact) -> str:
+    """Return the instruction that causes the failure whose impact is ``impact``."""
+    plan, (part,) = impact.plan, impact.parts
     if part.kind == "drive":
         return (
             f"If the drives are hot-swappable, pull {drive_text(plan, part)} from {part.names[0]}."
@@ -105,8 +105,8 @@ def how_to_fail(after: Impact) -> str:
         return f"Power off the {'whole stack' if stack_members(plan, part.last)[1:] else 'switch'}."
     if part.kind == "site":
         return _fail_site(plan, part.last)
-    if part.kind == "controller" and (after.paused or after.without_standby):
-        role = "active" if after.paused else "on standby"  # a takeover swaps the roles
+    if part.kind == "controller" and (impact.paused or impact.without_standby):
+        role = "active" if impact.paused else "on standby"  # a takeover swaps the roles
         name = f"whichever controller is currently {role}"
         return f"Follow the vendor's procedure to shut down {name}."
     witness = WITNESSES.get(plan.quorum.witness.type or "", "file share witness")
@@ -123,7 +123,7 @@ def how_to_fail(after: Impact) -> str:
 def drive_text(plan: Plan, part: Component) -> str:
     """Return a phrase such as "a cache drive" for a drive in the storage pool."""
     drives = pool_drives(plan.node_by_name[part.names[0].casefold()])
-    drive = next(each for each in drives if each.name == part.last)
+    drive = next(drive for drive in drives if drive.name == part.last)
     if drive.role == "cache":
         return "a cache drive"
     if drive.media == "pmem":
@@ -145,13 +145,13 @@ def _fail_site(plan: Plan, site: str) -> str:
     return text
 
 
-def how_to_restore(after: Impact) -> str:
+def how_to_restore(impact: Impact) -> str:
     """Return the instruction that undoes a failure and waits until the cluster is healthy."""
-    plan, (part,) = after.plan, after.parts
+    plan, (part,) = impact.plan, impact.parts
     if part.kind == "site":
         # What the nodes depend on starts before the nodes.
         groups = (plan.switches, plan.storage.arrays, plan.nodes)
-        names = filter(None, (and_list(_at(part.last, each)) for each in groups))
+        names = filter(None, (and_list(_at(part.last, group)) for group in groups))
         action, signs = f"power on {', then '.join(names)}", ["all nodes are Up"]
     else:
         action, sign = REPAIRS[part.kind]
@@ -159,19 +159,19 @@ def how_to_restore(after: Impact) -> str:
     is_witness_link = part.kind == "link" and _leads_only_to_witness(plan, part.last)
     if is_witness_link:
         signs = ["the witness is Online and all nodes can reach it"]
-    if part.kind == "feed" and after.now.broken.nodes:
+    if part.kind == "feed" and impact.now.broken.nodes:
         action += " and start the nodes that lost power"
-    has_lost_nodes = bool(after.now.broken.nodes or after.out)
+    has_lost_nodes = bool(impact.now.broken.nodes or impact.out)
     if has_lost_nodes and part.kind not in ("node", "site"):
         signs.append("all nodes are Up")
-    if len(after.unmanaged) == len(plan.nodes):
+    if len(impact.unmanaged) == len(plan.nodes):
         signs.append("the cluster name is Online")
-    signs += _storage_access_is_back(after)
-    is_replicated = any(each.replicates_to for each in plan.storage.arrays)
+    signs += _storage_access_is_back(impact)
+    is_replicated = any(array.replicates_to for array in plan.storage.arrays)
     resyncs = is_replicated and part.kind in ("site", "link", "array") and not is_witness_link
     if resyncs:
         signs.append("replication is back in sync")
-    if has_lost_nodes or after.rerouted or part.kind == "controller":
+    if has_lost_nodes or impact.rerouted or part.kind == "controller":
         signs += storage_is_repaired(plan)
     elif has_pool(plan) and part.kind not in ("witness", "feed"):
         signs += storage_is_repaired(plan)[:1]
@@ -181,20 +181,25 @@ def how_to_restore(after: Impact) -> str:
     return text
 
 
-def _storage_access_is_back(after: Impact) -> Iterator[str]:
-    if any(lost.kind == "array" for lost in lost_paths(after)):
+def _storage_access_is_back(impact: Impact) -> Iterator[str]:
+    if any(loss.kind == "array" for loss in lost_paths(impact)):
         yield "all storage paths are back"
-    if after.far:
+    if impact.far:
         yield "every cluster disk has returned to its normal status"
 
 
 def _leads_only_to_witness(plan: Plan, link: str) -> bool:
     """Return whether a site link ends at a site that has the witness, but no nodes or arrays."""
     site = (plan.quorum.witness.site or "").casefold()
-    ends = (end for each in plan.site_links if each.name == link for end in (each.a, each.b))
+    ends = (
+        end
+        for site_link in plan.site_links
+        if site_link.name == link
+        for end in (site_link.a, site_link.b)
+    )
     is_end = any(end and end.casefold() == site for end in ends)
     return is_end and not _at(site, (*plan.nodes, *plan.storage.arrays))
 
 
 def _at(site: str, devices: Iterable[Node | Switch | StorageArray]) -> list[str]:
-    return [each.name for each in devices if (each.site or "").casefold() == site.casefold()]
+    return [device.name for device in devices if (device.site or "").casefold() == site.casefold()]

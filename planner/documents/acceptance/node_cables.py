@@ -20,19 +20,23 @@ class NodeLink(NamedTuple):
 def node_link(plan: Plan, node: str, port: str) -> NodeLink | None:
     """Return the link that a node's port belongs to, or None if it leads to no known node."""
     networks = [
-        each.network
-        for each in plan.connections_by_node[node.casefold()]
-        if any(nic.name == port and is_direct(nic) for nic in each.nics)
+        connection.network
+        for connection in plan.connections_by_node[node.casefold()]
+        if any(nic.name == port and is_direct(nic) for nic in connection.nics)
     ]
     if partner := direct_partners(plan).get(path("nodes", node, "nics", port)):
         ends = {node, partner.device.name} if isinstance(partner.device, Node) else set()
-    elif physical_arrays(plan) and any("iscsi" in each.purposes for each in networks):
+    elif physical_arrays(plan) and any("iscsi" in network.purposes for network in networks):
         return None
     else:
-        ends = {each.node.name for each in plan.connections if each.network in networks}
+        ends = {
+            connection.node.name
+            for connection in plan.connections
+            if connection.network in networks
+        }
     if len(ends) != 2:
         return None
     return NodeLink(
-        tuple(each.name for each in plan.nodes if each.name in ends),
-        tuple(sorted(each.name for each in networks)),
+        tuple(member.name for member in plan.nodes if member.name in ends),
+        tuple(sorted(network.name for network in networks)),
     )

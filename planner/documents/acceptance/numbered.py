@@ -66,7 +66,7 @@ def _written(plan: Plan, tests: Iterable[FunctionalTest]) -> tuple[AcceptanceTes
 
 def tested_facts(plan: Plan) -> set[str]:
     """Return the IDs of the facts behind a plan's tests that hold for its Windows version."""
-    version, known = version_in_operation(plan), facts()
+    version, fact_by_id = version_in_operation(plan), facts()
     cited = {fact for _, tests in numbered_tests(plan) for test in tests for fact in test.facts}
     cited.update(*(STEP_FACTS.get(step.key, ()) for stage in steps(plan) for step in stage.steps))
-    return {fact for fact in cited if version in (known[fact].versions or (version,))}
+    return {fact for fact in cited if version in (fact_by_id[fact].versions or (version,))}

@@ -24,7 +24,7 @@ MAINTENANCE = "Updating or restarting a node"
 def vm_networks(plan: Plan) -> Wording | None:
     if all(switch.type in ("internal", "private") for switch in plan.virtual_switches):
         return None
-    gateways = {each.vlan: each.gateway for each in plan.networks_for("vm")}
+    gateways = {network.vlan: network.gateway for network in plan.networks_for("vm")}
     vlans = sorted({*gateways, *virtual_nics_by_vlan(plan)} - {None}, key=lambda vlan: vlan or 0)
     bare = [str(vlan) for vlan in vlans if vlan and not gateways.get(vlan)]
     targets = [

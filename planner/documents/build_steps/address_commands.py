@@ -30,21 +30,23 @@ def address_commands(
     plan: Plan, connections: Sequence[Connection], node: Node, var: Variable
 ) -> Iterator[str]:
     """Yield the commands that configure a node's adapters among ``connections``."""
-    own = [each for each in connections if each.node is node]
+    node_connections = [connection for connection in connections if connection.node is node]
     if is_2008r2(plan):
-        yield from _netsh_commands(plan, own, var)
+        yield from _netsh_commands(plan, node_connections, var)
         return
-    for each in own:
-        if is_moved_by_atc(plan, each):
-            yield from _set_dns(plan, each.network, interface_alias(plan, each))
+    for connection in node_connections:
+        if is_moved_by_atc(plan, connection):
+            yield from _set_dns(plan, connection.network, interface_alias(plan, connection))
         else:
-            yield from _address(plan, each, address_data(plan, each), var)
+            yield from _address(plan, connection, address_data(plan, connection), var)
     # Adapters with the same setting share one command.
-    alike = by_key(
-        (setting, interface_alias(plan, each)) for each in own for setting in _settings(plan, each)
+    adapters_by_setting = by_key(
+        (setting, interface_alias(plan, connection))
+        for connection in node_connections
+        for setting in _settings(plan, connection)
     )
-    for (start, rest), adapters in alike.items():
-        yield f"{start} {argument(list(dict.fromkeys(adapters)), 'Name')} {rest}"
+    for (before_name, after_name), adapters in adapters_by_setting.items():
+        yield f"{before_name} {argument(list(dict.fromkeys(adapters)), 'Name')} {after_name}"
 
 
 def is_moved_by_atc(plan: Plan, connection: Connection) -> bool:
@@ -90,8 +92,8 @@ def remove_temporary_commands(plan: Plan, connection: Connection) -> Iterator[st
 
 
 def frame_size_command(adapters: Data, mtu: int) -> str:
-    start, rest = _frame_size(mtu)
-    return f"{start} {argument(adapters, 'Name')} {rest}"
+    before_name, after_name = _frame_size(mtu)
+    return f"{before_name} {argument(adapters, 'Name')} {after_name}"
 
 
 def _address(
@@ -153,14 +155,14 @@ def _prefix_length(network: Network) -> int | None:
 
 
 def _netsh_commands(plan: Plan, connections: Sequence[Connection], var: Variable) -> Iterator[str]:
-    seen: set[str] = set()
-    for each in connections:
-        nic = interface_alias(plan, each)
-        yield from _netsh_address(plan, each, nic, var, is_first=nic not in seen)
-        seen.add(nic)
-        if metric := each.network.metric:
+    configured_nics: set[str] = set()
+    for connection in connections:
+        nic = interface_alias(plan, connection)
+        yield from _netsh_address(plan, connection, nic, var, is_first=nic not in configured_nics)
+        configured_nics.add(nic)
+        if metric := connection.network.metric:
             yield netsh("interface ipv4 set interface", interface=nic, metric=metric)
-        if mtu := adapter_mtu(each):
+        if mtu := adapter_mtu(connection):
             yield netsh(
                 "interface ipv4 set subinterface", interface=nic, mtu=mtu, store="persistent"
             )
@@ -175,8 +177,8 @@ def _netsh_address(
         yield netsh("interface ipv4 set address", name=nic, source="dhcp")
     elif address and ":" in address:
         length = _prefix_length(network)
-        full = f"{address}/{length}" if length else address
-        yield netsh("interface ipv6 add address", interface=nic, address=full)
+        address_with_prefix = f"{address}/{length}" if length else address
+        yield netsh("interface ipv6 add address", interface=nic, address=address_with_prefix)
         if network.gateway:
             yield netsh(
                 "interface ipv6 add route", prefix="::/0", interface=nic, nexthop=network.gateway
@@ -190,15 +192,15 @@ def _netsh_address(
             mask=str(ipaddress.ip_network(network.subnet).netmask) if network.subnet else None,
             **({"gateway": network.gateway} if network.gateway else {}),
         )
-    is_hidden = network.dns_registration is False
+    skips_dns_registration = network.dns_registration is False
     servers = _dns_servers(plan, network)
-    if servers or is_hidden:
+    if servers or skips_dns_registration:
         yield netsh(
             "interface ipv4 set dnsservers",
             name=nic,
             source="static",
             address=next(iter(servers), "none"),
-            register="none" if is_hidden else "primary",
+            register="none" if skips_dns_registration else "primary",
         )
     for server in servers[1:]:
         yield netsh("interface ipv4 add dnsservers", name=nic, address=server)

@@ -38,7 +38,9 @@ def management_access(plan: Plan) -> Iterator[Step]:
     if any(node.nics for node in plan.nodes):
         yield _rename_nics(plan)
     yield from nic_addresses(plan, before_domain=True)
-    if early := [each for node in plan.nodes if (each := temporary_interface(plan, node))]:
+    if early := [
+        connection for node in plan.nodes if (connection := temporary_interface(plan, node))
+    ]:
         yield _temporary_address(plan, early)
 
 
@@ -71,32 +73,43 @@ def _rename_nics(plan: Plan) -> Step:
 
 def nic_addresses(plan: Plan, *, before_domain: bool) -> Iterator[Step]:
     """Yield the step for the physical NICs, which comes early if a node is managed through one."""
-    direct = [each for each in plan.connections if not behind_switch_or_team(each)]
+    nic_connections = [
+        connection for connection in plan.connections if not behind_switch_or_team(connection)
+    ]
     can_wait = all(temporary_interface(plan, node) for node in plan.nodes)
-    if can_wait is before_domain or (plan.connections and not direct):
+    if can_wait is before_domain or (plan.connections and not nic_connections):
         return
-    dns, manual = _unknown_dns(plan, direct), [*adapter_order(plan, direct)]
+    dns_notes, manual_actions = (
+        _unknown_dns(plan, nic_connections),
+        [*adapter_order(plan, nic_connections)],
+    )
     if is_2008r2(plan):
-        manual += [*unbind_smb(plan, direct), *frame_size(plan, direct)]
-    if not direct:
-        manual.append(
+        manual_actions += [*unbind_smb(plan, nic_connections), *frame_size(plan, nic_connections)]
+    if not nic_connections:
+        manual_actions.append(
             "Agree on the nodes' IP addresses and DNS servers with the network team, and set them."
         )
-    has_gateway = any(each.network.gateway or each.network.dhcp for each in direct)
+    has_gateway = any(
+        connection.network.gateway or connection.network.dhcp for connection in nic_connections
+    )
     yield each_node(
         plan,
         "Assign IP addresses to the NICs",
         key="assign-nic-addresses",
-        script=SET_ADDRESSES if direct else "",
-        how=(*dns, *per_node(plan.nodes, partial(address_commands, plan, direct)), *manual),
+        script=SET_ADDRESSES if nic_connections else "",
+        how=(
+            *dns_notes,
+            *per_node(plan.nodes, partial(address_commands, plan, nic_connections)),
+            *manual_actions,
+        ),
         verify="ipconfig /all",
-        expected=_addresses_shown(first_connections(plan, direct))
+        expected=_addresses_shown(first_connections(plan, nic_connections))
         + (
             ", with no more than one default gateway."
-            if has_gateway or not direct
+            if has_gateway or not nic_connections
             else ", without a gateway."
         ),
-        automatic=not (dns or manual),
+        automatic=not (dns_notes or manual_actions),
     )
 
 
@@ -105,82 +118,116 @@ def _temporary_address(plan: Plan, connections: Sequence[Connection]) -> Step:
     nic = first.nics[0].name
     tags_by_hand = is_2008r2(plan) and is_tagged(plan, first)
     tag = f"Set VLAN {first.network.vlan} on {nic} {in_driver(plan)}." if tags_by_hand else ""
-    dns = _unknown_dns(plan, connections)
+    dns_notes = _unknown_dns(plan, connections)
     return each_node(
         plan,
         "Assign a temporary management IP address",
         key="assign-temporary-address",
-        nodes=[each.node.name for each in connections],
+        nodes=[connection.node.name for connection in connections],
         script="Set-temporary-address.ps1",
         how=(
             tag,
-            *dns,
-            *per_node([each.node for each in connections], partial(temporary_commands, plan)),
+            *dns_notes,
+            *per_node(
+                [connection.node for connection in connections], partial(temporary_commands, plan)
+            ),
         ),
         verify="ipconfig /all",
         expected=_reachable(plan, [first]),
-        automatic=not (tag or dns),
+        automatic=not (tag or dns_notes),
     )
 
 
 def host_address_steps(plan: Plan) -> Iterator[Step]:
     """Yield the step that assigns addresses to the adapters on teams and virtual switches."""
-    behind = [each for each in plan.connections if behind_switch_or_team(each)]
-    own = first_connections(plan, behind)
-    if not own:
+    virtual_connections = [
+        connection for connection in plan.connections if behind_switch_or_team(connection)
+    ]
+    first_node_connections = first_connections(plan, virtual_connections)
+    if not first_node_connections:
         return
-    old = is_2008r2(plan)
-    moved = [interface_alias(plan, each) for each in own if is_moved_by_atc(plan, each)]
-    renamed = dict.fromkeys(interface_alias(plan, c) for c in own if old and c.virtual_switch)
-    dns, manual = _unknown_dns(plan, behind), [*adapter_order(plan, behind)]
+    uses_netsh = is_2008r2(plan)
+    atc_adapters = [
+        interface_alias(plan, connection)
+        for connection in first_node_connections
+        if is_moved_by_atc(plan, connection)
+    ]
+    adapters_to_rename = dict.fromkeys(
+        interface_alias(plan, connection)
+        for connection in first_node_connections
+        if uses_netsh and connection.virtual_switch
+    )
+    dns_notes, manual_actions = (
+        _unknown_dns(plan, virtual_connections),
+        [*adapter_order(plan, virtual_connections)],
+    )
     yield each_node(
         plan,
         "Assign IP addresses to the host adapters"
-        if len(own) > len(moved)
+        if len(first_node_connections) > len(atc_adapters)
         else "Verify the management IP address",
-        key="assign-virtual-addresses" if old else "assign-host-addresses",
-        before_script="Rename each new virtual adapter as described above." if renamed else "",
+        key="assign-virtual-addresses" if uses_netsh else "assign-host-addresses",
+        before_script="Rename each new virtual adapter as described above."
+        if adapters_to_rename
+        else "",
         script=SET_ADDRESSES,
         how=(
             *(
-                f"Verify that Network ATC has moved the management IP address to {e}."
-                for e in moved
+                f"Verify that Network ATC has moved the management IP address to {adapter}."
+                for adapter in atc_adapters
             ),
-            *(f"Rename the host's new virtual adapter to “{name}”." for name in renamed),
-            run(*(netsh("interface set interface", name=None, newname=name) for name in renamed)),
-            *dns,
-            *per_node(plan.nodes, partial(address_commands, plan, behind)),
-            *manual,
+            *(f"Rename the host's new virtual adapter to “{name}”." for name in adapters_to_rename),
+            run(
+                *(
+                    netsh("interface set interface", name=None, newname=name)
+                    for name in adapters_to_rename
+                )
+            ),
+            *dns_notes,
+            *per_node(plan.nodes, partial(address_commands, plan, virtual_connections)),
+            *manual_actions,
         ),
         verify="ipconfig /all",
-        expected=_reachable(plan, own),
-        automatic=not (dns or manual or renamed),
+        expected=_reachable(plan, first_node_connections),
+        automatic=not (dns_notes or manual_actions or adapters_to_rename),
     )
 
 
 def _unknown_dns(plan: Plan, connections: Sequence[Connection]) -> list[str]:
     """Return the instruction to set DNS servers that the scripts cannot take from the plan."""
-    is_unknown = any(lacks_dns_servers(plan, each.network) for each in connections)
+    is_unknown = any(lacks_dns_servers(plan, connection.network) for connection in connections)
     note = "Ask the client which DNS servers to set."
     return [note] * is_unknown
 
 
 def _addresses_shown(connections: Sequence[Connection]) -> str:
-    leased = [each.network.name for each in connections if each.network.dhcp]
-    static = len(connections) - len(leased)
-    shown = [f"the planned address{'es' * (static != 1)}"] if static or not leased else []
-    if leased:
-        shown.append(f"a DHCP lease on {and_list(leased)}")
-    return f"shows {and_list(shown)}"
+    dhcp_networks = [
+        connection.network.name for connection in connections if connection.network.dhcp
+    ]
+    static_count = len(connections) - len(dhcp_networks)
+    addresses_text = (
+        [f"the planned address{'es' * (static_count != 1)}"]
+        if static_count or not dhcp_networks
+        else []
+    )
+    if dhcp_networks:
+        addresses_text.append(f"a DHCP lease on {and_list(dhcp_networks)}")
+    return f"shows {and_list(addresses_text)}"
 
 
 def _reachable(plan: Plan, connections: Sequence[Connection]) -> str:
     """Return the expected result of configuring adapters, naming only what their networks have."""
-    networks = [each.network for each in connections]
-    has_dns = any(dns_servers(plan, each) or lacks_dns_servers(plan, each) for each in networks)
+    networks = [connection.network for connection in connections]
+    has_dns = any(
+        dns_servers(plan, network) or lacks_dns_servers(plan, network) for network in networks
+    )
     targets = (
-        *(("its gateway",) if any(each.gateway for each in networks) else ()),
+        *(("its gateway",) if any(network.gateway for network in networks) else ()),
         *(("its DNS servers",) if has_dns else ()),
     )
-    shown = _addresses_shown(connections)
-    return f"{shown}, and the node reaches {and_list(targets)}." if targets else f"{shown}."
+    addresses_text = _addresses_shown(connections)
+    return (
+        f"{addresses_text}, and the node reaches {and_list(targets)}."
+        if targets
+        else f"{addresses_text}."
+    )

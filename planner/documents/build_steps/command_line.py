@@ -71,7 +71,7 @@ def argument(value: Value, name: str) -> str:
     if isinstance(value, str) and BARE.fullmatch(value):
         return value
     if isinstance(value, Sequence) and not isinstance(value, str):
-        return ", ".join(argument(each, name) for each in value or (None,))
+        return ", ".join(argument(element, name) for element in value or (None,))
     return literal(value, name)
 
 
@@ -80,7 +80,7 @@ def literal(value: Value, name: str) -> str:
     if isinstance(value, Code):
         return value.text
     if isinstance(value, Sequence) and not isinstance(value, str):
-        return ", ".join(literal(each, name) for each in value or (None,))
+        return ", ".join(literal(element, name) for element in value or (None,))
     text = write(value)
     return f"<{name}>" if text == "$null" else text
 
@@ -99,7 +99,7 @@ def netsh(words: str, /, **options: Value) -> str:
 def block(head: str, lines: Iterable[str]) -> Iterator[str]:
     """Yield a statement, such as a loop, with its indented body."""
     yield f"{head} {{"
-    yield from (INDENT + each for each in lines)
+    yield from (INDENT + line for line in lines)
     yield "}"
 
 
@@ -110,18 +110,18 @@ def _belongs_to(piece: str, word: str) -> bool:
     return bool(PARAMETER.fullmatch(piece)) and not word.startswith("-")
 
 
-def _in_parts(word: str, room: int) -> str:
+def _in_parts(word: str, max_length: int) -> str:
     """Rewrite text that is too long for one line as an expression that joins shorter strings."""
 
     def join(quoted: re.Match[str]) -> str:
         parts = [""]
-        for each in CHARACTER.finditer(quoted[1]):
-            if len(parts[-1]) >= room // 2:
+        for character in CHARACTER.finditer(quoted[1]):
+            if len(parts[-1]) >= max_length // 2:
                 parts.append("")
-            parts[-1] += each[0]
+            parts[-1] += character[0]
         return "('" + "' + '".join(parts) + "')"
 
-    if len(word) <= room or '"' in word.partition("'")[0]:
+    if len(word) <= max_length or '"' in word.partition("'")[0]:
         return word
     return QUOTED.sub(join, f"'{word}'" if BARE.fullmatch(word) else word)
 
@@ -138,10 +138,10 @@ def wrap_command(text: str, width: int = LINE_LENGTH) -> str:
     if text.startswith("#"):
         return textwrap.fill(text, width, subsequent_indent="# ")
     indent = text.removesuffix(text.lstrip())
-    room = width - MARGIN - len(indent)
+    max_length = width - MARGIN - len(indent)
     pieces: list[str] = []
-    for word in WORD.findall(" ".join(_in_parts(each, room) for each in WORD.findall(text))):
-        if pieces and _belongs_to(pieces[-1], word) and len(f"{pieces[-1]} {word}") <= room:
+    for word in WORD.findall(" ".join(_in_parts(word, max_length) for word in WORD.findall(text))):
+        if pieces and _belongs_to(pieces[-1], word) and len(f"{pieces[-1]} {word}") <= max_length:
             pieces[-1] += f" {word}"
         else:
             pieces.append(word)
@@ -160,7 +160,14 @@ def wrapped(body: Iterable[Instruction]) -> tuple[Instruction, ...]:
 
     def wrap(commands: Commands) -> Commands:
         width = LABELED_LENGTH if commands.label else LINE_LENGTH
-        lines = (line for each in commands.lines for line in wrap_command(each, width).split("\n"))
+        lines = (
+            line
+            for statement in commands.lines
+            for line in wrap_command(statement, width).split("\n")
+        )
         return replace(commands, lines=tuple(lines))
 
-    return tuple(wrap(each) if isinstance(each, Commands) else each for each in body)
+    return tuple(
+        wrap(instruction) if isinstance(instruction, Commands) else instruction
+        for instruction in body
+    )

@@ -10,18 +10,18 @@ Entry = Mapping[str, Data]
 
 def entries(value: Data) -> list[Entry]:
     """Return the tables in a list from the data file, or [] if the list is missing."""
-    return [each for each in _items(value) if isinstance(each, Mapping)]
+    return [element for element in _items(value) if isinstance(element, Mapping)]
 
 
 def texts(value: Data) -> list[str]:
     """Return the strings in a list from the data file, or [] if the list is missing."""
-    return [each for each in _items(value) if isinstance(each, str)]
+    return [element for element in _items(value) if isinstance(element, str)]
 
 
 def gigabytes(value: Data) -> Code:
     """Return a size, or a list of sizes, with PowerShell's GB suffix."""
     if isinstance(value, list):
-        return Code(", ".join(gigabytes(each).text for each in value))
+        return Code(", ".join(gigabytes(size).text for size in value))
     return placeholder("size") if value is None else Code(f"{write(value)}GB")
 
 

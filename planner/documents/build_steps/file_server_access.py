@@ -16,7 +16,7 @@ from planner.schema import Node, StorageArray
 
 
 def file_server_steps(plan: Plan) -> Iterator[Step]:
-    if servers := [each for each in plan.arrays_of("smb") if storage_networks(plan, each)]:
+    if servers := [server for server in plan.arrays_of("smb") if storage_networks(plan, server)]:
         yield _ping(plan, servers)
     if servers := constrained_servers(plan):
         yield _constrain(plan, servers)
@@ -29,10 +29,10 @@ def constrained_servers(plan: Plan) -> list[StorageArray]:
     networks are the only ones that the nodes have.
     """
     return [
-        each
-        for each in (() if plan.is_existing else plan.arrays_of("smb"))
-        if (networks := storage_networks(plan, each))
-        and networks == port_networks(plan, each)
+        server
+        for server in (() if plan.is_existing else plan.arrays_of("smb"))
+        if (networks := storage_networks(plan, server))
+        and networks == port_networks(plan, server)
         and any(connection.network not in networks for connection in plan.connections)
     ]
 
@@ -41,7 +41,7 @@ def _ping(plan: Plan, servers: list[StorageArray]) -> Step:
     sentences, addresses = [], []
     for server in servers:
         networks = storage_networks(plan, server)
-        names = {each.name.casefold() for each in networks}
+        names = {network.name.casefold() for network in networks}
         ports = [port for port in server.ports if (port.network or "").casefold() in names]
         addresses += [port.address for port in ports if port.address]
         sentences.append(f"Ping each address of {server.name} on {networks_text(networks)}.")
@@ -52,18 +52,22 @@ def _ping(plan: Plan, servers: list[StorageArray]) -> Step:
         "Test connectivity to the file server",
         key="ping-file-server",
         how=(*sentences, "The file server must allow ICMP echo requests."),
-        commands=(f"ping {argument(each, 'address')}" for each in addresses),
+        commands=(f"ping {argument(address, 'address')}" for address in addresses),
         expected="Every address responds.",
     )
 
 
 def _constrain(plan: Plan, servers: list[StorageArray]) -> Step:
     def constrain(node: Node, _: Variable) -> Iterator[str]:
-        own = plan.connections_by_node[node.name.casefold()]
+        connections = plan.connections_by_node[node.name.casefold()]
         for server in servers:
             networks = storage_networks(plan, server)
             aliases = [
-                *dict.fromkeys(interface_alias(plan, c) for c in own if c.network in networks)
+                *dict.fromkeys(
+                    interface_alias(plan, connection)
+                    for connection in connections
+                    if connection.network in networks
+                )
             ]
             for name in _server_names(plan, server):
                 yield command(
@@ -79,7 +83,7 @@ def _constrain(plan: Plan, servers: list[StorageArray]) -> Step:
         key="constrain-smb-multichannel",
         how=per_node(plan.nodes, constrain),
         expected="Get-SmbMultichannelConstraint lists only the storage adapters for "
-        f"{and_list(each.name for each in servers)}.",
+        f"{and_list(server.name for server in servers)}.",
     )
 
 

@@ -18,20 +18,26 @@ def adapter_order(plan: Plan, connections: Sequence[Connection]) -> Iterator[str
 
     The order determines name resolution in Windows Server 2012 R2 and earlier.
     """
-    first = [interface_alias(plan, m) for m in connections if "management" in m.network.purposes]
-    if at_least(plan.oldest_version, "2016") or not first:
+    nics = [
+        interface_alias(plan, connection)
+        for connection in connections
+        if "management" in connection.network.purposes
+    ]
+    if at_least(plan.oldest_version, "2016") or not nics:
         return
     if has_server_core(plan):
-        yield f"Use Microsoft's nvspbind tool to move “{first[0]}” to the top of the binding order."
+        yield f"Use Microsoft's nvspbind tool to move “{nics[0]}” to the top of the binding order."
     else:
         yield (
-            f"In Network Connections, open Advanced Settings and move “{first[0]}” to the top of "
+            f"In Network Connections, open Advanced Settings and move “{nics[0]}” to the top of "
             "the list."
         )
 
 
 def unbind_smb(plan: Plan, connections: Sequence[Connection]) -> Iterator[str]:
-    if nics := dict.fromkeys(m.interface.via for m in connections if serves_iscsi_alone(m)):
+    if nics := dict.fromkeys(
+        connection.interface.via for connection in connections if serves_iscsi_alone(connection)
+    ):
         start = "Use Microsoft's nvspbind tool to" if has_server_core(plan) else "Manually"
         yield (
             f"{start} unbind “Client for Microsoft Networks” and “File and Printer Sharing” from "
@@ -41,7 +47,9 @@ def unbind_smb(plan: Plan, connections: Sequence[Connection]) -> Iterator[str]:
 
 def frame_size(plan: Plan, connections: Iterable[Connection]) -> Iterator[str]:
     """Yield the instruction to enable jumbo frames on the NICs below ``connections``."""
-    large = [each for each in connections if jumbo_mtu(each.network)]
-    if nics := dict.fromkeys(nic.name for each in large for nic in each.nics):
-        mtu = max(each.network.mtu or 0 for each in large)
+    jumbo_connections = [connection for connection in connections if jumbo_mtu(connection.network)]
+    if nics := dict.fromkeys(
+        nic.name for connection in jumbo_connections for nic in connection.nics
+    ):
+        mtu = max(connection.network.mtu or 0 for connection in jumbo_connections)
         yield f"Set the jumbo frame size of {and_list(nics)} to {mtu:,} bytes {in_driver(plan)}."

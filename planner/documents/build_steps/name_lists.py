@@ -10,8 +10,10 @@ MAX_NAMES = 8
 
 def all_names(names: Iterable[str]) -> str:
     """Join all names, as ranges such as ``CSV01 to CSV12`` if there are many."""
-    listed = list(names)
-    return and_list(name_ranges(natural_sorted(listed)) if len(listed) > MAX_NAMES else listed)
+    name_list = list(names)
+    return and_list(
+        name_ranges(natural_sorted(name_list)) if len(name_list) > MAX_NAMES else name_list
+    )
 
 
 def vm_list(names: Sequence[str]) -> str:

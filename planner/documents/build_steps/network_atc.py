@@ -29,7 +29,7 @@ from planner.schema import Host
 
 def intent_data(plan: Plan) -> list[dict[str, Data]]:
     """Return the ``Add-NetIntent`` data for each intent, including the plan's overrides."""
-    return [_intent(plan, each) for each in intents(plan)] if uses_network_atc(plan) else []
+    return [_intent(plan, intent) for intent in intents(plan)] if uses_network_atc(plan) else []
 
 
 def _intent(plan: Plan, intent: Intent) -> dict[str, Data]:
@@ -70,7 +70,7 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
     """Yield the Network ATC steps that replace the virtual switch, adapter, RDMA and QoS steps."""
     if not uses_network_atc(plan) or not intents(plan):
         return
-    switches = [each.switch_name for each in intents(plan) if each.virtual_switch]
+    switches = [intent.switch_name for intent in intents(plan) if intent.virtual_switch]
     yield once(
         "Configure networking with Network ATC",
         key="set-up-network-atc",
@@ -91,19 +91,19 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
 
 
 def _intent_actions(plan: Plan) -> Iterator[Instruction]:
-    if any(each.management for each in intents(plan)):
+    if any(intent.management for intent in intents(plan)):
         yield Caution("Open the console of every node, because this step interrupts the network.")
     yield "Verify that every NIC is connected and uses the vendor's driver."
     if has_switched_roce(plan):
         yield "Verify that DCB is configured on the switch ports."
     yield f"Add the {'intent' if len(intents(plan)) == 1 else 'intents'}."
-    yield run(*(line for each in intent_data(plan) for line in _intent_commands(each)))
+    yield run(*(line for intent in intent_data(plan) for line in _intent_commands(intent)))
     yield run(
         *_cluster_commands(plan),
         lead="Keep Network ATC from overwriting the network names and live migration settings.",
     )
-    moved = (each for each in plan.connections if is_moved_by_atc(plan, each))
-    if tagged := next((each for each in moved if is_tagged(plan, each)), None):
+    moved = (connection for connection in plan.connections if is_moved_by_atc(plan, connection))
+    if tagged := next((connection for connection in moved if is_tagged(plan, connection)), None):
         reset = command("Set-NetAdapter", Name=tagged.nics[0].name, VlanID=0)
         yield f"If a node loses its connection, remove its temporary VLAN ID with “{reset}”."
 
@@ -127,12 +127,12 @@ def _intent_commands(intent: dict[str, Data]) -> Iterator[str]:
 
 def _overrides(intent: dict[str, Data]) -> Iterator[tuple[str, str, str]]:
     """Yield the ``Add-NetIntent`` parameter, a variable and the command for each override."""
-    if driver := omit_empty(
+    if driver_settings := omit_empty(
         JumboPacket=intent.get("JumboPacket"),
         NetworkDirect=0 if "WithoutRdma" in intent else None,
         NetworkDirectTechnology=intent.get("RdmaTechnology"),
     ):
-        line = command("New-NetIntentAdapterPropertyOverrides", **driver)
+        line = command("New-NetIntentAdapterPropertyOverrides", **driver_settings)
         yield "AdapterPropertyOverrides", "$adapter", line
     if "Storage" in intent:
         line = command("New-NetIntentStorageOverrides", EnableAutomaticIPGeneration=False)
@@ -146,10 +146,10 @@ def _overrides(intent: dict[str, Data]) -> Iterator[tuple[str, str, str]]:
             BandwidthPercentage_Cluster=qos["HeartbeatPercent"],
         )
         yield "QoSPolicyOverrides", "$qos", line
-    if own := omit_empty(
+    if switch_settings := omit_empty(
         LoadBalancingAlgorithm=intent.get("LoadBalancing"), EnableIov=intent.get("SrIov")
     ):
-        line = command("New-NetIntentSwitchConfigurationOverrides", **own)
+        line = command("New-NetIntentSwitchConfigurationOverrides", **switch_settings)
         yield "SwitchPropertyOverrides", "$vswitch", line
 
 

@@ -28,13 +28,25 @@ def check_connections(
     ``created_by`` is the key of the last step that creates teams or virtual switches, if any.
     """
     networks = by_key(
-        (e.network.name, e) for e in connections if e.interface.address and not is_direct_iscsi(e)
+        (connection.network.name, connection)
+        for connection in connections
+        if connection.interface.address and not is_direct_iscsi(connection)
     )
-    shared = [each for each in networks.values() if len({c.node.name for c in each}) > 1]
+    shared = [
+        peers
+        for peers in networks.values()
+        if len({connection.node.name for connection in peers}) > 1
+    ]
 
     def pings(node: Node, _: Variable) -> Iterator[str]:
-        own = (each for each in shared if any(c.node is node for c in each))
-        by_size = by_key((_ping(c), c.interface.address) for each in own for c in each)
+        node_networks = (
+            peers for peers in shared if any(connection.node is node for connection in peers)
+        )
+        by_size = by_key(
+            (_ping(connection), connection.interface.address)
+            for peers in node_networks
+            for connection in peers
+        )
         for ping, addresses in by_size.items():
             yield f"{literal(addresses, 'address')} | ForEach-Object {{ {ping} $_ }}"
 

@@ -63,7 +63,7 @@ def rdma_steps(plan: Plan) -> Iterator[Step]:
 
 
 def _adapters(plan: Plan, node: Node) -> list[str]:
-    virtual = (f"vEthernet ({each['Name']})" for each in rdma_mappings(plan, node))
+    virtual = (f"vEthernet ({mapping['Name']})" for mapping in rdma_mappings(plan, node))
     return [*(nic.name for nic in rdma_nics(node)), *virtual]
 
 
@@ -78,15 +78,15 @@ def _commands(plan: Plan, node: Node) -> Iterator[str]:
     if roce_nics(node):
         yield from _qos_commands(plan, node)
     yield command("Enable-NetAdapterRdma", Name=_adapters(plan, node))
-    for each in rdma_mappings(plan, node):
+    for mapping in rdma_mappings(plan, node):
         if roce_nics(node):
             yield command(
-                "Set-VMNetworkAdapter -ManagementOS", Name=each["Name"], IeeePriorityTag="On"
+                "Set-VMNetworkAdapter -ManagementOS", Name=mapping["Name"], IeeePriorityTag="On"
             )
         yield command(
             "Set-VMNetworkAdapterTeamMapping -ManagementOS",
-            VMNetworkAdapterName=each["Name"],
-            PhysicalNetAdapterName=each["Nic"],
+            VMNetworkAdapterName=mapping["Name"],
+            PhysicalNetAdapterName=mapping["Nic"],
         )
 
 
@@ -98,7 +98,9 @@ def _qos_commands(plan: Plan, node: Node) -> Iterator[str]:
     if at_least(plan.oldest_version, "2012r2"):
         yield from _traffic_class("Cluster", "-Cluster", classes.heartbeat)
     yield command("Enable-NetQosFlowControl", Priority=priority)
-    yield command("Disable-NetQosFlowControl", Priority=[p for p in PRIORITIES if p != priority])
+    yield command(
+        "Disable-NetQosFlowControl", Priority=[other for other in PRIORITIES if other != priority]
+    )
     yield command("Enable-NetAdapterQos", Name=[nic.name for nic in roce_nics(node)])
 
 

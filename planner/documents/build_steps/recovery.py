@@ -42,32 +42,32 @@ def replica_data(plan: Plan) -> dict[str, Data]:
     """
     groups: list[Data] = [
         {
-            "Names": [name for vm in each.vms for name in vm_names(vm) if is_usable(name)],
-            "Seconds": round((each.minutes or 0) * 60),
+            "Names": [name for vm in recovery.vms for name in vm_names(vm) if is_usable(name)],
+            "Seconds": round((recovery.minutes or 0) * 60),
             # SQL Server needs a consistent write order across its disks.
             **omit_empty(
                 KeepWriteOrder=[
                     name
-                    for vm in each.vms
-                    if any(a.write_order for a in applications_of(plan, vm))
+                    for vm in recovery.vms
+                    if any(application.write_order for application in applications_of(plan, vm))
                     for name in vm_names(vm)
                 ]
             ),
         }
-        for each in _by_replica(plan)
+        for recovery in _by_replica(plan)
     ]
     return omit_empty(Replicas=groups)
 
 
 def replica_link_speeds(plan: Plan) -> str:
     """Return the planned bandwidth of the links that Hyper-V Replica uses, or "" if not set."""
-    speeds = {each.line_mbps for each in _by_replica(plan)}
+    speeds = {recovery.line_mbps for recovery in _by_replica(plan)}
     return and_list(map(mbps, sorted(filter(None, speeds))))
 
 
 def _by_replica(plan: Plan) -> list[GroupRecovery]:
     groups = () if is_2008r2(plan) else recovery_groups(plan)
-    return [each for each in groups if each.key == "hyper_v_replica"]
+    return [recovery for recovery in groups if recovery.key == "hyper_v_replica"]
 
 
 def _manual_methods(plan: Plan) -> tuple[str, ...]:
@@ -79,23 +79,27 @@ def _manual_methods(plan: Plan) -> tuple[str, ...]:
 def other_site(plan: Plan) -> Iterator[Step]:
     if _by_replica(plan):
         yield from _replica_steps(plan)
-    manual = [each for each in recovery_groups(plan) if each.key in _manual_methods(plan)]
-    yield from (_step(plan, each) for each in manual)
-    if copied := [each for each in recovery_groups(plan) if each in (*manual, *_by_replica(plan))]:
+    manual = [
+        recovery for recovery in recovery_groups(plan) if recovery.key in _manual_methods(plan)
+    ]
+    yield from (_step(plan, recovery) for recovery in manual)
+    if copied := [
+        recovery for recovery in recovery_groups(plan) if recovery in (*manual, *_by_replica(plan))
+    ]:
         with_tpm = [
             name
-            for each in copied
-            if each.key in ON_OTHER_HOSTS
-            for vm in each.vms
+            for recovery in copied
+            if recovery.key in ON_OTHER_HOSTS
+            for vm in recovery.vms
             if has_tpm(plan, vm)
             for name in vm_names(vm)
         ]
         if with_tpm:
             yield _copy_certificates(with_tpm)
         demands = [
-            f"{each.group.name} within {duration(each.group.down_hours * 60)}"
-            for each in copied
-            if each.group.down_hours
+            f"{recovery.group.name} within {duration(recovery.group.down_hours * 60)}"
+            for recovery in copied
+            if recovery.group.down_hours
         ]
         yield once(
             "Test disaster recovery",
@@ -152,7 +156,7 @@ def _test_instructions(plan: Plan, with_tpm: Sequence[str]) -> Iterator[Instruct
 
 def _initial_copy_note(plan: Plan) -> str:
     """Return the duration of the initial replication, in which groups share the link to a site."""
-    by_site = by_key((each.group.target, each.copy_hours) for each in _by_replica(plan))
+    by_site = by_key((recovery.group.target, recovery.copy_hours) for recovery in _by_replica(plan))
     if any(None in hours for hours in by_site.values()):
         return ""
     longest = max(sum(filter(None, hours)) for hours in by_site.values())
@@ -202,11 +206,13 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
     )
     takes = _initial_copy_note(plan)
     groups = entries(replica_data(plan)["Replicas"])
-    ordered = [each for group in groups for each in texts(group.get("KeepWriteOrder"))]
+    ordered = [name for group in groups for name in texts(group.get("KeepWriteOrder"))]
     has_interval = at_least(plan.oldest_version, "2012r2")
     commands: list[str] = []
-    alike = by_key(((e["Seconds"], vm in ordered), vm) for e in groups for vm in texts(e["Names"]))
-    for (seconds, is_ordered), names in alike.items():
+    names_by_settings = by_key(
+        ((group["Seconds"], vm in ordered), vm) for group in groups for vm in texts(group["Names"])
+    )
+    for (seconds, is_ordered), names in names_by_settings.items():
         enable = command(
             "Enable-VMReplication -VMName $name -ComputerName $node",
             **connection,
@@ -232,15 +238,17 @@ def _replica_steps(plan: Plan) -> Iterator[Step]:
     )
 
 
-def _step(plan: Plan, each: GroupRecovery) -> Step:
+def _step(plan: Plan, recovery: GroupRecovery) -> Step:
     """Return the manual build step that sets up disaster recovery for one group of VMs.
 
     This covers every method other than Hyper-V Replica, such as Storage Replica or an off-site
     backup.
     """
-    group, names = each.group.name, join_names(vm.name for vm in each.vms)
-    if each.key == "application":
-        members = dict.fromkeys(a.own_copy for vm in each.vms for a in applications_of(plan, vm))
+    group, names = recovery.group.name, join_names(vm.name for vm in recovery.vms)
+    if recovery.key == "application":
+        members = dict.fromkeys(
+            application.own_copy for vm in recovery.vms for application in applications_of(plan, vm)
+        )
         return once(
             f"Configure application-level replication for {group}",
             OTHER_SITE,
@@ -251,7 +259,7 @@ def _step(plan: Plan, each: GroupRecovery) -> Step:
             ),
             expected="The application is running at the recovery site, and its data is up to date.",
         )
-    if each.key == "storage_replica":
+    if recovery.key == "storage_replica":
         return once(
             f"Replicate the volumes for {group}",
             key=f"replicate-volumes:{group}",
@@ -261,7 +269,7 @@ def _step(plan: Plan, each: GroupRecovery) -> Step:
             ),
             expected="Get-SRGroup reports that the volumes are replicating continuously.",
         )
-    if each.key == "array":
+    if recovery.key == "array":
         return once(
             f"Replicate the volumes for {group}",
             ARRAY,
@@ -269,7 +277,7 @@ def _step(plan: Plan, each: GroupRecovery) -> Step:
             how="Follow the array vendor's replication procedure.",
             expected="The replica is up to date.",
         )
-    if each.key == "azure":
+    if recovery.key == "azure":
         return once(
             f"Replicate {group} to Azure",
             key=f"replicate-to-azure:{group}",

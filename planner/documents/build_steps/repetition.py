@@ -33,12 +33,21 @@ def _alike(
     items: Iterable[T], write: Writer[T]
 ) -> Iterator[tuple[tuple[str, ...], list[tuple[T, Values]]]]:
     """Yield each distinct set of commands, with its items and the values in which they differ."""
-    written = ((item, *_write(write, item)) for item in items)
-    for group in by_key((lines, (item, own)) for item, lines, own in written if lines).values():
+    templates = ((item, *_write(write, item)) for item in items)
+    for group in by_key(
+        (lines, (item, item_values)) for item, lines, item_values in templates if lines
+    ).values():
         first, values = group[0]
-        fixed = {name for name in values if all(own[name] == values[name] for _, own in group)}
+        fixed = {
+            name
+            for name in values
+            if all(item_values[name] == values[name] for _, item_values in group)
+        }
         lines, varying = _write(write, first, fixed)
-        yield lines, [(item, {name: own[name] for name in varying}) for item, own in group]
+        yield (
+            lines,
+            [(item, {name: item_values[name] for name in varying}) for item, item_values in group],
+        )
 
 
 def per_node(nodes: Collection[Node], write: Writer[Node]) -> Iterator[Commands]:
@@ -46,7 +55,9 @@ def per_node(nodes: Collection[Node], write: Writer[Node]) -> Iterator[Commands]
     for lines, group in _alike(nodes, write):
         lead = "Run this node's line, then the commands."
         for node, values in group:
-            if line := "; ".join(f"${name} = {literal(e, name)}" for name, e in values.items()):
+            if line := "; ".join(
+                f"${name} = {literal(value, name)}" for name, value in values.items()
+            ):
                 yield Commands((line,), node.name, lead)
                 lead = ""
         names = [node.name for node, _ in group]
@@ -60,8 +71,8 @@ def per_item(function: str, items: Iterable[T], write: Writer[T]) -> Iterator[st
         if not names:
             yield from lines * len(rows)
         elif len(names) == 1 and isinstance(rows[0][names[0]], str):
-            listed = ", ".join(literal(each[names[0]], names[0]) for each in rows)
-            yield from block(f"foreach (${names[0]} in {listed})", lines)
+            literals = ", ".join(literal(row[names[0]], names[0]) for row in rows)
+            yield from block(f"foreach (${names[0]} in {literals})", lines)
         else:
             yield from block(f"function {function}(${', $'.join(names)})", lines)
             for values in rows:

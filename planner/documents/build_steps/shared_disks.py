@@ -40,7 +40,7 @@ LIST_LUNS = (
 
 def disks(plan: Plan) -> Iterator[Step]:
     volumes = plan.volumes_on(*BLOCK)
-    if nodes := dict.fromkeys(filter(None, (formatting_node(plan, each) for each in volumes))):
+    if nodes := dict.fromkeys(filter(None, (formatting_node(plan, volume) for volume in volumes))):
         yield _format_disks(plan, tuple(nodes))
     if uses_s2d(plan):
         yield _clear_drives(plan)
@@ -75,7 +75,7 @@ def _format_disks(plan: Plan, nodes: tuple[str, ...]) -> Step:
 
 
 def _format_commands(plan: Plan, *, names_node: bool) -> Iterator[Commands]:
-    volumes = {disk_name(plan, each): each for each in plan.volumes_on(*BLOCK)}
+    volumes = {disk_name(plan, volume): volume for volume in plan.volumes_on(*BLOCK)}
     defined: tuple[str, ...] = ()
     lead = "Run each disk's line."
     for planned in disk_data(plan):
@@ -158,7 +158,7 @@ def _diskpart(disk: Entry) -> Iterator[str]:
     elif "MountPoint" in disk:
         yield "New-Item -ItemType Directory -Force -Path $path"
         lines.append('assign mount=""$path""')
-    yield "Set-Content -Path disk.txt -Value " + ", ".join(f'"{each}"' for each in lines)
+    yield "Set-Content -Path disk.txt -Value " + ", ".join(f'"{line}"' for line in lines)
     yield "diskpart /s disk.txt"
 
 

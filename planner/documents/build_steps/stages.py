@@ -42,7 +42,7 @@ def new_cluster(plan: Plan, moves: Moves) -> Iterator[BuildStage]:
     )
     yield install_stage(plan)
     yield network_stage(plan)
-    has_chap = any(each.chap in ("one_way", "mutual") for each in plan.arrays_of("iscsi"))
+    has_chap = any(array.chap in ("one_way", "mutual") for array in plan.arrays_of("iscsi"))
     needs = ["the storage team's completed sheet"] * bool(physical_arrays(plan)) + [
         "the CHAP credentials"
     ] * has_chap
@@ -52,7 +52,7 @@ def new_cluster(plan: Plan, moves: Moves) -> Iterator[BuildStage]:
     yield BuildStage(
         "Cluster",
         "the cluster can run VMs",
-        tuple(e for part in parts for e in part(plan)),
+        tuple(step for part in parts for step in part(plan)),
         "a domain administrator" * has_cno(plan),
     )
     migration = tuple(move(plan, moves))

@@ -34,14 +34,14 @@ def step_list(plan: Plan, *, moves: bool) -> str:
 
 
 def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
-    listed = (step for stage in steps(plan, moves=() if moves else None) for step in stage.steps)
+    all_steps = (step for stage in steps(plan, moves=() if moves else None) for step in stage.steps)
     # The migration takes weeks, so Build-node.ps1 ends before it.
-    found = list(takewhile(lambda step: step.key != FIRST_STEP, listed))
+    listed_steps = list(takewhile(lambda step: step.key != FIRST_STEP, all_steps))
     # A node's log has only the steps that are done on that node.
-    per_node_numbers = {step.key: step.number for step in found if step.nodes}
+    per_node_numbers = {step.key: step.number for step in listed_steps if step.nodes}
     # In a rolling upgrade, each node rejoins the cluster before the next one is removed.
     is_node_away = False
-    for step in found:
+    for step in listed_steps:
         if step.script.endswith(ON_ANOTHER_NODE):
             is_node_away = True
         yield _step(step, alone=is_node_away, checks=per_node_numbers.get(step.checks))
@@ -63,21 +63,21 @@ def _step(step: Step, *, alone: bool, checks: str | None) -> dict[str, Data]:
     ``alone`` suppresses ``Together``, for the steps of a rolling upgrade that nodes go through one
     at a time.
     """
-    where = "another node" if step.script.endswith(ON_ANOTHER_NODE) else step.where
-    beside = where not in (EVERY_NODE, ONE_NODE)
-    together = not alone and (where == ONE_NODE or step.together)
+    location = "another node" if step.script.endswith(ON_ANOTHER_NODE) else step.where
+    is_elsewhere = location not in (EVERY_NODE, ONE_NODE)
+    waits_for_nodes = not alone and (location == ONE_NODE or step.together)
     return {
         "Number": step.number,
         "Title": Shown(step.title),
         **omit_empty(
-            FormerTitles=tuple(each for each in released_titles(step.key) if each != step.title),
+            FormerTitles=tuple(title for title in released_titles(step.key) if title != step.title),
             Script=step.script,
             Checks=checks,
             Nodes=step.nodes,
-            Where=where if beside else None,
-            ByHand=True if beside or not step.script.endswith(".ps1") else None,
+            Where=location if is_elsewhere else None,
+            ByHand=True if is_elsewhere or not step.script.endswith(".ps1") else None,
             InstallsDrivers=True if step.key == "install-drivers" else None,
-            Together=True if together else None,
+            Together=True if waits_for_nodes else None,
             Before=Shown(step.before_script) if step.before_script else None,
             How=None if step.automatic else Shown(" ".join(_manual_work(step))),
         ),

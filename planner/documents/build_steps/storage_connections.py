@@ -50,13 +50,15 @@ def connect_storage(plan: Plan) -> Iterator[Step]:
 
 
 def _iscsi_steps(plan: Plan) -> Iterator[Step]:
-    ports = {n.name: {p.kind for p in storage_ports(plan, n, "iscsi")} for n in plan.nodes}
+    ports = {
+        node.name: {port.kind for port in storage_ports(plan, node, "iscsi")} for node in plan.nodes
+    }
     by_hba = [name for name, kinds in ports.items() if kinds == {"hbas"}]
     if by_windows := [node for node in plan.nodes if node.name not in by_hba]:
         sessions = {
             node.name: entries(node_data(plan, node).get("Sessions")) for node in by_windows
         }
-        counts = {len(each) for each in sessions.values()}
+        counts = {len(node_sessions) for node_sessions in sessions.values()}
         knows_targets = all(array.target for array in plan.arrays_of("iscsi"))
         count = (
             ("" if knows_targets else "at least ") + pluralize(max(counts), "session")
@@ -107,36 +109,43 @@ def _single_subnet_notes(plan: Plan) -> Iterator[str]:
 
 
 def _sessions_by_hand(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instruction]:
-    sessions = [each for own in by_node.values() for each in own]
-    portals = dict.fromkeys(each["Portal"] for each in sessions if each["Portal"])
-    if any("Chap" in each for each in sessions):
+    sessions = [session for node_sessions in by_node.values() for session in node_sessions]
+    portals = dict.fromkeys(session["Portal"] for session in sessions if session["Portal"])
+    if any("Chap" in session for session in sessions):
         yield (
             "If the array requires CHAP for discovery, add the portals on the Discovery tab of "
             "iSCSI Initiator."
         )
     yield run(
-        *(f"iscsicli QAddTargetPortal {each}" for each in portals),
+        *(f"iscsicli QAddTargetPortal {portal}" for portal in portals),
         "iscsicpl",
         lead="Add the portals, and open iSCSI Initiator.",
     )
-    if any(each.get("Chap") == "MUTUALCHAP" for each in sessions):
+    if any(session.get("Chap") == "MUTUALCHAP" for session in sessions):
         yield "For mutual CHAP, set the initiator's secret on the Configuration tab."
     yield (
         "For each session, select the target and click Connect. Add the connection to the "
         f"favorite targets{' and enable multi-path' * uses_mpio(plan)}."
     )
-    chap = ", and enter the CHAP name and secret" * any("Chap" in each for each in sessions)
+    chap = ", and enter the CHAP name and secret" * any("Chap" in session for session in sessions)
     yield f"Under Advanced, select the initiator and target IP addresses{chap}."
-    for name, own in by_node.items():
+    for name, node_sessions in by_node.items():
         ends = by_key(
-            (e["Initiator"], str(e["Portal"])) for e in own if e["Initiator"] and e["Portal"]
+            (session["Initiator"], str(session["Portal"]))
+            for session in node_sessions
+            if session["Initiator"] and session["Portal"]
         )
         if pairs := [f"from {start} to {and_list(ports)}" for start, ports in ends.items()]:
             yield f"On {name}, connect {', and '.join(pairs)}."
 
 
 def _connect(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instruction]:
-    chap = {e["Array"]: e["Chap"] for own in by_node.values() for e in own if "Chap" in e}
+    chap = {
+        session["Array"]: session["Chap"]
+        for node_sessions in by_node.values()
+        for session in node_sessions
+        if "Chap" in session
+    }
     logins = {array: f"$chap{number if number > 1 else ''}" for number, array in enumerate(chap, 1)}
     if "MUTUALCHAP" in chap.values():
         yield run(
@@ -144,10 +153,10 @@ def _connect(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instructio
             lead="Set the secret that authenticates the array. It must differ from the node's.",
         )
     for array, login in logins.items():
-        which = f" for {literal(array, 'array')}" * (len(logins) > 1)
+        array_suffix = f" for {literal(array, 'array')}" * (len(logins) > 1)
         yield run(
             f"{login} = (Get-Credential).GetNetworkCredential()",
-            lead=f"Enter the node's CHAP name and secret{which}.",
+            lead=f"Enter the node's CHAP name and secret{array_suffix}.",
         )
 
     def session(path: tuple[Value, Entry], var: Variable) -> Iterator[str]:
@@ -175,14 +184,19 @@ def _connect(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instructio
             yield from block(f"foreach ($target in {targets})", [connect])
 
     def sessions(node: Node, var: Variable) -> Iterator[str]:
-        own: dict[Data, Connection] = {
-            c.interface.address: c
-            for c in plan.connections_by_node[node.name.casefold()]
-            if c.interface.address
+        connection_by_address: dict[Data, Connection] = {
+            connection.interface.address: connection
+            for connection in plan.connections_by_node[node.name.casefold()]
+            if connection.interface.address
         }
         paths = [
-            (own_address(plan, c, var) if (c := own.get(each.get("Initiator"))) else None, each)
-            for each in by_node[node.name] or [{}]
+            (
+                own_address(plan, connection, var)
+                if (connection := connection_by_address.get(session_data.get("Initiator")))
+                else None,
+                session_data,
+            )
+            for session_data in by_node[node.name] or [{}]
         ]
         return per_item("Connect", paths, session)
 
@@ -340,8 +354,13 @@ def _paths_text(plan: Plan) -> str:
         [port for kind in BLOCK for port in storage_ports(plan, node, kind)] for node in plan.nodes
     ]
     pairs = [presenting_arrays(plan, array) for array in arrays]
-    parts = {paths_to(plan, node, each) for node in plan.nodes for pair in pairs for each in pair}
+    parts = {
+        paths_to(plan, node, storage_array)
+        for node in plan.nodes
+        for pair in pairs
+        for storage_array in pair
+    }
     shared = f", {count // 2} to each array" if parts == {count / 2} else ""
-    if count > 1 and all(len({port.name for port in own}) == 1 for own in ports):
+    if count > 1 and all(len({port.name for port in node_ports}) == 1 for node_ports in ports):
         shared = f", all through one {'NIC' if ports[0][0].kind == 'nics' else 'HBA port'}"
     return f" and has {pluralize(count, 'path')}{shared}"

@@ -57,60 +57,63 @@ def virtual_nics(plan: Plan, node: Node) -> list[dict[str, Data]]:
 
 
 def _team(plan: Plan, node: Node, team: NicTeam) -> Iterator[str]:
-    data = lbfo_data(plan, node, team)
-    if isinstance(mtu := data.get("Mtu"), int):
-        yield frame_size_command(data["Members"], mtu)
+    settings = lbfo_data(plan, node, team)
+    if isinstance(mtu := settings.get("Mtu"), int):
+        yield frame_size_command(settings["Members"], mtu)
     yield command(
         f"New-NetLbfoTeam {NO_PROMPT}",
         Name=team.name,
-        TeamMembers=data["Members"],
-        TeamingMode=data["Mode"],
-        LoadBalancingAlgorithm=data["LoadBalancing"],
+        TeamMembers=settings["Members"],
+        TeamingMode=settings["Mode"],
+        LoadBalancingAlgorithm=settings["LoadBalancing"],
     )
-    for each in vlan_adapters(plan, team, node):
-        name = interface_alias(plan, each)
+    for connection in vlan_adapters(plan, team, node):
+        name = interface_alias(plan, connection)
         yield command(
-            f"Add-NetLbfoTeamNic {NO_PROMPT}", Team=team.name, Name=name, VlanID=each.network.vlan
+            f"Add-NetLbfoTeamNic {NO_PROMPT}",
+            Team=team.name,
+            Name=name,
+            VlanID=connection.network.vlan,
         )
 
 
-def _switch(data: dict[str, Data]) -> Iterator[str]:
-    name = data["Name"]
-    if data["Type"] != "External":
-        yield command("New-VMSwitch", Name=name, SwitchType=data["Type"])
+def _switch(switch: dict[str, Data]) -> Iterator[str]:
+    name = switch["Name"]
+    if switch["Type"] != "External":
+        yield command("New-VMSwitch", Name=name, SwitchType=switch["Type"])
         return
-    if isinstance(mtu := data.get("Mtu"), int):
-        yield frame_size_command(data["Uplinks"], mtu)
+    if isinstance(mtu := switch.get("Mtu"), int):
+        yield frame_size_command(switch["Uplinks"], mtu)
     yield command(
         "New-VMSwitch",
         Name=name,
-        NetAdapterName=data["Uplinks"],
-        AllowManagementOS=data["AllowManagementOS"],
+        NetAdapterName=switch["Uplinks"],
+        AllowManagementOS=switch["AllowManagementOS"],
         **omit_empty(
-            EnableEmbeddedTeaming=data.get("Embedded"),
+            EnableEmbeddedTeaming=switch.get("Embedded"),
             MinimumBandwidthMode=None
-            if data["BandwidthMode"] == "Default"
-            else data["BandwidthMode"],
-            EnableIov=data["SrIov"] or None,
+            if switch["BandwidthMode"] == "Default"
+            else switch["BandwidthMode"],
+            EnableIov=switch["SrIov"] or None,
         ),
     )
-    if balancing := data.get("LoadBalancing"):
+    if balancing := switch.get("LoadBalancing"):
         yield command("Set-VMSwitchTeam", Name=name, LoadBalancingAlgorithm=balancing)
-    if weight := data.get("DefaultWeight"):
+    if weight := switch.get("DefaultWeight"):
         yield command("Set-VMSwitch", Name=name, DefaultFlowMinimumBandwidthWeight=weight)
 
 
-def _virtual_nic(data: dict[str, Data]) -> Iterator[str]:
-    name = data["Name"]
-    yield command("Add-VMNetworkAdapter -ManagementOS", Name=name, SwitchName=data["Switch"])
-    if vlan := data.get("VlanId"):
+def _virtual_nic(adapter: dict[str, Data]) -> Iterator[str]:
+    name = adapter["Name"]
+    yield command("Add-VMNetworkAdapter -ManagementOS", Name=name, SwitchName=adapter["Switch"])
+    if vlan := adapter.get("VlanId"):
         yield command(
             "Set-VMNetworkAdapterVlan -ManagementOS",
             VMNetworkAdapterName=name,
             Access=ON,
             VlanId=vlan,
         )
-    if weight := data.get("Weight"):
+    if weight := adapter.get("Weight"):
         yield command(
             "Set-VMNetworkAdapter -ManagementOS", Name=name, MinimumBandwidthWeight=weight
         )

@@ -57,7 +57,11 @@ def switch_steps(plan: Plan) -> Iterator[Step]:
         yield from host_address_steps(plan)
     if plan.virtual_sans and plan.nodes and not is_2008r2(plan):
         yield _virtual_sans(plan)
-    ready = (each for each in plan.connections if not (by_atc and behind_switch_or_team(each)))
+    ready = (
+        connection
+        for connection in plan.connections
+        if not (by_atc and behind_switch_or_team(connection))
+    )
     creation = teams + switches
     yield from check_connections(plan, ready, created_by=creation[-1].key if creation else "")
 
@@ -97,8 +101,8 @@ def create_switches(plan: Plan) -> Iterator[Step]:
         key="create-virtual-switches",
         script="Create-virtual-switches.ps1",
         how=(
-            AT_CONSOLE if any(replaces_temporary(plan, each) for each in plan.nodes) else "",
-            *per_node(plan.nodes, lambda each, _: switch_commands(plan, each)),
+            AT_CONSOLE if any(replaces_temporary(plan, host) for host in plan.nodes) else "",
+            *per_node(plan.nodes, lambda host, _: switch_commands(plan, host)),
             *_after_teaming(plan, teams),
         ),
         verify=verify,
@@ -111,12 +115,15 @@ def _after_teaming(plan: Plan, teams: list[NicTeam]) -> Iterator[str]:
         if team.mode in ("static", "lacp"):
             yield f"Then have the network team enable the port channel for {team.name}."
     uplinks = {(switch.via or "").casefold() for switch in plan.virtual_switches}
-    used = [team for team in teams if team.name.casefold() in uplinks]
-    if slow := [team.name for team in used if _is_gigabit(plan, team)]:
-        yield f"Disable VMQ on the NICs in {and_list(slow)}, unless their vendor advises otherwise."
+    uplink_teams = [team for team in teams if team.name.casefold() in uplinks]
+    if gigabit_teams := [team.name for team in uplink_teams if _is_gigabit(plan, team)]:
+        yield (
+            f"Disable VMQ on the NICs in {and_list(gigabit_teams)}, unless their vendor advises "
+            "otherwise."
+        )
     # The NICs of a static or LACP team share their VMQ processors.
-    independent = [team for team in used if team.mode not in ("static", "lacp")]
-    if names := [team.name for team in independent if team.name not in slow]:
+    independent = [team for team in uplink_teams if team.mode not in ("static", "lacp")]
+    if names := [team.name for team in independent if team.name not in gigabit_teams]:
         yield (
             "If VMQ is enabled, use Set-NetAdapterVmq with -BaseProcessorNumber and -MaxProcessors "
             f"to give each NIC in {and_list(names)} its own range of processors, excluding "
@@ -131,7 +138,7 @@ def _is_gigabit(plan: Plan, team: NicTeam) -> bool:
 
 def _virtual_sans(plan: Plan) -> Step:
     def create(node: Node, _: Variable) -> Iterator[str]:
-        for san in (virtual_san_data(node, each) for each in plan.virtual_sans):
+        for san in (virtual_san_data(node, virtual_san) for virtual_san in plan.virtual_sans):
             yield command(
                 "New-VMSan",
                 Name=san["Name"],
@@ -147,7 +154,7 @@ def _virtual_sans(plan: Plan) -> Step:
         before_script=npiv,
         script="Create-virtual-SANs.ps1",
         how=(npiv, *per_node(plan.nodes, create)),
-        expected=f"Get-VMSan lists {and_list(each.name for each in plan.virtual_sans)}.",
+        expected=f"Get-VMSan lists {and_list(san.name for san in plan.virtual_sans)}.",
     )
 
 
@@ -174,7 +181,7 @@ def _switches_of_vmm(plan: Plan) -> Step:
 
 
 def _shares_switch(plan: Plan) -> bool:
-    return any(each.virtual_switch for each in plan.connections)
+    return any(connection.virtual_switch for connection in plan.connections)
 
 
 def _is_impossible(plan: Plan, team: NicTeam) -> bool:
@@ -224,9 +231,14 @@ def _vendor_team(plan: Plan, team: NicTeam) -> Step:
     members = f" from {and_list(nics)}" if nics else ""
     sentences.append(f"Create the team{members} with the NIC vendor's teaming software.")
     if split:
-        vlans = and_list(f"{interface_alias(plan, c)} ({vlan_text(c.network)})" for c in split)
+        vlans = and_list(
+            f"{interface_alias(plan, connection)} ({vlan_text(connection.network)})"
+            for connection in split
+        )
         sentences.append(f"Create one adapter for each VLAN, using the following names: {vlans}.")
-    sentences += frame_size(plan, (c for c in plan.connections if c.team is team))
+    sentences += frame_size(
+        plan, (connection for connection in plan.connections if connection.team is team)
+    )
     if team.mode in ("static", "lacp"):
         sentences.append("Then have the network team enable the port channel.")
     if commands and _shares_switch(plan) and is_2008r2(plan) and has_server_core(plan):
@@ -234,7 +246,7 @@ def _vendor_team(plan: Plan, team: NicTeam) -> Step:
             "Finally, assign the temporary IP address to the team, so that Hyper-V Manager can "
             "connect to the node."
         )
-    names = and_list(interface_alias(plan, each) for each in split)
+    names = and_list(interface_alias(plan, connection) for connection in split)
     return each_node(
         plan,
         f"Create NIC team {team.name}",
@@ -253,7 +265,7 @@ def _old_switch(plan: Plan, switch: VirtualSwitch) -> Step:
     """
     kind = switch.type or "external"
     uplink = f" on {nic_models_text(plan, switch.via)}" if switch.via else ""
-    is_shared = any(each.virtual_switch is switch for each in plan.connections)
+    is_shared = any(connection.virtual_switch is switch for connection in plan.connections)
     return each_node(
         plan,
         f"Create the virtual network {switch.name}",
@@ -271,13 +283,19 @@ def _old_switch(plan: Plan, switch: VirtualSwitch) -> Step:
 
 
 def _old_sharing(plan: Plan, switch: VirtualSwitch) -> Iterator[str]:
-    own = first_connections(plan, (c for c in plan.connections if c.virtual_switch is switch))
-    share = "Allow" if own or switch.allow_management_os else "Do not allow"
+    connections = first_connections(
+        plan, (connection for connection in plan.connections if connection.virtual_switch is switch)
+    )
+    share = "Allow" if connections or switch.allow_management_os else "Do not allow"
     yield f"{share} the management operating system to share the adapter."
-    if own and own[0].network.vlan:
-        yield f"Enable virtual LAN identification, and enter VLAN {own[0].network.vlan}."
-        if own[0] == temporary_interface(plan, own[0].node) and own[0].team is None:
+    if connections and connections[0].network.vlan:
+        yield f"Enable virtual LAN identification, and enter VLAN {connections[0].network.vlan}."
+        if (
+            connections[0] == temporary_interface(plan, connections[0].node)
+            and connections[0].team is None
+        ):
             yield (
-                f"Then, at the node's console, remove the VLAN ID from {own[0].nics[0].name} "
+                "Then, at the node's console, remove the VLAN ID from "
+                f"{connections[0].nics[0].name} "
                 f"{in_driver(plan)}."
             )

@@ -29,7 +29,8 @@ def remedies(plan: Plan) -> Iterator[Remedy]:
         "rename-nics", "A NIC name is taken", "Give the port that has it another name first."
     )
     if any(
-        (each := temporary_interface(plan, node)) and is_tagged(plan, each) for node in plan.nodes
+        (connection := temporary_interface(plan, node)) and is_tagged(plan, connection)
+        for node in plan.nodes
     ):
         yield Remedy(
             "assign-temporary-address",
@@ -90,7 +91,7 @@ def _storage(plan: Plan) -> Iterator[Remedy]:
     if any(volume.lun_id == 0 for volume in plan.volumes_on(*BLOCK)):
         yield Remedy("check-luns", "The array reserves LUN 0", "Use the next free ID.")
     if not is_2008r2(plan):
-        has_chap = any(each.chap in ("one_way", "mutual") for each in plan.arrays_of("iscsi"))
+        has_chap = any(array.chap in ("one_way", "mutual") for array in plan.arrays_of("iscsi"))
         yield Remedy(
             "connect-iscsi",
             "A session does not connect",

@@ -71,12 +71,12 @@ def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
     for key, value, since, instruction in SETTINGS:
         names = [name for vm in groups if vm.get(key) == value for name in texts(vm["Names"])]
         if names and key != without and at_least(plan.oldest_version, since):
-            listed = vm_list(natural_sorted(names))
-            yield instruction.format("all VMs" if len(names) == total > 2 else listed)
-    if limited := [vm.name for vm in plan.vms if vm.owners and vm.highly_available]:
-        yield f"Set the possible owners of {join_names(limited, MAX_NAMES)}."
-    if local := [vm.name for vm in plan.vms if not vm.highly_available]:
-        yield f"Do not create a clustered role for {join_names(local, MAX_NAMES)}."
+            names_text = vm_list(natural_sorted(names))
+            yield instruction.format("all VMs" if len(names) == total > 2 else names_text)
+    if vms_with_owners := [vm.name for vm in plan.vms if vm.owners and vm.highly_available]:
+        yield f"Set the possible owners of {join_names(vms_with_owners, MAX_NAMES)}."
+    if local_vms := [vm.name for vm in plan.vms if not vm.highly_available]:
+        yield f"Do not create a clustered role for {join_names(local_vms, MAX_NAMES)}."
     yield from device_settings(plan)
 
 
@@ -110,10 +110,11 @@ def _memory(size_gib: Data) -> Code:
 def create_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
     """Yield the commands that create the VMs, and then those that only some of them need."""
     guests = list(dict.fromkeys(vm["GuestOS"] for vm in groups))
-    images = {each: Code(f"$iso{number}") for number, each in enumerate(guests, start=1)}
+    images = {guest: Code(f"$iso{number}") for number, guest in enumerate(guests, start=1)}
     if len(guests) > 1:
         yield from (
-            f"{e.text} = <ISO path> # {literal(guest, 'OS')[:50]}" for guest, e in images.items()
+            f"{code.text} = <ISO path> # {literal(guest, 'OS')[:50]}"
+            for guest, code in images.items()
         )
 
     def create(vm: Entry, var: Variable) -> Iterator[str]:
@@ -127,7 +128,7 @@ def create_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
 
     yield from per_item("CreateVMs", groups, create)
     yield from per_item(
-        "AddDisk", [(vm, e) for vm in groups for e in entries(vm["Disks"])[1:]], add_disk
+        "AddDisk", [(vm, disk) for vm in groups for disk in entries(vm["Disks"])[1:]], add_disk
     )
     yield from _where_needed(groups, partial(_guest_commands, plan))
 
@@ -225,7 +226,7 @@ def _guest_commands(plan: Plan, vm: Entry) -> Iterator[tuple[str, ...]]:
             )
         )
     if vm.get("MaximumGB"):
-        limits = {f"{each}Bytes": _memory(vm[f"{each}GB"]) for each in ("Minimum", "Maximum")}
+        limits = {f"{bound}Bytes": _memory(vm[f"{bound}GB"]) for bound in ("Minimum", "Maximum")}
         yield (command("Set-VMMemory -VMName $name -DynamicMemoryEnabled $true", **limits),)
     if (template := vm.get("SecureBoot")) and vm.get("Generation") == 2:
         setting = "EnableSecureBoot" if template == "Off" else "SecureBootTemplate"
@@ -254,7 +255,7 @@ def configure_commands(plan: Plan) -> Iterator[Commands]:
     """Yield the commands for a migrated VM. They have blanks, because VMs arrive one by one."""
     yield run("$name = <VM name>")
     if not is_2008r2(plan):
-        switches = [hyper_v_switch_name(plan, each.name) for each in vm_switches(plan)]
+        switches = [hyper_v_switch_name(plan, switch.name) for switch in vm_switches(plan)]
         yield run(
             _processor_command(plan, placeholder("vCPUs")),
             "Set-VMMemory -VMName $name -StartupBytes <GiB>GB -DynamicMemoryEnabled $false",

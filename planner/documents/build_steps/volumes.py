@@ -85,7 +85,7 @@ def _create(plan: Plan) -> Step:
         script="Create-volumes.ps1",
         automatic=True,
         how=Caution("Renaming a CSV's folder breaks the paths of any VMs on it.")
-        if any(_needs_rename(plan, each) for each in volumes)
+        if any(_needs_rename(plan, volume) for volume in volumes)
         else "",
         commands=(
             *(["(Get-Cluster).EnableSharedVolumes = 'Enabled/NoticeRead'"] * is_2008r2(plan)),
@@ -94,7 +94,7 @@ def _create(plan: Plan) -> Step:
             *_cache_commands(plan),
         ),
         verify="Get-ClusterSharedVolume",
-        expected=f"lists {all_names(str(each['Name']) for each in volumes)} as online.",
+        expected=f"lists {all_names(str(volume['Name']) for volume in volumes)} as online.",
     )
 
 
@@ -103,7 +103,7 @@ def _encrypt(plan: Plan) -> Iterator[Step]:
     if not names:
         return
     volumes = entries(storage_data(plan)["Volumes"])
-    encrypted = [each for each in volumes if each["Name"] in names]
+    encrypted = [volume for volume in volumes if volume["Name"] in names]
     protector: tuple[str, ...]
     if at_least(plan.oldest_version, "2022"):
         unlocking = (
@@ -133,7 +133,10 @@ def _encrypt(plan: Plan) -> Iterator[Step]:
                 f"Store each recovery password in a safe place outside the cluster. {unlocking}"
             ),
             "Do all of the following for one volume at a time. First, select it.",
-            *(Commands((_find_command(e, e["Name"]),), str(e["Name"])) for e in encrypted),
+            *(
+                Commands((_find_command(volume, volume["Name"]),), str(volume["Name"]))
+                for volume in encrypted
+            ),
             "Encrypt it in maintenance mode.",
             run(
                 "$path = $csv.SharedVolumeInfo[0].FriendlyVolumeName",
@@ -219,8 +222,10 @@ def _test(plan: Plan) -> Iterator[Step]:
         return
     has_state = at_least(plan.oldest_version, "2012r2")
     owners = {
-        disk_name(plan, each): [node.name for node in plan.nodes if is_presented(plan, each, node)]
-        for each in shared_volumes(plan)
+        disk_name(plan, volume): [
+            node.name for node in plan.nodes if is_presented(plan, volume, node)
+        ]
+        for volume in shared_volumes(plan)
     }
 
     def move(volume: Entry, var: Variable) -> Iterator[str]:
@@ -260,19 +265,21 @@ def _states(plan: Plan) -> str:
     """Return the sentences about the I/O mode that healthy volumes report, where it is certain."""
     volumes = shared_volumes(plan)
     connected = {
-        e.name for e in plan.storage.arrays if all(paths_to(plan, node, e) for node in plan.nodes)
+        array.name
+        for array in plan.storage.arrays
+        if all(paths_to(plan, node, array) for node in plan.nodes)
     }
     refs, direct = [], []
-    for each in volumes:
-        is_pooled = plan.storage_of(each) == POOL
+    for volume in volumes:
+        is_pooled = plan.storage_of(volume) == POOL
         # ReFS is the default in a storage pool, and NTFS on a LUN.
-        if (each.file_system or ("refs" if is_pooled else "ntfs")) == "refs":
-            refs.append(each)
-        elif not is_pooled and _reaches_all_nodes(plan, each, connected):
-            direct.append(each)
+        if (volume.file_system or ("refs" if is_pooled else "ntfs")) == "refs":
+            refs.append(volume)
+        elif not is_pooled and _reaches_all_nodes(plan, volume, connected):
+            direct.append(volume)
     text = ""
     if direct:
-        names = "" if direct == volumes else f" for {join_names(v.name for v in direct)}"
+        names = "" if direct == volumes else f" for {join_names(volume.name for volume in direct)}"
         text += f" StateInfo shows Direct on every node{names}."
     if refs:
         text += " The state FileSystemRedirected is normal for ReFS volumes."

@@ -17,34 +17,34 @@ def send_in_batches(
     Rejected rows are retried until a round writes nothing, because a later row may free a unique
     value, such as a number, that an earlier row needs.
     """
-    done: dict[Item, Row] = {}
-    refused: dict[Item, str] = {}
+    responses: dict[Item, Row] = {}
+    errors: dict[Item, str] = {}
     while True:
-        left = [(item, row) for item, row in rows if item not in done]
-        refused.clear()
-        for start in range(0, len(left), BATCH):
-            done |= _send_batch(left[start : start + BATCH], write, refused)
-        if not refused or len(refused) == len(left):
-            return done, refused
+        pending = [(item, row) for item, row in rows if item not in responses]
+        errors.clear()
+        for start in range(0, len(pending), BATCH):
+            responses |= _send_batch(pending[start : start + BATCH], write, errors)
+        if not errors or len(errors) == len(pending):
+            return responses, errors
 
 
 def _send_batch(
     rows: Sequence[tuple[Item, Row]],
     write: Write,
-    refused: dict[Item, str],
+    errors: dict[Item, str],
 ) -> dict[Item, Row]:
     """Send one batch to NetBox, and return its response for each item that was written.
 
     NetBox rejects the whole batch if a single object is invalid, so a rejected batch is split
-    in half recursively. The error for each invalid item is stored in ``refused``.
+    in half recursively. The error for each invalid item is stored in ``errors``.
     """
     try:
-        answer = write([row for _, row in rows]) or [{}] * len(rows)
+        responses = write([row for _, row in rows]) or [{}] * len(rows)
     except RefusedError as error:
         if len(rows) == 1:
-            refused[rows[0][0]] = str(error)
+            errors[rows[0][0]] = str(error)
             return {}
         half = len(rows) // 2
-        first = _send_batch(rows[:half], write, refused)
-        return first | _send_batch(rows[half:], write, refused)
-    return {item: row for (item, _), row in zip(rows, answer, strict=True)}
+        first = _send_batch(rows[:half], write, errors)
+        return first | _send_batch(rows[half:], write, errors)
+    return {item: row for (item, _), row in zip(rows, responses, strict=True)}

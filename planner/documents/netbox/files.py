@@ -46,18 +46,18 @@ def netbox_files(plan: Plan, base_unit: int = BASE_UNIT) -> dict[str, list[Row]]
     """Return the rows of every NetBox import file by file name, in import order."""
     objects = netbox_objects(plan, base_unit)
     tag = slug(objects.tag)
-    mark = {"name": objects.tag, "slug": tag, "color": TAG_COLOUR, "weight": "1000"}
-    files = {FILES["tags"]: [mark]}
+    tag_row = {"name": objects.tag, "slug": tag, "color": TAG_COLOUR, "weight": "1000"}
+    files = {FILES["tags"]: [tag_row]}
     primary = {
         address: "is_oob" if name == "oob_ip" else "is_primary"
         for _, name, address in objects.primary
     }
     for kind, items in objects.items.items():
-        marked = {} if KINDS[kind].common else {"tags": tag}
+        tag_column = {} if KINDS[kind].common else {"tags": tag}
         files[FILES[kind]] = rows = []
         for item in items.values():
-            own = {primary[item]: "true"} if item in primary else {}
-            rows.append(_row(item) | own | marked)
+            primary_flag = {primary[item]: "true"} if item in primary else {}
+            rows.append(_row(item) | primary_flag | tag_column)
     return files
 
 
@@ -98,12 +98,12 @@ def netbox_zip(plan: Plan, *, every: bool = False, base_unit: int = BASE_UNIT) -
     The ZIP file has the reduced set in ``FEW`` unless ``every`` is true.
     """
     files = netbox_files(plan, base_unit) if every else few_netbox_files(plan)
-    made = io.BytesIO()
-    with ZipFile(made, "w", ZIP_DEFLATED) as archive:
+    buffer = io.BytesIO()
+    with ZipFile(buffer, "w", ZIP_DEFLATED) as archive:
         for name, rows in files.items():
             if rows:
                 archive.writestr(ZipInfo(f"{name}.csv", FIRST), _csv(rows))
-    return made.getvalue()
+    return buffer.getvalue()
 
 
 def _csv(rows: list[Row]) -> str:
@@ -170,7 +170,7 @@ def _column(name: str, value: Value, described: Collection[str]) -> str:
 
 def _text(value: Value, described: Collection[str] = DESCRIBED) -> str:
     if isinstance(value, tuple):
-        return ",".join(_text(each, described) for each in value)
+        return ",".join(_text(item, described) for item in value)
     if isinstance(value, Item):
         field = "model" if value.kind == "device-types" else "name"
         is_described = value.kind in described

@@ -82,13 +82,18 @@ class _Mapping:
         # rejects duplicates.
         vrf: Values = {"name": self.tenant.name, "tenant": self.tenant}
         self.vrf = self.made.add("vrfs", (self.tenant.name,), vrf, {"enforce_unique": True})
-        self.sites = {each.name.casefold(): self._site(each.name) for each in plan.sites}
+        self.sites = {site.name.casefold(): self._site(site.name) for site in plan.sites}
         self.home = next(iter(self.sites.values())) if self.sites else self._site(plan.title)
         places = list(dict.fromkeys(self._site_of(node.site) for node in plan.nodes))
         self.place = places[0] if len(places) == 1 else None  # None: the cluster is stretched
         self.devices: dict[str, Item] = {}
         self.sockets: dict[Item, tuple[str, ...]] = {}  # the socket cabled to each far-end port
-        tops = [each.top for rack in racks(plan) for shelf in rack.shelves for each in shelf]
+        tops = [
+            rack_position.top
+            for rack in racks(plan)
+            for shelf in rack.shelves
+            for rack_position in shelf
+        ]
         self.rack_height = max(USUAL_RACK, *map(ceil, tops), 0)
         self.units = self._rack_units()
         self.cluster = self._add_cluster()
@@ -103,10 +108,10 @@ class _Mapping:
             self._add_device(array, "Storage", array.vendor or "")
             for port in array.ports:
                 wwpn = port.wwpn if plan.type_of(array) == "fibre_channel" else None
-                made = self._port(
+                interface = self._port(
                     array.name, port.name, OTHER, wwn=wwpn, **self._access_port_values(port.network)
                 )
-                self._add_address(port.address, made, port.network)
+                self._add_address(port.address, interface, port.network)
         for node in plan.nodes:
             self._add_device(node, "Server", node.vendor or "", node.serial)
             self._add_ports(node)
@@ -120,8 +125,8 @@ class _Mapping:
                 self._add_vm(vm, name)
         return self.made
 
-    def _add_named_item(self, kind: str, name: str, **first: Value) -> Item:
-        return self.made.add(kind, (name,), {"name": name, "slug": slug(name)}, first)
+    def _add_named_item(self, kind: str, name: str, **initial: Value) -> Item:
+        return self.made.add(kind, (name,), {"name": name, "slug": slug(name)}, initial)
 
     def _site(self, name: str) -> Item:
         """Add a NetBox site, prefixing its name with the client's so that it stays unique.
@@ -144,39 +149,43 @@ class _Mapping:
         if network.subnet:
             prefix = str(ip_network(network.subnet, strict=False))
             values: Values = {"prefix": prefix, "vrf": self.vrf, "tenant": self.tenant}
-            first: Values = {
+            initial: Values = {
                 "status": "active",
                 "description": truncate_with_hash(network.name, LONGEST),
             }
-            self.made.add("prefixes", (prefix,), values | ({"vlan": vlan} if vlan else {}), first)
+            self.made.add("prefixes", (prefix,), values | ({"vlan": vlan} if vlan else {}), initial)
 
     def _vlan(self, number: int | None, network: Network | None) -> Item | None:
         """Add a VLAN to its site's VLAN group, because other sites may reuse the VLAN ID."""
         if not number:
             return None
-        own = network.site if network else None
-        place = self._site_of(own) if own else self.place or self.tenant
+        site_name = network.site if network else None
+        place = self._site_of(site_name) if site_name else self.place or self.tenant
         scope: Values = {"scope": place} if place.kind == "sites" else {}
-        named: Values = {"name": place.name, "slug": slug(place.name), "tenant": self.tenant}
-        group = self.made.add("vlan-groups", (place.name,), named | scope)
+        group_values: Values = {"name": place.name, "slug": slug(place.name), "tenant": self.tenant}
+        group = self.made.add("vlan-groups", (place.name,), group_values | scope)
         name = truncate_with_hash(network.name if network else f"VLAN {number}", SHORT)
         values: Values = {"vid": number, "name": name, "group": group, "tenant": self.tenant}
-        about = _about(str(number), place).replace(",", ";")  # VLAN lists are comma-separated
-        first: Values = {"status": "active", "description": about}
-        return self.made.add("vlans", (place.name, str(number)), values, first, f"{number} {name}")
+        description = _about(str(number), place).replace(",", ";")  # VLAN lists are comma-separated
+        initial: Values = {"status": "active", "description": description}
+        return self.made.add(
+            "vlans", (place.name, str(number)), values, initial, f"{number} {name}"
+        )
 
     def _access_port_values(self, network: str | None) -> Values:
         """Return the VLAN settings for a port that belongs to a single network."""
-        found = self.plan.network_by_name.get((network or "").casefold())
-        return _vlan_mode(self._vlan(found.vlan, found) if found else None, ())
+        planned_network = self.plan.network_by_name.get((network or "").casefold())
+        return _vlan_mode(
+            self._vlan(planned_network.vlan, planned_network) if planned_network else None, ()
+        )
 
     def _add_cluster(self) -> Item:
         name = truncate_with_hash(self.plan.cluster.name or self.plan.title, LONG)
         kind = self._add_named_item("cluster-types", CLUSTER_TYPE)
         values: Values = {"name": name, "type": kind, "tenant": self.tenant}
         values["scope"] = self.place
-        first: Values = {"status": "planned", "description": _about(name, self.tenant)}
-        return self.made.add("clusters", (name,), values, first)
+        initial: Values = {"status": "planned", "description": _about(name, self.tenant)}
+        return self.made.add("clusters", (name,), values, initial)
 
     def _rack_units(self) -> dict[str, float]:
         """Return the rack unit of each device that does not share its position with another."""
@@ -185,8 +194,10 @@ class _Mapping:
             for shelf in rack.shelves:
                 if len(shelf) == 1 and shelf[0].bottom >= 1 and not shelf[0].bottom * 2 % 1:
                     units[shelf[0].device.name.casefold()] = shelf[0].bottom
-                elif not any(getattr(each.device, "chassis", None) for each in shelf):
-                    names = ", ".join(each.device.name for each in shelf)
+                elif not any(
+                    getattr(rack_position.device, "chassis", None) for rack_position in shelf
+                ):
+                    names = ", ".join(rack_position.device.name for rack_position in shelf)
                     reason = (
                         "several devices share this position"
                         if len(shelf) > 1
@@ -198,16 +209,20 @@ class _Mapping:
     def _add_device(self, device: Device, role: str, vendor: str, serial: str | None = "") -> None:
         model = device.model or NOT_CHOSEN
         if not vendor and device.model:  # switches have no vendor field: "Dell PowerSwitch S5248F"
-            vendor, _, rest = device.model.partition(" ")
-            model = rest or model
-        maker = self._add_named_item(
+            vendor, _, model_name = device.model.partition(" ")
+            model = model_name or model
+        manufacturer = self._add_named_item(
             "manufacturers", truncate_with_hash(vendor or NOT_CHOSEN, LONG)
         )
         model = truncate_with_hash(model, LONG)
         kind = self.made.add(
             "device-types",
-            (maker.name, model),
-            {"manufacturer": maker, "model": model, "slug": slug(f"{maker.name} {model}")},
+            (manufacturer.name, model),
+            {
+                "manufacturer": manufacturer,
+                "model": model,
+                "slug": slug(f"{manufacturer.name} {model}"),
+            },
             {"u_height": device.height_units or 1},
         )
         site = self._site_of(device.site)
@@ -222,15 +237,15 @@ class _Mapping:
         values |= {"cluster": self.cluster} if isinstance(device, Node) else {}
         values |= {"serial": truncate_with_hash(serial, SERIAL)} if serial else {}
         values |= self._place(device, site) if device.rack else {}
-        first: Values = {"status": "planned", "description": _about(name, site)}
-        made = self.made.add("devices", (site.name, name), values, first, name)
-        self.devices[device.name.casefold()] = made
+        initial: Values = {"status": "planned", "description": _about(name, site)}
+        device_item = self.made.add("devices", (site.name, name), values, initial, name)
+        self.devices[device.name.casefold()] = device_item
 
     def _place(self, device: Device, site: Item) -> Values:
         name = truncate_with_hash(device.rack or "", LONG)
         values: Values = {"name": name, "site": site, "tenant": self.tenant}
-        first: Values = {"status": "planned", "u_height": min(self.rack_height, 100), "width": 19}
-        rack = self.made.add("racks", (site.name, name), values, first)
+        initial: Values = {"status": "planned", "u_height": min(self.rack_height, 100), "width": 19}
+        rack = self.made.add("racks", (site.name, name), values, initial)
         unit = self.units.get(device.name.casefold())
         return {"rack": rack} | ({"position": unit, "face": "front"} if unit else {})
 
@@ -241,18 +256,20 @@ class _Mapping:
         type is unknown (``OTHER``), it is set only on creation, so that later syncs do not
         overwrite a type that someone enters in NetBox.
         """
-        known: Values = {"type": medium} if medium != OTHER else {}
-        given = {name: value for name, value in values.items() if name != "wwn" or value}
-        named: Values = {
+        type_values: Values = {"type": medium} if medium != OTHER else {}
+        other_values = {name: value for name, value in values.items() if name != "wwn" or value}
+        identity: Values = {
             "device": self.devices[device.casefold()],
             "name": truncate_with_hash(port, SHORT),
         }
-        return self.made.add("interfaces", (device, port), named | known | given, {"type": medium})
+        return self.made.add(
+            "interfaces", (device, port), identity | type_values | other_values, {"type": medium}
+        )
 
     def _add_ports(self, node: Node) -> None:
         """Add a node's team, NIC, HBA and BMC interfaces, teams first since NICs refer to them."""
         members = {nic.team: nic for nic in node.nics if nic.team}
-        teams = {each.name for each in self.plan.teams if each.kind != "set"}
+        teams = {team.name for team in self.plan.teams if team.kind != "set"}
         for name in sorted(teams & members.keys()):
             self._port(node.name, name, LAG, **self._nic_vlan_values(node, members[name]))
         for nic in node.nics:
@@ -261,29 +278,35 @@ class _Mapping:
             self._port(node.name, nic.name, _medium(ETHERNET, nic.speed_gbps), lag=lag, **vlans)
         for hba in node.hbas:
             medium = _medium_of_hba(hba)
-            made = self._port(
+            interface = self._port(
                 node.name, hba.name, medium, wwn=hba.wwpn, **self._access_port_values(hba.network)
             )
-            self._add_address(hba.address, made, hba.network)
+            self._add_address(hba.address, interface, hba.network)
         if node.management_address or node.management_switch:
-            made = self._port(node.name, BMC, ETHERNET[1], mgmt_only=True)
-            address = self._add_address(node.management_address, made, None)
-            self._make_primary(made.values["device"], "oob_ip", address)
+            interface = self._port(node.name, BMC, ETHERNET[1], mgmt_only=True)
+            address = self._add_address(node.management_address, interface, None)
+            self._make_primary(interface.values["device"], "oob_ip", address)
 
     def _nic_vlan_values(self, node: Node, nic: Nic) -> Values:
         untagged, tagged = port_networks(self.plan, node, nic)
-        own = (self._vlan(each.vlan, each) for each in untagged)
-        others = (self._vlan(each.vlan, each) for each in tagged)
-        return _vlan_mode(next(filter(None, own), None), tuple(filter(None, others)))
+        untagged_vlans = (self._vlan(network.vlan, network) for network in untagged)
+        tagged_vlans = (self._vlan(network.vlan, network) for network in tagged)
+        return _vlan_mode(
+            next(filter(None, untagged_vlans), None), tuple(filter(None, tagged_vlans))
+        )
 
     def _add_host_addresses(self, node: Node) -> None:
         """Add a node's host adapters and IP addresses, making the first management IP primary."""
         primary = None
-        for each in self.plan.connections_by_node[node.name.casefold()]:
-            vlans = self._access_port_values(each.network.name)
-            made = self._port(node.name, interface_alias(self.plan, each), VIRTUAL, **vlans)
-            address = self._add_address(each.interface.address, made, each.network.name)
-            if "management" in each.network.purposes:
+        for connection in self.plan.connections_by_node[node.name.casefold()]:
+            vlans = self._access_port_values(connection.network.name)
+            interface = self._port(
+                node.name, interface_alias(self.plan, connection), VIRTUAL, **vlans
+            )
+            address = self._add_address(
+                connection.interface.address, interface, connection.network.name
+            )
+            if "management" in connection.network.purposes:
                 primary = primary or address
         self._make_primary(self.devices[node.name.casefold()], "primary_ip", primary)
 
@@ -300,24 +323,34 @@ class _Mapping:
         """Add an IP address with its prefix length. Without a port, it is a cluster address."""
         if not address:
             return None
-        found = self.plan.network_by_name.get((network or "").casefold())
-        found = found if found and found.subnet else network_with(self.plan, address)
+        planned_network = self.plan.network_by_name.get((network or "").casefold())
+        planned_network = (
+            planned_network
+            if planned_network and planned_network.subnet
+            else network_with(self.plan, address)
+        )
         host = ip_address(address)
-        subnet = ip_network(found.subnet, strict=False) if found and found.subnet else None
+        subnet = (
+            ip_network(planned_network.subnet, strict=False)
+            if planned_network and planned_network.subnet
+            else None
+        )
         length = subnet.prefixlen if subnet else host.max_prefixlen
         values: Values = {"address": f"{host}/{length}", "vrf": self.vrf}
         values |= {"tenant": self.tenant, "assigned_object": port}
         values |= {} if port else {"role": "vip"}
-        about = truncate_with_hash(found.name if found else self.cluster.name, LONGEST)
-        first: Values = {"status": "active", "description": about}
-        made = self.made.add("ip-addresses", (str(host),), values, first)
-        if made.values["assigned_object"] is not port:
+        description = truncate_with_hash(
+            planned_network.name if planned_network else self.cluster.name, LONGEST
+        )
+        initial: Values = {"status": "active", "description": description}
+        address_item = self.made.add("ip-addresses", (str(host),), values, initial)
+        if address_item.values["assigned_object"] is not port:
             owner = port.name if port else self.cluster.name
             self.made.left_out.append(
                 f"IP address {host} for {owner}: used more than once in the plan"
             )
             return None
-        return made
+        return address_item
 
     def _add_cable(self, port: CabledPort) -> None:
         """Add a port's cable if both of its ends are known.
@@ -366,22 +399,25 @@ class _Mapping:
         values: Values = {"name": name, "cluster": self.cluster, "tenant": self.tenant}
         values |= {"vcpus": vm.vcpus} if vm.vcpus else {}
         values |= {"memory": round(vm.memory_gib * self.base_unit)} if vm.memory_gib else {}
-        first: Values = {"status": "planned", "description": _about(name, self.cluster)}
-        made = self.made.add("virtual-machines", (name,), values, first)
+        initial: Values = {"status": "planned", "description": _about(name, self.cluster)}
+        vm_item = self.made.add("virtual-machines", (name,), values, initial)
         primary = None
         for nic in vm.nics:
             networks = (*self.plan.networks_for("vm"), *self.plan.networks)
-            network = next((each for each in networks if each.vlan == nic.vlan), None)
+            network = next((network for network in networks if network.vlan == nic.vlan), None)
             vlans = _vlan_mode(self._vlan(nic.vlan, network), ())
-            named: Values = {"virtual_machine": made, "name": truncate_with_hash(nic.name, SHORT)}
-            port = self.made.add("vm-interfaces", (name, nic.name), named | vlans)
+            identity: Values = {
+                "virtual_machine": vm_item,
+                "name": truncate_with_hash(nic.name, SHORT),
+            }
+            port = self.made.add("vm-interfaces", (name, nic.name), identity | vlans)
             if vm.count == 1:
                 primary = self._add_address(nic.address, port, None) or primary
-        self._make_primary(made, "primary_ip", primary)
+        self._make_primary(vm_item, "primary_ip", primary)
         for disk in vm.disks:
             if disk.size_gib:
                 size: Values = {"size": round(disk.size_gib * self.base_unit)}
-                size |= {"virtual_machine": made, "name": truncate_with_hash(disk.name, SHORT)}
+                size |= {"virtual_machine": vm_item, "name": truncate_with_hash(disk.name, SHORT)}
                 self.made.add("virtual-disks", (name, disk.name), size)
 
 
@@ -412,8 +448,8 @@ def _medium_of_hba(hba: Hba) -> str:
 def _cable_values(near: Cable, far: Cable) -> Values:
     """Return the label, color and length that a user entered at either end of a cable."""
     label = near.label or far.far_label
-    colour = near.colour or far.colour
+    color = near.colour or far.colour
     length = near.length_metres or far.length_metres
     values: Values = {"label": truncate_with_hash(label, LONG)} if label else {}
-    values |= {"color": COLOURS[colour]} if colour else {}
+    values |= {"color": COLOURS[color]} if color else {}
     return values | ({"length": length, "length_unit": "m"} if length else {})

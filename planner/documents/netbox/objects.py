@@ -94,8 +94,8 @@ class Objects:
         If that model already has an item with ``key``, ignoring case, return the existing item
         instead. ``values`` are updated on every sync, whereas ``first`` is set only on creation.
         """
-        made = Item(kind, name or " ".join(key), values, first or {})
-        return self.items[kind].setdefault(_casefold_key(key), made)
+        item = Item(kind, name or " ".join(key), values, first or {})
+        return self.items[kind].setdefault(_casefold_key(key), item)
 
     def get(self, kind: str, *key: str) -> Item | None:
         return self.items[kind].get(_casefold_key(key))

@@ -28,14 +28,14 @@ def to_payload(values: Mapping[str, Value], ids: Mapping[Item, int]) -> Row:
     """Convert values to an API payload, skipping references to objects that are not in ``ids``."""
     payload: Row = {}
     for name, value in values.items():
-        if any(each not in ids for each in _items(value)):
+        if any(item not in ids for item in _items(value)):
             continue
         if name in ENDS:
-            payload[name] = [_generic_reference("object", each, ids) for each in _items(value)]
+            payload[name] = [_generic_reference("object", item, ids) for item in _items(value)]
         elif name in ("assigned_object", "scope"):
             payload |= _generic_reference(name, value if isinstance(value, Item) else None, ids)
         elif isinstance(value, tuple):
-            payload[name] = sorted(ids[each] for each in value)
+            payload[name] = sorted(ids[item] for item in value)
         else:
             payload[name] = ids[value] if isinstance(value, Item) else value
     return payload

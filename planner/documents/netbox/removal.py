@@ -26,38 +26,38 @@ USES = {
 }
 
 
-def remove(netbox: NetBox, tag: str, gone: Mapping[str, Sequence[Row]]) -> list[str]:
-    """Delete the NetBox objects in ``gone``, and return a message for each that had to be kept.
+def remove(netbox: NetBox, tag: str, obsolete: Mapping[str, Sequence[Row]]) -> list[str]:
+    """Delete the NetBox objects in ``obsolete``, and return a message for each that had to be kept.
 
-    ``gone`` holds the objects that are no longer in the plan, by NetBox model. Child objects are
+    ``obsolete`` holds the objects that the plan no longer has, by NetBox model. Child objects are
     deleted first. An object that also belongs to another plan is not deleted, but loses ``tag``,
     the tag of this plan.
     """
-    said = []
+    messages = []
     devices: dict[int, str] = {}  # devices with a component that is kept
     for kind in reversed(KINDS):
-        model, rows = KINDS[kind], gone.get(kind, ())
+        model, rows = KINDS[kind], obsolete.get(kind, ())
         shared = [row for row in rows if marks(row) != {tag}]  # also used by other plans
         if shared:
             netbox.change(model.path, [_without_tag(row, tag) for row in shared])
-        own = [row for row in rows if row not in shared]
-        kept = dict(_uses(netbox, kind, own)) if own else {}
-        kept |= devices if kind == "devices" else {}
-        free = [row for row in own if row["id"] not in kept]
+        exclusive_rows = [row for row in rows if row not in shared]
+        reasons_to_keep = dict(_uses(netbox, kind, exclusive_rows)) if exclusive_rows else {}
+        reasons_to_keep |= devices if kind == "devices" else {}
+        free = [row for row in exclusive_rows if row["id"] not in reasons_to_keep]
         for start in range(0, len(free), BATCH):
-            kept |= _delete(netbox, model.path, free[start : start + BATCH])
-        for row in own:
-            if row["id"] in kept:
-                said.append(f"{model.one} {row['display']}: {kept[row['id']]}")
+            reasons_to_keep |= _delete(netbox, model.path, free[start : start + BATCH])
+        for row in exclusive_rows:
+            if row["id"] in reasons_to_keep:
+                messages.append(f"{model.one} {row['display']}: {reasons_to_keep[row['id']]}")
                 if row.get("device"):
                     devices[row["device"]["id"]] = (
                         f"its component {row['display']} could not be deleted"
                     )
-    return said
+    return messages
 
 
 def _without_tag(row: Row, tag: str) -> Row:
-    tags = [{"slug": each["slug"]} for each in row["tags"] if each["slug"] != tag]
+    tags = [{"slug": row_tag["slug"]} for row_tag in row["tags"] if row_tag["slug"] != tag]
     return {"id": row["id"], "tags": tags}
 
 
@@ -84,18 +84,23 @@ def _uses(netbox: NetBox, kind: str, rows: Sequence[Row]) -> Iterator[tuple[int,
     """
     ids = [row["id"] for row in rows]
     for path, name, field in USES.get(kind, ()):
-        found = netbox.read(path, name, ids, ("id", "display", field))
-        yield from ((current(each[field]), f"still in use by {each['display']}") for each in found)
+        dependents = netbox.read(path, name, ids, ("id", "display", field))
+        yield from (
+            (current(dependent[field]), f"still in use by {dependent['display']}")
+            for dependent in dependents
+        )
     if kind == "interfaces":
         rows = list(netbox.read("dcim/interfaces", "id", ids, ("id", "cable")))
         yield from (
-            (e["id"], f"still in use by cable {e['cable']['display']}") for e in rows if e["cable"]
+            (row["id"], f"still in use by cable {row['cable']['display']}")
+            for row in rows
+            if row["cable"]
         )
     if kind == "vlans":
         for path in ("dcim/interfaces", "virtualization/interfaces"):
             for number in ids:  # this filter accepts only one ID
-                for each in netbox.read(path, "vlan_id", [number], ("id", "display")):
-                    yield number, f"still in use by {each['display']}"
+                for interface in netbox.read(path, "vlan_id", [number], ("id", "display")):
+                    yield number, f"still in use by {interface['display']}"
     if kind == "devices":
         yield from _later_parts(netbox, ids)
 
@@ -106,16 +111,16 @@ def _later_parts(netbox: NetBox, ids: Sequence[int]) -> Iterator[tuple[int, str]
     ``ids`` are the devices to check. A component counts if it was created more than ``AT_ONCE``
     after its device.
     """
-    counts = {each: f"{each[:-1].replace('-', '_')}_count" for each in COMPONENTS}
+    counts = {component: f"{component[:-1].replace('-', '_')}_count" for component in COMPONENTS}
     fields = ("id", "created", *counts.values())
     devices = {row["id"]: row for row in netbox.read("dcim/devices", "id", ids, fields)}
     for component, count in counts.items():
         having = [number for number, row in devices.items() if row[count]]
         fields = ("id", "display", "created", "device")
-        for each in netbox.read(f"dcim/{component}", "device_id", having, fields):
-            device = devices[each["device"]["id"]]
-            if _time(each) - _time(device) > AT_ONCE:
-                yield device["id"], f"someone added {each['display']} to this device in NetBox"
+        for part in netbox.read(f"dcim/{component}", "device_id", having, fields):
+            device = devices[part["device"]["id"]]
+            if _time(part) - _time(device) > AT_ONCE:
+                yield device["id"], f"someone added {part['display']} to this device in NetBox"
 
 
 def _time(row: Row) -> datetime:

@@ -18,6 +18,6 @@ def rename(netbox: NetBox, old: Objects, new: Objects) -> None:
     for path, before, after in pairs:
         if before.get("name") != after.get("name"):
             names = {name: after[name] for name in ("name", "slug") if name in after}
-            found = list(netbox.read(path, "name", [before["name"]], ("id",)))
-            if found:
-                netbox.change(path, [{"id": row["id"], **names} for row in found])
+            rows = list(netbox.read(path, "name", [before["name"]], ("id",)))
+            if rows:
+                netbox.change(path, [{"id": row["id"], **names} for row in rows])

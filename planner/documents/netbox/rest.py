@@ -50,8 +50,8 @@ class NetBox:
 
     def version(self) -> str:
         """Return the NetBox version, or raise ``NetBoxError`` if it is older than 4.3."""
-        answer = self._ask("GET", "status/")
-        version = str(answer.get("netbox-version", "")) if isinstance(answer, dict) else ""
+        response = self._ask("GET", "status/")
+        version = str(response.get("netbox-version", "")) if isinstance(response, dict) else ""
         numbers = tuple(int(part) for part in version.split(".")[:2] if part.isdecimal())
         if len(numbers) < len(OLDEST) or numbers < OLDEST:
             raise NetBoxError(
@@ -68,9 +68,9 @@ class NetBox:
         An object needs to match only one of the values. Only ``fields`` are requested, because
         additional fields slow the query down.
         """
-        wanted = sorted({str(value) for value in values})
-        for start in range(0, len(wanted), FILTERED):
-            terms = [(name, value) for value in wanted[start : start + FILTERED]]
+        filter_values = sorted({str(value) for value in values})
+        for start in range(0, len(filter_values), FILTERED):
+            terms = [(name, value) for value in filter_values[start : start + FILTERED]]
             yield from self._pages(path, [*terms, ("fields", ",".join(fields))])
 
     def _pages(self, path: str, terms: Sequence[tuple[str, str]]) -> Iterator[Row]:
@@ -79,20 +79,20 @@ class NetBox:
         ``terms`` are the query parameters, as (name, value) pairs. Pages are requested by offset,
         because the "next" URLs in responses may name another host.
         """
-        read = 0
+        offset = 0
         while True:
-            page = {"limit": PAGE, "offset": read, "ordering": "id"}
-            answer = self._ask("GET", f"{path}/?{urlencode([*terms, *page.items()])}")
-            rows: list[Row] = answer["results"]
+            page = {"limit": PAGE, "offset": offset, "ordering": "id"}
+            response = self._ask("GET", f"{path}/?{urlencode([*terms, *page.items()])}")
+            rows: list[Row] = response["results"]
             yield from rows
-            read += len(rows)
-            if not rows or read >= answer["count"]:
+            offset += len(rows)
+            if not rows or offset >= response["count"]:
                 return
 
     def create(self, path: str, rows: Sequence[Row]) -> list[Row]:
         """Create objects atomically, and return them in the same order."""
-        made: list[Row] = self._ask("POST", f"{path}/", rows)
-        return made
+        created_rows: list[Row] = self._ask("POST", f"{path}/", rows)
+        return created_rows
 
     def change(self, path: str, rows: Sequence[Row]) -> None:
         """Update objects atomically, identifying each by its ``id``."""
@@ -109,8 +109,8 @@ class NetBox:
             method=method,
         )
         try:
-            with self._opener.open(request, timeout=TIMEOUT_S) as answer:
-                body = answer.read()
+            with self._opener.open(request, timeout=TIMEOUT_S) as response:
+                body = response.read()
         except HTTPError as error:
             raise self._error(error, writes=method != "GET") from None
         except (URLError, TimeoutError, HTTPException, ConnectionError) as error:
@@ -138,19 +138,19 @@ class NetBox:
         return NetBoxError(f"{self.url} returned HTTP status {error.code}: {message}")
 
 
-def error_messages(answer: object, field: str = "") -> Iterator[str]:
+def error_messages(response: object, field: str = "") -> Iterator[str]:
     """Yield the error messages in a NetBox response, each prefixed with its field name."""
-    if isinstance(answer, Mapping):
-        if "exception" in answer:  # an error inside NetBox
-            yield str(answer.get("error"))
+    if isinstance(response, Mapping):
+        if "exception" in response:  # an error inside NetBox
+            yield str(response.get("error"))
             return
-        if answer.get("errors"):  # NetBox 4.7 adds a summary and each object's index or ID
-            yield from error_messages(answer["errors"])
+        if response.get("errors"):  # NetBox 4.7 adds a summary and each object's index or ID
+            yield from error_messages(response["errors"])
             return
-        for name, inner in answer.items():
-            yield from error_messages(inner, "" if name in ("detail", "__all__") else str(name))
-    elif isinstance(answer, list):
-        for inner in answer:
-            yield from error_messages(inner, field)
+        for name, detail in response.items():
+            yield from error_messages(detail, "" if name in ("detail", "__all__") else str(name))
+    elif isinstance(response, list):
+        for detail in response:
+            yield from error_messages(detail, field)
     else:
-        yield f"{field}: {answer}" if field else str(answer)
+        yield f"{field}: {response}" if field else str(response)

@@ -11,7 +11,7 @@ ENDS = ("a_terminations", "b_terminations")  # the two ends of a cable
 
 def marks(row: Row) -> set[str]:
     """Return the slugs of the tags that mark which plans a NetBox object belongs to."""
-    return {each["slug"] for each in row.get("tags", ()) if each["slug"].startswith(slug(MARK))}
+    return {tag["slug"] for tag in row.get("tags", ()) if tag["slug"].startswith(slug(MARK))}
 
 
 def current(value: Any) -> Any:
@@ -23,17 +23,19 @@ def current(value: Any) -> Any:
         return value["value"] if "value" in value else value.get("id")
     if isinstance(value, list):
         if value and "object_id" in value[0]:
-            return [{e: each[e] for e in ("object_type", "object_id")} for each in value]
-        return sorted(each["id"] for each in value)
+            return [{field: end[field] for field in ("object_type", "object_id")} for end in value]
+        return sorted(related["id"] for related in value)
     return value
 
 
 def differences(row: Row, payload: Row) -> Row:
     """Return the entries of the API ``payload`` that differ from the NetBox object ``row``."""
-    new = {name: e for name, e in payload.items() if not _same(current(row.get(name)), e)}
+    new = {
+        name: value for name, value in payload.items() if not _same(current(row.get(name)), value)
+    }
     if new.keys() & set(ENDS):
-        ends = [[each for name in ENDS for each in current(e[name])] for e in (row, payload)]
-        if all(each in ends[0] for each in ends[1]):  # same cable with its ends swapped
+        ends = [[end for name in ENDS for end in current(cable[name])] for cable in (row, payload)]
+        if all(end in ends[0] for end in ends[1]):  # same cable with its ends swapped
             return {name: value for name, value in new.items() if name not in ENDS}
     return new
 
@@ -52,7 +54,7 @@ def keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
     """
     if fields[0] in ENDS:
         for name in fields:
-            yield from ((e["object_type"], e["object_id"]) for e in row.get(name) or ())
+            yield from ((end["object_type"], end["object_id"]) for end in row.get(name) or ())
         return
     key = tuple(_normalize_key_value(name, current(row.get(name))) for name in fields)
     if not any(part in (None, "") for part in key):
@@ -76,5 +78,8 @@ def text(value: Any) -> str:
     if isinstance(value, dict):
         return str(value.get("display") or value.get("label") or "")
     if isinstance(value, list | tuple):
-        return ", ".join(text(e.get("object", e) if isinstance(e, dict) else e) for e in value)
+        return ", ".join(
+            text(element.get("object", element) if isinstance(element, dict) else element)
+            for element in value
+        )
     return "" if value is None else str(value)

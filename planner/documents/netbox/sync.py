@@ -74,17 +74,17 @@ class Sync:
         has to be created first.
         """
         items = [item for item in items if self._check_dependencies(item)]
-        found = self._find(kind, items)
-        new = {item for item in items if item not in found and item not in self.blocked}
+        existing_rows = self._find(kind, items)
+        new = {item for item in items if item not in existing_rows and item not in self.blocked}
         while True:
-            known = [item for item in found if self._can_refer(item)]
-            self._change(kind, [(item, found.pop(item)) for item in known])
-            made = [item for item in items if item in new and self._can_refer(item)]
-            new.difference_update(made)
-            self._create(kind, made)
-            if not known and not made:
+            updatable = [item for item in existing_rows if self._can_refer(item)]
+            self._change(kind, [(item, existing_rows.pop(item)) for item in updatable])
+            creatable = [item for item in items if item in new and self._can_refer(item)]
+            new.difference_update(creatable)
+            self._create(kind, creatable)
+            if not updatable and not creatable:
                 break
-        for item in (*found, *new):
+        for item in (*existing_rows, *new):
             self._refuse(item, "depends on an object that is missing from NetBox")
 
     def _check_dependencies(self, item: Item) -> bool:
@@ -93,7 +93,11 @@ class Sync:
         References to objects of the same NetBox model as the item are not checked. If an object is
         missing, the item is listed as refused in the sync result.
         """
-        missing = [e for e in referenced_items(item) if e.kind != item.kind and e not in self.ids]
+        missing = [
+            reference
+            for reference in referenced_items(item)
+            if reference.kind != item.kind and reference not in self.ids
+        ]
         if missing:
             self.unread_kinds.add(item.kind)
             self._refuse(
@@ -104,7 +108,7 @@ class Sync:
         return not missing
 
     def _can_refer(self, item: Item) -> bool:
-        return all(each in self.ids for each in referenced_items(item))
+        return all(reference in self.ids for reference in referenced_items(item))
 
     def _refuse(self, item: Item, reason: str) -> None:
         self.result.refused.append(f"{KINDS[item.kind].one} {item.name}: {reason}")
@@ -114,56 +118,67 @@ class Sync:
 
         Objects that have this plan's tag but match no item are recorded in ``result.obsolete``.
         """
-        wanted = {item: to_payload(item.values, self.ids) for item in items}
-        rows = self._read(kind, wanted)
-        found: dict[Item, Row] = {}
+        payloads = {item: to_payload(item.values, self.ids) for item in items}
+        rows = self._read(kind, payloads)
+        row_by_item: dict[Item, Row] = {}
         for key in IDENTITIES[kind].keys:
             free = [row for row in rows.values() if not key.own or self._is_own(row)]
             existing = by_key(free, ENDS if kind == "cables" else key.fields)
-            for item, payload in wanted.items():
-                row = next((existing[e] for e in keys(payload, key.fields) if e in existing), None)
-                if row and item not in found and row["id"] in rows:
-                    found[item] = rows.pop(row["id"])
-        self.ids |= {item: row["id"] for item, row in found.items()}
-        self.rows[kind] |= {row["id"]: row for row in found.values()}
-        self._resolve_conflicts(kind, wanted, list(rows.values()))
+            for item, payload in payloads.items():
+                row = next(
+                    (
+                        existing[lookup]
+                        for lookup in keys(payload, key.fields)
+                        if lookup in existing
+                    ),
+                    None,
+                )
+                if row and item not in row_by_item and row["id"] in rows:
+                    row_by_item[item] = rows.pop(row["id"])
+        self.ids |= {item: row["id"] for item, row in row_by_item.items()}
+        self.rows[kind] |= {row["id"]: row for row in row_by_item.values()}
+        self._resolve_conflicts(kind, payloads, list(rows.values()))
         if kind not in self.unread_kinds:
             self.result.obsolete[kind] += [row for row in rows.values() if self.tag in marks(row)]
-        return {item: row for item, row in found.items() if item not in self.blocked}
+        return {item: row for item, row in row_by_item.items() if item not in self.blocked}
 
-    def _read(self, kind: str, wanted: Mapping[Item, Row]) -> dict[int, Row]:
+    def _read(self, kind: str, payloads: Mapping[Item, Row]) -> dict[int, Row]:
         """Fetch the NetBox objects of the model ``kind`` that may belong to the plan, by ID.
 
         These are the objects that could match a planned item or that have this plan's tag.
-        ``wanted`` maps each planned item to its API payload.
+        ``payloads`` maps each planned item to its API payload.
         """
         identity = IDENTITIES[kind]
-        values = {payload.get(identity.by) for payload in wanted.values()}
+        values = {payload.get(identity.by) for payload in payloads.values()}
         if kind == "cables":
-            devices = (end.values["device"] for item in wanted for end in referenced_items(item))
+            devices = (end.values["device"] for item in payloads for end in referenced_items(item))
             values = {self.ids[device] for device in devices if isinstance(device, Item)}
-        known = [each for each in values if isinstance(each, str) or (each or 0) > 0]
-        fields = {name for item, e in wanted.items() for name in (*item.values, *e)}
+        filter_values = [value for value in values if isinstance(value, str) or (value or 0) > 0]
+        fields = {name for item, payload in payloads.items() for name in (*item.values, *payload)}
         fields |= {*COMMON_FIELDS, *(PRIMARY if kind in ADDRESSED else ())}
         path = KINDS[kind].path
-        rows = {row["id"]: row for row in self.netbox.read(path, identity.filter, known, fields)}
+        rows = {
+            row["id"]: row for row in self.netbox.read(path, identity.filter, filter_values, fields)
+        }
         if self.tag_exists and not KINDS[kind].common:
             rows |= {row["id"]: row for row in self.netbox.read(path, "tag", [self.tag], fields)}
         return rows
 
     def _resolve_conflicts(
-        self, kind: str, wanted: Mapping[Item, Row], others: Sequence[Row]
+        self, kind: str, payloads: Mapping[Item, Row], others: Sequence[Row]
     ) -> None:
         """Adjust planned items whose port, rack unit or VLAN name is already taken in NetBox.
 
-        ``wanted`` maps the planned items to their API payloads, and ``others`` are the NetBox
+        ``payloads`` maps the planned items to their API payloads, and ``others`` are the NetBox
         objects that match no item. A conflicting cable is skipped, a device loses its rack
         position, and a VLAN gets its ID appended to its name.
         """
         fields = {"cables": ENDS, "devices": ("rack", "position"), "vlans": ("group", "name")}
-        taken = by_key(others, fields[kind]) if kind in fields else {}
-        for item, payload in wanted.items() if taken else ():
-            row = next((taken[e] for e in keys(payload, fields[kind]) if e in taken), None)
+        occupants = by_key(others, fields[kind]) if kind in fields else {}
+        for item, payload in payloads.items() if occupants else ():
+            row = next(
+                (occupants[key] for key in keys(payload, fields[kind]) if key in occupants), None
+            )
             if row is None:
                 continue
             if kind == "cables":
@@ -206,7 +221,10 @@ class Sync:
             is_shared = bool(marks(row)) and self.tag not in marks(row)
             self.result.shared += is_shared
             if is_from_template or is_shared:
-                patch["tags"] = [*({"slug": e["slug"]} for e in row["tags"]), {"slug": self.tag}]
+                patch["tags"] = [
+                    *({"slug": tag["slug"]} for tag in row["tags"]),
+                    {"slug": self.tag},
+                ]
             if patch:
                 patches.append((item, {"id": row["id"], **patch}))
         if self.writes:
@@ -224,17 +242,21 @@ class Sync:
                     patch |= {"scope_type": None, "scope_id": None}
                     self.is_site_pending = True
         if kind == "devices":  # two devices may swap rack units
-            moved = [{"id": e["id"], "position": None} for e in patches if "position" in e]
+            moved = [
+                {"id": patch["id"], "position": None} for patch in patches if "position" in patch
+            ]
             if len(moved) > 1:
                 self._patch(kind, moved)
         if kind == "ip-addresses":  # NetBox cannot reassign a primary IP address
             ids = {patch["id"] for patch in patches if "assigned_object_id" in patch}
             for owner in ADDRESSED:
                 for row in self.rows[owner].values():
-                    held = {name: None for name in PRIMARY if current(row.get(name)) in ids}
-                    if held:
-                        self._patch(owner, [{"id": row["id"], **held}])
-                        row |= held
+                    cleared_fields = {
+                        name: None for name in PRIMARY if current(row.get(name)) in ids
+                    }
+                    if cleared_fields:
+                        self._patch(owner, [{"id": row["id"], **cleared_fields}])
+                        row |= cleared_fields
 
     def _recreate_moved_cables(
         self, kind: str, patches: Sequence[tuple[Item, Row]]
@@ -251,22 +273,22 @@ class Sync:
         for item, row in self._send_new(kind, [item for item, _ in moved]).items():
             self.ids[item] = row["id"]
             self.rows[kind][row["id"]] = row
-        return [each for each in patches if each not in moved]
+        return [patch for patch in patches if patch not in moved]
 
     def _create(self, kind: str, items: Sequence[Item]) -> None:
         if self.writes:
-            made = self._send_new(kind, items)
+            created_rows = self._send_new(kind, items)
         else:
-            made = {item: {"id": next(self.dry_run_ids)} for item in items}
-        for item, row in made.items():
+            created_rows = {item: {"id": next(self.dry_run_ids)} for item in items}
+        for item, row in created_rows.items():
             self.new.add(item)
             self.ids[item] = row["id"]
             self.rows[kind][row["id"]] = row
             self.result.created[kind].append(item.name)
         if kind == "devices" and self.writes:
-            self.new_device_ids |= {row["id"] for row in made.values()}
-        if made and self.writes:
-            self.on_progress(f"Created {format_object_count(kind, len(made))}")
+            self.new_device_ids |= {row["id"] for row in created_rows.values()}
+        if created_rows and self.writes:
+            self.on_progress(f"Created {format_object_count(kind, len(created_rows))}")
 
     def _send_new(self, kind: str, items: Sequence[Item]) -> dict[Item, Row]:
         tags = {} if KINDS[kind].common else {"tags": [{"slug": self.tag}]}
@@ -275,10 +297,10 @@ class Sync:
 
     def _send(self, rows: Sequence[tuple[Item, Row]], write: Write) -> dict[Item, Row]:
         """Write the rows, record those that NetBox refuses, and return its other responses."""
-        written, refused = send_in_batches(rows, write)
+        responses, refused = send_in_batches(rows, write)
         for item, reason in refused.items():
             self._refuse(item, reason)
-        return written
+        return responses
 
     def _set_primary(self) -> None:
         """Set the primary and out-of-band IP addresses of devices and VMs.

@@ -50,14 +50,14 @@ def openings(plan: Plan) -> Iterator[Opening]:
 def _administration(plan: Plan) -> Iterator[Opening]:
     if not plan.nodes:
         return
-    found: list[tuple[tuple[str, ...], str]] = (
+    services: list[tuple[tuple[str, ...], str]] = (
         [(("2179",), "VM console access")] if plan.vms else []
     )
     if has_server_core(plan) or at_least(plan.oldest_version, "2012"):
-        found.append((("5985",), "WinRM"))
-    found.append((("135", "445", DYNAMIC), "management consoles"))
-    cluster = _in_order(each.address for each in plan.cluster.addresses)
-    for ports, reason in found:
+        services.append((("5985",), "WinRM"))
+    services.append((("135", "445", DYNAMIC), "management consoles"))
+    cluster = _in_order(cluster_ip.address for cluster_ip in plan.cluster.addresses)
+    for ports, reason in services:
         yield Opening(
             source="administrators",
             target=f"{EVERY_NODE} and the cluster" if cluster else EVERY_NODE,
@@ -70,39 +70,45 @@ def _administration(plan: Plan) -> Iterator[Opening]:
 def node_addresses(plan: Plan, *purposes: str) -> tuple[str, ...]:
     """Return the nodes' sorted IP addresses on networks that have any of the given purposes."""
     networks = {network.name for network in plan.networks_for(*purposes)}
-    found = (e.interface.address for e in plan.connections if e.network.name in networks)
-    return _in_order(found)
+    addresses = (
+        connection.interface.address
+        for connection in plan.connections
+        if connection.network.name in networks
+    )
+    return _in_order(addresses)
 
 
 def _in_order(addresses: Iterable[str | None]) -> tuple[str, ...]:
-    known = set(filter(None, addresses))
-    return tuple(sorted(known, key=lambda each: (":" in each, int(ip_address(each)))))
+    distinct_addresses = set(filter(None, addresses))
+    return tuple(
+        sorted(distinct_addresses, key=lambda address: (":" in address, int(ip_address(address))))
+    )
 
 
 def _between_nodes(plan: Plan) -> Iterator[Opening]:
     if len(plan.nodes) < 2:
         return
-    own = node_addresses(plan, "management", "cluster", "live_migration", "smb")
-    found: list[tuple[str, tuple[str, ...], str, str]] = [
+    addresses = node_addresses(plan, "management", "cluster", "live_migration", "smb")
+    services: list[tuple[str, tuple[str, ...], str, str]] = [
         ("TCP and UDP", ("3343",), "Cluster service", "PORT-01"),
         ("TCP", ("135", DYNAMIC), "RPC", "PORT-03"),
         ("TCP", ("445",), "SMB", "PORT-04"),
     ]
     if can_live_migrate(plan):
-        found.append(("TCP", ("6600",), "live migration", "PORT-06"))
+        services.append(("TCP", ("6600",), "live migration", "PORT-06"))
     if uses_iwarp(plan):
-        found.append(("TCP", ("5445",), "SMB Direct over iWARP", ""))
+        services.append(("TCP", ("5445",), "SMB Direct over iWARP", ""))
     if uses_storage_replica(plan):
-        found.append(("TCP", ("5445", "5985"), "Storage Replica", ""))
+        services.append(("TCP", ("5445", "5985"), "Storage Replica", ""))
     elif at_least(plan.oldest_version, "2012"):
-        found.append(("TCP", ("5985",), "WinRM", ""))
-    found.append(("ICMP", (), "cluster validation", "PORT-02"))
-    for protocol, ports, reason, fact in found:
+        services.append(("TCP", ("5985",), "WinRM", ""))
+    services.append(("ICMP", (), "cluster validation", "PORT-02"))
+    for protocol, ports, reason, fact in services:
         yield Opening(
             source=EVERY_NODE,
-            source_addresses=own,
+            source_addresses=addresses,
             target=OTHER_NODES,
-            target_addresses=own,
+            target_addresses=addresses,
             protocol=protocol,
             ports=ports,
             reason=reason,
@@ -114,13 +120,13 @@ def _directory(plan: Plan) -> Iterator[Opening]:
     if not plan.nodes:
         return
     servers, source = plan.directory.dns_servers, plan.host.time_source
-    found: list[tuple[str, tuple[str, ...], str, tuple[str, ...], str]] = []
+    services: list[tuple[str, tuple[str, ...], str, tuple[str, ...], str]] = []
     if plan.directory.mode != "workgroup":
-        found += [("the domain controllers", servers, *each) for each in DOMAIN_PORTS]
+        services += [("the domain controllers", servers, *port) for port in DOMAIN_PORTS]
     else:
-        found += [("the DNS servers", servers, "TCP and UDP", ("53",), "DNS")] if servers else []
-        found.append((source or "the time source", (), "UDP", ("123",), "time synchronization"))
-    for target, addresses, protocol, ports, reason in found:
+        services += [("the DNS servers", servers, "TCP and UDP", ("53",), "DNS")] if servers else []
+        services.append((source or "the time source", (), "UDP", ("123",), "time synchronization"))
+    for target, addresses, protocol, ports, reason in services:
         yield Opening(
             source=EVERY_NODE,
             source_addresses=node_addresses(plan, "management"),
@@ -163,11 +169,11 @@ def _storage(plan: Plan) -> Iterator[Opening]:
 
 
 def _witness(plan: Plan) -> Iterator[Opening]:
-    witness, own = plan.quorum.witness, node_addresses(plan, "management")
+    witness, addresses = plan.quorum.witness, node_addresses(plan, "management")
     if witness.type == "cloud" and at_least(plan.oldest_version, "2016"):
         yield Opening(
             source=EVERY_NODE,
-            source_addresses=own,
+            source_addresses=addresses,
             target="the cloud witness storage account",
             ports=("443",),
             reason="HTTPS",
@@ -177,7 +183,7 @@ def _witness(plan: Plan) -> Iterator[Opening]:
     if witness.type in ("file_share", "usb"):
         yield Opening(
             source=EVERY_NODE,
-            source_addresses=own,
+            source_addresses=addresses,
             target=(witness.path or "").lstrip("\\").partition("\\")[0] or "the witness server",
             ports=("445",),
             reason="quorum witness",

@@ -53,8 +53,10 @@ def _link(plan: Plan, link: SwitchLink) -> Prerequisite:
 
 
 def _omitted_links(plan: Plan) -> Iterator[Prerequisite]:
-    apart = (each for each in plan.networks if lacks_link(plan, each))
-    for names, networks in by_key((switches_by_network(plan)[n.name], n) for n in apart).items():
+    unlinked_networks = (network for network in plan.networks if lacks_link(plan, network))
+    for names, networks in by_key(
+        (switches_by_network(plan)[network.name], network) for network in unlinked_networks
+    ).items():
         sites = {(plan.switch_by_name[name.casefold()].site or "").casefold() for name in names}
         yield need(
             f"The ports that link {_names(plan, names)} are configured",
@@ -75,59 +77,70 @@ def _link_settings(plan: Plan, networks: Sequence[Network]) -> Iterator[str]:
 
 def carries_roce(plan: Plan, networks: Sequence[Network]) -> bool:
     """Return whether any of ``networks`` carries storage traffic over RoCE."""
-    storage = (each for each in networks if "smb" in each.purposes)
-    return any(nic.rdma in ROCE for each in storage for nic in network_nics(plan, each))
+    storage = (network for network in networks if "smb" in network.purposes)
+    return any(nic.rdma in ROCE for network in storage for nic in network_nics(plan, network))
 
 
 def _uplinks(plan: Plan) -> Iterator[Prerequisite]:
-    if bundled := [each.switch for each in uplinks(plan) if each.cables > 1]:
+    if bundled := [uplink.switch for uplink in uplinks(plan) if uplink.cables > 1]:
         yield need(f"The uplink cables of {names_in_sentence(bundled)} use LACP port channels")
-    for lacking, same in by_key((lacking_uplink(plan, n), n) for n in plan.networks).items():
-        if lacking:
-            ports = f"The ports that connect {_names(plan, lacking)} to the client's network"
-            yield need(f"{ports} are configured", _carry(same))
+    for switches, networks in by_key(
+        (lacking_uplink(plan, network), network) for network in plan.networks
+    ).items():
+        if switches:
+            ports = f"The ports that connect {_names(plan, switches)} to the client's network"
+            yield need(f"{ports} are configured", _carry(networks))
 
 
 def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
     """Yield the loop prevention prerequisite if the links and uplinks can form a loop."""
-    apart = [each for each in plan.networks if lacks_link(plan, each)]
-    outward = uplinked(plan).union(*(lacking_uplink(plan, each) for each in plan.networks))
+    unlinked_networks = [network for network in plan.networks if lacks_link(plan, network)]
+    uplink_switches = uplinked(plan).union(
+        *(lacking_uplink(plan, network) for network in plan.networks)
+    )
     groups = {linked_groups(plan)[link.a] for link in links}
-    groups |= {switches_by_network(plan)[each.name] for each in apart}
-    looped = [group for group in groups if _has_loop(plan, group, outward)]
+    groups |= {switches_by_network(plan)[network.name] for network in unlinked_networks}
+    looped = [group for group in groups if _has_loop(plan, group, uplink_switches)]
     if not looped:
         return
     names = frozenset().union(*looped)
-    crossing = {*apart, *(n for k in links if k.a in names for n in link_networks(plan, k))}
-    private = [n.name for n in plan.networks if n in crossing and not uses_uplinks(plan, n)]
+    crossing = {
+        *unlinked_networks,
+        *(network for link in links if link.a in names for network in link_networks(plan, link)),
+    }
+    private = [
+        network.name
+        for network in plan.networks
+        if network in crossing and not uses_uplinks(plan, network)
+    ]
     pair = "both switches" if len(names) == 2 else "each switch pair"
     yield need(
         f"Loops through {_names(plan, names)} are prevented by MLAG, RSTP or MSTP",
         f"With MLAG, bundle the uplinks of {pair}.",
         "Spanning tree must block an uplink, never the link that carries "
         f"{and_list(private)} traffic."
-        if private and names & outward
+        if private and names & uplink_switches
         else "",
     )
 
 
-def _has_loop(plan: Plan, group: Set[str], outward: Set[str]) -> bool:
+def _has_loop(plan: Plan, group: Set[str], uplink_switches: Set[str]) -> bool:
     """Return whether linked switches form a ring, or have two ways to the client's network.
 
-    ``outward`` holds the switches that have or need an uplink. A stack counts as one switch.
+    ``uplink_switches`` are the switches that have or need an uplink. A stack counts as one switch.
     """
     pairs = {
         frozenset((stack_of(plan, link.a), stack_of(plan, link.b)))
         for link in switch_links(plan)
         if link.a in group and link.b in group
     }
-    is_ring = sum(len(pair) == 2 for pair in pairs) >= len({stack_of(plan, n) for n in group})
-    return is_ring or len({stack_of(plan, name) for name in group & outward}) > 1
+    is_ring = sum(len(pair) == 2 for pair in pairs) >= len({stack_of(plan, name) for name in group})
+    return is_ring or len({stack_of(plan, name) for name in group & uplink_switches}) > 1
 
 
 def _carry(networks: Sequence[Network]) -> str:
-    others = trunk_text(each for each in networks if each.vlan != 0)
-    if untagged := and_list(each.name for each in networks if each.vlan == 0):
+    others = trunk_text(network for network in networks if network.vlan != 0)
+    if untagged := and_list(network.name for network in networks if network.vlan == 0):
         return f"Leave {untagged} traffic untagged{others and f', and allow {others}'}."
     return others and f"Allow {others}."
 
