@@ -31,12 +31,12 @@ class Intent:
 
     @property
     def types(self) -> tuple[str, ...]:
-        wanted = {
+        users = {
             "Management": self.management,
             "Compute": self.virtual_switch,
             "Storage": self.storage,
         }
-        return tuple(name for name, used in wanted.items() if used)
+        return tuple(name for name, user in users.items() if user)
 
     @property
     def switch_name(self) -> str:
@@ -64,48 +64,60 @@ def intents(plan: Plan) -> tuple[Intent, ...]:
     node = typical_node(plan)
     if node is None:
         return ()
-    found = [
+    all_intents = [
         _of_switch(plan, node, switch)
         for switch in plan.virtual_switches
         if switch.via and switch.type in ("external", None)
     ]
-    own = [
-        (nic, each.network)
-        for each in plan.connections_by_node[node.name.casefold()]
-        if each.virtual_switch is None and each.team is None and _is_storage(each)
-        for nic in each.nics
+    storage_nics = [
+        (nic, connection.network)
+        for connection in plan.connections_by_node[node.name.casefold()]
+        if connection.virtual_switch is None and connection.team is None and _is_storage(connection)
+        for nic in connection.nics
     ]
-    if own:
-        own.sort(key=lambda pair: node.nics.index(pair[0]))
-        nics = tuple(dict.fromkeys(nic.name for nic, _ in own))
-        found.append(Intent("Storage", nics, storage=tuple(network for _, network in own)))
-    return tuple(found)
+    if storage_nics:
+        storage_nics.sort(key=lambda pair: node.nics.index(pair[0]))
+        nics = tuple(dict.fromkeys(nic.name for nic, _ in storage_nics))
+        all_intents.append(
+            Intent("Storage", nics, storage=tuple(network for _, network in storage_nics))
+        )
+    return tuple(all_intents)
 
 
 def _of_switch(plan: Plan, node: Node, switch: VirtualSwitch) -> Intent:
-    managed, storage = _over_switch(plan, node, switch)
+    management, storage = _over_switch(plan, node, switch)
     return Intent(
         intent_name(switch),
         tuple(nic.name for nic in plan.nics_below(node, switch.name)[0]),
         switch,
-        managed[0].network if managed else None,
-        tuple(each.network for each in storage),
+        management[0].network if management else None,
+        tuple(connection.network for connection in storage),
     )
 
 
 def intent_name(switch: VirtualSwitch) -> str:
     """Derive an intent's name from the name of its virtual switch."""
-    named = NAMED_BY_INTENT.fullmatch(switch.name)
-    return named["intent"] if named else re.sub(r"[^\w-]+", "_", switch.name).strip("_")
+    match = NAMED_BY_INTENT.fullmatch(switch.name)
+    return match["intent"] if match else re.sub(r"[^\w-]+", "_", switch.name).strip("_")
 
 
 def _over_switch(
     plan: Plan, node: Node, switch: VirtualSwitch
 ) -> tuple[list[Connection], list[Connection]]:
     """Return a node's management and storage connections that use a virtual switch."""
-    met = [c for c in plan.connections_by_node[node.name.casefold()] if c.virtual_switch is switch]
-    managed = [each for each in met if "management" in each.network.purposes]
-    return managed, [each for each in met if each not in managed and _is_storage(each)]
+    connections = [
+        connection
+        for connection in plan.connections_by_node[node.name.casefold()]
+        if connection.virtual_switch is switch
+    ]
+    management = [
+        connection for connection in connections if "management" in connection.network.purposes
+    ]
+    return management, [
+        connection
+        for connection in connections
+        if connection not in management and _is_storage(connection)
+    ]
 
 
 def _is_storage(connection: Connection) -> bool:
@@ -124,8 +136,8 @@ def host_adapter(plan: Plan, connection: Connection) -> str | None:
     switch = connection.virtual_switch
     if switch is None:
         return None
-    managed, storage = _over_switch(plan, connection.node, switch)
-    if managed and connection == managed[0]:
+    management, storage = _over_switch(plan, connection.node, switch)
+    if management and connection == management[0]:
         return f"vManagement({intent_name(switch)})"
     if connection in storage and storage.index(connection) < len(connection.nics):
         nic = connection.nics[storage.index(connection)]
@@ -139,20 +151,30 @@ def with_network_atc(plan: Plan) -> Plan:
     Virtual switches get the names that Network ATC assigns, their teams become SET teams, and
     bandwidth weights are removed.
     """
-    names = {i.virtual_switch.name: i.switch_name for i in intents(plan) if i.virtual_switch}
+    names = {
+        intent.virtual_switch.name: intent.switch_name
+        for intent in intents(plan)
+        if intent.virtual_switch
+    }
     switches = tuple(
-        replace(each, name=names[each.name], bandwidth_mode="none") if each.name in names else each
-        for each in plan.virtual_switches
+        replace(switch, name=names[switch.name], bandwidth_mode="none")
+        if switch.name in names
+        else switch
+        for switch in plan.virtual_switches
     )
-    uplinks = {(i.virtual_switch.via or "").casefold() for i in intents(plan) if i.virtual_switch}
+    uplinks = {
+        (intent.virtual_switch.via or "").casefold()
+        for intent in intents(plan)
+        if intent.virtual_switch
+    }
     teams = tuple(
-        replace(each, kind="set", mode="switch_independent")
-        if each.name.casefold() in uplinks
-        else each
-        for each in plan.teams
+        replace(team, kind="set", mode="switch_independent")
+        if team.name.casefold() in uplinks
+        else team
+        for team in plan.teams
     )
     networks = tuple(
-        replace(each, bandwidth_weight=None) if names else each for each in plan.networks
+        replace(network, bandwidth_weight=None) if names else network for network in plan.networks
     )
     plan = replace(
         plan, network_setup="network_atc", networks=networks, teams=teams, virtual_switches=switches

@@ -34,8 +34,14 @@ def preferred_site(plan: Plan) -> PreferredSite | None:
     topology = site_topology(plan)
     active_gib: Counter[str] = Counter()
     for array in plan.storage.arrays:
-        volumes = (v for v in volumes_by_array(plan)[array.name.casefold()] if v.purpose == "csv")
-        active_gib[(array.site or "").casefold()] += round(sum(v.size_gib or 1 for v in volumes))
+        volumes = (
+            volume
+            for volume in volumes_by_array(plan)[array.name.casefold()]
+            if volume.purpose == "csv"
+        )
+        active_gib[(array.site or "").casefold()] += round(
+            sum(volume.size_gib or 1 for volume in volumes)
+        )
     scores = {
         site.name: (active_gib[site.name.casefold()], index == topology.witness, len(site.nodes))
         for index, site in enumerate(topology.places)
@@ -47,7 +53,10 @@ def preferred_site(plan: Plan) -> PreferredSite | None:
     if 0 < scores[first][0] == active_gib.total():
         return PreferredSite(first, "the primary storage is there")
     compared = zip(REASONS, scores[first], scores[second], strict=True)
-    return PreferredSite(first, next((why for why, one, other in compared if one != other), TIE))
+    return PreferredSite(
+        first,
+        next((reason for reason, score, other_score in compared if score != other_score), TIE),
+    )
 
 
 def nodes_outside_preferred_site(plan: Plan) -> frozenset[str]:

@@ -92,14 +92,14 @@ def duration(minutes: float) -> str:
 @once_per_plan
 def vms_without_group(plan: Plan) -> tuple[Vm, ...]:
     """Return the VMs that are in no recovery group, or () if the plan has no groups."""
-    found = {vm.name for each in recovery_groups(plan) for vm in each.vms}
-    return tuple(vm for vm in plan.vms if vm.name not in found) if plan.recovery else ()
+    protected_names = {vm.name for group in recovery_groups(plan) for vm in group.vms}
+    return tuple(vm for vm in plan.vms if vm.name not in protected_names) if plan.recovery else ()
 
 
 def unprotected_dependencies(plan: Plan) -> tuple[Vm, ...]:
     """Return the VMs in no recovery group that a VM needs after it is recovered elsewhere."""
-    groups = (each for each in recovery_groups(plan) if each.key != "stretched_cluster")
-    protected = (vm for each in groups for vm in each.vms)
+    groups = (group for group in recovery_groups(plan) if group.key != "stretched_cluster")
+    protected = (vm for group in groups for vm in group.vms)
     needed = {name.casefold() for vm in protected for name in vm.depends_on}
     return tuple(vm for vm in vms_without_group(plan) if vm.name.casefold() in needed)
 
@@ -108,10 +108,10 @@ def unprotected_dependencies(plan: Plan) -> tuple[Vm, ...]:
 def recovery_groups(plan: Plan) -> tuple[GroupRecovery, ...]:
     """Return the plan's recovery groups, each with its VMs, method and required bandwidth."""
     by_name = {vm.name.casefold(): vm for vm in plan.vms}
-    named = {name.casefold() for group in plan.recovery for name in group.vms}
-    rest = tuple(vm for vm in plan.vms if vm.name.casefold() not in named)
+    grouped_names = {name.casefold() for group in plan.recovery for name in group.vms}
+    ungrouped_vms = tuple(vm for vm in plan.vms if vm.name.casefold() not in grouped_names)
     return tuple(
-        _group(plan, group, tuple(by_name[name.casefold()] for name in group.vms) or rest)
+        _group(plan, group, tuple(by_name[name.casefold()] for name in group.vms) or ungrouped_vms)
         for group in plan.recovery
     )
 
@@ -121,8 +121,8 @@ def _group(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecove
     method = METHODS[key] if key else None
     copies = method is not None and method.copies_disks
     gib = _size(vms) if copies else None
-    line = group.line_mbps or _line_to(plan, group.target)
-    changed = group.changed_gib_per_day if copies else None
+    line_mbps = group.line_mbps or _line_to(plan, group.target)
+    changed_gib = group.changed_gib_per_day if copies else None
     return GroupRecovery(
         group=group,
         vms=vms,
@@ -130,15 +130,17 @@ def _group(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecove
         is_suggested=group.method is None,
         minutes=None if key is None else _minutes(plan, group, key),
         gib=gib,
-        line_mbps=line,
-        needed_mbps=None if changed is None else replication_mbps(changed),
-        copy_hours=None if gib is None or not line else hours_to_copy(gib, line),
+        line_mbps=line_mbps,
+        needed_mbps=None if changed_gib is None else replication_mbps(changed_gib),
+        copy_hours=None if gib is None or not line_mbps else hours_to_copy(gib, line_mbps),
     )
 
 
 def _suggest_method(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> str | None:
     """Return the simplest recovery method that stays within the group's allowed data loss."""
-    if vms and all(any(a.copies_itself for a in applications_of(plan, vm)) for vm in vms):
+    if vms and all(
+        any(application.copies_itself for application in applications_of(plan, vm)) for vm in vms
+    ):
         return "application"
     if group.lost_minutes is None:
         return None
@@ -159,7 +161,7 @@ def _minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
     choices = METHODS[key].minutes
     if key == "hyper_v_replica" and not at_least(plan.oldest_version, "2012r2"):
         choices = (5,)
-    allowed = [each for each in choices if each <= (group.lost_minutes or 0)]
+    allowed = [choice for choice in choices if choice <= (group.lost_minutes or 0)]
     return max(allowed, default=choices[0])
 
 

@@ -104,8 +104,10 @@ def _evaluate_measure(plan: Plan, measure: str) -> Answer:
     if measure in FAILURES:
         if gaps := _gaps(plan):
             return Answer(None, _not_set(gaps))
-        lost = initial_volumes(plan).lost
-        if names := [each.name for each in plan.storage.volumes if each.name.casefold() in lost]:
+        lost_volumes = initial_volumes(plan).lost
+        if names := [
+            volume.name for volume in plan.storage.volumes if volume.name.casefold() in lost_volumes
+        ]:
             return Answer(None, f"As currently planned, no node can access {join_names(names)}.")
     return MEASURES[measure](plan)
 
@@ -132,10 +134,10 @@ def _of_failures(
                 f"{down}, the analysis could not find a node for {stopped:,} of {count:,} VMs.",
                 worst,
             )
-        what = some if 0 < stopped < count else "no VMs can run"
+        consequence = some if 0 < stopped < count else "no VMs can run"
         if worst.outage is Outage.UNREACHABLE:
             return Answer(False, f"{down}, users cannot reach any VM.", worst)
-        return Answer(False, f"{down}, {what}. {worst.why}", worst)
+        return Answer(False, f"{down}, {consequence}. {worst.why}", worst)
     gaps += tuple(gap for result in results for gap in takeover_gaps(plan, result))
     if gaps:
         return Answer(None, _not_set(tuple(dict.fromkeys(gaps))))
@@ -155,17 +157,17 @@ def _of_failures(
     )
 
 
-def _unavailable_vms(after: FailureResult) -> tuple[str, ...]:
+def _unavailable_vms(failure: FailureResult) -> tuple[str, ...]:
     """Return the VMs that are down or have lost their network after a failure."""
-    return (*after.vms_not_placed, *after.gone, *after.cut_off)
+    return (*failure.vms_not_placed, *failure.gone, *failure.cut_off)
 
 
-def _badness(after: FailureResult) -> tuple[bool, int, int, int]:
+def _badness(failure: FailureResult) -> tuple[bool, int, int, int]:
     """Return a sort key that is largest for the worst failure, ranking proven outages highest."""
-    stopped, moved = len(_unavailable_vms(after)), len(after.restarted) + len(after.moved)
-    is_certain = after.proven and not after.rests_on
-    stops = bool(stopped) or after.effect == OUTAGE
-    return (stops and is_certain, stopped, RANKS[after.effect], moved)
+    stopped, moved = len(_unavailable_vms(failure)), len(failure.restarted) + len(failure.moved)
+    is_certain = failure.proven and not failure.rests_on
+    stops = bool(stopped) or failure.effect == OUTAGE
+    return (stops and is_certain, stopped, RANKS[failure.effect], moved)
 
 
 def _single_failures(plan: Plan, *kinds: str) -> tuple[FailureResult, ...]:
@@ -173,8 +175,8 @@ def _single_failures(plan: Plan, *kinds: str) -> tuple[FailureResult, ...]:
 
     Identical components share one result.
     """
-    tried = _every_single_failure(plan)
-    return tuple(after for part, after in tried.items() if part.kind in kinds)
+    failures = _every_single_failure(plan)
+    return tuple(failure for part, failure in failures.items() if part.kind in kinds)
 
 
 @once_per_plan
@@ -203,8 +205,8 @@ def _maintenance_failure(plan: Plan) -> Answer:
     memory = SharedResults(plan)
     groups = [group for group in group_components(plan) if group.part.kind == "node"]
     pairs = (
-        (one.part, one.twin if one is other else other.part)
-        for one, other in combinations_with_replacement(groups, 2)
+        (group.part, group.twin if group is other else other.part)
+        for group, other in combinations_with_replacement(groups, 2)
     )
     return _of_failures(
         plan,
@@ -231,10 +233,14 @@ def _redundancy(plan: Plan) -> Answer:
 def _site_failure(plan: Plan) -> Answer:
     if sum(not site.witness_only for site in plan.sites) < 2:
         return Answer(False, "The cluster is located at a single site.")
-    homeless = [(_subject(each), "site") for each in powered_components(plan) if not each.site]
+    missing_sites = [
+        (_subject(component), "site")
+        for component in powered_components(plan)
+        if not component.site
+    ]
     if plan.quorum.witness.type == "file_share" and not plan.quorum.witness.site:
-        homeless.append(("quorum", "witness/site"))
-    answer = _of_failures(plan, _single_failures(plan, "site"), tuple(homeless))
+        missing_sites.append(("quorum", "witness/site"))
+    answer = _of_failures(plan, _single_failures(plan, "site"), tuple(missing_sites))
     return replace(answer, needs_site_failover=True)
 
 
@@ -253,17 +259,19 @@ def _gaps(plan: Plan) -> tuple[PlanField, ...]:
 
 def _wiring_gaps(plan: Plan) -> tuple[PlanField, ...]:
     """Return the missing cables and power feeds, whose failure cannot be simulated."""
-    feeds = (each for each in powered_components(plan) if not each.power_feeds)
+    without_feeds = (
+        component for component in powered_components(plan) if not component.power_feeds
+    )
     return (
         *_missing_cables(plan),
-        *((_subject(each), "ports") for each in plan.storage.arrays if not each.ports),
+        *((_subject(array), "ports") for array in plan.storage.arrays if not array.ports),
         *((path("vms", vm.name), "nics") for vm in plan.vms if not vm.nics),
         *(
             (path("vms", vm.name, "nics", nic.name), "virtual_switch")
             for vm, nic in virtual_nics(plan)
             if not nic.virtual_switch
         ),
-        *((_subject(each), "power_feeds") for each in feeds),
+        *((_subject(device), "power_feeds") for device in without_feeds),
     )
 
 
@@ -277,18 +285,18 @@ def _missing_cables(plan: Plan) -> Iterator[PlanField]:
             yield _subject(node), "interfaces" if node.nics else "nics"
         names = {interface.via for interface in node.interfaces}
         names |= {switch.name for switch in plan.virtual_switches}
-        used = {nic.name for name in names for nic in plan.nics_below(node, name)[0]}
+        used_nics = {nic.name for name in names for nic in plan.nics_below(node, name)[0]}
         for port in ports(node):
-            is_used = port.name in used or (port in node.hbas and port.kind == "fibre_channel")
+            is_used = port.name in used_nics or (port in node.hbas and port.kind == "fibre_channel")
             if is_used and not (port.switch or port.direct_cable):
                 kind = "nics" if port in node.nics else "hbas"
                 yield path("nodes", node.name, kind, port.name), "switch"
 
 
-def _subject(each: Node | Switch | StorageArray) -> str:
-    if isinstance(each, StorageArray):
-        return path("storage", "arrays", each.name)
-    return path("nodes" if isinstance(each, Node) else "switches", each.name)
+def _subject(device: Node | Switch | StorageArray) -> str:
+    if isinstance(device, StorageArray):
+        return path("storage", "arrays", device.name)
+    return path("nodes" if isinstance(device, Node) else "switches", device.name)
 
 
 def _not_set(places: tuple[PlanField, ...]) -> str:
@@ -316,14 +324,14 @@ def _growth(plan: Plan) -> Answer:
     if missing := tolerance.undecided or _space_gaps(plan):
         return Answer(None, _not_set(missing))
     with_growth = f"With growth of {growth_text(growth)}"
-    grown = f"{with_growth} and {pluralize(down, 'node')} down" if down else with_growth
-    out = tolerance.placement.not_placed
+    scenario = f"{with_growth} and {pluralize(down, 'node')} down" if down else with_growth
+    unplaced = tolerance.placement.not_placed
     if not tolerance.placement.proven:
-        return Answer(None, f"{grown}, the analysis could not determine whether all VMs fit.")
-    if out:
+        return Answer(None, f"{scenario}, the analysis could not determine whether all VMs fit.")
+    if unplaced:
         limit = LIMITS.get(tolerance.limiting or "", "capacity")
-        fit = f"{pluralize(len(out), 'VM')} {'does' if len(out) == 1 else 'do'} not fit"
-        return Answer(False, f"{grown}, {fit} because of insufficient {limit}.")
+        fit = f"{pluralize(len(unplaced), 'VM')} {'does' if len(unplaced) == 1 else 'do'} not fit"
+        return Answer(False, f"{scenario}, {fit} because of insufficient {limit}.")
     if short := _volume_shortfall(plan):
         return Answer(False, f"{with_growth}, {short}.")
     memory = (
@@ -331,7 +339,7 @@ def _growth(plan: Plan) -> Answer:
         f"{whole_gib(tolerance.available_gib or 0)}"
     )
     return Answer(
-        True, f"{grown}, the VMs require {memory} of memory, and their disks fit on the volumes."
+        True, f"{scenario}, the VMs require {memory} of memory, and their disks fit on the volumes."
     )
 
 
@@ -342,11 +350,11 @@ def _volume_shortfall(plan: Plan) -> str:
     """
     spaces = (*volume_spaces(plan), *unplaced_spaces(plan)[1:])
     min_spare_gib, name = min(
-        ((each.spare_gib or 0) + (each.free_gib or 0), each.volume.name) for each in spaces
+        ((space.spare_gib or 0) + (space.free_gib or 0), space.volume.name) for space in spaces
     )
-    where = lower_first(name) if name == TOGETHER else name
+    location = lower_first(name) if name == TOGETHER else name
     return (
-        f"there is a shortfall of {whole_gib(-min_spare_gib)} on {where}"
+        f"there is a shortfall of {whole_gib(-min_spare_gib)} on {location}"
         if round(min_spare_gib) < 0
         else ""
     )
@@ -357,11 +365,11 @@ def _space_gaps(plan: Plan) -> tuple[PlanField, ...]:
     if not volume_spaces(plan):
         return (("storage", "volumes"),)
     volumes = tuple(
-        (path("storage", "volumes", each.volume.name), "size_gib")
-        for each in volume_spaces(plan)
-        if each.volume.size_gib is None
+        (path("storage", "volumes", space.volume.name), "size_gib")
+        for space in volume_spaces(plan)
+        if space.volume.size_gib is None
     )
-    disks = tuple(place for each in volume_spaces(plan) for place in each.undecided)
+    disks = tuple(place for space in volume_spaces(plan) for place in space.undecided)
     without = tuple((path("vms", vm.name), "disks") for vm in plan.vms if not vm.disks)
     return volumes or disks or without
 
@@ -374,7 +382,7 @@ def _recovery(plan: Plan) -> Answer:
     groups = recovery_groups(plan)
     if not groups:
         return Answer(None, "No recovery groups have been defined yet.")
-    answers = [_of_group(plan, each) for each in groups]
+    answers = [_of_group(plan, group) for group in groups]
     methods = {group.key for group in groups}
     is_stretched = "stretched_cluster" in methods
     if is_stretched and (outages := _site_outages(plan)):
@@ -391,12 +399,12 @@ def _site_outages(plan: Plan) -> list[FailureResult]:
     return [result for result in _single_failures(plan, "site") if result.outage]
 
 
-def _of_group(plan: Plan, each: GroupRecovery) -> Answer:
-    group, method = each.group, each.method
+def _of_group(plan: Plan, recovery: GroupRecovery) -> Answer:
+    group, method = recovery.group, recovery.method
     for field in ("lost_minutes", "down_hours", "method"):
         if getattr(group, field) is None:
             return Answer(None, _not_set(((path("recovery", group.name), field),)))
-    if method is None or each.minutes is None:
+    if method is None or recovery.minutes is None:
         return Answer(None, f"No recovery method could be determined for {group.name}.")
     loss, down = group.lost_minutes or 0, group.down_hours or 0
     min_hours, max_hours = method.hours
@@ -407,21 +415,24 @@ def _of_group(plan: Plan, each: GroupRecovery) -> Answer:
     )
     usual = f"{group.name} typically recovers {after}"
     allowed = f"the RTO is {duration(down * 60)}"
-    if each.key == "stretched_cluster" and len({node.site for node in plan.nodes if node.site}) < 2:
+    if (
+        recovery.key == "stretched_cluster"
+        and len({node.site for node in plan.nodes if node.site}) < 2
+    ):
         return Answer(False, f"The recovery method for {group.name} requires nodes at two sites.")
-    if each.minutes > loss:
+    if recovery.minutes > loss:
         may = duration(loss) if loss else "zero"
         return Answer(
             False,
             f"The RPO for {group.name} is {may}, but its recovery method can lose up to "
-            f"{duration(each.minutes)} of data.",
+            f"{duration(recovery.minutes)} of data.",
         )
     if min_hours > down:
         return Answer(False, f"{usual}, but {allowed}.")
-    if method.copies_disks and (each.needed_mbps is None or not each.line_mbps):
-        field = "changed_gib_per_day" if each.needed_mbps is None else "line_mbps"
+    if method.copies_disks and (recovery.needed_mbps is None or not recovery.line_mbps):
+        field = "changed_gib_per_day" if recovery.needed_mbps is None else "line_mbps"
         return Answer(None, _not_set(((path("recovery", group.name), field),)))
-    if (each.needed_mbps or 0) > (each.line_mbps or 0) and method.copies_disks:
+    if (recovery.needed_mbps or 0) > (recovery.line_mbps or 0) and method.copies_disks:
         return Answer(
             False,
             f"The replication bandwidth for {group.name} is too low for its data change rate.",
@@ -433,7 +444,7 @@ def _of_group(plan: Plan, each: GroupRecovery) -> Answer:
             "met.",
         )
     return Answer(
-        True, f"{usual}, and {allowed}. The maximum data loss is {duration(each.minutes)}."
+        True, f"{usual}, and {allowed}. The maximum data loss is {duration(recovery.minutes)}."
     )
 
 

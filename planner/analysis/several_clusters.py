@@ -37,13 +37,15 @@ def reserved_names(kind: type, plans: Iterable[Plan]) -> frozenset[str]:
 
 def names_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:
     """Return the computer names that appear in more than one plan."""
-    known: set[str] = set()
-    found: dict[str, str] = {}
+    earlier_names: set[str] = set()
+    duplicates: dict[str, str] = {}
     for plan in plans:
-        own = {name.casefold(): name for name in computer_names(plan)}
-        found |= {folded: name for folded, name in own.items() if folded in known}
-        known.update(own)
-    return tuple(found.values())
+        plan_names = {name.casefold(): name for name in computer_names(plan)}
+        duplicates |= {
+            folded: name for folded, name in plan_names.items() if folded in earlier_names
+        }
+        earlier_names.update(plan_names)
+    return tuple(duplicates.values())
 
 
 def addresses_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:
@@ -51,33 +53,33 @@ def addresses_used_twice(plans: Iterable[Plan]) -> tuple[str, ...]:
 
     Duplicates within one plan are reported by a rule.
     """
-    known: defaultdict[Address, list[PlacedAddress]] = defaultdict(list)
-    found: dict[Address, None] = {}
+    earlier_uses: defaultdict[Address, list[PlacedAddress]] = defaultdict(list)
+    duplicates: dict[Address, None] = {}
     for plan in plans:
-        own = [(ip_address(placed.address), placed) for placed in plan.addresses]
-        for address, placed in own:
-            if any(_are_in_conflict(placed, other) for other in known.get(address, ())):
-                found[address] = None
-        for address, placed in own:
-            known[address].append(placed)
-    return tuple(map(str, found))
+        plan_addresses = [(ip_address(placed.address), placed) for placed in plan.addresses]
+        for address, placed in plan_addresses:
+            if any(_are_in_conflict(placed, second) for second in earlier_uses.get(address, ())):
+                duplicates[address] = None
+        for address, placed in plan_addresses:
+            earlier_uses[address].append(placed)
+    return tuple(map(str, duplicates))
 
 
-def _are_in_conflict(one: PlacedAddress, other: PlacedAddress) -> bool:
+def _are_in_conflict(first: PlacedAddress, second: PlacedAddress) -> bool:
     """Return whether it is a conflict that two plans use the same IP address in these places.
 
     It is not a conflict if the address belongs to a shared router or storage array, or if the two
     networks are isolated from each other.
     """
-    kinds = {one.names[0], other.names[0]}
+    kinds = {first.names[0], second.names[0]}
     if "networks" in kinds and kinds <= {"networks", "vms"}:
         return False
-    if kinds == {"storage"} and one.names[2].casefold() == other.names[2].casefold():
+    if kinds == {"storage"} and first.names[2].casefold() == second.names[2].casefold():
         return False
-    return not (one.network and other.network and _are_apart(one.network, other.network))
+    return not (first.network and second.network and _are_apart(first.network, second.network))
 
 
-def _are_apart(one: Network, other: Network) -> bool:
+def _are_apart(first: Network, second: Network) -> bool:
     """Return whether two networks are isolated, with different VLANs and no gateway."""
-    has_router = one.gateway or other.gateway
-    return bool(one.vlan and other.vlan and one.vlan != other.vlan and not has_router)
+    has_router = first.gateway or second.gateway
+    return bool(first.vlan and second.vlan and first.vlan != second.vlan and not has_router)

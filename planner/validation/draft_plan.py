@@ -94,15 +94,24 @@ class _Draft:
     """
 
     def __init__(self, report: ValidationReport, tables: Tables) -> None:
-        machines = {key: each for each in report.machines if (key := server_key(each.name))}
+        machines = {
+            key: reported_node
+            for reported_node in report.machines
+            if (key := server_key(reported_node.name))
+        }
         if not machines:
             raise sandbox.Refusal(NO_NODES)
         if len(machines) > MAX_NODES:
             raise sandbox.Refusal(TOO_MANY_NODES.format(len(machines)))
         self.report, self.tables, self.machines = report, tables, machines
         self.nodes: dict[str, Part] = {
-            key: {"name": one_line(computer_name(each)), "nics": [], "interfaces": [], "drives": []}
-            for key, each in machines.items()
+            key: {
+                "name": one_line(computer_name(reported_node)),
+                "nics": [],
+                "interfaces": [],
+                "drives": [],
+            }
+            for key, reported_node in machines.items()
         }
         self.plan: Part = {
             "title": _title(report, [node["name"] for node in self.nodes.values()]),
@@ -148,7 +157,7 @@ class _Draft:
 
         Nodes for which the report has no such value are omitted.
         """
-        return {key: text for key, each in self.records(test) if (text := each.text(name))}
+        return {key: text for key, record in self.records(test) if (text := record.text(name))}
 
     def set_with_node_overrides(self, top: Part, field: str, values: Mapping[str, str]) -> None:
         """Store a field's most common value cluster-wide, and override it on nodes that differ.
@@ -163,12 +172,16 @@ class _Draft:
                 self.nodes[key][field] = value
 
     def read_windows(self) -> None:
-        systems = {key: each.system for key, each in self.machines.items() if each.system}
+        systems = {
+            key: reported_node.system
+            for key, reported_node in self.machines.items()
+            if reported_node.system
+        }
         systems = self.texts("Validate Operating System Version", "Operating System") | systems
         versions = {
             key: version
-            for key, each in self.machines.items()
-            if (version := _version(each, systems.get(key, "")))
+            for key, reported_node in self.machines.items()
+            if (version := _version(reported_node, systems.get(key, "")))
         }
         if not versions:
             raise sandbox.Refusal(NO_VERSION)
@@ -179,22 +192,22 @@ class _Draft:
 
     def read_servers(self) -> None:
         """Read each node's vendor, model, firmware, memory and processors."""
-        for key, each in self.records("List System Information"):
-            chip = (each.text("Processor #1") or "").partition(" ")[0].casefold()
-            sockets = each.text("Number Of Processors") or ""
+        for key, record in self.records("List System Information"):
+            chip = (record.text("Processor #1") or "").partition(" ")[0].casefold()
+            sockets = record.text("Number Of Processors") or ""
             self.nodes[key] |= {
-                "vendor": plain_model(each.text("System Manufacturer")),
-                "model": each.text("System Model"),
+                "vendor": plain_model(record.text("System Manufacturer")),
+                "model": record.text("System Model"),
                 "processor": {
                     "vendor": PROCESSORS.get(chip),
                     "sockets": int(sockets) if re.fullmatch("[0-9]{1,3}", sockets) else None,
-                    "x64": True if "x64" in (each.text("System Type") or "") else None,
+                    "x64": True if "x64" in (record.text("System Type") or "") else None,
                 },
             }
-        for key, each in self.records("List Plug and Play Devices"):
-            if (each.text("Service") or "").casefold() in PROCESSOR_DRIVERS:
+        for key, record in self.records("List Plug and Play Devices"):
+            if (record.text("Service") or "").casefold() in PROCESSOR_DRIVERS:
                 processor = self.nodes[key].setdefault("processor", {})
-                processor["model"] = plain_model(each.text("Caption"))
+                processor["model"] = plain_model(record.text("Caption"))
         for key, text in self.texts("List BIOS Information", "SMBios Version").items():
             self.nodes[key]["firmware"] = text
         for key, text in self.texts("List Memory Information", "Total Physical Memory").items():
@@ -210,7 +223,7 @@ class _Draft:
         zones = self.texts("List System Information", "Time Zone")
         locales = self.texts("List Operating System Information", "Locale")
         messages = self.tables.messages("Validate Memory Dump Settings")
-        dumps = [match[1].lower() for each in messages if (match := DUMP.search(each))]
+        dumps = [match[1].lower() for message in messages if (match := DUMP.search(message))]
         host["system_drive"] = _common_value(drives.values())
         host["time_zone"] = _common_value(zones.values())
         host["locale"] = _common_value(locales.values())
@@ -232,7 +245,7 @@ class _Draft:
         unit = _common_value(self.texts(test, "Organizational Unit").values())
         domain = _common_value(domains.values())
         if unit and domain:
-            parts = [unit, *(f"DC={each}" for each in domain.split("."))]
+            parts = [unit, *(f"DC={label}" for label in domain.split("."))]
             self.plan["cluster"]["organizational_unit"] = ",".join(parts)
         sites = self.texts(test, "Site Name")
         if len(set(sites.values())) > 1:  # a single site needs no name
@@ -244,28 +257,35 @@ class _Draft:
 
         Only adapters that have their own IP configuration are read.
         """
-        own: dict[str, list[str]] = {}
+        switches_by_node: dict[str, list[str]] = {}
         switches = self.plan["virtual_switches"]
         for key, text in self.texts(SWITCHES, "Virtual Ethernet Switches").items():
-            own[key] = [name.strip() for name in re.findall("'([^']+)'", text) if name.strip()]
-            for name in own[key]:
+            switches_by_node[key] = [
+                name.strip() for name in re.findall("'([^']+)'", text) if name.strip()
+            ]
+            for name in switches_by_node[key]:
                 _get_or_create(switches, name)
         order = {
-            (key, (each.text("Network Connection") or "").casefold()): each
-            for key, each in self.records("List Network Metric Order", "List Network Binding Order")
+            (key, (record.text("Network Connection") or "").casefold()): record
+            for key, record in self.records(
+                "List Network Metric Order", "List Network Binding Order"
+            )
         }
-        for key, each in _check_size(list(self.records("Validate IP Configuration"))):
-            name, model = each.text("Adapter Name") or "", each.text("Adapter Description") or ""
-            if not name or NO_NIC.search(model) or not each.text("Physical Address"):
+        for key, record in _check_size(list(self.records("Validate IP Configuration"))):
+            name, model = (
+                record.text("Adapter Name") or "",
+                record.text("Adapter Description") or "",
+            )
+            if not name or NO_NIC.search(model) or not record.text("Physical Address"):
                 continue
-            place = (key, name.casefold())
-            self.dns_servers[place] = _addresses(each.texts("DNS Servers"))
+            adapter_key = (key, name.casefold())
+            self.dns_servers[adapter_key] = _addresses(record.texts("DNS Servers"))
             if match := VIRTUAL.fullmatch(name):
-                self.via[place] = self.switch_of(match[1], own.get(key, []))
+                self.via[adapter_key] = self.switch_of(match[1], switches_by_node.get(key, []))
             elif model.startswith(TEAM):
-                self.via[place] = self.team_of(place, name)
+                self.via[adapter_key] = self.team_of(adapter_key, name)
             else:
-                self.via[place] = self.add_nic(key, name, model, order.get(place))
+                self.via[adapter_key] = self.add_nic(key, name, model, order.get(adapter_key))
 
     def switch_of(self, adapter: str, own: list[str]) -> str:
         """Return the name of the virtual switch behind the host virtual NIC ``adapter``.
@@ -274,17 +294,17 @@ class _Draft:
         the adapter, or else the node's only switch, or else a placeholder. The switch is added to
         the draft plan if it is missing.
         """
-        same = [each for each in own if each.casefold() == adapter.casefold()]
-        name = (same or own)[0] if same or len(own) == 1 else UNNAMED_SWITCH
+        namesakes = [name for name in own if name.casefold() == adapter.casefold()]
+        name = (namesakes or own)[0] if namesakes or len(own) == 1 else UNNAMED_SWITCH
         switch = _get_or_create(self.plan["virtual_switches"], name)
         switch["allow_management_os"] = True
         return str(switch["name"])
 
-    def team_of(self, place: tuple[str, str], adapter: str) -> str:
+    def team_of(self, adapter_key: tuple[str, str], adapter: str) -> str:
         match = TEAM_VLAN.fullmatch(adapter)
         name = match[1] if match else adapter
         if match and int(match[2]) < 4095:
-            self.vlans[place] = int(match[2])
+            self.vlans[adapter_key] = int(match[2])
         team = _get_or_create(self.plan["teams"], name)
         team["kind"] = "lbfo"
         return str(team["name"])
@@ -301,16 +321,16 @@ class _Draft:
     def read_networks(self) -> None:
         """Read the cluster networks as Windows would create them, and the node addresses."""
         networks: dict[str, list[Record]] = {}
-        for each in _check_size(self.tables.records(NETWORKS)):
-            label, _, name = each.above.partition(": ")
+        for record in _check_size(self.tables.records(NETWORKS)):
+            label, _, name = record.above.partition(": ")
             if label == "Network" and name.strip():
-                networks.setdefault(one_line(name), []).append(each)
+                networks.setdefault(one_line(name), []).append(record)
         lines = [text.partition("Network Role: ") for text in self.tables.messages(NETWORKS)]
         roles = [role.casefold() for before, label, role in lines if label and not before]
         if len(roles) != len(networks):
             roles = [""] * len(networks)
         for (name, records), role in zip(networks.items(), roles, strict=True):
-            subnets = [subnet for each in records if (subnet := _subnet(each))]
+            subnets = [subnet for record in records if (subnet := _subnet(record))]
             if subnets:  # only management controller networks have no subnet
                 self.add_network(name, subnets[0], USES.get(role), records)
 
@@ -319,27 +339,32 @@ class _Draft:
     ) -> None:
         networks, directory = self.plan["networks"], self.plan["directory"]
         name = free_name(name, networks)
-        is_iscsi = any(each.flag("Connected to iSCSI target") for each in records)
-        interfaces = [each for each in records if each.text("Network Interface")]
-        places = []
-        for each in interfaces:
-            server, _, adapter = (each.text("Network Interface") or "").partition(" - ")
-            place = (server_key(server), adapter.casefold())
-            if place in self.via:
-                places.append(place)
+        is_iscsi = any(record.flag("Connected to iSCSI target") for record in records)
+        interfaces = [record for record in records if record.text("Network Interface")]
+        adapter_keys = []
+        for record in interfaces:
+            server, _, adapter = (record.text("Network Interface") or "").partition(" - ")
+            adapter_key = (server_key(server), adapter.casefold())
+            if adapter_key in self.via:
+                adapter_keys.append(adapter_key)
                 # DHCP addresses can change, so they are left out.
-                found = () if each.flag("DHCP Enabled") else _addresses(each.texts("IP Address"))
-                own = (text for text in found if ipaddress.ip_address(text) in subnet)
-                self.add_interface(place, name, next(own, None))
-        dns_servers = _common_value(self.dns_servers.get(place, ()) for place in places) or ()
+                addresses = (
+                    () if record.flag("DHCP Enabled") else _addresses(record.texts("IP Address"))
+                )
+                in_subnet = (text for text in addresses if ipaddress.ip_address(text) in subnet)
+                self.add_interface(adapter_key, name, next(in_subnet, None))
+        dns_servers = (
+            _common_value(self.dns_servers.get(adapter_key, ()) for adapter_key in adapter_keys)
+            or ()
+        )
         purposes = ["iscsi"] if is_iscsi else PURPOSES.get(use or "", [])
         networks.append(
             {
                 "name": name,
                 "purposes": purposes,
                 "subnet": str(subnet),
-                "vlan": _common_value(self.vlans.get(place) for place in places),
-                "dhcp": _common_value(each.flag("DHCP Enabled") for each in interfaces),
+                "vlan": _common_value(self.vlans.get(adapter_key) for adapter_key in adapter_keys),
+                "dhcp": _common_value(record.flag("DHCP Enabled") for record in interfaces),
                 "dns_servers": dns_servers,
                 "cluster_use": use,
             }
@@ -347,9 +372,13 @@ class _Draft:
         if "management" in purposes and not directory.get("dns_servers"):
             directory["dns_servers"] = dns_servers
 
-    def add_interface(self, place: tuple[str, str], network: str, address: str | None) -> None:
-        interfaces, via = self.nodes[place[0]]["interfaces"], self.via[place]
-        if all((each["network"], each["via"]) != (network, via) for each in interfaces):
+    def add_interface(
+        self, adapter_key: tuple[str, str], network: str, address: str | None
+    ) -> None:
+        interfaces, via = self.nodes[adapter_key[0]]["interfaces"], self.via[adapter_key]
+        if all(
+            (interface["network"], interface["via"]) != (network, via) for interface in interfaces
+        ):
             interfaces.append({"network": network, "via": via, "address": address})
 
     def read_storage(self) -> None:
@@ -359,20 +388,22 @@ class _Draft:
             storage["type"] = "storage_spaces_direct"
             self.read_drives()
             return
-        seen: dict[str, dict[str, Record]] = {}
-        for key, each in self.records("List Disks", "List All Disks"):
-            disk = each.text("VPD Page 83h Identifier")
-            if disk and not _is_local(each):
-                seen.setdefault(disk, {})[key] = each
-        shared = _check_size([nodes for nodes in seen.values() if len(nodes) > 1])
+        records_by_disk: dict[str, dict[str, Record]] = {}
+        for key, record in self.records("List Disks", "List All Disks"):
+            disk = record.text("VPD Page 83h Identifier")
+            if disk and not _is_local(record):
+                records_by_disk.setdefault(disk, {})[key] = record
+        shared_disks = _check_size([nodes for nodes in records_by_disk.values() if len(nodes) > 1])
         buses = {
-            (each.text("Bus Type") or "").casefold() for nodes in shared for each in nodes.values()
+            (record.text("Bus Type") or "").casefold()
+            for nodes in shared_disks
+            for record in nodes.values()
         }
         if len(buses) == 1:
             storage["type"] = SHARED_BUSES.get(buses.pop()[:3])
-        elif any("iscsi" in each["purposes"] for each in self.plan["networks"]):
+        elif any("iscsi" in network["purposes"] for network in self.plan["networks"]):
             storage["type"] = "iscsi"
-        for nodes in shared:
+        for nodes in shared_disks:
             number = next(iter(nodes.values())).text("Disk Number")
             volume: Part = {"name": free_name(f"Disk {number}", storage["volumes"])}
             if len(nodes) < len(self.nodes):
@@ -381,11 +412,11 @@ class _Draft:
 
     def read_drives(self) -> None:
         kinds: dict[str, Counter[tuple[str | None, str | None, str | None]]] = {}
-        for key, each in self.records(POOL_DISKS):
-            if not _is_local(each):
-                bus = DISK_BUSES.get((each.text("Bus Type") or "").casefold())
-                media = MEDIA.get((each.text("Media Type") or "").casefold())
-                kind = (each.text("Model"), bus if bus in ("nvme", "pmem") else media, bus)
+        for key, record in self.records(POOL_DISKS):
+            if not _is_local(record):
+                bus = DISK_BUSES.get((record.text("Bus Type") or "").casefold())
+                media = MEDIA.get((record.text("Media Type") or "").casefold())
+                kind = (record.text("Model"), bus if bus in ("nvme", "pmem") else media, bus)
                 kinds.setdefault(key, Counter())[kind] += 1
         for key, counts in kinds.items():
             drives = self.nodes[key]["drives"]
@@ -415,15 +446,15 @@ def _version(machine: ReportedNode, system: str) -> Version | None:
     )
 
 
-def _check_size(found: list[V]) -> list[V]:
+def _check_size(items: list[V]) -> list[V]:
     """Return a list of items read from the report, or raise ``Refusal`` if it is too long.
 
     More than ``MAX_FOUND`` items cannot belong to one cluster, and comparing all their names would
     be slow.
     """
-    if len(found) > MAX_FOUND:
+    if len(items) > MAX_FOUND:
         raise sandbox.Refusal(TOO_MUCH)
-    return found
+    return items
 
 
 def _get_or_create(parts: list[Part], name: str) -> Part:
@@ -442,17 +473,17 @@ def _meanings(texts: Mapping[str, str], meanings: Mapping[str, str]) -> dict[str
     of those keywords that occurs in the text wins. Nodes whose text contains no keyword are
     omitted.
     """
-    found = {
+    values = {
         key: next((value for part, value in meanings.items() if part in text.casefold()), None)
         for key, text in texts.items()
     }
-    return {key: value for key, value in found.items() if value}
+    return {key: value for key, value in values.items() if value}
 
 
 def _common_value(values: Iterable[T | None]) -> T | None:
     """Return the value that all items share, or None if they differ."""
-    found = set(values)
-    return found.pop() if len(found) == 1 else None
+    distinct = set(values)
+    return distinct.pop() if len(distinct) == 1 else None
 
 
 def _parse_in_giga_units(text: str | None, step: int) -> float | None:
@@ -483,11 +514,11 @@ def _subnet(record: Record) -> Subnet | None:
 
 def _addresses(texts: Iterable[str]) -> tuple[str, ...]:
     """Extract the unique IP addresses from texts that may each list several."""
-    found = []
+    addresses = []
     for text in re.split(r"[\s,;]+", " ".join(texts)):
         with suppress(ValueError):
-            found.append(str(ipaddress.ip_address(text.partition("%")[0])))
-    return tuple(dict.fromkeys(found))
+            addresses.append(str(ipaddress.ip_address(text.partition("%")[0])))
+    return tuple(dict.fromkeys(addresses))
 
 
 def _is_local(disk: Record) -> bool:

@@ -18,14 +18,18 @@ _VERSION_OF_KERNEL = {SERVERS[version]: version for version in VERSIONS}
 @once_per_plan
 def newer_guests(plan: Plan) -> list[tuple[Version, list[Vm]]]:
     """Group the VMs whose Windows Server version is later than the oldest node's, newest first."""
-    found: dict[Version, list[Vm]] = {}
+    vms_by_version: dict[Version, list[Vm]] = {}
     for guest, _, vms in vms_by_guest_system(plan):
         version = _VERSION_OF_KERNEL.get(guest.version)
         if guest.family != "windows_server" or version is None:
             continue
         if not at_least(plan.oldest_version, version):
-            found.setdefault(version, []).extend(vms)
-    return [(version, found[version]) for version in reversed(VERSIONS) if version in found]
+            vms_by_version.setdefault(version, []).extend(vms)
+    return [
+        (version, vms_by_version[version])
+        for version in reversed(VERSIONS)
+        if version in vms_by_version
+    ]
 
 
 def may_run(node: Node, vm: Vm) -> bool:
@@ -34,11 +38,11 @@ def may_run(node: Node, vm: Vm) -> bool:
 
 def license_version(plan: Plan, node: Node) -> Version:
     """Return the node's version after any upgrade, or that of a newer guest that it may run."""
-    own = version_after(plan, node)
+    node_version = version_after(plan, node)
     for version, vms in newer_guests(plan):
-        if not at_least(own, version) and any(may_run(node, vm) for vm in vms):
+        if not at_least(node_version, version) and any(may_run(node, vm) for vm in vms):
             return version
-    return own
+    return node_version
 
 
 def license_edition(plan: Plan, node: Node) -> Edition | None:
@@ -57,4 +61,12 @@ def oldest_license_version(plan: Plan) -> Version:
 def upgraded_license(plan: Plan) -> Version | None:
     """Return the latest version that a node needs licenses for without running it, if any."""
     needed = ((license_version(plan, node), version_after(plan, node)) for node in plan.nodes)
-    return max((each for each, own in needed if each != own), key=VERSIONS.index, default=None)
+    return max(
+        (
+            licensed_version
+            for licensed_version, node_version in needed
+            if licensed_version != node_version
+        ),
+        key=VERSIONS.index,
+        default=None,
+    )

@@ -100,19 +100,21 @@ def _count_max_guests(plan: Plan, failures: int) -> dict[str, int]:
     if before.undecided or before.not_placed:
         return _spread_evenly(plan, failures)
     max_guests = dict.fromkeys(plan.node_by_name, 0)
-    windows = {
+    windows_vms = {
         name for vm in plan.vms if vm.guest_os in _windows(plan) for name in instance_names(vm)
     }
-    for down in _failures(plan, failures, before.hosts, windows):
-        placed = place_after_failure(plan, max_guests.keys() - down) if down else before
-        running = Counter([placed.hosts[name] for name in windows if name in placed.hosts])
+    for down in _failures(plan, failures, before.hosts, windows_vms):
+        placement = place_after_failure(plan, max_guests.keys() - down) if down else before
+        running = Counter(
+            [placement.hosts[name] for name in windows_vms if name in placement.hosts]
+        )
         max_guests = {
             name: max(max_guests[name], running[plan.node_by_name[name].name])
             for name in max_guests
         }
-        if placed.not_placed:
-            evenly = _spread_evenly(plan, failures)
-            max_guests = {name: max(max_guests[name], evenly[name]) for name in max_guests}
+        if placement.not_placed:
+            even_counts = _spread_evenly(plan, failures)
+            max_guests = {name: max(max_guests[name], even_counts[name]) for name in max_guests}
             break
     return _same_for_identical(plan, max_guests)
 
@@ -131,15 +133,15 @@ def _same_for_identical(plan: Plan, max_guests: dict[str, int]) -> dict[str, int
 
 
 def _failures(
-    plan: Plan, failures: int, hosts: Mapping[str, str], windows: set[str]
+    plan: Plan, failures: int, hosts: Mapping[str, str], windows_vms: set[str]
 ) -> Iterator[tuple[str, ...]]:
     """Return the sets of up to ``failures`` failed nodes to simulate, as casefolded names.
 
-    ``hosts`` maps each VM to its node, and ``windows`` names the Windows VMs. Nodes with the most
-    Windows VMs come first, because the number of sets is capped.
+    ``hosts`` maps each VM to its node, and ``windows_vms`` names the Windows VMs. Nodes with the
+    most Windows VMs come first, because the number of sets is capped.
     """
-    vms = Counter([hosts[name] for name in windows if name in hosts])
-    names = [node.name.casefold() for node in sorted(plan.nodes, key=lambda each: -vms[each.name])]
+    vms = Counter([hosts[name] for name in windows_vms if name in hosts])
+    names = [node.name.casefold() for node in sorted(plan.nodes, key=lambda node: -vms[node.name])]
     sets = chain.from_iterable(combinations(names, down) for down in range(failures + 1))
     return islice(sets, 2 + MAX_PLACED // max(1, len(hosts)))
 
@@ -153,16 +155,16 @@ def _spread_evenly(plan: Plan, failures: int) -> dict[str, int]:
     return {name: math.ceil(round(number, 6)) for name, number in shares.items()}
 
 
-def with_growth(guests: int, everywhere: int, growth_percent: float) -> int:
+def with_growth(guests: int, cluster_guests: int, growth_percent: float) -> int:
     """Return a node's Windows VM count with the planned growth added.
 
-    ``guests`` is the number of Windows VMs on the node, and ``everywhere`` is the number in the
+    ``guests`` is the number of Windows VMs on the node, and ``cluster_guests`` is the number in the
     cluster. The node's increase is rounded up, but never exceeds the whole cluster's increase
     rounded down.
     """
     share = growth_percent / 100
-    more = math.floor(round(everywhere * share, 6))
-    return guests + min(more, math.ceil(round(guests * share, 6)))
+    cluster_increase = math.floor(round(cluster_guests * share, 6))
+    return guests + min(cluster_increase, math.ceil(round(guests * share, 6)))
 
 
 def desktop_note(vms: int) -> str:
@@ -252,23 +254,23 @@ def licenses(plan: Plan, failures: int) -> Licenses:
 
     The planned growth is included, so that the editions are compared over the servers' lifetime.
     """
-    everywhere, growth = sum(windows_guests(plan).values()), plan.capacity.growth_percent
+    cluster_guests, growth = sum(windows_guests(plan).values()), plan.capacity.growth_percent
     max_guests = {
-        name: with_growth(guests, everywhere, growth)
+        name: with_growth(guests, cluster_guests, growth)
         for name, guests in max_guests_with_nodes_down(plan, failures).items()
     }
-    unknown = vms_by_guest(plan).get(None, [])
+    vms_without_os = vms_by_guest(plan).get(None, [])
     open_nodes = [
-        (path("nodes", node.name), f"processor/{each}")
+        (path("nodes", node.name), f"processor/{field}")
         for node in plan.nodes
-        for each in ("sockets", "cores_per_socket")
-        if getattr(node.processor, each) is None and _counts(license_version(plan, node), each)
+        for field in ("sockets", "cores_per_socket")
+        if getattr(node.processor, field) is None and _counts(license_version(plan, node), field)
     ]
     return Licenses(
         failures,
         tuple(node_licenses(plan, node, max_guests[node.name.casefold()]) for node in plan.nodes),
-        sum(vm.count for vm in unknown),
-        (*open_nodes, *((path("vms", vm.name), "guest_os") for vm in unknown)),
+        sum(vm.count for vm in vms_without_os),
+        (*open_nodes, *((path("vms", vm.name), "guest_os") for vm in vms_without_os)),
     )
 
 
@@ -283,13 +285,13 @@ def _counts(version: Version, field: str) -> bool:
 def node_licenses(plan: Plan, node: Node, guests: int) -> NodeLicenses:
     """Count the licenses for a node that may have to run ``guests`` Windows VMs."""
     version = license_version(plan, node)
-    smaller: Edition = "enterprise" if version == "2008r2" else "standard"
-    host = 1 if plan.host.other_roles and smaller == "standard" else 0  # LIC-06
-    allowed = guests_per_license_set(smaller, version) or 1
-    covered = licenses_in_a_set(node, version)
-    datacenter = node.processor.sockets if version == "2008r2" else covered  # LIC-01
-    sets = max(1, math.ceil((guests + host) / allowed))
-    return NodeLicenses(node.name, guests, sets, covered, datacenter)
+    smaller_edition: Edition = "enterprise" if version == "2008r2" else "standard"
+    host = 1 if plan.host.other_roles and smaller_edition == "standard" else 0  # LIC-06
+    guests_per_set = guests_per_license_set(smaller_edition, version) or 1
+    licenses_per_set = licenses_in_a_set(node, version)
+    datacenter = node.processor.sockets if version == "2008r2" else licenses_per_set  # LIC-01
+    sets = max(1, math.ceil((guests + host) / guests_per_set))
+    return NodeLicenses(node.name, guests, sets, licenses_per_set, datacenter)
 
 
 def license_key(node: NodeLicenses) -> NodeLicenses:
@@ -298,5 +300,5 @@ def license_key(node: NodeLicenses) -> NodeLicenses:
 
 
 def _sum(numbers: list[int | None]) -> int | None:
-    known = [each for each in numbers if each is not None]
-    return sum(known) if known and len(known) == len(numbers) else None
+    known_numbers = [number for number in numbers if number is not None]
+    return sum(known_numbers) if known_numbers and len(known_numbers) == len(numbers) else None

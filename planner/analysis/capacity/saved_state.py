@@ -29,7 +29,10 @@ def saved_state_gib(vm: Vm) -> float:
 def other_stop_actions(plan: Plan) -> dict[str, StopAction]:
     """Return the automatic stop action of each VM that must not be saved, keyed by its name."""
     actions: dict[str, StopAction] = {
-        vm.name: "ShutDown" for each, vms in applications(plan) if each.cold_boot for vm in vms
+        vm.name: "ShutDown"
+        for application, vms in applications(plan)
+        if application.cold_boot
+        for vm in vms
     }
     for vm in plan.vms:
         if vm.local_device is not None and has_assigned_device(vm):
@@ -45,11 +48,11 @@ def saving_vms_by_volume(plan: Plan) -> dict[str | None, list[Vm]]:
     the file whatever the stop action is.
     """
     exempt = other_stop_actions(plan) if at_least(plan.oldest_version, "2012") else {}
-    found: dict[str | None, list[Vm]] = {}
+    vms_by_volume: dict[str | None, list[Vm]] = {}
     for vm in stored_vms(plan):
         if vm.name not in exempt:
             for disk in vm.disks:
                 if disk.format != "pass_through":
-                    found.setdefault(disk.volume and disk.volume.casefold(), []).append(vm)
+                    vms_by_volume.setdefault(disk.volume and disk.volume.casefold(), []).append(vm)
                     break
-    return found
+    return vms_by_volume

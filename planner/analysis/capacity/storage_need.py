@@ -11,24 +11,25 @@ from planner.schema import StorageArray
 def needed_volume_sizes(plan: Plan) -> dict[str, int]:
     """Return the GiB that each volume needs, by name. The result is empty if that is not known."""
     spaces, usable_share = volume_spaces(plan), 1 - plan.capacity.volume_free_percent / 100
-    if usable_share <= 0 or unplaced_spaces(plan) or any(each.undecided for each in spaces):
+    if usable_share <= 0 or unplaced_spaces(plan) or any(space.undecided for space in spaces):
         return {}
     return {
-        each.volume.name: ceil(round((each.taken_gib + each.growth_gib) / usable_share, 6))
-        for each in spaces
-        if each.taken_gib or each.volume.purpose == "csv"
+        space.volume.name: ceil(round((space.taken_gib + space.growth_gib) / usable_share, 6))
+        for space in spaces
+        if space.taken_gib or space.volume.purpose == "csv"
     }
 
 
 def needed_array_gib(plan: Plan, array: StorageArray) -> int | None:
     """Return the usable capacity that an array needs, or None if that is not known."""
-    space = next(each for each in array_spaces(plan) if each.array == array)
+    space = next(space for space in array_spaces(plan) if space.array == array)
     sizes = needed_volume_sizes(plan)
     if not sizes or space.spare_gib is None:
         return None
     volumes_gib = sum(
-        sizes.get(each.name, each.size_gib or 0) * (1 + (each.snapshot_reserve_percent or 0) / 100)
-        for each in volumes_by_array(plan)[array.name.casefold()]
+        sizes.get(volume.name, volume.size_gib or 0)
+        * (1 + (volume.snapshot_reserve_percent or 0) / 100)
+        for volume in volumes_by_array(plan)[array.name.casefold()]
     )
     return ceil(round(volumes_gib + (space.copies_gib or 0), 6))
 

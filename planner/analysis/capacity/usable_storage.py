@@ -8,15 +8,15 @@ from planner.core.plan import Plan
 def usable_storage_gib(plan: Plan) -> float | None:
     """Return the usable capacity, without the arrays that only hold the replicas of others."""
     arrays = plan.storage.arrays
-    targets = {(each.replicates_to or "").casefold() for each in arrays}
+    targets = {(array.replicates_to or "").casefold() for array in arrays}
     sizes = [
-        each.array.usable_gib
-        for each in array_spaces(plan)
-        if each.volumes_gib != 0 or each.array.name.casefold() not in targets
+        space.array.usable_gib
+        for space in array_spaces(plan)
+        if space.volumes_gib != 0 or space.array.name.casefold() not in targets
     ]
     if plan.has_storage("storage_spaces_direct"):
         sizes.append(pool_usable_gib(plan))
-    return sum(each or 0 for each in sizes) if sizes and None not in sizes else None
+    return sum(size or 0 for size in sizes) if sizes and None not in sizes else None
 
 
 def pool_usable_gib(plan: Plan) -> float | None:

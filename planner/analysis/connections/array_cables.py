@@ -60,28 +60,28 @@ def plug_in(starts: Sequence[NodeEnd], ends: Sequence[ArrayEnd]) -> Iterator[Arr
     The nodes take turns, so that each gets one cable before any gets two. The result does not
     depend on the order of the plan's lists.
     """
-    free = sorted(ends, key=lambda end: _by_name(end.array.name, end.port.name))
-    used: Counter[tuple[str | None, ...]] = Counter()
+    free_ends = sorted(ends, key=lambda end: _by_name(end.array.name, end.port.name))
+    use_counts: Counter[tuple[str | None, ...]] = Counter()
     in_order = sorted(starts, key=lambda start: _by_name(start.node.name, start.port.name))
-    named = {start: _named_end(start, ends) for start in in_order}
-    unnamed = by_key((start.node.name, start) for start in in_order if named[start] is None)
+    named_ends = {start: _named_end(start, ends) for start in in_order}
+    unnamed = by_key((start.node.name, start) for start in in_order if named_ends[start] is None)
     in_turns = [start for turn in zip_longest(*unnamed.values()) for start in turn if start]
-    for start in (*(start for start in in_order if named[start]), *in_turns):
-        end = named[start] or min(
-            _in_reach(start, ends, free),
+    for start in (*(start for start in in_order if named_ends[start]), *in_turns):
+        end = named_ends[start] or min(
+            _in_reach(start, ends, free_ends),
             key=lambda end: (
                 bool(end.port.switch_port),  # the plan may reserve it for another device
                 end.network != start.network,
-                [used[each] for each in _shared_parts(start, end)],
+                [use_counts[part] for part in _shared_parts(start, end)],
             ),
             default=None,
         )
-        if end is None or end not in free:
-            yield ArrayCable(start, None, named[start])
+        if end is None or end not in free_ends:
+            yield ArrayCable(start, None, named_ends[start])
         else:
-            free.remove(end)
-            used.update(_shared_parts(start, end))
-            yield ArrayCable(start, end, named[start])
+            free_ends.remove(end)
+            use_counts.update(_shared_parts(start, end))
+            yield ArrayCable(start, end, named_ends[start])
 
 
 def _by_name(*names: str) -> list[tuple[int, str]]:
@@ -100,13 +100,15 @@ def _shared_parts(start: NodeEnd, end: ArrayEnd) -> list[tuple[str | None, ...]]
     return [array, controller, (*controller, start.port.card)]
 
 
-def _in_reach(start: NodeEnd, ends: Sequence[ArrayEnd], free: list[ArrayEnd]) -> list[ArrayEnd]:
+def _in_reach(
+    start: NodeEnd, ends: Sequence[ArrayEnd], free_ends: list[ArrayEnd]
+) -> list[ArrayEnd]:
     """Return the free ports on the cable's network, only in the node's site if it has an array."""
     site = normalize(start.node.site)
     is_local = bool(site) and any(normalize(end.array.site) == site for end in ends)
     return [
         end
-        for end in free
+        for end in free_ends
         if (None in (start.network, end.network) or start.network == end.network)
         and (not is_local or normalize(end.array.site) in (site, ""))
     ]
@@ -117,12 +119,17 @@ def _named_end(start: NodeEnd, ends: Sequence[ArrayEnd]) -> ArrayEnd | None:
 
     A node's port can name port A1 of MSA01 as ``MSA01 A1``, ``MSA A1`` or ``A1``.
     """
-    text, own = normalize(start.port.switch_port), normalize(f"{start.node.name} {start.port.name}")
-    found = [end for end in ends if text and text == normalize(f"{end.array.name} {end.port.name}")]
-    found = found or [end for end in ends if is_short_for(text, end.array.name, end.port.name)]
-    found = found or [end for end in ends if text == normalize(end.port.name)]
-    found = found or [end for end in ends if normalize(end.port.switch_port) == own]
-    return found[0] if len(found) == 1 else None
+    text, own_name = (
+        normalize(start.port.switch_port),
+        normalize(f"{start.node.name} {start.port.name}"),
+    )
+    matches = [
+        end for end in ends if text and text == normalize(f"{end.array.name} {end.port.name}")
+    ]
+    matches = matches or [end for end in ends if is_short_for(text, end.array.name, end.port.name)]
+    matches = matches or [end for end in ends if text == normalize(end.port.name)]
+    matches = matches or [end for end in ends if normalize(end.port.switch_port) == own_name]
+    return matches[0] if len(matches) == 1 else None
 
 
 def is_short_for(text: str, array: str, port: str) -> bool:

@@ -59,7 +59,7 @@ def count_cables(plan: Plan, is_counted: Callable[[CabledPort], bool]) -> Mappin
     """
     counts: Counter[CableKind] = Counter()
     unpaired: Counter[CableKind] = Counter()
-    for port, kind in (each for each in _cables(plan) if is_counted(each[0])):
+    for port, kind in (cable for cable in _cables(plan) if is_counted(cable[0])):
         is_half = kind.purpose == "node_to_node" and port.subject not in direct_partners(plan)
         (unpaired if is_half else counts)[kind] += 1
     counts.update({kind: math.ceil(ends / 2) for kind, ends in unpaired.items()})
@@ -123,14 +123,16 @@ def _to_array(plan: Plan, port: CabledPort, part: Nic | Hba) -> bool:
     if partner := direct_partners(plan).get(port.subject):
         return isinstance(partner.device, StorageArray)
     return isinstance(part, Hba) or any(
-        each.start.port is part for each in array_cables(plan).values()
+        cable.start.port is part for cable in array_cables(plan).values()
     )
 
 
 def _awaits_switches(plan: Plan, array: StorageArray) -> bool:
     """Return whether an array is not cabled directly, and none of its ports has a switch yet."""
     kind = plan.type_of(array)
-    is_direct = kind == "sas" or any(e.start.storage == kind for e in array_cables(plan).values())
+    is_direct = kind == "sas" or any(
+        cable.start.storage == kind for cable in array_cables(plan).values()
+    )
     return not is_direct and not any(port.switch for port in array.ports)
 
 
@@ -140,5 +142,5 @@ def _switch_purpose(plan: Plan, switch: Switch, other: str | None) -> Purpose:
     sites = (switch.site, plan.switch_by_name[other.casefold()].site)
     if len({site.casefold() for site in sites if site}) > 1:
         return "site_link"
-    link = next(each for each in switch_links(plan) if (each.a, each.b) == (switch.name, other))
+    link = next(link for link in switch_links(plan) if (link.a, link.b) == (switch.name, other))
     return "stack" if link.stacked else "link"

@@ -98,8 +98,9 @@ def _bmc_ports(plan: Plan) -> Iterator[CabledPort]:
         if not any((node.management_address, *cable)):
             continue
         end = node.management_switch, node.management_switch_port
-        shared = next(
-            (p for p in ports(node) if all(end) and (p.switch, p.switch_port) == end), None
+        shared_port = next(
+            (port for port in ports(node) if all(end) and (port.switch, port.switch_port) == end),
+            None,
         )
         subject = path("nodes", node.name)
         yield CabledPort(
@@ -109,15 +110,19 @@ def _bmc_ports(plan: Plan) -> Iterator[CabledPort]:
             BMC,
             *end,
             node.management_cable or Cable(),
-            frozenset(_uses(plan, node)[physical_port(shared)] if shared else {(BMC, "")}),
-            (node.name, *physical_port(shared)) if shared else (subject,),
+            frozenset(
+                _uses(plan, node)[physical_port(shared_port)] if shared_port else {(BMC, "")}
+            ),
+            (node.name, *physical_port(shared_port)) if shared_port else (subject,),
         )
 
 
 def _switch_ports(plan: Plan) -> Iterator[CabledPort]:
     """Yield one port for each cable between two switches, and then for each uplink cable."""
-    ends: list[tuple[str, str | None, int]] = [(k.a, k.b, k.cables) for k in switch_links(plan)]
-    ends += [(each.switch, None, each.cables) for each in uplinks(plan)]
+    ends: list[tuple[str, str | None, int]] = [
+        (link.a, link.b, link.cables) for link in switch_links(plan)
+    ]
+    ends += [(uplink.switch, None, uplink.cables) for uplink in uplinks(plan)]
     for name, other, cables in ends:
         switch = plan.switch_by_name[name.casefold()]
         place = ("switches", plan.switches.index(switch))

@@ -34,21 +34,21 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Mapping[str, Cable]:
     """
     colours = _colours(cabled_ports(plan))
     names: dict[tuple[str, ...], str] = {}  # devices of a converged adapter share a cable
-    found = {}
+    cables_by_port = {}
     for port in cabled_ports(plan):
         partner = direct_partners(plan).get(port.subject)
         entered = _merge_entered_values(port, partner)
-        here = _end(port.device, names.setdefault(port.socket, port.name))
-        other, there = _other_end(plan, port, partner)
-        is_known = bool(there.device or there.port)
-        found[port.subject] = Cable(
+        near_end = _end(port.device, names.setdefault(port.socket, port.name))
+        other, far_end = _other_end(plan, port, partner)
+        is_known = bool(far_end.device or far_end.port)
+        cables_by_port[port.subject] = Cable(
             colour=entered.colour or colours.get(port.subject),
             length_metres=entered.length_metres or _length(port.device, other),
-            label=entered.label or (cable_label(pattern, here, there) if is_known else None),
+            label=entered.label or (cable_label(pattern, near_end, far_end) if is_known else None),
             far_label=entered.far_label
-            or (cable_label(pattern, there, here) if is_known else None),
+            or (cable_label(pattern, far_end, near_end) if is_known else None),
         )
-    return found
+    return cables_by_port
 
 
 def device_at_other_end(plan: Plan, port: CabledPort) -> Device | None:
@@ -60,12 +60,12 @@ def _merge_entered_values(port: CabledPort, partner: CabledPort | None) -> Cable
 
     Values entered at ``port`` take precedence over those at ``partner``, the other end.
     """
-    own, other = port.entered, partner.entered if partner else Cable()
+    near, far = port.entered, partner.entered if partner else Cable()
     return Cable(
-        colour=own.colour or other.colour,
-        length_metres=own.length_metres or other.length_metres,
-        label=own.label or other.far_label,
-        far_label=own.far_label or other.label,
+        colour=near.colour or far.colour,
+        length_metres=near.length_metres or far.length_metres,
+        label=near.label or far.far_label,
+        far_label=near.far_label or far.label,
     )
 
 
@@ -109,47 +109,50 @@ def _colours(cabled: Iterable[CabledPort]) -> dict[str, CableColour]:
     cabled = [port for port in cabled if port.uses]
     groups: list[frozenset[Use]] = []  # uses that share a cable get the same color
     for uses in dict.fromkeys(port.uses for port in cabled):
-        joined = [group for group in groups if group & uses]
-        groups = [*(group for group in groups if group not in joined), uses.union(*joined)]
-    of_group = {use: group for group in groups for use in group}
-    by_group = by_key((of_group[next(iter(port.uses))], port) for port in cabled)
+        overlapping_groups = [group for group in groups if group & uses]
+        groups = [
+            *(group for group in groups if group not in overlapping_groups),
+            uses.union(*overlapping_groups),
+        ]
+    group_by_use = {use: group for group in groups for use in group}
+    by_group = by_key((group_by_use[next(iter(port.uses))], port) for port in cabled)
     entered = {
         group: next((port.entered.colour for port in members if port.entered.colour), None)
         for group, members in by_group.items()
     }
-    free = (each for each in choices("Cable", "colour") if each not in entered.values())
+    free_colors = (color for color in choices("Cable", "colour") if color not in entered.values())
     return {
         port.subject: colour
         for group, members in by_group.items()
-        if (colour := entered[group] or next(free, None))
+        if (colour := entered[group] or next(free_colors, None))
         for port in members
     }
 
 
-def _length(here: Device, there: Device | None) -> float | None:
+def _length(device: Device, other: Device | None) -> float | None:
     """Suggest a cable length in meters between two devices, or None if it cannot be derived.
 
     Both devices must have a rack and be in the same site.
     """
-    if there is None or not here.rack or not there.rack:
+    if other is None or not device.rack or not other.rack:
         return None
-    if (here.site or "").casefold() != (there.site or "").casefold():
+    if (device.site or "").casefold() != (other.site or "").casefold():
         return None
-    if here.rack.casefold() == there.rack.casefold():
-        return _length_in_rack(here.rack_unit, there.rack_unit)
-    return TO_NEXT_RACK if _are_neighbours(here.rack, there.rack) else IN_ONE_ROOM
+    if device.rack.casefold() == other.rack.casefold():
+        return _length_in_rack(device.rack_unit, other.rack_unit)
+    return TO_NEXT_RACK if _are_neighbours(device.rack, other.rack) else IN_ONE_ROOM
 
 
-def _length_in_rack(here: float | None, there: float | None) -> float:
-    if here is None or there is None:
+def _length_in_rack(unit: float | None, other_unit: float | None) -> float:
+    if unit is None or other_unit is None:
         return IN_ONE_RACK[-1]
-    needed = abs(here - there) * UNIT + SLACK
-    return next((each for each in IN_ONE_RACK if each >= needed), IN_ONE_RACK[-1])
+    needed = abs(unit - other_unit) * UNIT + SLACK
+    return next((length for length in IN_ONE_RACK if length >= needed), IN_ONE_RACK[-1])
 
 
-def _are_neighbours(one: str, other: str) -> bool:
+def _are_neighbours(first: str, second: str) -> bool:
     """Return whether two racks have consecutive numbers in the same row, such as R1 and R2."""
-    found = [re.fullmatch(r"(.*?)([0-9]{1,4})", rack.casefold()) for rack in (one, other)]
-    rows = {match[1] for match in found if match}
-    numbers = [int(match[2]) for match in found if match]
+    matches = [re.fullmatch(r"(.*?)([0-9]{1,4})", rack.casefold()) for rack in (first, second)]
+    rows = {match[1] for match in matches if match}
+    numbers = [int(match[2]) for match in matches if match]
     return len(numbers) == 2 and len(rows) == 1 and abs(numbers[0] - numbers[1]) == 1

@@ -38,26 +38,28 @@ def direct_partners(plan: Plan) -> Mapping[str, CabledPort]:
     by_name = by_key((normalize(f"{port.device.name} {port.name}"), port) for port in loose)
     by_text = by_key((normalize(port.switch_port), port) for port in loose)
     on_arrays = [port for port in loose if isinstance(port.device, StorageArray)]
-    found: dict[str, CabledPort] = {}
+    partners: dict[str, CabledPort] = {}
     for port in loose:
         text = normalize(port.switch_port)
-        named = by_name.get(text) or [
-            each for each in on_arrays if is_short_for(text, each.device.name, each.name)
+        candidates = by_name.get(text) or [
+            cabled_port
+            for cabled_port in on_arrays
+            if is_short_for(text, cabled_port.device.name, cabled_port.name)
         ]
-        named = named or _find_candidates(port, by_text[text])
-        if len(named) != 1 or named[0].device is port.device:
+        candidates = candidates or _find_candidates(port, by_text[text])
+        if len(candidates) != 1 or candidates[0].device is port.device:
             continue
-        if normalize(named[0].switch_port) in (
+        if normalize(candidates[0].switch_port) in (
             "",
             text,
             normalize(f"{port.device.name} {port.name}"),
         ):
-            found.setdefault(port.subject, named[0])
-            found.setdefault(named[0].subject, port)
+            partners.setdefault(port.subject, candidates[0])
+            partners.setdefault(candidates[0].subject, port)
     return to_arrays | {
         subject: partner
-        for subject, partner in found.items()
-        if found[partner.subject].subject == subject
+        for subject, partner in partners.items()
+        if partners[partner.subject].subject == subject
     }
 
 
@@ -90,16 +92,16 @@ def _array_partners(plan: Plan) -> dict[str, CabledPort]:
     A suggested cable is left out if the plan describes its other end in words that name no port.
     """
     ports = {port.subject: port for port in cabled_ports(plan)}
-    found = {}
+    partners = {}
     for cable in array_cables(plan).values():
         if cable.end is None:
             continue
         start = ports[_start_subject(cable)]
         end = ports[path("storage", "arrays", cable.end.array.name, "ports", cable.end.port.name)]
         is_described = bool(start.switch_port or end.switch_port)
-        if start.subject not in found and (cable.named or not is_described):
-            found[start.subject], found[end.subject] = end, start
-    return found
+        if start.subject not in partners and (cable.named or not is_described):
+            partners[start.subject], partners[end.subject] = end, start
+    return partners
 
 
 def _start_subject(cable: ArrayCable) -> str:
@@ -111,22 +113,24 @@ def _find_candidates(port: CabledPort, others: Iterable[CabledPort]) -> list[Cab
 
     If some of them have the same name as ``port``, only those are returned.
     """
-    found = [each for each in others if _may_share_a_cable(port, each)]
-    return [each for each in found if normalize(each.name) == normalize(port.name)] or found
+    candidates = [other for other in others if _may_share_a_cable(port, other)]
+    return [
+        other for other in candidates if normalize(other.name) == normalize(port.name)
+    ] or candidates
 
 
-def _may_share_a_cable(one: CabledPort, other: CabledPort) -> bool:
+def _may_share_a_cable(port: CabledPort, other: CabledPort) -> bool:
     """Return whether two ports with the same ``switch_port`` text could be cabled together.
 
     They must be NICs on different nodes and serve the same networks or virtual switches. The text
     must not be just a port number.
     """
     return (
-        isinstance(one.device, Node)
+        isinstance(port.device, Node)
         and isinstance(other.device, Node)
-        and one.device is not other.device
-        and one.place[2] == other.place[2] == "nics"
-        and bool(one.uses)
-        and one.uses == other.uses
-        and (not one.switch_port or any(map(str.isalpha, one.switch_port)))
+        and port.device is not other.device
+        and port.place[2] == other.place[2] == "nics"
+        and bool(port.uses)
+        and port.uses == other.uses
+        and (not port.switch_port or any(map(str.isalpha, port.switch_port)))
     )

@@ -31,29 +31,39 @@ class SwitchPort(NamedTuple):
 @once_per_plan
 def ports_by_switch(plan: Plan) -> Mapping[str, tuple[SwitchPort, ...]]:
     """Map each switch's name to its ports, in order. A link appears on both of its switches."""
-    found = {}
+    switch_ports = {}
     for switch in plan.switches:
         cables = by_key(
-            (each.socket, each)
-            for each in cabled_ports(plan)
-            if each.device is switch or (each.switch or "").casefold() == switch.name.casefold()
+            (port.socket, port)
+            for port in cabled_ports(plan)
+            if port.device is switch or (port.switch or "").casefold() == switch.name.casefold()
         )
-        ports = by_key((each.number, each) for each in _number(plan, list(cables.values())))
-        found[switch.name] = tuple(each for key in natural_sorted(ports) for each in ports[key])
-    return found
+        ports = by_key(
+            (switch_port.number, switch_port)
+            for switch_port in _number(plan, list(cables.values()))
+        )
+        switch_ports[switch.name] = tuple(
+            switch_port for key in natural_sorted(ports) for switch_port in ports[key]
+        )
+    return switch_ports
 
 
 def link_of(plan: Plan, port: CabledPort) -> SwitchLink | None:
     """Return the link between two switches that a cable belongs to, if any."""
     links = switch_links(plan) if isinstance(port.device, Switch) else ()
-    return next((e for e in links if (e.a, e.b) == (port.device.name, port.switch)), None)
+    return next(
+        (link for link in links if (link.a, link.b) == (port.device.name, port.switch)), None
+    )
 
 
 def _number(plan: Plan, cables: Sequence[Sequence[CabledPort]]) -> Iterator[SwitchPort]:
-    stated = [next((e.switch_port for e in ends if e.switch_port), "") for ends in cables]
+    stated = [
+        next((cabled_port.switch_port for cabled_port in ends if cabled_port.switch_port), "")
+        for ends in cables
+    ]
     series = list(filter(None, map(NUMBERED.fullmatch, stated)))
-    prefix, taken = series[0][1] if series else "", {int(each[2]) for each in series}
-    free = (f"{prefix}{number}" for number in count(1) if number not in taken)
+    prefix, used_numbers = series[0][1] if series else "", {int(match[2]) for match in series}
+    free = (f"{prefix}{number}" for number in count(1) if number not in used_numbers)
     for number, ends in zip(stated, cables, strict=True):
         link = link_of(plan, ends[0])
         is_open = not number and not (link and link.stacked)
@@ -62,9 +72,13 @@ def _number(plan: Plan, cables: Sequence[Sequence[CabledPort]]) -> Iterator[Swit
 
 def with_port_numbers(plan: Plan) -> Plan:
     """Return the plan with the suggested switch ports of its nodes and arrays filled in."""
-    suggested = [e for ports in ports_by_switch(plan).values() for e in ports if e.is_suggested]
+    suggested = [
+        port for ports in ports_by_switch(plan).values() for port in ports if port.is_suggested
+    ]
     for number, _, ends in suggested:
-        for end in (each for each in ends if not isinstance(each.device, Switch)):
+        for end in (
+            cabled_port for cabled_port in ends if not isinstance(cabled_port.device, Switch)
+        ):
             is_bmc = isinstance(part_at(plan, end.place), Node)
             field = "management_switch_port" if is_bmc else "switch_port"
             plan = replace_at(plan, (*end.place, field), number)

@@ -37,32 +37,34 @@ class SubnetUse:
 
     @property
     def free_count(self) -> int:
-        return sum(each.count for each in self.free)
+        return sum(address_range.count for address_range in self.free)
 
 
 def subnet_uses(plan: Plan) -> tuple[SubnetUse, ...]:
     """Return the used and free addresses of each network that has a subnet."""
-    used = addresses_in_use(plan)
-    found = []
+    all_addresses = addresses_in_use(plan)
+    uses = []
     for network in plan.networks:
         if network.subnet:
             subnet = ip_network(network.subnet)
-            taken = {each for each in used if each in subnet}
-            found.append(SubnetUse(network, len(taken), _free(plan, subnet, taken)))
-    return tuple(found)
+            addresses = {address for address in all_addresses if address in subnet}
+            uses.append(SubnetUse(network, len(addresses), _free(plan, subnet, addresses)))
+    return tuple(uses)
 
 
 def network_with(plan: Plan, address: str) -> Network | None:
     """Return the network with the smallest subnet that contains ``address``, or None."""
-    wanted = ip_address(address)
-    subnets = [(ip_network(each.subnet), each) for each in plan.networks if each.subnet]
-    fitting = [(subnet.prefixlen, network) for subnet, network in subnets if wanted in subnet]
-    return max(fitting, key=lambda each: each[0])[1] if fitting else None
+    parsed_address = ip_address(address)
+    subnets = [(ip_network(network.subnet), network) for network in plan.networks if network.subnet]
+    fitting = [
+        (subnet.prefixlen, network) for subnet, network in subnets if parsed_address in subnet
+    ]
+    return max(fitting, key=lambda candidate: candidate[0])[1] if fitting else None
 
 
 def free_ranges(plan: Plan, subnet: Subnet) -> tuple[AddressRange, ...]:
     """Return the free address ranges in a subnet, which need not belong to a planned network."""
-    return _free(plan, subnet, {each for each in addresses_in_use(plan) if each in subnet})
+    return _free(plan, subnet, {address for address in addresses_in_use(plan) if address in subnet})
 
 
 def _free(plan: Plan, subnet: Subnet, taken: set[Address]) -> tuple[AddressRange, ...]:
@@ -71,13 +73,17 @@ def _free(plan: Plan, subnet: Subnet, taken: set[Address]) -> tuple[AddressRange
     An address is not free if it is in ``taken`` or in another network's subnet that lies inside
     this one.
     """
-    inner = {
+    inner_subnets = {
         other
         for other in (ip_network(network.subnet) for network in plan.networks if network.subnet)
         if other != subnet and other.version == subnet.version and other.subnet_of(subnet)  # type: ignore[arg-type]
     }
-    pieces = [(int(each.network_address), int(each.broadcast_address)) for each in inner]
-    return _between(subnet, sorted([*pieces, *((int(address), int(address)) for address in taken)]))
+    used_ranges = [
+        (int(other.network_address), int(other.broadcast_address)) for other in inner_subnets
+    ]
+    return _between(
+        subnet, sorted([*used_ranges, *((int(address), int(address)) for address in taken)])
+    )
 
 
 @once_per_plan
@@ -85,25 +91,25 @@ def addresses_in_use(plan: Plan) -> frozenset[Address]:
     """Return every IP address that appears in the plan, including DNS servers."""
     servers = {*plan.directory.dns_servers}
     servers |= {server for network in plan.networks for server in network.dns_servers}
-    placed = (each.address for each in plan.addresses)
+    placed = (address.address for address in plan.addresses)
     return frozenset(map(ip_address, {*servers, *placed}))
 
 
-def _between(subnet: Subnet, pieces: list[tuple[int, int]]) -> tuple[AddressRange, ...]:
+def _between(subnet: Subnet, used_ranges: list[tuple[int, int]]) -> tuple[AddressRange, ...]:
     """Return the ranges of host addresses in a subnet that are not already used.
 
-    ``pieces`` holds the used ranges as sorted (first, last) pairs of integers. Hosts cannot use the
-    network address or, in IPv4, the broadcast address (RFC 950). In IPv6, the first address is the
-    subnet-router anycast address (RFC 4291, 2.6.1). Subnets of one or two addresses reserve neither
-    (RFC 3021, RFC 6164).
+    ``used_ranges`` holds the used ranges as sorted (first, last) pairs of integers. Hosts cannot
+    use the network address or, in IPv4, the broadcast address (RFC 950). In IPv6, the first address
+    is the subnet-router anycast address (RFC 4291, 2.6.1). Subnets of one or two addresses reserve
+    neither (RFC 3021, RFC 6164).
     """
-    kind = IPv4Address if subnet.version == 4 else IPv6Address
+    address_type = IPv4Address if subnet.version == 4 else IPv6Address
     start, end = int(subnet.network_address), int(subnet.broadcast_address)
     if subnet.max_prefixlen - subnet.prefixlen >= SMALLEST_WITH_ENDS:
         start, end = start + 1, end - 1 if subnet.version == 4 else end
     free = []
-    for first, last in [*pieces, (end + 1, end + 1)]:
+    for first, last in [*used_ranges, (end + 1, end + 1)]:
         if start < first:
-            free.append(AddressRange(kind(start), kind(min(first - 1, end))))
+            free.append(AddressRange(address_type(start), address_type(min(first - 1, end))))
         start = max(start, last + 1)
     return tuple(free)

@@ -40,8 +40,8 @@ def switch_links(plan: Plan) -> tuple[SwitchLink, ...]:
                 continue
             cables = min(filter(None, (switch.link_cables, other.link_cables)), default=1)
             stacked = any(
-                (one.stacked_with or "").casefold() == two.name.casefold()
-                for one, two in ((switch, other), (other, switch))
+                (first.stacked_with or "").casefold() == second.name.casefold()
+                for first, second in ((switch, other), (other, switch))
             )
             links[pair] = SwitchLink(switch.name, other.name, cables, stacked)
     return tuple(links.values())

@@ -32,14 +32,14 @@ def _virtual_switches(plan: Plan, network: Network) -> list[VirtualSwitch]:
 
     If no VM uses that VLAN, return all that are meant for VMs.
     """
-    used = {
+    used_switches = {
         (nic.virtual_switch or "").casefold()
         for vm in plan.vms
         for nic in vm.nics
         if nic.vlan == network.vlan
     }
     external = list(vm_switches(plan))
-    return [switch for switch in external if switch.name.casefold() in used] or external
+    return [switch for switch in external if switch.name.casefold() in used_switches] or external
 
 
 @once_per_plan
@@ -72,14 +72,14 @@ def linked_groups(plan: Plan) -> Mapping[str, Names]:
 def _join(plan: Plan, links: Iterable[SwitchLink]) -> Mapping[str, Names]:
     groups = {switch.name: frozenset({switch.name}) for switch in plan.switches}
     for link in links:
-        joined = groups[link.a] | groups[link.b]
-        groups.update(dict.fromkeys(joined, joined))
+        group = groups[link.a] | groups[link.b]
+        groups.update(dict.fromkeys(group, group))
     return groups
 
 
 def uplinked(plan: Plan) -> Names:
     """Return the switches that have an uplink."""
-    return frozenset(each.switch for each in uplinks(plan))
+    return frozenset(uplink.switch for uplink in uplinks(plan))
 
 
 def faces_client(network: Network) -> bool:
@@ -104,37 +104,45 @@ def uses_uplinks(plan: Plan, network: Network) -> bool:
 
 def link_networks(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
     """Return the networks that a link between two switches must carry."""
-    return tuple(each for each in plan.networks if {link.a, link.b} <= _route(plan, each, link.a))
+    return tuple(
+        network for network in plan.networks if {link.a, link.b} <= _route(plan, network, link.a)
+    )
 
 
 def networks_that_need(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
     """Return the networks that neither other links nor uplinks carry if ``link`` fails."""
-    groups = _join(plan, (each for each in switch_links(plan) if each != link))
+    groups = _join(plan, (other for other in switch_links(plan) if other != link))
     if link.b in groups[link.a]:
         return ()
     is_bridged = all(groups[end] & uplinked(plan) for end in (link.a, link.b))
-    return tuple(e for e in link_networks(plan, link) if not (is_bridged and uses_uplinks(plan, e)))
+    return tuple(
+        network
+        for network in link_networks(plan, link)
+        if not (is_bridged and uses_uplinks(plan, network))
+    )
 
 
 def uplink_networks(plan: Plan, switch: str) -> tuple[Network, ...]:
     """Return the networks that the uplink of the switch named ``switch`` must carry."""
     group = linked_groups(plan)[switch]
     return tuple(
-        each for each in plan.networks if group in _groups(plan, each) and uses_uplinks(plan, each)
+        network
+        for network in plan.networks
+        if group in _groups(plan, network) and uses_uplinks(plan, network)
     )
 
 
 def _route(plan: Plan, network: Network, switch: str) -> Names:
     """Return the switches that a network passes through, among those linked with ``switch``."""
-    left = linked_groups(plan)[switch]
-    ends = switches_by_network(plan)[network.name] & left
+    route = linked_groups(plan)[switch]
+    ends = switches_by_network(plan)[network.name] & route
     if ends and uses_uplinks(plan, network):
-        ends |= uplinked(plan) & left
+        ends |= uplinked(plan) & route
     if len(ends) < 2:
         return frozenset()
-    while dead_ends := {name for name in left - ends if _count_links(plan, name, left) < 2}:
-        left -= dead_ends
-    return left
+    while dead_ends := {name for name in route - ends if _count_links(plan, name, route) < 2}:
+        route -= dead_ends
+    return route
 
 
 def _count_links(plan: Plan, switch: str, among: Names) -> int:
@@ -165,7 +173,9 @@ def lacking_uplink(plan: Plan, network: Network) -> Names:
 def core_switches(plan: Plan) -> Names:
     """Return the switches of each network for users on which the plan rules out every uplink."""
     groups = (
-        frozenset().union(*_groups(plan, each)) for each in plan.networks if faces_client(each)
+        frozenset().union(*_groups(plan, network))
+        for network in plan.networks
+        if faces_client(network)
     )
     return frozenset().union(*(names for names in groups if not _may_have_uplinks(plan, names)))
 
@@ -185,12 +195,18 @@ def borrowed_uplinks(plan: Plan) -> Mapping[str, Names]:
 
 
 def _may_have_uplinks(plan: Plan, names: Names) -> Names:
-    return frozenset(e for e in names if plan.switch_by_name[e.casefold()].uplink_cables != 0)
+    return frozenset(
+        name for name in names if plan.switch_by_name[name.casefold()].uplink_cables != 0
+    )
 
 
 def switch_mtu(plan: Plan, switch: str) -> int | None:
     """Return the largest MTU among a switch's networks, or None if none uses jumbo frames."""
-    sizes = (e.mtu or 0 for e in plan.networks if switch in switches_by_network(plan)[e.name])
+    sizes = (
+        network.mtu or 0
+        for network in plan.networks
+        if switch in switches_by_network(plan)[network.name]
+    )
     return max((size for size in sizes if size > STANDARD_MTU), default=None)
 
 

@@ -35,31 +35,35 @@ class Assessment:
 def impact_of(
     plan: Plan,
     parts: Sequence[Component],
-    out: FailedComponents,
+    broken: FailedComponents,
     memory: SharedResults,
-    last: Impact | None = None,
+    previous: Impact | None = None,
 ) -> Impact:
     """Return the worst-case impact of the failure of the components in ``parts``.
 
-    ``out`` holds the devices, ports and links that are down as a result. ``last`` is the impact of
-    earlier failures, if there were any.
+    ``broken`` holds the devices, ports and links that are down as a result. ``previous`` is the
+    impact of earlier failures, if there were any.
     """
-    impacts = possible_impacts(plan, parts, out, memory, last)
-    return impacts[0] if len(impacts) == 1 else max(impacts, key=lambda each: RANKS[each.effect])
+    impacts = possible_impacts(plan, parts, broken, memory, previous)
+    return (
+        impacts[0] if len(impacts) == 1 else max(impacts, key=lambda impact: RANKS[impact.effect])
+    )
 
 
 def possible_impacts(
     plan: Plan,
     parts: Sequence[Component],
-    out: FailedComponents,
+    broken: FailedComponents,
     memory: SharedResults,
-    last: Impact | None = None,
+    previous: Impact | None = None,
 ) -> list[Impact]:
     """Return an impact for each partition that may survive. Ranking them would place the VMs."""
-    before = last.run.placement if last else None
+    before = previous.run.placement if previous else None
     return [
-        Impact(plan, tuple(parts), now, volume_state(plan, now), memory, before)
-        for now in cluster_states(plan, out, memory.reaches, last.now if last else None)
+        Impact(plan, tuple(parts), state, volume_state(plan, state), memory, before)
+        for state in cluster_states(
+            plan, broken, memory.reaches, previous.now if previous else None
+        )
     ]
 
 
@@ -79,8 +83,8 @@ def impact_of_each_step(
     steps = [parts[: index + 1] for index in range(len(parts))] if in_order and parts else [parts]
     impacts: list[Impact] = []
     for step in steps:
-        out = failed_components(plan, step, at_best=at_best)
-        impacts.append(impact_of(plan, step, out, memory, impacts[-1] if impacts else None))
+        broken = failed_components(plan, step, at_best=at_best)
+        impacts.append(impact_of(plan, step, broken, memory, impacts[-1] if impacts else None))
     return impacts
 
 
@@ -90,30 +94,30 @@ def assess(steps: Sequence[Impact]) -> Assessment:
     ``steps`` holds the worst-case impact after each of several successive failures, or just one
     impact if the components fail at once.
     """
-    after = steps[-1]
-    effect = worst_effect(*(each.effect for each in steps))
-    devices = tuple(open_device_values(after.plan, after.now.broken))
-    could_be_milder = RANKS[effect] >= RANKS[DEGRADED] or devices or after.left.reopened
-    settings = open_settings(after.plan) if could_be_milder else ()
+    impact = steps[-1]
+    effect = worst_effect(*(step.effect for step in steps))
+    devices = tuple(open_device_values(impact.plan, impact.now.broken))
+    could_be_milder = RANKS[effect] >= RANKS[DEGRADED] or devices or impact.left.reopened
+    settings = open_settings(impact.plan) if could_be_milder else ()
     if not devices and not settings:
-        return Assessment(after, effect, _best_effect(steps))
+        return Assessment(impact, effect, _best_effect(steps))
     values = (*devices, *settings)
     best_effect = _best_effect(_simulate_favorably(steps, values))
     if RANKS[best_effect] >= RANKS[effect]:
         return Assessment(_without_needless_guesses(steps, devices), effect, effect)
     if best_effect == _best_effect(steps):  # only the sizes of the VMs matter
-        return Assessment(after, effect, best_effect)
-    deciding = [*devices] if devices and _is_needed(steps, settings, best_effect) else []
-    deciding += [
+        return Assessment(impact, effect, best_effect)
+    deciding_values = [*devices] if devices and _is_needed(steps, settings, best_effect) else []
+    deciding_values += [
         value
         for value in settings
-        if _is_needed(steps, [each for each in values if each is not value], best_effect)
+        if _is_needed(steps, [other for other in values if other is not value], best_effect)
     ]
-    return Assessment(after, effect, best_effect, tuple(deciding) or values)
+    return Assessment(impact, effect, best_effect, tuple(deciding_values) or values)
 
 
 def _best_effect(steps: Sequence[Impact]) -> str:
-    return worst_effect(*(each.best_effect for each in steps))
+    return worst_effect(*(impact.best_effect for impact in steps))
 
 
 def _is_needed(steps: Sequence[Impact], others: Sequence[OpenValue], best_effect: str) -> bool:
@@ -125,13 +129,13 @@ def _simulate_favorably(steps: Sequence[Impact], values: Sequence[OpenValue]) ->
     """Repeat the simulation that led to ``steps``, with the best case for each of ``values``."""
     if not values:
         return steps
-    memory = steps[-1].memory.variant(tuple(each.fill for each in values if each.fill))
+    memory = steps[-1].memory.variant(tuple(value.fill for value in values if value.fill))
     return impact_of_each_step(
         memory.plan,
         steps[-1].parts,
         in_order=len(steps) > 1,
         memory=memory,
-        at_best=any(each.fill is None for each in values),
+        at_best=any(value.fill is None for value in values),
     )
 
 
@@ -144,7 +148,7 @@ def _without_needless_guesses(steps: Sequence[Impact], devices: Sequence[OpenVal
     return best if is_same else worst
 
 
-def _vm_results(after: Impact) -> Hashable:
-    run = after.run
-    vms = run.not_placed, run.restarted, run.moved, run.cut_off, run.far
-    return after.now.running, after.volumes, *vms
+def _vm_results(impact: Impact) -> Hashable:
+    outcomes = impact.run
+    vms = outcomes.not_placed, outcomes.restarted, outcomes.moved, outcomes.cut_off, outcomes.far
+    return impact.now.running, impact.volumes, *vms

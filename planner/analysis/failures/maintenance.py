@@ -15,8 +15,13 @@ def maintenance_pairs(plan: Plan) -> tuple[tuple[str, ...], ...]:
     The pair that leaves the least capacity is not always the one that costs quorum or storage, so
     pairs of the different kinds of nodes are included too.
     """
-    groups = [e.nodes for e in group_components(plan) if e.part.kind == "node"][:MAX_NODE_GROUPS]
-    pairs = [*permutations((e[0] for e in groups), 2), *(e[:2] for e in groups if len(e) > 1)]
+    groups = [group.nodes for group in group_components(plan) if group.part.kind == "node"][
+        :MAX_NODE_GROUPS
+    ]
+    pairs = [
+        *permutations((group[0] for group in groups), 2),
+        *(group[:2] for group in groups if len(group) > 1),
+    ]
     if len(plan.nodes) > 2:
         case = failure_during_maintenance(plan)
         if case is None:

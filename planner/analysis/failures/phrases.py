@@ -41,47 +41,52 @@ def has_range(names: Iterable[str]) -> bool:
 def names_in_plan(plan: Plan) -> dict[Device, str]:
     """Map the type and casefolded name of each node, switch and array to its name in the plan."""
     lists = (("nodes", plan.nodes), ("switches", plan.switches), ("arrays", plan.storage.arrays))
-    names = {(kind, each.name.casefold()): each.name for kind, things in lists for each in things}
+    names = {
+        (kind, device.name.casefold()): device.name for kind, devices in lists for device in devices
+    }
     return names | {WITNESS: "the witness"}
 
 
 def describe_failed_path(
-    after: Impact, nodes: Sequence[str], kind: str, to: str = "", *, apart: bool = False
+    impact: Impact, nodes: Sequence[str], kind: str, target: str = "", *, apart: bool = False
 ) -> str:
     """Return text that names the failed components between these nodes and a target.
 
-    ``kind`` is the type of target (``array``, ``uplink`` or ``network``), and ``to`` is its name,
-    or empty for all targets of that type. Switches that went down as a result of the failure are
-    included. If there is only one node, its components omit the node name unless ``apart``
-    is true.
+    ``kind`` is the type of target (``array``, ``uplink`` or ``network``), and ``target`` is its
+    name, or empty for all targets of that type. Switches that went down as a result of the failure
+    are included. If there is only one node, its components omit the node name unless ``apart`` is
+    true.
     """
-    plan = after.plan
-    on_way = {
+    plan = impact.plan
+    path_switches = {
         switch
         for name in nodes
-        for switch in wiring_by_kind(plan)[wiring_kinds(plan)[name.casefold()]].switches(kind, to)
+        for switch in wiring_by_kind(plan)[wiring_kinds(plan)[name.casefold()]].switches(
+            kind, target
+        )
     }
-    own = [
+    failed_parts = [
         part
-        for part in after.parts
+        for part in impact.parts
         if part.kind in ON_THE_WAY
-        and (part.kind != "switch" or stack_of(plan, part.last) in on_way)
+        and (part.kind != "switch" or stack_of(plan, part.last) in path_switches)
     ]
-    named = {part.last.casefold() for part in own if part.kind == "switch"}
-    fabrics = {part.last.casefold() for part in own if part.kind == "fabric"}
-    along = [
+    failed_switches = {part.last.casefold() for part in failed_parts if part.kind == "switch"}
+    fabrics = {part.last.casefold() for part in failed_parts if part.kind == "fabric"}
+    collateral_switches = [
         Component("switch", (switch.name,))
         for switch in plan.switches
-        if stack_of(plan, switch.name) in after.now.broken.switches & on_way
-        and switch.name.casefold() not in named
+        if stack_of(plan, switch.name) in impact.now.broken.switches & path_switches
+        and switch.name.casefold() not in failed_switches
         and (switch.fabric or "").casefold() not in fabrics
     ]
-    if not own and len(along) > NAMED:
-        return f"switches that fail along with {components_text(after.parts)}"
+    if not failed_parts and len(collateral_switches) > NAMED:
+        return f"switches that fail along with {components_text(impact.parts)}"
     return components_text(
-        [*own, *along] or after.parts, own=nodes[0] if len(nodes) == 1 and not apart else None
+        [*failed_parts, *collateral_switches] or impact.parts,
+        own=nodes[0] if len(nodes) == 1 and not apart else None,
     )
 
 
-def by_number(things: Iterable[object], one: str, many: str) -> str:
-    return one if len(list(things)) == 1 else many
+def by_number(things: Iterable[object], singular: str, plural: str) -> str:
+    return singular if len(list(things)) == 1 else plural

@@ -62,7 +62,9 @@ def failure_prerequisites(plan: Plan) -> tuple[FailurePrerequisite, ...]:
         ("client", _witness(plan)),
     )
     return tuple(
-        FailurePrerequisite(owner, text) for owner, each in texts for text in dict.fromkeys(each)
+        FailurePrerequisite(owner, text)
+        for owner, owner_texts in texts
+        for text in dict.fromkeys(owner_texts)
     )
 
 
@@ -72,7 +74,11 @@ def _list_names(names: Iterable[str]) -> str:
 
 def _switch_links(plan: Plan) -> Iterator[str]:
     """Yield the links and uplinks that the networks need but the plan omits."""
-    groups = [switches_by_network(plan)[e.name] for e in plan.networks if lacks_link(plan, e)]
+    groups = [
+        switches_by_network(plan)[network.name]
+        for network in plan.networks
+        if lacks_link(plan, network)
+    ]
     for group in groups:
         if not any(group < other for other in groups):
             yield f"{_list_names(group)} are linked to each other"
@@ -96,18 +102,20 @@ def _outside_networks(plan: Plan) -> Iterator[str]:
 
 
 def _fabrics(plan: Plan) -> Iterator[str]:
-    by_fabric = by_key((each.fabric.casefold(), each) for each in plan.switches if each.fabric)
+    by_fabric = by_key(
+        (switch.fabric.casefold(), switch) for switch in plan.switches if switch.fabric
+    )
     for switches in by_fabric.values():
-        if len({linked_groups(plan)[each.name] for each in switches}) > 1:
-            names = _list_names(each.name for each in switches)
+        if len({linked_groups(plan)[switch.name] for switch in switches}) > 1:
+            names = _list_names(switch.name for switch in switches)
             yield f"Inter-switch links join {names} into fabric {switches[0].fabric}"
 
 
 def _array(plan: Plan, array: StorageArray) -> Iterator[str]:
     if is_hosted(plan, array):
         hosts = {host.name for port in array.ports if (host := host_of(plan, array, port))}
-        where = names_text(hosts) or "the nodes"
-        yield f"{array.name} runs on {where}, each of which keeps a synchronized copy of every LUN"
+        nodes = names_text(hosts) or "the nodes"
+        yield f"{array.name} runs on {nodes}, each of which keeps a synchronized copy of every LUN"
     elif not array.ports:
         yield f"{array.name} has redundant controllers that every storage port of a node can reach"
     elif len({port.controller.casefold() for port in array.ports if port.controller}) > 1:
@@ -165,7 +173,11 @@ def _pool(plan: Plan) -> Iterator[str]:
 
 
 def _power(plan: Plan) -> Iterator[str]:
-    feeds = {feed.casefold(): feed for e in powered_components(plan) for feed in e.power_feeds}
+    feeds = {
+        feed.casefold(): feed
+        for component in powered_components(plan)
+        for feed in component.power_feeds
+    }
     if len(feeds) > 1:
         yield f"Power feeds {names_text(feeds.values())} are independent of each other"
 

@@ -34,7 +34,9 @@ def may_fail_over(plan: Plan, array: StorageArray) -> bool:
 
 def _is_distant(plan: Plan, array: StorageArray) -> bool:
     replica = plan.array_by_name.get((array.replicates_to or "").casefold())
-    sites = {(each.site or "").casefold() for each in (array, replica) if each}
+    sites = {
+        (storage_array.site or "").casefold() for storage_array in (array, replica) if storage_array
+    }
     return any(
         (link.round_trip_ms or 0) >= SYNCHRONOUS_MS
         for link in plan.site_links
@@ -47,11 +49,11 @@ def uses_only_partner(plan: Plan, node: Node, array: StorageArray) -> bool:
 
     This is how Storage Replica and active-active arrays with non-uniform access are cabled.
     """
-    own, replica = array.name.casefold(), (array.replicates_to or "").casefold()
+    name, replica = array.name.casefold(), (array.replicates_to or "").casefold()
     return not paths(plan, node, array) and any(
         paths(plan, node, other)
         for other in plan.storage.arrays
-        if other.name.casefold() == replica or (other.replicates_to or "").casefold() == own
+        if other.name.casefold() == replica or (other.replicates_to or "").casefold() == name
     )
 
 

@@ -21,78 +21,96 @@ from planner.core.hosted_arrays import hosted_arrays
 from planner.schema import StorageArray, Volume
 
 
-def explain_pool_volumes(after: Impact) -> Iterator[str]:
+def explain_pool_volumes(impact: Impact) -> Iterator[str]:
     """Yield sentences that explain why Storage Spaces Direct volumes are offline."""
-    plan = after.plan
-    lost = [v for v in plan.storage.volumes if v.name.casefold() in after.data]
-    if in_pool := [volume for volume in lost if array_of_volume(plan, volume) is None]:
-        yield _explain_offline_pool_volumes(after, in_pool)
-        yield from _explain_missing_fault_domains(after)
+    plan = impact.plan
+    lost_volumes = [
+        volume for volume in plan.storage.volumes if volume.name.casefold() in impact.data
+    ]
+    if in_pool := [volume for volume in lost_volumes if array_of_volume(plan, volume) is None]:
+        yield _explain_offline_pool_volumes(impact, in_pool)
+        yield from _explain_missing_fault_domains(impact)
 
 
-def explain_array_volumes(after: Impact) -> Iterator[str]:
+def explain_array_volumes(impact: Impact) -> Iterator[str]:
     """Yield sentences that explain why volumes on arrays are offline or have failed over."""
-    plan = after.plan
-    lost = [v for v in plan.storage.volumes if v.name.casefold() in after.data]
-    cut: dict[str, list[str]] = {}
-    nodes = nodes_named(plan, after.now.running)
+    plan = impact.plan
+    lost_volumes = [
+        volume for volume in plan.storage.volumes if volume.name.casefold() in impact.data
+    ]
+    arrays_by_path: dict[str, list[str]] = {}
+    nodes = nodes_named(plan, impact.now.running)
     for array in plan.storage.arrays:
-        names = [v.name for v in lost if array_of_volume(plan, v) == array.name.casefold()]
-        if names and serving_arrays(plan, array.name.casefold()) <= after.now.broken.arrays:
-            yield _explain_failed_array(after, array, names)
+        names = [
+            volume.name
+            for volume in lost_volumes
+            if array_of_volume(plan, volume) == array.name.casefold()
+        ]
+        if names and serving_arrays(plan, array.name.casefold()) <= impact.now.broken.arrays:
+            yield _explain_failed_array(impact, array, names)
         elif names:
-            way = describe_failed_path(after, nodes, "array", array.name.casefold())
-            cut.setdefault(way, []).append(array.name)
-        elif array.name.casefold() in after.now.broken.arrays or after.left.copied:
-            yield from _explain_takeover(after, array)
-    for way, arrays in cut.items():
-        yield f"{names_text(nodes)} can reach {names_text(arrays)} only through {way}."
-    if cut:
-        yield from _explain_missing_mpio(after)
-    if shares := [v.name for v in plan.storage.volumes if v.name.casefold() in after.left.reopened]:
+            path = describe_failed_path(impact, nodes, "array", array.name.casefold())
+            arrays_by_path.setdefault(path, []).append(array.name)
+        elif array.name.casefold() in impact.now.broken.arrays or impact.left.copied:
+            yield from _explain_takeover(impact, array)
+    for path, arrays in arrays_by_path.items():
+        yield f"{names_text(nodes)} can reach {names_text(arrays)} only through {path}."
+    if arrays_by_path:
+        yield from _explain_missing_mpio(impact)
+    if shares := [
+        volume.name
+        for volume in plan.storage.volumes
+        if volume.name.casefold() in impact.left.reopened
+    ]:
         yield (
             f"{names_text(shares)} {by_number(shares, 'is', 'are')} not continuously available, so "
             "the VMs that use the failed controller lose their disks and restart."
         )
 
 
-def _explain_missing_fault_domains(after: Impact) -> Iterator[str]:
-    kinds = {part.kind for part in after.parts}
+def _explain_missing_fault_domains(impact: Impact) -> Iterator[str]:
+    kinds = {part.kind for part in impact.parts}
     for kind, name, why_not in (
         ("rack", "racks", why_not_racks),
         ("chassis", "chassis", why_not_chassis),
     ):
-        if kind in kinds and not pool_domains(after.plan) and (reason := why_not(after.plan)):
+        if kind in kinds and not pool_domains(impact.plan) and (reason := why_not(impact.plan)):
             yield f"The {name} cannot be fault domains, because {reason}."
 
 
-def _explain_missing_mpio(after: Impact) -> Iterator[str]:
-    before = intact_cluster(after.plan).views.values()
-    has_spare = any(n > 1 for view in before for (to, _), n in view.ways.items() if to == "array")
-    if after.plan.storage.mpio.enabled is False and has_spare and not after.plan.has_storage("smb"):
+def _explain_missing_mpio(impact: Impact) -> Iterator[str]:
+    before = intact_cluster(impact.plan).views.values()
+    has_spare = any(
+        count > 1 for view in before for (kind, _), count in view.ways.items() if kind == "array"
+    )
+    if (
+        impact.plan.storage.mpio.enabled is False
+        and has_spare
+        and not impact.plan.has_storage("smb")
+    ):
         yield "Without MPIO, no other path takes over."
 
 
-def explain_storage_detours(after: Impact) -> Iterator[str]:
+def explain_storage_detours(impact: Impact) -> Iterator[str]:
     """Yield sentences about storage traffic that takes a detour."""
-    if after.far:
-        yield _explain_redirected_io(after)
-        yield from _explain_missing_mpio(after)
-    if after.rerouted:
-        yield _explain_lost_storage_network(after)
-    for array in after.paused:
+    if impact.far:
+        yield _explain_redirected_io(impact)
+        yield from _explain_missing_mpio(impact)
+    if impact.rerouted:
+        yield _explain_lost_storage_network(impact)
+    for array in impact.paused:
         yield (
             f"I/O pauses while the standby controller of {array.name} takes over, so the MPIO and "
             "disk timers must be set as the vendor specifies."
         )
 
 
-def _explain_failed_array(after: Impact, array: StorageArray, volumes: list[str]) -> str:
+def _explain_failed_array(impact: Impact, array: StorageArray, volumes: list[str]) -> str:
     stored = f"{names_text(volumes)} {by_number(volumes, 'is', 'are')} stored"
     if not array.replicates_to:
         return f"{stored} only on {array.name}."
-    is_down = array.replicates_to.casefold() in after.now.broken.arrays
-    if is_down or storage_replica_of(after.plan, array.name.casefold()):
+    is_down = array.replicates_to.casefold() in impact.now.broken.arrays
+    if is_down or storage_replica_of(impact.plan, array.name.casefold()):
         replica = f"the replica on {array.replicates_to} is also unavailable"
     elif array.automatic_failover is None:
         replica = f"the plan does not say that {array.replicates_to} takes over automatically"
@@ -101,40 +119,47 @@ def _explain_failed_array(after: Impact, array: StorageArray, volumes: list[str]
     return f"{stored} on {array.name}, and {replica}."
 
 
-def _explain_takeover(after: Impact, array: StorageArray) -> Iterator[str]:
+def _explain_takeover(impact: Impact, array: StorageArray) -> Iterator[str]:
     """Yield a sentence if the replica of ``array`` now serves some of its volumes."""
-    plan, key = after.plan, array.name.casefold()
-    own = [each.name for each in plan.storage.volumes if array_of_volume(plan, each) == key]
-    if copied := [name for name in own if name.casefold() in after.left.copied]:
+    plan, key = impact.plan, array.name.casefold()
+    volumes = [
+        volume.name for volume in plan.storage.volumes if array_of_volume(plan, volume) == key
+    ]
+    if copied := [name for name in volumes if name.casefold() in impact.left.copied]:
         yield (
             f"Storage Replica brings {names_text(copied)} online on {array.replicates_to}, "
             "and the affected VMs restart."
         )
-    elif own and key in after.now.broken.arrays and len(serving_arrays(plan, key)) > 1:
+    elif volumes and key in impact.now.broken.arrays and len(serving_arrays(plan, key)) > 1:
         yield f"{array.replicates_to} continues to serve the volumes of {array.name}."
 
 
-def _explain_lost_storage_network(after: Impact) -> str:
-    plan = after.plan
-    nodes = names_text(nodes_named(plan, after.rerouted))
+def _explain_lost_storage_network(impact: Impact) -> str:
+    plan = impact.plan
+    nodes = names_text(nodes_named(plan, impact.rerouted))
     if hosted := hosted_arrays(plan):
         return (
-            f"{nodes} can no longer synchronize {names_text(each.name for each in hosted)}, so "
+            f"{nodes} can no longer synchronize {names_text(array.name for array in hosted)}, so "
             "only one copy of the data stays current."
         )
-    alone = nodes_named(plan, {name for name in after.rerouted if not after.now.views[name].copies})
-    if 0 < len(alone) < len(after.rerouted) - 1:
-        loses, its = by_number(alone, "loses", "lose"), by_number(alone, "its", "their")
-        cause = f"{names_text(alone)} {loses} all storage networks, so {its}"
+    isolated_nodes = nodes_named(
+        plan, {name for name in impact.rerouted if not impact.now.views[name].copies}
+    )
+    if 0 < len(isolated_nodes) < len(impact.rerouted) - 1:
+        loses, its = (
+            by_number(isolated_nodes, "loses", "lose"),
+            by_number(isolated_nodes, "its", "their"),
+        )
+        cause = f"{names_text(isolated_nodes)} {loses} all storage networks, so {its}"
     else:
         cause = f"{nodes} no longer share a storage network, so their"
     return f"{cause} storage traffic moves to the other cluster networks and may slow down the VMs."
 
 
-def _explain_offline_pool_volumes(after: Impact, volumes: list[Volume]) -> str:
+def _explain_offline_pool_volumes(impact: Impact, volumes: list[Volume]) -> str:
     """Return a sentence that explains why Storage Spaces Direct volumes are offline."""
-    plan = after.plan
-    pool = PoolDamage(plan, after.now.there, after.now.broken.drives)
+    plan = impact.plan
+    pool = PoolDamage(plan, impact.now.there, impact.now.broken.drives)
     weakest = min(volumes, key=tolerated_failures)
     names, down = names_text(volume.name for volume in volumes), len(pool.nodes_down)
     offline = f"{names} {by_number(volumes, 'is', 'are')} offline because"
@@ -150,8 +175,8 @@ def _explain_offline_pool_volumes(after: Impact, volumes: list[Volume]) -> str:
     if not pool.has_quorum(weakest):
         drives = pool.drives_down.total()
         also = f" and {pluralize(drives, 'more drive')}" if drives else ""
-        gone = f"{down} of {len(plan.nodes)} nodes{also}"
-        return f"{offline} the storage pool loses quorum with {gone} down."
+        failures = f"{down} of {len(plan.nodes)} nodes{also}"
+        return f"{offline} the storage pool loses quorum with {failures} down."
     if weakest.resiliency == RACK_LEVEL and pool_domains(plan):
         return f"{offline} two nodes are down in each rack."
     tolerated, hit = tolerated_failures(weakest), pool.domains_hit
@@ -166,25 +191,31 @@ def _explain_offline_pool_volumes(after: Impact, volumes: list[Volume]) -> str:
     )
 
 
-def _explain_redirected_io(after: Impact) -> str:
+def _explain_redirected_io(impact: Impact) -> str:
     """Return a sentence that names the nodes that now reach storage through another node."""
-    plan = after.plan
-    nodes = nodes_named(plan, after.far)
-    if after.now.broken.arrays:
-        has, its = by_number(nodes, "has", "have"), by_number(nodes, "its", "their")
+    plan = impact.plan
+    nodes = nodes_named(plan, impact.far)
+    if impact.now.broken.arrays:
+        have, its = by_number(nodes, "has", "have"), by_number(nodes, "its", "their")
         return (
-            f"{names_text(nodes)} {has} no path to the remaining storage, so {its} I/O is "
+            f"{names_text(nodes)} {have} no path to the remaining storage, so {its} I/O is "
             "redirected through another node."
         )
-    arrays = {array_of_volume(plan, v) for v in plan.storage.volumes if _is_far(after, v.name)}
-    to = names_text(each.name for each in plan.storage.arrays if each.name.casefold() in arrays)
+    arrays = {
+        array_of_volume(plan, volume)
+        for volume in plan.storage.volumes
+        if _is_far(impact, volume.name)
+    }
+    array_names = names_text(
+        array.name for array in plan.storage.arrays if array.name.casefold() in arrays
+    )
     loses, its = by_number(nodes, "loses", "lose"), by_number(nodes, "its", "their")
-    way = describe_failed_path(after, nodes, "array")
+    path = describe_failed_path(impact, nodes, "array")
     return (
-        f"{names_text(nodes)} {loses} all paths to {to} (via {way}), so {its} I/O is redirected "
-        "through another node."
+        f"{names_text(nodes)} {loses} all paths to {array_names} (via {path}), so {its} I/O is "
+        "redirected through another node."
     )
 
 
-def _is_far(after: Impact, volume: str) -> bool:
-    return any(volume.casefold() in volumes for volumes in after.far.values())
+def _is_far(impact: Impact, volume: str) -> bool:
+    return any(volume.casefold() in volumes for volumes in impact.far.values())

@@ -35,7 +35,7 @@ def volume_state(plan: Plan, now: ClusterState) -> VolumeState:
     ``now`` is the state of the cluster after a failure.
     """
     pool = PoolDamage(plan, now.there, now.broken.drives)
-    lost: set[str] = set()
+    offline: set[str] = set()
     copied: set[str] = set()
     far: dict[str, set[str]] = {name: set() for name in now.powered}
     access: dict[object, tuple[frozenset[str], bool]] = {}
@@ -44,31 +44,31 @@ def volume_state(plan: Plan, now: ClusterState) -> VolumeState:
         key = volume.name.casefold()
         if plan.storage_of(volume) == "storage_spaces_direct" and volume.array is None:
             if not pool.is_online(volume):
-                lost.add(key)
+                offline.add(key)
         elif volume is witness:
-            lost.add(key)
+            offline.add(key)
         elif array := array_of_volume(plan, volume):
             kind = (array, volume.presented_to, volume.purpose == "witness")
             if kind not in access:
                 access[kind] = _direct_access(plan, now, volume, array)
             direct, is_copy = access[kind]
             if now.there.isdisjoint(direct):
-                lost.add(key)
+                offline.add(key)
             elif is_copy:
                 copied.add(key)
             for name in far.keys() - direct:
                 far[name].add(key)
     return VolumeState(
-        frozenset(lost),
-        {name: frozenset(reached) for name, reached in far.items()},
+        frozenset(offline),
+        {name: frozenset(volumes) for name, volumes in far.items()},
         frozenset(copied),
-        _reopened_shares(plan, now) - lost,
+        _reopened_shares(plan, now) - offline,
     )
 
 
-def _reopened_shares(plan: Plan, now: ClusterState) -> frozenset[str]:
+def _reopened_shares(plan: Plan, state: ClusterState) -> frozenset[str]:
     """Return the shares that are not continuously available, on a file server that lost a node."""
-    servers = {array for array, _ in now.broken.controllers}
+    servers = {array for array, _ in state.broken.controllers}
     return frozenset(
         volume.name.casefold()
         for volume in (plan.volumes_on("smb") if servers else ())
@@ -77,7 +77,7 @@ def _reopened_shares(plan: Plan, now: ClusterState) -> frozenset[str]:
 
 
 def _direct_access(
-    plan: Plan, now: ClusterState, volume: Volume, array: str
+    plan: Plan, state: ClusterState, volume: Volume, array: str
 ) -> tuple[frozenset[str], bool]:
     """Return the nodes with a path to a volume on ``array``, and whether they use its copy.
 
@@ -85,38 +85,38 @@ def _direct_access(
     Storage Replica brings the copy of a data volume online if no running node reaches the original.
     """
     serving = serving_arrays(plan, array)
-    named = {name.casefold() for name in volume.presented_to or ()}
-    original, others = {array}, serving - {array} if named else serving
+    presented_to = {name.casefold() for name in volume.presented_to or ()}
+    original, others = {array}, serving - {array} if presented_to else serving
     direct = frozenset(
         [
             name
-            for name, view in now.views.items()
-            if not view.arrays.isdisjoint(original if name in named else others)
+            for name, view in state.views.items()
+            if not view.arrays.isdisjoint(original if name in presented_to else others)
         ]
     )
     replica = None if volume.purpose == "witness" else storage_replica_of(plan, array)
-    if replica and now.there.isdisjoint(direct):
-        near_copy = frozenset(name for name, view in now.views.items() if replica in view.arrays)
-        if not now.there.isdisjoint(near_copy):
+    if replica and state.there.isdisjoint(direct):
+        near_copy = frozenset(name for name, view in state.views.items() if replica in view.arrays)
+        if not state.there.isdisjoint(near_copy):
             return near_copy, True
     return direct, False
 
 
 def newly_lost_volumes(
-    plan: Plan, now: ClusterState, left: VolumeState, first: VolumeState
+    plan: Plan, now: ClusterState, after: VolumeState, before: VolumeState
 ) -> frozenset[str]:
     """Return the casefolded names of the volumes that a failure takes offline.
 
-    ``first`` is the state of the volumes before the failure, and ``left`` is their state after it.
-    Volumes on a failed array are always included, unless a replica takes over.
+    ``before`` is the state of the volumes before the failure, and ``after`` is their state after
+    it. Volumes on a failed array are always included, unless a replica takes over.
     """
-    gone = (
+    on_failed_arrays = (
         volume.name.casefold()
         for volume in (plan.storage.volumes if now.broken.arrays else ())
         if (array := array_of_volume(plan, volume))
         and serving_arrays(plan, array) <= now.broken.arrays
     )
-    return (left.lost - first.lost) | (frozenset(gone) - left.copied)
+    return (after.lost - before.lost) | (frozenset(on_failed_arrays) - after.copied)
 
 
 def _disk_in_use(plan: Plan) -> Volume | None:

@@ -98,28 +98,33 @@ def worst_site_loss(plan: Plan) -> SiteLoss | None:
     """Return the loss of the site that leaves the least capacity, or None if there is no result."""
     return max(
         site_losses(plan),
-        key=lambda each: (
-            len(each.today.left_out),
-            len(each.grown.left_out),
-            -each.spare_gib(each.grown),
+        key=lambda site_loss: (
+            len(site_loss.today.left_out),
+            len(site_loss.grown.left_out),
+            -site_loss.spare_gib(site_loss.grown),
         ),
         default=None,
     )
 
 
 def _lose(plan: Plan, site: SiteNodes) -> SiteLoss:
-    left = {index: node for index, node in enumerate(plan.nodes) if node.name not in site.nodes}
-    up, mask = {node.name.casefold() for node in left.values()}, sum(1 << index for index in left)
+    remaining_nodes = {
+        index: node for index, node in enumerate(plan.nodes) if node.name not in site.nodes
+    }
+    up, mask = (
+        {node.name.casefold() for node in remaining_nodes.values()},
+        sum(1 << index for index in remaining_nodes),
+    )
     homes, everyone = place_all(plan).hosts, vm_instances(plan)
     stranded = {
         name: None
-        for name, each in everyone.items()
-        if not each.kind.nodes & mask or (each.tied and homes.get(name) in site.nodes)
+        for name, instance in everyone.items()
+        if not instance.kind.nodes & mask or (instance.tied and homes.get(name) in site.nodes)
     }
-    running = [each.vm for name, each in everyone.items() if name not in stranded]
+    running = [instance.vm for name, instance in everyone.items() if name not in stranded]
     memory_gib = sum([vm.memory_gib or 0 for vm in running])
     vcpus = sum([vm.vcpus or 0 for vm in running])
-    counts = [node.processor.cores for node in left.values()]
+    counts = [node.processor.cores for node in remaining_nodes.values()]
     cores = None if None in counts else sum(count or 0 for count in counts)
     limit = plan.capacity.vcpus_per_core_limit
     max_vcpus = None if cores is None or limit is None else cores * limit
@@ -140,7 +145,9 @@ def _lose(plan: Plan, site: SiteNodes) -> SiteLoss:
     return SiteLoss(
         site=site.name,
         nodes=site.nodes,
-        available_gib=round(sum(node_memory(plan, n).usable_gib or 0 for n in left.values()), 6),
+        available_gib=round(
+            sum(node_memory(plan, node).usable_gib or 0 for node in remaining_nodes.values()), 6
+        ),
         cores=cores,
         max_vcpus=max_vcpus,
         stranded=tuple(stranded),

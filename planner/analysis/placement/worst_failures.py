@@ -26,7 +26,10 @@ class _Class:
         return (
             self is not other
             and self.tied == other.tied == ()
-            and all(mine >= theirs for mine, theirs in zip(self.room, other.room, strict=True))
+            and all(
+                amount >= other_amount
+                for amount, other_amount in zip(self.room, other.room, strict=True)
+            )
             and other.may_run & ~self.may_run == 0
         )
 
@@ -46,15 +49,17 @@ def worst_node_sets(
         identical[room, owner_sets_by_node(plan)[index], tuple(sorted(tied.get(index, ())))].append(
             index
         )
-    classes = [_Class(*key, tuple(nodes)) for key, nodes in identical.items()]
-    worse = {id(each): [o for o in classes if o.is_worse_failure(each)] for each in classes}
-    classes.sort(key=lambda each: len(worse[id(each)]))  # stable sort keeps the plan's order
-    for counts in _choose(classes, worse, number, {}):
-        yield tuple(sorted(index for each in classes for index in each.nodes[: counts[id(each)]]))
+    groups = [_Class(*key, tuple(nodes)) for key, nodes in identical.items()]
+    worse = {
+        id(group): [other for other in groups if other.is_worse_failure(group)] for group in groups
+    }
+    groups.sort(key=lambda group: len(worse[id(group)]))  # stable sort keeps the plan's order
+    for counts in _choose(groups, worse, number, {}):
+        yield tuple(sorted(index for group in groups for index in group.nodes[: counts[id(group)]]))
 
 
 def _choose(
-    classes: Sequence[_Class],
+    groups: Sequence[_Class],
     worse: Mapping[int, Sequence[_Class]],
     left: int,
     taken: dict[int, int],
@@ -65,13 +70,13 @@ def _choose(
     so far. A group loses nodes only if the groups that are ``worse`` to lose have failed
     completely.
     """
-    if len(taken) == len(classes):
+    if len(taken) == len(groups):
         if not left:
             yield taken
         return
-    each = classes[len(taken)]
-    max_count = min(left, len(each.nodes))
-    if any(taken[id(other)] < len(other.nodes) for other in worse[id(each)]):
+    group = groups[len(taken)]
+    max_count = min(left, len(group.nodes))
+    if any(taken[id(other)] < len(other.nodes) for other in worse[id(group)]):
         max_count = 0
     for count in range(max_count, -1, -1):
-        yield from _choose(classes, worse, left - count, {**taken, id(each): count})
+        yield from _choose(groups, worse, left - count, {**taken, id(group): count})

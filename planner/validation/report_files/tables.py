@@ -54,31 +54,31 @@ class Tables:
     """The tables and messages of a validation report, looked up by test name."""
 
     def __init__(self, sections: Iterable[HtmlSection]) -> None:
-        self._sections = {each.title: each for each in reversed(list(sections))}
+        self._sections = {section.title: section for section in reversed(list(sections))}
 
     def __contains__(self, test: str) -> bool:
         """Return whether the report contains the output of this test."""
         return test in self._sections
 
     def messages(self, test: str) -> list[str]:
-        return [each.text for each in self._section(test).messages]
+        return [message.text for message in self._section(test).messages]
 
     def records(self, test: str) -> list[Record]:
         """Return the records in a test's tables, or an empty list if the test did not run."""
-        found: list[Record] = []
+        records: list[Record] = []
         headers: list[str] = []
         for row in self._section(test).rows:
             if row.is_header:
                 headers = row.cells
             has_items = headers[:1] == ["Item"]  # such a table describes a single object
             if row.is_header == has_items:
-                found.append(Record(row.node, row.above))
+                records.append(Record(row.node, row.above))
             if has_items and len(row.cells) == 2 and not row.is_header:
-                found[-1].add(*row.cells)
+                records[-1].add(*row.cells)
             elif not has_items and not row.is_header:
                 for name, value in zip(headers, row.cells, strict=False):
-                    found[-1].add(name, value)
-        return found
+                    records[-1].add(name, value)
+        return records
 
     def _section(self, test: str) -> HtmlSection:
         return self._sections.get(test) or HtmlSection()
