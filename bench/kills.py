@@ -233,7 +233,7 @@ class Run:
         from django.db.migrations.loader import MigrationLoader
 
         self.service.kill()
-        known = MigrationLoader(connection).graph.nodes
+        known = MigrationLoader(connection).disk_migrations
         names = sorted(name for app, name in known if app == "planner")
         call_command("migrate", "planner", names[-3], verbosity=0)
         self.service.start()

@@ -12,7 +12,7 @@ import pytest
 
 from planner.cli import service
 from planner.cli.service import SettingsFileError, load_settings, name_settings_file
-from tests.project.test_backup import ROOT
+from tests.support.commands import ROOT
 
 
 @pytest.fixture

@@ -1,0 +1,49 @@
+"""Django's ``migrate`` command, extended to reach the migrations that were squashed.
+
+Django 5.2 can stop at such a migration only if the database has applied some, but not all, of them.
+"""
+
+from typing import Any
+
+from django.core.management.commands import migrate
+from django.db.migrations import Migration
+from django.db.migrations.loader import MigrationLoader
+
+from planner.services.backup.migration_history import unsquashed_executor
+
+SQUASHED = "0001_squashed_0088"
+
+
+class Command(migrate.Command):
+    """Takes the first step toward a replaced migration, and leaves the rest to Django."""
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        prefix = options["migration_name"]
+        if options["app_label"] == "planner" and prefix:
+            known = MigrationLoader(None).disk_migrations
+            squashed = known["planner", SQUASHED]
+            matches = [
+                (app, name) for app, name in known if app == "planner" and name.startswith(prefix)
+            ]
+            target = matches[0] if len(matches) == 1 else None  # Django reports a bad prefix
+            runs_migrations = not (
+                options["plan"] or options["check_unapplied"] or options["prune"]
+            )
+            if target == squashed.replaces[-1]:
+                options["migration_name"] = SQUASHED
+            elif target in squashed.replaces and runs_migrations:
+                self._step_into(squashed, options)
+        super().handle(*args, **options)
+
+    def _step_into(self, squashed: Migration, options: dict[str, Any]) -> None:
+        """Make sure that the database has applied only a part of the squashed migration."""
+        self.verbosity = options["verbosity"]
+        executor = unsquashed_executor()
+        executor.progress_callback = self.migration_progress_callback  # type: ignore[assignment]  # the stubs disagree
+        first, *_, next_to_last, last = squashed.replaces
+        if first not in executor.loader.applied_migrations:
+            executor.migrate([first], fake=options["fake"], fake_initial=options["fake_initial"])
+        elif last in executor.loader.applied_migrations:
+            # Earlier versions would refuse to back up a database that has this unknown record.
+            executor.recorder.record_unapplied("planner", SQUASHED)
+            executor.migrate([next_to_last], fake=options["fake"])
