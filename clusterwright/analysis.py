@@ -90,9 +90,9 @@ def fail(plan: Plan, *components: str, in_order: bool = False) -> FailureResult:
     recovers in between.
     """
     plan = require_plan(plan)
-    for each in components:
-        if not isinstance(each, str):
-            raise wrong_type("components", each, "strings such as node:HV01")
+    for component in components:
+        if not isinstance(component, str):
+            raise wrong_type("components", component, "strings such as node:HV01")
     return simulate_failure(plan, parse_components(plan, ",".join(components)), in_order=in_order)
 
 

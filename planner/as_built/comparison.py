@@ -56,52 +56,72 @@ def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") 
     Raise ``OtherClusterError`` if the report is about different servers.
     """
     doubts = _doubts(plan, report)
-    read = lay_over(report, plan)
-    plan = read.planned
-    found = list(changes(plan, read.plan))
-    differing = [_effective(each, plan, read.plan) for each in found if is_deviation(each)]
+    overlay = lay_over(report, plan)
+    plan = overlay.planned
+    all_changes = list(changes(plan, overlay.plan))
+    differing = [
+        _effective(change, plan, overlay.plan) for change in all_changes if is_deviation(change)
+    ]
     # A node that was not read keeps its planned value as an override if the other nodes differ.
-    differing = [each for each in differing if not each.field or each.before != each.after]
-    normal = [each for each in read.remarks if each.kind is RemarkKind.NORMAL]
+    differing = [
+        change for change in differing if not change.field or change.before != change.after
+    ]
+    normal = [remark for remark in overlay.remarks if remark.kind is RemarkKind.NORMAL]
     updated = _equal_updates(differing)
     differing = [change for change in differing if id(change) not in updated]
     drafts = list(drafts_of_changes(differing))
-    alike = by_key(((each.part, each.field, each.found), each) for each in read.uneven)
-    drafts += [draft_of_uneven(each, getattr(schema, each[0].part)) for each in alike.values()]
-    faults = [e for e in read.remarks if e.kind in (RemarkKind.FAULT, RemarkKind.RENAMED)]
+    uneven_groups = by_key(
+        ((uneven_value.part, uneven_value.field, uneven_value.found), uneven_value)
+        for uneven_value in overlay.uneven
+    )
+    drafts += [
+        draft_of_uneven(group, getattr(schema, group[0].part)) for group in uneven_groups.values()
+    ]
+    faults = [
+        remark
+        for remark in overlay.remarks
+        if remark.kind in (RemarkKind.FAULT, RemarkKind.RENAMED)
+    ]
     drafts += map(draft_of_remark, faults)
-    before, after = check(plan, today=today), check(read.plan, today=today)
-    lines = compare_findings(before, after, new_names(found))
-    came = [f for line in lines.came for f in line.findings if line.level is not Level.UNKNOWN]
+    before, after = check(plan, today=today), check(overlay.plan, today=today)
+    lines = compare_findings(before, after, new_names(all_changes))
+    new_findings = [
+        finding
+        for line in lines.came
+        for finding in line.findings
+        if line.level is not Level.UNKNOWN
+    ]
     went = [
         line
         for line in lines.went
         if line.level is not Level.UNKNOWN and line.rule.id not in OPPORTUNITIES
     ]
-    causes = _causes(drafts, came, plan, read.plan, today)
+    causes = _causes(drafts, new_findings, plan, overlay.plan, today)
     deviations = [_deviation(draft, causes.get(index, [])) for index, draft in enumerate(drafts)]
     caused = {id(finding) for findings in causes.values() for finding in findings}
     changed = Counter(section_of_change(change) for change in differing)
     return AsBuilt(
         cluster=report.name,
         read_at=report.read_at.isoformat(timespec="seconds").replace("+00:00", "Z"),
-        deviations=tuple(sorted(deviations, key=lambda each: each.level.rank)),
+        deviations=tuple(sorted(deviations, key=lambda deviation: deviation.level.rank)),
         found=tuple(
-            Note(f"{each.rule.id}:{each.subject}", each.message, each.rule.remedy)
-            for each in came
-            if id(each) not in caused
+            Note(f"{finding.rule.id}:{finding.subject}", finding.message, finding.rule.remedy)
+            for finding in new_findings
+            if id(finding) not in caused
         ),
         better=tuple(Note(line.rule.id, line.title, line.where) for line in went),
         normal=(*map(_note, normal), *_update_notes(updated.values())),
-        not_read=tuple(_note(each) for each in read.remarks if each.kind is RemarkKind.UNREAD),
+        not_read=tuple(
+            _note(remark) for remark in overlay.remarks if remark.kind is RemarkKind.UNREAD
+        ),
         equal={
             TITLES[section]: max(0, count - changed[section])
-            for section, count in read.counts.items()
+            for section, count in overlay.counts.items()
             if count
         },
         new_values=sum(
             change.before in (None, ()) and not is_deviation(change)
-            for change in found
+            for change in all_changes
             if change.field and change.field != ORDER
         ),
         doubts=doubts,
@@ -117,10 +137,10 @@ def take_over(
     ``values`` identifies the objects and fields to update. If it is None, update every value that
     the report provides.
     """
-    read = lay_over(report, plan)
+    overlay = lay_over(report, plan)
     if values is None:
-        return read.plan
-    return without_dangling(copy_values(read.planned, read.plan, values))
+        return overlay.plan
+    return without_dangling(copy_values(overlay.planned, overlay.plan, values))
 
 
 def _effective(change: Change, plan: Plan, as_read: Plan) -> Change:
@@ -146,20 +166,21 @@ def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
     plan has no nodes.
     """
     planned = {node.name.casefold(): node.name for node in plan.nodes}
-    seen = {name.casefold(): name for name in report.node_names}
+    reported = {name.casefold(): name for name in report.node_names}
     if not planned:
         raise OtherClusterError(
             "The cluster cannot be compared with the plan because the plan has no nodes yet."
         )
     same_cluster = report.name.casefold() == (plan.cluster.name or "").casefold()
-    if planned.keys().isdisjoint(seen) and not same_cluster:
+    if planned.keys().isdisjoint(reported) and not same_cluster:
         raise OtherClusterError(
-            f"The report is for {report.name} ({join_names(seen.values())}), but the plan is for "
-            f"{plan.cluster.name or 'a different cluster'} ({join_names(planned.values())})."
+            f"The report is for {report.name} ({join_names(reported.values())}), but the plan is "
+            f"for {plan.cluster.name or 'a different cluster'} ({join_names(planned.values())})."
         )
-    if planned.keys().isdisjoint(seen):
+    if planned.keys().isdisjoint(reported):
         return (
-            f"None of the nodes in {report.name} ({join_names(seen.values())}) are in the plan.",
+            f"None of the nodes in {report.name} ({join_names(reported.values())}) "
+            "are in the plan.",
         )
     return ()
 
@@ -170,15 +191,16 @@ def _equal_updates(differing: Sequence[Change]) -> dict[int, Change]:
     A change qualifies if all affected components of the same model went from the same old value to
     the same new value. The result is keyed by ``id(change)``.
     """
-    found: dict[tuple[str, ...], list[Change]] = {}
+    groups: dict[tuple[str, ...], list[Change]] = {}
     for change in differing:
         if name_of(change) in UPDATES:
             model = getattr(change.location.items[-1], "model", None) or ""
-            found.setdefault((name_of(change), model), []).append(change)
+            groups.setdefault((name_of(change), model), []).append(change)
     return {
         id(change): change
-        for group in found.values()
-        if len({change.after for change in group}) == 1 and len({c.before for c in group}) == 1
+        for group in groups.values()
+        if len({change.after for change in group}) == 1
+        and len({change.before for change in group}) == 1
         for change in group
     }
 
@@ -187,13 +209,13 @@ def _update_notes(updated: Iterable[Change]) -> list[Note]:
     labels = {"Node.update_level": "update level", "Node.firmware": "firmware"}
     texts: dict[str, None] = {}
     for change in updated:
-        what = labels.get(
+        component = labels.get(
             name_of(change),
             f"{getattr(change.location.items[-1], 'model', None) or 'adapter'} driver",
         )
         texts[
             (
-                f"All nodes have the same {what} ({change.after}), but the plan specifies "
+                f"All nodes have the same {component} ({change.after}), but the plan specifies "
                 f"{change.before}."
             )
         ] = None
@@ -205,42 +227,42 @@ def _note(remark: Remark) -> Note:
 
 
 def _causes(
-    drafts: Sequence[Draft], came: Sequence[Finding], plan: Plan, as_read: Plan, today: str
+    drafts: Sequence[Draft], new_findings: Sequence[Finding], plan: Plan, as_read: Plan, today: str
 ) -> dict[int, list[Finding]]:
     """Map the index of each deviation in ``drafts`` to the findings that the deviation causes.
 
-    ``as_read`` is the plan that describes the running cluster, and ``came`` holds its findings that
-    ``plan`` does not have. A deviation causes a finding if the finding goes away when the
-    deviation's planned values are restored.
+    ``as_read`` is the plan that describes the running cluster, and ``new_findings`` holds its
+    findings that ``plan`` does not have. A deviation causes a finding if the finding goes away when
+    the deviation's planned values are restored.
     """
-    left = {_key(finding): finding for finding in came}
+    unexplained = {_key(finding): finding for finding in new_findings}
     causes: dict[int, list[Finding]] = {}
     candidates = [
         index
         for index, draft in enumerate(drafts)
         if draft.values and not any(value.new_name for value in draft.values)
     ]
-    candidates.sort(key=lambda index: not _is_near(drafts[index], came))
+    candidates.sort(key=lambda index: not _is_near(drafts[index], new_findings))
     max_checks = MAX_CHECKS_OF_MANY if len(plan.vms) > MANY_VMS else MAX_CHECKS
     for index in candidates[:max_checks]:
-        if not left:
+        if not unexplained:
             break
         # Undoing one deviation can remove an object, such as a network, that another one uses.
         restored = without_dangling(copy_values(as_read, plan, drafts[index].values))
         remaining = _keys(check(restored, today=today))
-        causes[index] = [finding for key, finding in left.items() if key not in remaining]
+        causes[index] = [finding for key, finding in unexplained.items() if key not in remaining]
         for finding in causes[index]:
-            del left[_key(finding)]
+            del unexplained[_key(finding)]
     return causes
 
 
-def _is_near(draft: Draft, came: Iterable[Finding]) -> bool:
-    """Return whether a finding in ``came`` concerns an object that the deviation changes.
+def _is_near(draft: Draft, new_findings: Iterable[Finding]) -> bool:
+    """Return whether a finding in ``new_findings`` concerns an object that the deviation changes.
 
     Such a deviation is a likely cause of the finding.
     """
     places = {value.subject.casefold() for value in draft.values}
-    return any(finding.subject.casefold() in places for finding in came)
+    return any(finding.subject.casefold() in places for finding in new_findings)
 
 
 def _key(finding: Finding) -> tuple[str, str]:
@@ -248,7 +270,7 @@ def _key(finding: Finding) -> tuple[str, str]:
 
 
 def _keys(report: Report) -> set[tuple[str, str]]:
-    return {_key(each) for each in report.findings if each.level is not Level.UNKNOWN}
+    return {_key(finding) for finding in report.findings if finding.level is not Level.UNKNOWN}
 
 
 def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
@@ -256,7 +278,7 @@ def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
 
     If the worst finding is more severe than the draft, the deviation takes that finding's severity.
     """
-    worst = min(findings, key=lambda each: each.level.rank, default=None)
+    worst = min(findings, key=lambda finding: finding.level.rank, default=None)
     level, consequence = draft.level, draft.consequence
     if worst is not None:
         says_more = worst.level is level and consequence in GENERAL
@@ -270,7 +292,7 @@ def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
         consequence=" ".join(filter(None, (consequence, draft.hint))),
         subject=draft.subject,
         values=tuple(draft.values),
-        rules=tuple(dict.fromkeys(each.rule.id for each in findings)),
+        rules=tuple(dict.fromkeys(finding.rule.id for finding in findings)),
         script=draft.script,
         command=draft.command,
     )
@@ -288,7 +310,7 @@ def summary(result: AsBuilt) -> str:
     if not count:
         return "No differences"
     parts = [
-        f"{n} unsupported" if level == "unsupported" else pluralize(n, labels[level])
-        for level, n in result.counts.items()
+        f"{number} unsupported" if level == "unsupported" else pluralize(number, labels[level])
+        for level, number in result.counts.items()
     ]
     return f"{pluralize(count, 'difference')}: {', '.join(parts)}"

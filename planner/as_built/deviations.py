@@ -124,12 +124,12 @@ def subject_of(change: Change) -> str:
     """Return the path of the changed object in the plan, such as ``nodes/HV01``."""
     items, kind, steps = iter(change.location.items), Plan, list[str]()
     for key in change.location.keys:
-        inner = part_of(kind, key)
-        if inner is None:
+        nested = part_of(kind, key)
+        if nested is None:
             break
-        kind = inner[0]  # type: ignore[assignment]
+        kind = nested[0]  # type: ignore[assignment]
         steps.append(key)
-        item = next(items, None) if inner[1] else None
+        item = next(items, None) if nested[1] else None
         if item is not None:
             steps.append(member_name(item))
     return path(*steps)
@@ -141,7 +141,7 @@ def is_deviation(change: Change) -> bool:
         return False
     if not change.field or change.before not in (None, ()):
         return True
-    leaf = next((each for each in leaves(change.part) if each.path == (change.field,)), None)
+    leaf = next((leaf for leaf in leaves(change.part) if leaf.path == (change.field,)), None)
     by_default = name_of(change) in DECIDED_BY_DEFAULT
     return by_default or (leaf is not None and bool(empty_meaning(leaf)))
 
@@ -153,12 +153,12 @@ def drafts_of_changes(changes: Iterable[Change]) -> Iterator[Draft]:
     """
     groups: dict[Hashable, list[Change]] = {}
     changes = list(changes)
-    moved = {
+    local_vms = {
         change.location.items[0].name
         for change in changes
         if name_of(change) == "Vm.local_device" and change.after
     }
-    lost = {
+    missing_nics = {
         (change.location.items[0].name, change.location.items[1].name)
         for change in changes
         if change.part is Nic and not change.field and not change.came
@@ -166,20 +166,24 @@ def drafts_of_changes(changes: Iterable[Change]) -> Iterator[Draft]:
     object_counts = Counter((change.part, change.came) for change in changes if not change.field)
     for change in changes:
         is_one_of_many = not change.field and object_counts[change.part, change.came] > MANY
-        key = (change.part, change.came) if is_one_of_many else _group(change, moved, lost)
+        key = (
+            (change.part, change.came)
+            if is_one_of_many
+            else _group(change, local_vms, missing_nics)
+        )
         groups.setdefault(key, []).append(change)
     for group in groups.values():
         yield _draft(group)
 
 
-def _group(change: Change, moved: set[str], lost: set[tuple[str, str]]) -> Hashable:
+def _group(change: Change, local_vms: set[str], missing_nics: set[tuple[str, str]]) -> Hashable:
     name, items = name_of(change), change.location.items
     if change.part in (Nic, Interface) and not change.field and not change.came:
         # A missing NIC and its missing addresses are one deviation.
         nic = (items[0].name, getattr(items[1], "via", None) or items[1].name)
-        if nic in lost:
+        if nic in missing_nics:
             return "lost", nic
-    is_moved = bool(items) and isinstance(items[0], Vm) and items[0].name in moved
+    is_moved = bool(items) and isinstance(items[0], Vm) and items[0].name in local_vms
     if is_moved and name in ("Vm.local_device", "VmDisk.volume"):
         return "local", items[0].name
     if name in ("Vm.anti_affinity", "Nic.model"):
@@ -190,27 +194,29 @@ def _group(change: Change, moved: set[str], lost: set[tuple[str, str]]) -> Hasha
         return "hardware", items[0].name, tuple(item_name(item) for item in items[1:])
     if not change.field:
         return name, subject_of(change), change.came
-    inner = tuple(item_name(item) for item in items[1:])
-    return change.location.keys, name, inner, repr(change.before), repr(change.after)
+    inner_names = tuple(item_name(item) for item in items[1:])
+    return change.location.keys, name, inner_names, repr(change.before), repr(change.after)
 
 
 def _draft(group: Sequence[Change]) -> Draft:
     first = group[0]
     name, subject = name_of(first), subject_of(first)
-    tops = [item_name(change.location.items[0]) for change in group if change.location.items]
-    tops = list(dict.fromkeys(tops))
+    owners = [item_name(change.location.items[0]) for change in group if change.location.items]
+    owners = list(dict.fromkeys(owners))
     inner = first.location.items[-1] if len(first.location.items) > 1 else None
     values = [
-        ChangedValue(subject_of(each), each.field, str(each.after) if each.field == "name" else "")
-        for each in group
+        ChangedValue(
+            subject_of(change), change.field, str(change.after) if change.field == "name" else ""
+        )
+        for change in group
     ]
     draft = _local_disks(group) or _many_vms(group) or _item(first)
     if draft is None and name in UPDATES and len({change.after for change in group}) > 1:
-        found = dict.fromkeys(str(change.after) for change in group)
+        versions = dict.fromkeys(str(change.after) for change in group)
         labels = {"Node.update_level": "update levels", "Node.firmware": "firmware versions"}
         what = labels.get(name, "driver versions")
         of = f" for {item_name(inner)}" if inner else ""
-        text = f"{join_names(tops)} have different {what}{of}: {join_names(found)}."
+        text = f"{join_names(owners)} have different {what}{of}: {join_names(versions)}."
         draft = Draft(
             "",
             Level.RISK,
@@ -221,13 +227,13 @@ def _draft(group: Sequence[Change]) -> Draft:
         )
     if draft is None:
         level, consequence = _classify_change(first)
-        text = value_sentence(first.part, first.field, first.after, tops, inner)
+        text = value_sentence(first.part, first.field, first.after, owners, inner)
         planned = planned_text(first.part, first.field, first.before)
         draft = Draft("", level, text, planned, consequence, subject)
         if name == "Nic.model" and len(group) > 1:
-            draft.text = f"{len(group)} NICs on {join_names(tops)} are reported as {first.after}."
+            draft.text = f"{len(group)} NICs on {join_names(owners)} are reported as {first.after}."
         elif name in HARDWARE and len(group) > 1:
-            draft.text = _hardware(group, tops, inner)
+            draft.text = _hardware(group, owners, inner)
     places = list(dict.fromkeys(value.subject for value in values))
     draft.key = f"{name}:{','.join(places) if len(places) <= MANY else len(places)}".casefold()
     draft.values = values
@@ -238,12 +244,12 @@ def _draft(group: Sequence[Change]) -> Draft:
     return draft
 
 
-def _hardware(group: Sequence[Change], tops: list[str], inner: object | None) -> str:
-    found = [value_text(change.part, change.field, change.after) for change in group]
-    have, do = ("have", "do") if len(tops) > 1 else ("has", "does")
+def _hardware(group: Sequence[Change], owners: list[str], component: object | None) -> str:
+    reported = [value_text(change.part, change.field, change.after) for change in group]
+    have, do = ("have", "do") if len(owners) > 1 else ("has", "does")
     return (
-        f"{place_text(tops, inner)} {have} been replaced or {do} not match the planned model. The "
-        f"cluster reports {join_names(found)}."
+        f"{place_text(owners, component)} {have} been replaced or {do} not match the planned "
+        f"model. The cluster reports {join_names(reported)}."
     )
 
 
@@ -291,14 +297,14 @@ def _local_disks(group: Sequence[Change]) -> Draft | None:
 
     One deviation covers all of the VM's disks. Return None for any other ``group`` of changes.
     """
-    own = next((each for each in group if name_of(each) == "Vm.local_device"), None)
-    if own is None or not own.after:
+    device_change = next((change for change in group if name_of(change) == "Vm.local_device"), None)
+    if device_change is None or not device_change.after:
         return None
-    vm = own.location.items[0]
+    vm = device_change.location.items[0]
     volumes = dict.fromkeys(
-        each.before for each in group if name_of(each) == "VmDisk.volume" and each.before
+        change.before for change in group if name_of(change) == "VmDisk.volume" and change.before
     )
-    place = local_drives(own.after, "of") or own.after
+    place = local_drives(device_change.after, "of") or device_change.after
     text = f"{vm.name} stores virtual disks on local drive {place}."
     consequence = "The VM cannot be migrated to another node and will stop if this node fails."
     draft = Draft("", Level.RISK, text, join_names(volumes), consequence, path("vms", vm.name))
@@ -409,18 +415,18 @@ def draft_of_uneven(values: Sequence[UnevenValue], part: type) -> Draft:
     """
     first = values[0]
     name = f"{part.__name__}.{first.field}"
-    tops = [each.subject.rpartition("/")[2] for each in values if "/" in each.subject]
-    wanted = tuple(first.planned) if isinstance(first.planned, list) else first.planned
-    planned = "" if wanted is None else planned_text(part, first.field, wanted)
-    others = [(found, nodes) for found, nodes in first.found if found != wanted]
-    as_planned = [node for found, nodes in first.found if found == wanted for node in nodes]
+    owners = [value.subject.rpartition("/")[2] for value in values if "/" in value.subject]
+    planned_value = tuple(first.planned) if isinstance(first.planned, list) else first.planned
+    planned = "" if planned_value is None else planned_text(part, first.field, planned_value)
+    others = [(value, nodes) for value, nodes in first.found if value != planned_value]
+    as_planned = [node for value, nodes in first.found if value == planned_value for node in nodes]
     sentences = [
-        f"{value_sentence(part, first.field, found, tops)[:-1]} on {join_names(nodes)}."
-        for found, nodes in others
+        f"{value_sentence(part, first.field, value, owners)[:-1]} on {join_names(nodes)}."
+        for value, nodes in others
     ]
     if as_planned and planned:
         planned = f"{planned}, as configured on {join_names(as_planned)}"
-    key = f"{name}:{','.join(each.subject for each in values)}:uneven".casefold()
+    key = f"{name}:{','.join(value.subject for value in values)}:uneven".casefold()
     script = SCRIPTS.get(name) or SCRIPTS.get(part.__name__, "")
     text = " ".join(sentences)
     return Draft(key, Level.RISK, text, planned, UNEVEN, first.subject, script=script)

@@ -14,31 +14,43 @@ def with_history(result: AsBuilt, before: AsBuilt | None) -> AsBuilt:
     under ``not_read`` instead.
     """
     if before is None:
-        first = tuple(replace(each, since=result.read_at) for each in result.deviations)
+        first = tuple(replace(deviation, since=result.read_at) for deviation in result.deviations)
         return replace(result, deviations=first)
-    known = {each.key: each.since or before.read_at for each in before.deviations}
-    now = {each.key for each in result.deviations}
-    gone = [each for each in before.deviations if each.key not in now]
+    first_seen = {
+        deviation.key: deviation.since or before.read_at for deviation in before.deviations
+    }
+    current_keys = {deviation.key for deviation in result.deviations}
+    disappeared = [
+        deviation for deviation in before.deviations if deviation.key not in current_keys
+    ]
     unread = _unread_nodes(result)
-    hidden = [each for each in gone if _is_about(each, unread)]
+    unverified = [deviation for deviation in disappeared if _is_about(deviation, unread)]
     return replace(
         result,
         previous=before.read_at,
         deviations=tuple(
-            replace(each, since=known.get(each.key, result.read_at)) for each in result.deviations
+            replace(deviation, since=first_seen.get(deviation.key, result.read_at))
+            for deviation in result.deviations
         ),
-        solved=tuple(Note(each.key, each.text) for each in gone if each not in hidden),
+        solved=tuple(
+            Note(deviation.key, deviation.text)
+            for deviation in disappeared
+            if deviation not in unverified
+        ),
         not_read=(
             *result.not_read,
-            *(Note(each.key, f"Could not be rechecked: {each.text}") for each in hidden),
+            *(
+                Note(deviation.key, f"Could not be rechecked: {deviation.text}")
+                for deviation in unverified
+            ),
         ),
     )
 
 
 def _unread_nodes(result: AsBuilt) -> list[str]:
     """Return the names of the nodes that did not respond when the report was collected."""
-    found = (re.fullmatch(r"nodes/([^/:]+):node", note.key) for note in result.not_read)
-    return [match[1] for match in found if match]
+    matches = (re.fullmatch(r"nodes/([^/:]+):node", note.key) for note in result.not_read)
+    return [match[1] for match in matches if match]
 
 
 def _is_about(deviation: Deviation, nodes: list[str]) -> bool:

@@ -65,22 +65,22 @@ def answer(request: bytes) -> bytes:
     This runs inside the subprocess. ``request`` holds a line of JSON that selects the operation,
     followed by the plan, if any, and the report.
     """
-    header, _, rest = request.partition(b"\n")
-    asked = json.loads(header)
-    text, data = rest[: asked["plan"]], rest[asked["plan"] :]
+    header, _, body = request.partition(b"\n")
+    options = json.loads(header)
+    text, data = body[: options["plan"]], body[options["plan"] :]
     plan = plan_json.part_from_text(Plan, text) if text else None
     try:
         report = read_cluster_report(data)
         if plan is None:
             return plan_json.dumps(new_plan(report)).encode()
-        if asked["work"] != "compare":
-            values = asked.get("values")
-            wanted = values and plan_json.part_from_document(tuple[ChangedValue, ...], values)
-            return plan_json.dumps(take_over(plan, report, wanted)).encode()
-        result = compare_with_cluster(plan, report, today=asked["today"])
+        if options["work"] != "compare":
+            values = options.get("values")
+            selection = values and plan_json.part_from_document(tuple[ChangedValue, ...], values)
+            return plan_json.dumps(take_over(plan, report, selection)).encode()
+        result = compare_with_cluster(plan, report, today=options["today"])
     except (NotAClusterReportError, OtherClusterError) as error:
         raise sandbox.Refusal(str(error)) from None
-    before = asked["before"] and plan_json.part_from_document(AsBuilt, asked["before"])
+    before = options["before"] and plan_json.part_from_document(AsBuilt, options["before"])
     return json.dumps(plan_json.document(with_history(result, before))).encode()
 
 

@@ -127,9 +127,9 @@ class AsBuilt:
 def _objects(items: Iterable[Deviation | Note]) -> list[dict[str, Any]]:
     return [
         {
-            each.name: _plain(getattr(item, each.name))
-            for each in fields(item)
-            if each.name != "values"
+            attribute.name: _plain(getattr(item, attribute.name))
+            for attribute in fields(item)
+            if attribute.name != "values"
         }
         for item in items
     ]

@@ -167,31 +167,31 @@ VERBS = {
 NAMES = 4
 
 
-def place_text(tops: list[str], inner: object | None) -> str:
+def place_text(tops: list[str], component: object | None) -> str:
     """Format object names for a sentence, such as ``HV01 and HV02`` or ``SET-1 on HV01``.
 
-    ``tops`` names top-level objects, such as nodes. ``inner`` is the affected object inside them,
-    such as a NIC, if there is one.
+    ``tops`` names top-level objects, such as nodes. ``component`` is the affected object inside
+    them, such as a NIC, if there is one.
     """
-    owners = join_names(tops, NAMES)
-    if inner is None:
-        return owners
-    if isinstance(inner, Interface):  # avoids "Management on SET-1 on HV01"
-        return f"{item_name(inner)} ({owners})"
-    return f"{item_name(inner)} on {owners}"
+    owner_names = join_names(tops, NAMES)
+    if component is None:
+        return owner_names
+    if isinstance(component, Interface):  # avoids "Management on SET-1 on HV01"
+        return f"{item_name(component)} ({owner_names})"
+    return f"{item_name(component)} on {owner_names}"
 
 
 def value_sentence(
-    part: type, field: str, value: Any, tops: list[str], inner: object | None = None
+    part: type, field: str, value: Any, tops: list[str], component: object | None = None
 ) -> str:
     """Return a sentence that states which value a setting has on the running cluster.
 
-    The setting is ``field`` of the plan class ``part``. ``tops`` and ``inner`` are the affected
+    The setting is ``field`` of the plan class ``part``. ``tops`` and ``component`` are the affected
     objects, as in ``place_text``.
     """
-    where, text = place_text(tops, inner), value_text(part, field, value)
+    place, text = place_text(tops, component), value_text(part, field, value)
     if field == "name" and tops:
-        return f"{where} has been renamed to {value}."
+        return f"{place} has been renamed to {value}."
     forms = SENTENCES.get(f"{part.__name__}.{field}", {})
     if isinstance(value, bool):
         key = "on" if value else "off"
@@ -201,17 +201,17 @@ def value_sentence(
         key = value if isinstance(value, str) and value in forms else ""
     form = forms.get(key)
     if form is None:
-        return _by_label(part, field, value, text, where)
-    several = len(tops) > 1 and not inner
+        return _by_label(part, field, value, text, place)
+    several = len(tops) > 1 and not component
     verbs = {name: verb[several] for name, verb in VERBS.items()}
     return form.format(
-        where=where,
+        where=place,
         value=text,
         s="" if value == 1 else "s",
         owner=join_names(tops, NAMES),
         owner_have=VERBS["have"][len(tops) > 1],
         value_have=VERBS["have"][isinstance(value, tuple) and len(value) > 1],
-        drives=lower_first(item_name(inner)) if inner else "",
+        drives=lower_first(item_name(component)) if component else "",
         **verbs,
     )
 
@@ -221,8 +221,12 @@ def _by_label(part: type, field: str, value: Any, text: str, where: str) -> str:
     if isinstance(value, bool):
         state = "on" if value else "off"
         return f"“{name}” is turned {state}{f' for {where}' if where else ''}."
-    of = f" for {where}" if where else ""
-    return f"“{name}” is not set{of}." if value in (None, ()) else f"“{name}” is set to {text}{of}."
+    suffix = f" for {where}" if where else ""
+    return (
+        f"“{name}” is not set{suffix}."
+        if value in (None, ())
+        else f"“{name}” is set to {text}{suffix}."
+    )
 
 
 def planned_text(part: type, field: str, value: Any) -> str:
@@ -231,8 +235,8 @@ def planned_text(part: type, field: str, value: Any) -> str:
     ``value`` belongs to ``field`` of the plan class ``part``.
     """
     if isinstance(value, bool):
-        on, off = PLANNED.get(f"{part.__name__}.{field}", ("on", "off"))
-        return on if value else off
+        true_text, false_text = PLANNED.get(f"{part.__name__}.{field}", ("on", "off"))
+        return true_text if value else false_text
     text = value_text(part, field, value)
     if part.__name__ == "Witness" and field == "type":
         return {

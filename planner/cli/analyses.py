@@ -32,7 +32,9 @@ def run_forecast(options: argparse.Namespace) -> int:
 def forecast_lines(file: str, result: Forecast) -> list[str]:
     """Format a cluster validation forecast as lines of terminal output."""
     counts = ", ".join(
-        f"{n} {OUTCOME_WORDS[ExpectedOutcome(o)]}" for o, n in result.counts.items() if n
+        f"{count} {OUTCOME_WORDS[ExpectedOutcome(outcome)]}"
+        for outcome, count in result.counts.items()
+        if count
     )
     lines = [f"{file}: validation forecast for {version_name(result.version)}: {counts}"]
     for group in result.groups:

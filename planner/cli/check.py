@@ -48,7 +48,7 @@ def run_check(options: argparse.Namespace) -> int:
     Exits with code 1 if a plan fails the check, or with code 2 if a plan cannot be read.
     """
     policy = policy_in(options)
-    worst = OK
+    exit_code = OK
     checked: list[CheckedFile] = []
     for file in options.files:
         data = b""
@@ -64,24 +64,28 @@ def run_check(options: argparse.Namespace) -> int:
                 )
                 report, headlines = local.as_json(), _file_headlines(file, local, options.fail_on)
         except ClusterwrightError as error:
-            worst = UNUSABLE
+            exit_code = UNUSABLE
             checked.append(CheckedFile(file, data, faults=error.faults))
             if options.format == "json":
                 _write({"file": file, "error": str(error)})
             else:
                 sys.stderr.write(f"{file}: {error}\n")
             continue
-        listed = [e for e in report["findings"] if not (options.omit_accepted and _is_waived(e))]
-        checked.append(CheckedFile(file, data, listed))
+        findings = [
+            finding
+            for finding in report["findings"]
+            if not (options.omit_accepted and _is_waived(finding))
+        ]
+        checked.append(CheckedFile(file, data, findings))
         if options.format == "json":
             _write({"file": file, **report})
         elif options.format == "text":
             lines = finding_lines(plan, [*map(read_finding, report["findings"])])
             sys.stdout.write("\n".join([*headlines, *lines, ""]))
-        worst = max(worst, NOT_ACCEPTABLE if _fails(report, options.fail_on) else OK)
+        exit_code = max(exit_code, NOT_ACCEPTABLE if _fails(report, options.fail_on) else OK)
     if options.format == "sarif":
         sys.stdout.write(json.dumps(sarif_log(checked), indent=2, ensure_ascii=False) + "\n")
-    return worst
+    return exit_code
 
 
 def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[Plan, dict[str, Any]]:
@@ -92,8 +96,8 @@ def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[Plan, 
     """
     if options.policy:
         raise UnusableError(SERVER_POLICY)
-    found = server.read_findings(code, stage=options.stage, today=options.date)
-    return read_plan(code), found
+    report = server.read_findings(code, stage=options.stage, today=options.date)
+    return read_plan(code), report
 
 
 def _fails(report: Mapping[str, Any], fail_on: str | None) -> bool:
@@ -195,16 +199,19 @@ def _file_headlines(file: str, checked: Report, fail_on: str | None) -> list[str
     all stages unless a stage was requested. The second line explains any difference.
     """
     report = checked.as_json()
-    shown = checked if checked.stage else checked.for_stage("proposal")
-    if shown.acceptable and not checked.acceptable:
-        asked = (field_at(each.subject, each.missing or "") for each in decisive_questions(shown))
-        values = and_list(dict.fromkeys(label(*each) for each in asked))
+    stage_report = checked if checked.stage else checked.for_stage("proposal")
+    if stage_report.acceptable and not checked.acceptable:
+        missing_fields = (
+            field_at(finding.subject, finding.missing or "")
+            for finding in decisive_questions(stage_report)
+        )
+        values = and_list(dict.fromkeys(label(*field) for field in missing_fields))
         passes = "" if fail_on else " Until then, the check passes only with --stage proposal."
         return [
-            f"{file}: {verdict_label(shown).lower()} ({_counts(checked.plan, report)})",
+            f"{file}: {verdict_label(stage_report).lower()} ({_counts(checked.plan, report)})",
             f"  This verdict is provisional until the following values are set: {values}.{passes}",
         ]
-    verdict = verdict_label(shown) if shown.verdict == checked.verdict else ""
+    verdict = verdict_label(stage_report) if stage_report.verdict == checked.verdict else ""
     return _headlines(file, checked.plan, report, verdict)
 
 
@@ -224,5 +231,9 @@ def _counts(plan: Plan, report: dict[str, Any]) -> str:
     """Count as the pages do: once for each problem, and once for each open question."""
     groups = group_by_cause(plan, map(read_finding, report["findings"])).values()
     numbers = {**Counter(group[0].level for group in groups), Level.UNKNOWN: report["questions"]}
-    counts = (pluralize(n, *nouns) for level, nouns in NOUNS.items() if (n := numbers.get(level)))
+    counts = (
+        pluralize(number, *nouns)
+        for level, nouns in NOUNS.items()
+        if (number := numbers.get(level))
+    )
     return ", ".join(counts) or "no findings"

@@ -103,10 +103,10 @@ def _lines(result: AsBuilt) -> Iterator[str]:
     """Yield the comparison of a cluster with its plan as lines of terminal output."""
     yield f"{result.cluster} (report from {result.read_at}): {summary(result)}"
     yield from result.doubts
-    for each in result.deviations:
-        planned = f" Planned: {each.planned}." if each.planned else ""
-        yield f"  {LEVEL_WORDS[each.level].lower()}: {each.text}{planned}"
-        yield f"    {each.consequence}"
+    for deviation in result.deviations:
+        planned = f" Planned: {deviation.planned}." if deviation.planned else ""
+        yield f"  {LEVEL_WORDS[deviation.level].lower()}: {deviation.text}{planned}"
+        yield f"    {deviation.consequence}"
     yield from _notes("Found on the cluster but not set in the plan", result.found)
     yield from _notes("Better than planned", result.better)
     yield from _notes("Could not be read from the cluster", result.not_read)
@@ -121,38 +121,40 @@ def _notes(title: str, notes: Iterable[Note]) -> Iterator[str]:
         yield f"  {note.text}{f' {note.advice}' if note.advice else ''}"
 
 
-def add_options(reading: argparse.ArgumentParser, comparing: argparse.ArgumentParser) -> None:
+def add_options(
+    read_command: argparse.ArgumentParser, drift_command: argparse.ArgumentParser
+) -> None:
     """Add the arguments of the ``read`` and ``drift`` commands to their parsers."""
     script = "JSON report created by Get-ClusterReport.ps1"
-    reading.add_argument(
+    read_command.add_argument(
         "report",
         metavar="REPORT",
         help=f"{script}, a Test-Cluster report (.htm), or - to read from standard input",
     )
-    comparing.add_argument(
+    drift_command.add_argument(
         "--date",
         metavar="DATE",
         type=normalize_date,
         default=day_of(None),
         help="date to use for rule checks, as YYYY-MM-DD (default: today)",
     )
-    comparing.add_argument(
+    drift_command.add_argument(
         "report", metavar="REPORT.json", help=f"{script}, or - to read from standard input"
     )
-    reading.add_argument(
+    read_command.add_argument(
         "-o",
         "--output",
         metavar="PLAN.json",
         help="file to write the plan to (default: standard output)",
     )
-    reading.add_argument(
+    read_command.add_argument(
         "--plan",
         metavar="OLD.json",
         help="existing plan file used to fill in values that cannot be read from the cluster",
     )
-    comparing.add_argument(
+    drift_command.add_argument(
         "plan", metavar="PLAN.json", help="plan file to compare the cluster with"
     )
-    comparing.add_argument(
+    drift_command.add_argument(
         "--format", choices=("text", "json"), default="text", help="output format (default: text)"
     )

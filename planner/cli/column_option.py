@@ -77,7 +77,7 @@ def add_column_option(command: argparse.ArgumentParser) -> None:
 
 def _parse(text: str) -> AssignedColumn:
     header, _, choice = text.rpartition("=")
-    meaning, _, unit = (each.strip() for each in choice.partition(":"))
+    meaning, _, unit = (word.strip() for word in choice.partition(":"))
     key = KEYS.get(meaning.lower())
     if key is None or not header.strip():
         raise argparse.ArgumentTypeError(
@@ -92,23 +92,29 @@ def _parse(text: str) -> AssignedColumn:
 
 def check_columns(assigned: Sequence[AssignedColumn], inventory: Inventory) -> None:
     """Raise ``UnusableError`` if a --column option could not take effect."""
-    columns = [column for each in inventory.lists for column in each.columns]
+    columns = [column for vm_list in inventory.lists for column in vm_list.columns]
     if assigned and not columns:
         raise UnusableError(
             f"--column does not apply to the columns of {inventory.source} exports."
         )
-    for each in assigned:
-        keys = [e.key for e in columns if e.header.casefold() == each.header.casefold()]
+    for assignment in assigned:
+        keys = [
+            column.key
+            for column in columns
+            if column.header.casefold() == assignment.header.casefold()
+        ]
         if not keys:
             headers = ", ".join(f"“{column.header}”" for column in columns)
-            raise UnusableError(f"--column names “{each.header}”, but the headers are {headers}.")
-        if each.key not in keys and not each.key.endswith("_percent"):
             raise UnusableError(
-                f"--column could not be applied to “{each.header}”. Assign each meaning once, and "
-                "either vcpus or both processors and cores-per-processor."
+                f"--column names “{assignment.header}”, but the headers are {headers}."
+            )
+        if assignment.key not in keys and not assignment.key.endswith("_percent"):
+            raise UnusableError(
+                f"--column could not be applied to “{assignment.header}”. Assign each meaning "
+                "once, and either vcpus or both processors and cores-per-processor."
             )
 
 
 def advice_lines(inventory: Inventory) -> list[str]:
     """Return advice on the option if an ignored column could hold a size that is missing."""
-    return [ADVICE] if any(each.may_hide_sizes for each in inventory.lists) else []
+    return [ADVICE] if any(vm_list.may_hide_sizes for vm_list in inventory.lists) else []

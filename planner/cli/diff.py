@@ -18,11 +18,11 @@ def run_diff(options: argparse.Namespace) -> int:
     """Compare two plans and show the changes in values, findings and verdict."""
     policy = policy_in(options)
     before, after = (_read(file, options) for file in (options.before, options.after))
-    found = clusterwright.diff(before, after, policy=policy)
+    comparison = clusterwright.diff(before, after, policy=policy)
     if options.format == "json":
-        text = json.dumps(found.as_json(), indent=2, ensure_ascii=False)
+        text = json.dumps(comparison.as_json(), indent=2, ensure_ascii=False)
     else:
-        text = "\n".join(_lines(found))
+        text = "\n".join(_lines(comparison))
     sys.stdout.write(f"{text}\n")
     return 0
 
@@ -32,22 +32,22 @@ def _read(file: str, options: argparse.Namespace) -> Plan:
     return read_plan(file)
 
 
-def _lines(found: PlanComparison) -> Iterator[str]:
+def _lines(comparison: PlanComparison) -> Iterator[str]:
     """Yield the comparison of two plans as lines of terminal output."""
-    reports = found.finding_changes
-    before, after = (VERDICT_WORDS[each.verdict] for each in (reports.before, reports.after))
+    reports = comparison.finding_changes
+    before, after = (VERDICT_WORDS[report.verdict] for report in (reports.before, reports.after))
     yield f"Verdict: {before}" if before == after else f"Verdict: {before} → {after}"
-    if not found.lines:
+    if not comparison.lines:
         yield "No values changed."
-    for section, lines in lines_by_section(found.lines).items():
+    for section, lines in lines_by_section(comparison.lines).items():
         yield section
         for line in lines:
             is_named = line.where.casefold() in line.what.casefold()
-            where = "" if is_named else f" ({line.where})"
+            suffix = "" if is_named else f" ({line.where})"
             if line.is_item:
                 yield f"  {line.what} {'added' if line.before is None else 'removed'}: {line.where}"
             else:
-                yield f"  {line.what}{where}: {line.before} → {line.after}"
+                yield f"  {line.what}{suffix}: {line.before} → {line.after}"
     yield from _findings("New findings", reports.came)
     yield from _findings("Resolved findings", reports.went)
 
@@ -56,8 +56,8 @@ def _findings(title: str, lines: Iterable[FindingLine]) -> Iterator[str]:
     for index, line in enumerate(lines):
         if not index:
             yield title
-        where = f" ({line.where})" if line.where else ""
-        yield f"  {NOUNS[line.level][0]}: {line.title}{where} [{line.rule.id}]"
+        suffix = f" ({line.where})" if line.where else ""
+        yield f"  {NOUNS[line.level][0]}: {line.title}{suffix} [{line.rule.id}]"
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:

@@ -83,12 +83,12 @@ def _write_document(options: argparse.Namespace, make: Callable[..., bytes], kin
             "the paper size. Omit --paper, or export the plan first."
         )
     if from_server:
-        made = server.read_document(options.file, kind)
+        document = server.read_document(options.file, kind)
     else:
-        made = make(
+        document = make(
             read_plan(options.file), date=options.date, paper=options.paper or DEFAULT_PAPER
         )
-    write_output(options.output, made)
+    write_output(options.output, document)
     return OK
 
 

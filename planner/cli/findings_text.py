@@ -52,31 +52,39 @@ def read_finding(data: Mapping[str, Any]) -> Finding:
 def finding_lines(plan: Plan, findings: Sequence[Finding]) -> Iterator[str]:
     for problem in as_problems(plan, findings):
         yield from _problem_lines(problem)
-    questions = by_key((question_key(e.subject, e.missing), e) for e in findings if e.missing)
+    questions = by_key(
+        (question_key(finding.subject, finding.missing), finding)
+        for finding in findings
+        if finding.missing
+    )
     for group in questions.values():
         question = question_sentence(group[0].subject, group[0].missing or "")
-        places = subjects_label(each.subject for each in group if "/" in each.subject)
+        places = subjects_label(finding.subject for finding in group if "/" in finding.subject)
         yield f"  {_level(group)}: {question}{f' ({places})' if places else ''}"
         yield f"    {_rule_ids(group)}"
 
 
 def _problem_lines(problem: Problem) -> Iterator[str]:
     yield f"  {_level(problem.findings)}: {problem.title}."
-    is_open = not all(each.accepted for each in problem.findings)
-    for group in by_key(((e.rule.id, bool(e.accepted)), e) for e in problem.findings).values():
+    is_open = not all(finding.accepted for finding in problem.findings)
+    for group in by_key(
+        ((finding.rule.id, bool(finding.accepted)), finding) for finding in problem.findings
+    ).values():
         note = " (accepted)" if is_open and group[0].accepted else ""
-        yield from (f"    {each.message}{note}" for each in group[:MAX_MESSAGES])
-        if rest := group[MAX_MESSAGES:]:
-            places = abbreviate_names([each.place for each in rest], MAX_PLACES)
-            yield f"    {len(rest):,} more: {places}.{note}"
+        yield from (f"    {finding.message}{note}" for finding in group[:MAX_MESSAGES])
+        if omitted := group[MAX_MESSAGES:]:
+            places = abbreviate_names([finding.place for finding in omitted], MAX_PLACES)
+            yield f"    {len(omitted):,} more: {places}.{note}"
     yield f"    What to do: {problem.remedy} {_rule_ids(problem.findings)}"
 
 
 def _level(findings: Sequence[Finding]) -> str:
-    accepted = " (accepted)" if all(each.accepted for each in findings) else ""
-    policies = (text for key, text in POLICY.items() if any(e.policy == key for e in findings))
+    accepted = " (accepted)" if all(finding.accepted for finding in findings) else ""
+    policies = (
+        text for key, text in POLICY.items() if any(finding.policy == key for finding in findings)
+    )
     return f"{NOUNS[findings[0].level][0]}{accepted}{next(policies, '')}"
 
 
 def _rule_ids(findings: Sequence[Finding]) -> str:
-    return f"[{', '.join(dict.fromkeys(each.rule.id for each in findings))}]"
+    return f"[{', '.join(dict.fromkeys(finding.rule.id for finding in findings))}]"

@@ -30,20 +30,20 @@ class Located:
             return None
         if isinstance(step, int):
             return self.value[step] if step < len(self.value) else None
-        return next((each for each in self.value if each.is_named(step)), None)
+        return next((item for item in self.value if item.is_named(step)), None)
 
     def is_named(self, name: str) -> bool:
         """Return whether this value is a JSON object with the given name, ignoring case."""
         if not isinstance(self.value, dict):
             return False
-        own = next((self.value[key].value for key in NAMED_BY if key in self.value), "")
-        return isinstance(own, str) and own.casefold() == name.casefold()
+        own_name = next((self.value[key].value for key in NAMED_BY if key in self.value), "")
+        return isinstance(own_name, str) and own_name.casefold() == name.casefold()
 
 
 def locate(document: str) -> Located:
     """Parse a valid JSON document into a tree that records the line of every value."""
     breaks = [match.start() for match in re.finditer("\n", document)]
-    tokens = ((bisect(breaks, m.start()) + 1, m[0]) for m in TOKEN.finditer(document))
+    tokens = ((bisect(breaks, match.start()) + 1, match[0]) for match in TOKEN.finditer(document))
     return _value(*next(tokens), tokens)
 
 
@@ -67,10 +67,10 @@ def line_of(document: Located, steps: Iterable[str | int]) -> int:
 
     If the value does not exist, return the line of its nearest existing parent.
     """
-    found = document
+    current = document
     for step in steps:
-        inner = found.child(step)
-        if inner is None:
+        child = current.child(step)
+        if child is None:
             break
-        found = inner
-    return found.line
+        current = child
+    return current.line

@@ -17,17 +17,17 @@ TOKEN = "NETBOX_TOKEN"  # noqa: S105 - its name in the environment
 MAX_LINES, MAX_NAMES = 20, 4  # anything beyond these limits is only counted
 
 
-def add_netbox_options(adding: argparse.ArgumentParser) -> None:
-    adding.add_argument(
+def add_netbox_options(command: argparse.ArgumentParser) -> None:
+    command.add_argument(
         "file", metavar="FILE", help="plan file to export, or - to read from standard input"
     )
-    adding.add_argument(
+    command.add_argument(
         "-o",
         "--output",
         metavar="OUT.zip",
         help="write a ZIP archive of .csv files that you can import into NetBox",
     )
-    adding.add_argument(
+    command.add_argument(
         "--all",
         action="store_true",
         help=(
@@ -35,34 +35,34 @@ def add_netbox_options(adding: argparse.ArgumentParser) -> None:
             "instance holds data for multiple clients)"
         ),
     )
-    adding.add_argument(
+    command.add_argument(
         "--url",
         help=(
             "URL of the NetBox instance to update. Changes are previewed and then applied after "
             f"you confirm them. The API token is read from ${TOKEN}."
         ),
     )
-    adding.add_argument(
+    command.add_argument(
         "--apply", action="store_true", help="apply the changes without asking for confirmation"
     )
-    adding.add_argument(
+    command.add_argument(
         "--delete",
         action="store_true",
         help="also delete NetBox objects that are no longer in the plan",
     )
-    adding.add_argument(
+    command.add_argument(
         "--former-title",
         metavar="TITLE",
         help="previous title of the plan, if it has been renamed since the last export to NetBox",
     )
-    adding.add_argument(
+    command.add_argument(
         "--base-unit",
         type=int,
         choices=(1000, 1024),
         default=1000,
         help="value of RAM_BASE_UNIT and DISK_BASE_UNIT in your NetBox instance (default: 1000)",
     )
-    adding.add_argument(
+    command.add_argument(
         "--date",
         metavar="YYYY-MM-DD",
         help="has no effect on NetBox exports",
@@ -76,8 +76,10 @@ def run_netbox(options: argparse.Namespace) -> int:
     if options.output:
         from planner.documents.netbox.files import netbox_zip  # keeps startup fast
 
-        made = netbox_zip(read_plan(options.file), every=options.all, base_unit=options.base_unit)
-        write_output(options.output, made)
+        archive = netbox_zip(
+            read_plan(options.file), every=options.all, base_unit=options.base_unit
+        )
+        write_output(options.output, archive)
     return _write_to_netbox(options) if options.url else 0
 
 
@@ -124,9 +126,9 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
         writing = write()
         result = writing.run()
         if deletes:
-            kept = remove(netbox, writing.tag, result.obsolete)
+            undeleted = remove(netbox, writing.tag, result.obsolete)
             result = write().run() if result.refused else result
-            result.refused += [f"not deleted: {each}" for each in kept]
+            result.refused += [f"not deleted: {reason}" for reason in undeleted]
     except NetBoxError as error:
         raise UnusableError(str(error)) from None
     _print(["Changes applied.", *_section("Not applied", result.refused)])
@@ -156,7 +158,8 @@ def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
     from planner.documents.netbox.objects import format_object_count
 
     new = [
-        f"{format_object_count(kind, len(e))}: {_names(e)}" for kind, e in result.created.items()
+        f"{format_object_count(kind, len(names))}: {_names(names)}"
+        for kind, names in result.created.items()
     ]
     yield from _section("To be created", new)
     yield from _section("To be updated", map(_change, result.changed))
@@ -169,7 +172,7 @@ def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
     obsolete = {
         kind: [row["display"] for row in rows] for kind, rows in result.obsolete.items() if rows
     }
-    what = (
+    outcome = (
         "will be deleted unless another plan uses them"
         if deletes
         else "kept unless you specify --delete"
@@ -178,7 +181,7 @@ def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
         f"{format_object_count(kind, len(names))}: {_names(names)}"
         for kind, names in obsolete.items()
     ]
-    yield from _section(f"Objects no longer in the plan ({what})", old)
+    yield from _section(f"Objects no longer in the plan ({outcome})", old)
     yield f"Unchanged: {result.unchanged}"
     if result.shared:
         yield f"Objects from other plans that will be shared with this plan: {result.shared}"

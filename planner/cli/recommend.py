@@ -53,24 +53,30 @@ def _recommendation(options: argparse.Namespace) -> tuple[dict[str, Any], Plan]:
             raise UnusableError(SERVER_POLICY)
         result = server.read_recommendation(options.file, options.change or ())
         return result, plan_json.loads(json.dumps(result.pop("plan")))
-    found = clusterwright.recommend(read_plan(options.file), policy=policy_in(options))
-    found = found.select(options.change) if options.change else found
-    return found.as_json(), found.plan
+    recommendation = clusterwright.recommend(read_plan(options.file), policy=policy_in(options))
+    recommendation = recommendation.select(options.change) if options.change else recommendation
+    return recommendation.as_json(), recommendation.plan
 
 
 def _lines(result: Mapping[str, Any]) -> Iterator[str]:
-    yield from (f"{each}\n" for each in result["notes"])
+    yield from (f"{note}\n" for note in result["notes"])
     yield "Recommended changes:" if result["changes"] else "No changes are recommended."
     for number, change in enumerate(result["changes"], 1):
         yield f"\n{number}. {change['title']} [{change['key']}]"
         yield f"   Problem: {change['reason']}."
         yield f"   Finding: {change['evidence']}"
-        yield from (f"   Buy: {each['quantity']} x {each['item']}" for each in change["purchases"])
-        yield from (f"   - {each}" for each in change["actions"])
+        yield from (
+            f"   Buy: {purchase['quantity']} x {purchase['item']}"
+            for purchase in change["purchases"]
+        )
+        yield from (f"   - {action}" for action in change["actions"])
     yield ""
     if result["remaining"]:
         yield "Remaining problems:"
-        yield from (f"  {e['level']}: {e['title']}. {e['remedy']}" for e in result["remaining"])
+        yield from (
+            f"  {problem['level']}: {problem['title']}. {problem['remedy']}"
+            for problem in result["remaining"]
+        )
     else:
         subject = "With these changes, the" if result["changes"] else "The"
         yield f"{subject} rules find no blocker, unsupported finding or risk that needs attention."

@@ -26,7 +26,9 @@ def run_rules(options: argparse.Namespace) -> int:
     lines = [f"Rule pack {pack_version()}, {len(RULES)} rules"]
     for rule_id in sorted(RULES):
         rule = RULES[rule_id]
-        spans = ", ".join(f"{version_name(v)}: {level}" for v, level in rule.levels.items())
+        spans = ", ".join(
+            f"{version_name(version)}: {level}" for version, level in rule.levels.items()
+        )
         levels = str(rule.worst) if len(set(rule.levels.values())) == 1 else spans
         lines.append(f"{rule.id}: {rule.title} ({levels})")
     print_lines(lines)

@@ -41,13 +41,13 @@ class CheckedFile:
 def sarif_log(files: Iterable[CheckedFile]) -> dict[str, Any]:
     """Return a SARIF log with a single run that contains the results for all files."""
     results = [*chain.from_iterable(map(_results, files))]
-    ids = sorted({each["ruleId"] for each in results})
-    for each in results:
-        each["ruleIndex"] = ids.index(each["ruleId"])
+    ids = sorted({result["ruleId"] for result in results})
+    for result in results:
+        result["ruleIndex"] = ids.index(result["ruleId"])
     driver = {
         "name": "Clusterwright",
         "semanticVersion": __version__,
-        "rules": [_rule(each) for each in ids],
+        "rules": [_rule(rule_id) for rule_id in ids],
     }
     run = {"tool": {"driver": driver}, "columnKind": "unicodeCodePoints", "results": results}
     return {"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}
@@ -59,7 +59,7 @@ def _rule(rule_id: str) -> dict[str, Any]:
         title = "Invalid plan file" if rule_id == INVALID else rule_id
         return {"id": rule_id, "shortDescription": {"text": title}}
     source = f"\n\nSource: [{rule.source.title}]({rule.source.url})" if rule.source.url else ""
-    described = {
+    descriptor = {
         "id": rule_id,
         "shortDescription": {"text": rule.title},
         "fullDescription": {"text": rule.why},
@@ -70,7 +70,7 @@ def _rule(rule_id: str) -> dict[str, Any]:
         "defaultConfiguration": {"level": LEVELS[rule.worst]},
         "properties": {"tags": [rule_id.partition(".")[0]]},
     }
-    return described | ({"helpUri": rule.source.url} if rule.source.url else {})
+    return descriptor | ({"helpUri": rule.source.url} if rule.source.url else {})
 
 
 def _results(checked: CheckedFile) -> Iterator[dict[str, Any]]:
@@ -118,10 +118,10 @@ def _location(file: str, line: int) -> dict[str, Any]:
     relative to the repository.
     """
     address = Path(file).absolute().as_uri()
-    here = f"{Path.cwd().as_uri()}/"
+    working_directory = f"{Path.cwd().as_uri()}/"
     return {
         "physicalLocation": {
-            "artifactLocation": {"uri": address.removeprefix(here)},
+            "artifactLocation": {"uri": address.removeprefix(working_directory)},
             "region": {"startLine": line},
         }
     }

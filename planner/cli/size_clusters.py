@@ -32,38 +32,38 @@ def clusters_apart(sizing: ExportSizing, by: SplitBy) -> tuple[ClusterOfGroup, .
     clusters = []
     for name, vms in groups.items():
         inventory = replace(sizing.inventory, machines=tuple(vms))
-        own = replace(sizing, inventory=inventory, policy=policy, basis="allocated")
-        if number := own.counted.work.vms:
-            best = next(iter(own.comparison.choices), None)
+        group_sizing = replace(sizing, inventory=inventory, policy=policy, basis="allocated")
+        if number := group_sizing.counted.work.vms:
+            best = next(iter(group_sizing.comparison.choices), None)
             clusters.append(ClusterOfGroup(name, number, best))
-    return tuple(sorted(clusters, key=lambda each: -each.vms))
+    return tuple(sorted(clusters, key=lambda cluster: -cluster.vms))
 
 
-def clusters_text(apart: Sequence[ClusterOfGroup]) -> Iterator[str]:
+def clusters_text(clusters: Sequence[ClusterOfGroup]) -> Iterator[str]:
     """Yield the sizing of the separate clusters as lines of terminal output."""
-    yield from ("", pluralize(len(apart), "separate cluster"))
-    for each in apart:
-        found = each.choice
-        what = (
-            f"{found.nodes} x {found.server.name}: {found.total:,}"
-            if found
+    yield from ("", pluralize(len(clusters), "separate cluster"))
+    for cluster in clusters:
+        choice = cluster.choice
+        servers = (
+            f"{choice.nodes} x {choice.server.name}: {choice.total:,}"
+            if choice
             else "no suitable server"
         )
-        yield f"  {each.name}, {pluralize(each.vms, 'VM')}: {what}"
-    choices = [each.choice for each in apart if each.choice]
-    if len(choices) == len(apart):
-        nodes, total = sum(e.nodes for e in choices), sum(e.total for e in choices)
+        yield f"  {cluster.name}, {pluralize(cluster.vms, 'VM')}: {servers}"
+    choices = [cluster.choice for cluster in clusters if cluster.choice]
+    if len(choices) == len(clusters):
+        nodes, total = sum(pick.nodes for pick in choices), sum(pick.total for pick in choices)
         yield f"  Total: {pluralize(nodes, 'node')} at a cost of {total:,}"
 
 
-def clusters_json(apart: Sequence[ClusterOfGroup]) -> list[dict[str, Any]]:
+def clusters_json(clusters: Sequence[ClusterOfGroup]) -> list[dict[str, Any]]:
     return [
         {
-            "name": each.name,
-            "vms": each.vms,
-            "server": each.choice.server.name if each.choice else None,
-            "nodes": each.choice.nodes if each.choice else None,
-            "total": each.choice.total if each.choice else None,
+            "name": cluster.name,
+            "vms": cluster.vms,
+            "server": cluster.choice.server.name if cluster.choice else None,
+            "nodes": cluster.choice.nodes if cluster.choice else None,
+            "total": cluster.choice.total if cluster.choice else None,
         }
-        for each in apart
+        for cluster in clusters
     ]

@@ -37,7 +37,9 @@ def changed_value(line: ChangeLine) -> ChangedValue:
         before, after = NOTHING, f"{ADDED}: {_name_prefix(line)}{after}"
     elif after is None:
         before, after = f"{_name_prefix(line)}{before}", REMOVED
-    return ChangedValue(line.what, before, after, tuple(each or WHOLE_PLAN for each in line.places))
+    return ChangedValue(
+        line.what, before, after, tuple(place or WHOLE_PLAN for place in line.places)
+    )
 
 
 def _name_prefix(line: ChangeLine) -> str:

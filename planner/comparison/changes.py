@@ -64,11 +64,19 @@ def changes(before: Plan, after: Plan) -> Iterator[Change]:
     for place, kind in LISTS:
         pairs = renamed_items(part_at(before, place), part_at(after, place), ("name",))
         if pairs:
-            before = apply_renames(before, place, kind, {was.name: now.name for was, now in pairs})
+            before = apply_renames(
+                before, place, kind, {old_item.name: new_item.name for old_item, new_item in pairs}
+            )
             renames[place] = pairs
     for place, pairs in renames.items():
-        for was, now in pairs:
-            yield Change(ChangeLocation(place, (was,)), type(now), "name", was.name, now.name)
+        for old_item, new_item in pairs:
+            yield Change(
+                ChangeLocation(place, (old_item,)),
+                type(new_item),
+                "name",
+                old_item.name,
+                new_item.name,
+            )
     yield from _compare_objects(before, after, ChangeLocation())
 
 
@@ -93,12 +101,12 @@ def _subject(location: ChangeLocation, name: str) -> str:
     steps: list[str] = []
     kind: type = Plan
     for key in location.keys:
-        inner = part_of(kind, key)
-        if inner is None:
+        nested = part_of(kind, key)
+        if nested is None:
             raise LookupError(f"{kind.__name__} has no parts called {key}")
-        kind = inner[0]
+        kind = nested[0]
         steps.append(key)
-        if inner[1]:
+        if nested[1]:
             holder = next(items, None)
             steps.append(name if holder is None else holder.name)
     return path(*steps)
@@ -116,10 +124,12 @@ def renamed_items(
     old, new = without_common_ends(old, new)
     if not old or not new:
         return []
-    gone = _group_by_predecessor(old, keys, {_key(each, keys) for each in new})
-    come = _group_by_predecessor(new, keys, {_key(each, keys) for each in old})
+    removed = _group_by_predecessor(old, keys, {_key(item, keys) for item in new})
+    added = _group_by_predecessor(new, keys, {_key(item, keys) for item in old})
     return [
-        pair for before, items in gone.items() for pair in _pairs(items, come.get(before, []), keys)
+        pair
+        for predecessor, items in removed.items()
+        for pair in _pairs(items, added.get(predecessor, []), keys)
     ]
 
 
@@ -131,26 +141,34 @@ def _group_by_predecessor(
     ``keys`` names the fields that identify an item, and ``others`` holds the identifiers in the
     other list. Items without such a predecessor are grouped under None.
     """
-    neighbours: dict[Key | None, list[Any]] = {}
-    last = None
+    groups: dict[Key | None, list[Any]] = {}
+    predecessor = None
     for item in items:
         key = _key(item, keys)
         if key in others:
-            last = key
+            predecessor = key
         else:
-            neighbours.setdefault(last, []).append(item)
-    return neighbours
+            groups.setdefault(predecessor, []).append(item)
+    return groups
 
 
-def _pairs(gone: list[Any], come: list[Any], keys: tuple[str, ...]) -> Iterator[tuple[Any, Any]]:
-    if len(gone) == len(come):
-        pairs = zip(gone, come, strict=True)
-        yield from ((was, now) for was, now in pairs if _is_similar(was, now, keys))
+def _pairs(
+    removed: list[Any], added: list[Any], keys: tuple[str, ...]
+) -> Iterator[tuple[Any, Any]]:
+    if len(removed) == len(added):
+        pairs = zip(removed, added, strict=True)
+        yield from (
+            (old_item, new_item)
+            for old_item, new_item in pairs
+            if _is_similar(old_item, new_item, keys)
+        )
         return
-    same = by_key((_values_except(now, keys), now) for now in reversed(come))
-    for was in gone:
-        if twins := same.get(_values_except(was, keys)):
-            yield was, twins.pop()
+    added_by_values = by_key(
+        (_values_except(new_item, keys), new_item) for new_item in reversed(added)
+    )
+    for old_item in removed:
+        if twins := added_by_values.get(_values_except(old_item, keys)):
+            yield old_item, twins.pop()
 
 
 def _values_except(item: Any, keys: tuple[str, ...]) -> tuple[Any, ...]:
@@ -171,32 +189,32 @@ def without_common_ends(
 def _common_prefix_length(old: Iterable[Any], new: Iterable[Any]) -> int:
     """Return the number of leading items that are equal in both sequences."""
     count = 0
-    for was, now in zip(old, new, strict=False):
-        if was is not now and was != now:
+    for old_item, new_item in zip(old, new, strict=False):
+        if old_item is not new_item and old_item != new_item:
             break
         count += 1
     return count
 
 
-def _is_similar(one: Any, other: Any, keys: tuple[str, ...]) -> bool:
+def _is_similar(first: Any, second: Any, keys: tuple[str, ...]) -> bool:
     """Return whether two items agree in at least half of their values.
 
     The fields in ``keys`` and fields that are empty in both items are ignored.
     """
-    same = different = 0
-    for name in field_annotations(type(one)):
-        mine, theirs = getattr(one, name), getattr(other, name)
-        if name in keys or (mine in (None, ()) and theirs in (None, ())):
+    equal = different = 0
+    for name in field_annotations(type(first)):
+        first_value, second_value = getattr(first, name), getattr(second, name)
+        if name in keys or (first_value in (None, ()) and second_value in (None, ())):
             continue
-        if mine == theirs:
-            same += 1
+        if first_value == second_value:
+            equal += 1
         else:
             different += 1
-    return same >= different
+    return equal >= different
 
 
 def _key(item: Any, keys: tuple[str, ...]) -> Key:
-    return tuple(getattr(item, each).casefold() for each in keys)
+    return tuple(getattr(item, key).casefold() for key in keys)
 
 
 def _compare_objects(before: Any, after: Any, location: ChangeLocation) -> Iterator[Change]:
@@ -205,10 +223,10 @@ def _compare_objects(before: Any, after: Any, location: ChangeLocation) -> Itera
         old, new = getattr(before, name), getattr(after, name)
         if old is new or old == new:
             continue
-        inner = part_of(kind, name)
-        if inner is not None and inner[1]:
-            yield from _compare_lists(name, inner[0], old, new, location.under(name))
-        elif inner is not None and old is not None and new is not None:
+        nested = part_of(kind, name)
+        if nested is not None and nested[1]:
+            yield from _compare_lists(name, nested[0], old, new, location.under(name))
+        elif nested is not None and old is not None and new is not None:
             yield from _compare_objects(old, new, location.under(name))
         else:
             yield Change(location, kind, name, old, new)
@@ -219,19 +237,19 @@ def _compare_lists(
 ) -> Iterator[Change]:
     keys = KEYS.get(name, ("name",))
     old, new = without_common_ends(old, new)
-    before = {_key(each, keys): each for each in old}
-    after = {_key(each, keys): each for each in new}
+    before = {_key(item, keys): item for item in old}
+    after = {_key(item, keys): item for item in new}
     renamed = renamed_items(old, new, keys)
-    twins = {id(now): was for was, now in renamed}
+    twins = {id(new_item): old_item for old_item, new_item in renamed}
     for key, item in after.items():
-        was = before.get(key) or twins.get(id(item))
-        if was is None:
+        old_item = before.get(key) or twins.get(id(item))
+        if old_item is None:
             yield Change(location.item(item), kind, "", None, item)
-        elif was is not item:
-            yield from _compare_objects(was, item, location.item(item))
-    gone = {id(was) for was, _ in renamed}
+        elif old_item is not item:
+            yield from _compare_objects(old_item, item, location.item(item))
+    renamed_ids = {id(old_item) for old_item, _ in renamed}
     for key, item in before.items():
-        if key not in after and id(item) not in gone:
+        if key not in after and id(item) not in renamed_ids:
             yield Change(location.item(item), kind, "", item, None)
     if [key for key in before if key in after] != [key for key in after if key in before]:
         yield Change(location, kind, ORDER, old, new)

@@ -40,8 +40,8 @@ def apply_patch(
         if value is None:
             changed.pop(key, None)
         else:
-            inside = f"{place}.{key}".lstrip(".")
-            changed[key] = apply_patch(changed.get(key), value, inside, renamed)
+            inner_place = f"{place}.{key}".lstrip(".")
+            changed[key] = apply_patch(changed.get(key), value, inner_place, renamed)
     return changed
 
 
@@ -49,25 +49,25 @@ def _patch_list(
     members: list[Any], patch: dict[str, Any], place: str, renamed: Mapping[str, str]
 ) -> list[Any]:
     key = _key(place)
-    if key is None or not all(isinstance(each, dict) for each in members):
+    if key is None or not all(isinstance(member, dict) for member in members):
         raise PatchError(place, "contains items that have no name. Send the entire list instead.")
     changed = list(members)
     for name, value in patch.items():
-        there = [index for index, each in enumerate(changed) if _has_name(each, key, name)]
-        inside = f"{place}.{name}"
-        if len(there) > 1:
-            raise PatchError(inside, "appears more than once. Send the entire list instead.")
-        if there and value is None:
-            del changed[there[0]]
-        elif there:
-            changed[there[0]] = apply_patch(changed[there[0]], value, inside)
+        indexes = [index for index, member in enumerate(changed) if _has_name(member, key, name)]
+        inner_place = f"{place}.{name}"
+        if len(indexes) > 1:
+            raise PatchError(inner_place, "appears more than once. Send the entire list instead.")
+        if indexes and value is None:
+            del changed[indexes[0]]
+        elif indexes:
+            changed[indexes[0]] = apply_patch(changed[indexes[0]], value, inner_place)
         elif isinstance(value, dict) and _has_name(value, key, name):
-            changed.append(apply_patch({}, value, inside))
-        elif current := renamed.get(inside.casefold()):
+            changed.append(apply_patch({}, value, inner_place))
+        elif current := renamed.get(inner_place.casefold()):
             changed = _patch_list(changed, {current: value}, place, {})
         else:
             raise PatchError(
-                inside, f'does not exist. To add the item, include its "{key}" property.'
+                inner_place, f'does not exist. To add the item, include its "{key}" property.'
             )
     return changed
 
@@ -92,11 +92,11 @@ def patch_between(before: dict[str, Any], after: dict[str, Any], place: str = ""
         old = before.get(key)
         if old == new:
             continue
-        inside = f"{place}.{key}".lstrip(".")
+        inner_place = f"{place}.{key}".lstrip(".")
         if isinstance(old, dict) and isinstance(new, dict):
-            patch[key] = patch_between(old, new, inside)
+            patch[key] = patch_between(old, new, inner_place)
         elif isinstance(old, list) and isinstance(new, list):
-            patch[key] = _patch_between_lists(old, new, inside)
+            patch[key] = _patch_between_lists(old, new, inner_place)
         else:
             patch[key] = new
     return patch
@@ -109,18 +109,22 @@ def _patch_between_lists(old: list[Any], new: list[Any], place: str) -> Any:
     were reordered, the patch is the whole new list.
     """
     key = _key(place)
-    was, now = _by_name(old, key), _by_name(new, key)
-    if not was or not now:
+    old_members, new_members = _by_name(old, key), _by_name(new, key)
+    if not old_members or not new_members:
         return new
-    kept = [name for name in was if name in now]
-    if list(now)[: len(kept)] != kept:  # the members were reordered
+    common_names = [name for name in old_members if name in new_members]
+    if list(new_members)[: len(common_names)] != common_names:  # the members were reordered
         return new
-    patch: dict[str, Any] = {was[name][key]: None for name in was if name not in now}
-    for name, member in now.items():
-        if name not in was:
+    patch: dict[str, Any] = {
+        old_members[name][key]: None for name in old_members if name not in new_members
+    }
+    for name, member in new_members.items():
+        if name not in old_members:
             patch[member[key]] = member
-        elif was[name] != member:
-            patch[was[name][key]] = patch_between(was[name], member, f"{place}.{name}")
+        elif old_members[name] != member:
+            patch[old_members[name][key]] = patch_between(
+                old_members[name], member, f"{place}.{name}"
+            )
     return patch
 
 
@@ -129,7 +133,7 @@ def _by_name(members: list[Any], key: str | None) -> dict[str, Any]:
 
     Return {} if that value is missing from any object or is not unique.
     """
-    if not all(isinstance(each, dict) and each.get(key or "") for each in members):
+    if not all(isinstance(member, dict) and member.get(key or "") for member in members):
         return {}
-    named = {str(each[key or ""]).casefold(): each for each in members}
-    return named if len(named) == len(members) else {}
+    by_name = {str(member[key or ""]).casefold(): member for member in members}
+    return by_name if len(by_name) == len(members) else {}

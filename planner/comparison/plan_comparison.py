@@ -25,14 +25,14 @@ class PlanComparison:
 
     def as_json(self) -> dict[str, Any]:
         """Return the comparison as JSON-serializable data for the command line and the API."""
-        found = self.finding_changes
+        findings = self.finding_changes
         return {
             "summary": self.summary,
             "changes": [asdict(changed_value(line)) for line in self.lines],
-            "verdict_before": found.before.verdict,
-            "verdict_after": found.after.verdict,
-            "new_findings": [_finding(each) for each in found.came],
-            "resolved_findings": [_finding(each) for each in found.went],
+            "verdict_before": findings.before.verdict,
+            "verdict_after": findings.after.verdict,
+            "new_findings": [_finding(line) for line in findings.came],
+            "resolved_findings": [_finding(line) for line in findings.went],
         }
 
 

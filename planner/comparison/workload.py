@@ -10,22 +10,22 @@ from planner.schema import Vm
 def describe_workload(before: Plan, after: Plan) -> Iterator[str]:
     """Yield a phrase for each change of the workload, whatever it changed in the design."""
     yield from describe_vms(before.vms, after.vms)
-    was, now = (each.capacity.growth_percent_per_year for each in (before, after))
-    if was != now and None not in (was, now):
-        yield describe_growth(was, now)
+    old_rate, new_rate = (plan.capacity.growth_percent_per_year for plan in (before, after))
+    if old_rate != new_rate and None not in (old_rate, new_rate):
+        yield describe_growth(old_rate, new_rate)
 
 
 def describe_vms(before: Sequence[Vm], after: Sequence[Vm]) -> Iterator[str]:
     """Yield how the number of VMs changed, and which VMs were resized."""
-    if more := sum(vm.count for vm in after) - sum(vm.count for vm in before):
-        yield pluralize(abs(more), f"{'more' if more > 0 else 'fewer'} VM")
+    if difference := sum(vm.count for vm in after) - sum(vm.count for vm in before):
+        yield pluralize(abs(difference), f"{'more' if difference > 0 else 'fewer'} VM")
     sizes = {vm.name: _size(vm) for vm in before}
     if resized := [vm.name for vm in after if sizes.get(vm.name, _size(vm)) != _size(vm)]:
         yield f"new sizes for {join_names(resized)}"
 
 
-def describe_growth(was: float | None, now: float | None) -> str:
-    return f"{percent(now)} growth per year instead of {percent(was)}"
+def describe_growth(old_rate: float | None, new_rate: float | None) -> str:
+    return f"{percent(new_rate)} growth per year instead of {percent(old_rate)}"
 
 
 def _size(vm: Vm) -> tuple[object, ...]:

@@ -121,14 +121,14 @@ class AmountReader:
         if self.unit not in SMALLER or reader.said:
             return reader
         parts = chain.from_iterable(map(_parts, cells)) if several else map(str.strip, cells)
-        amounts = [each for each in map(_AMOUNT.fullmatch, parts) if each and not each[2]]
-        single = [each for each in amounts if not (several and TWO_VALUES.fullmatch(each[1]))]
-        readings = [possible_values(each[1], decimal) for each in single or amounts]
-        sizes = [each[0] for each in readings if each and each[0]]
+        amounts = [match for match in map(_AMOUNT.fullmatch, parts) if match and not match[2]]
+        single = [amount for amount in amounts if not (several and TWO_VALUES.fullmatch(amount[1]))]
+        readings = [possible_values(amount[1], decimal) for amount in single or amounts]
+        sizes = [reading[0] for reading in readings if reading and reading[0]]
         if sizes:
             for unit in (self.unit, *SMALLER[self.unit]):
-                times = conversion_factor(unit, self.unit) or 1
-                smallest, largest = min(sizes) * times, max(sizes) * times
+                factor = conversion_factor(unit, self.unit) or 1
+                smallest, largest = min(sizes) * factor, max(sizes) * factor
                 if (
                     min(1, self.usual[0]) <= smallest <= self.usual[1] / 4
                     and largest <= self.usual[1]
@@ -158,8 +158,8 @@ class AmountReader:
         factors = set()
         for amount in _parts(text.translate(_FULL_WIDTH)):
             readings.append(self._readings(amount, several=True))
-            named = re.search(rf"[0-9]\s*({_UNIT})", amount)
-            factors.add(conversion_factor(named[1], self.unit) if named else None)
+            unit_match = re.search(rf"[0-9]\s*({_UNIT})", amount)
+            factors.add(conversion_factor(unit_match[1], self.unit) if unit_match else None)
         if None in factors and not self.said and factors - {None, 1}:
             raise ValueError("includes a unit for only some values. Add a unit to each value")
         return self._resolve_readings(readings)
@@ -181,15 +181,17 @@ class AmountReader:
         """
         max_readings = max(map(len, parts), default=1)
         if max_readings == 1:
-            return _flatten(next(iter(each)) for each in parts)
-        texts = [list(each.values()) for each in parts]
+            return _flatten(next(iter(readings)) for readings in parts)
+        texts = [list(readings.values()) for readings in parts]
         alternatives = [
-            "; ".join(each[min(index, len(each) - 1)] for each in texts)
+            "; ".join(spellings[min(index, len(spellings) - 1)] for spellings in texts)
             for index in range(max_readings)
         ]
-        usual = [[values for values in each if self._is_usual(values)] for each in parts]
-        sure = all(len(each) == 1 for each in usual)
-        raise AmbiguousError(alternatives, _flatten(each[0] for each in usual) if sure else None)
+        usual = [[values for values in readings if self._is_usual(values)] for readings in parts]
+        sure = all(len(candidates) == 1 for candidates in usual)
+        raise AmbiguousError(
+            alternatives, _flatten(candidates[0] for candidates in usual) if sure else None
+        )
 
     def _readings(self, text: str, *, several: bool) -> Readings:
         """Map each possible interpretation of an amount to an unambiguous way of writing it.
@@ -201,29 +203,31 @@ class AmountReader:
         if match is None:
             raise ValueError(no_amount)
         unit = match[2] or self.said or self.unit
-        times = self._vendor_factor(unit) or conversion_factor(unit, self.unit)
-        if times is None:
+        factor = self._vendor_factor(unit) or conversion_factor(unit, self.unit)
+        if factor is None:
             raise ValueError(f"must be in {self.unit}, not {unit}" if self.unit else no_amount)
         figures = match[1]
         single: list[Values] = [(value,) for value in possible_values(figures, self.decimal)]
         if len(single) > 1:
-            possible = single[:1] if times < 1 else single  # small units have no decimals
-            single = [each for each in possible if self._is_possible(each[0] * times)] or possible
+            possible = single[:1] if factor < 1 else single  # small units have no decimals
+            single = [
+                values for values in possible if self._is_possible(values[0] * factor)
+            ] or possible
         lists = self._lists(figures) if several else []
         if single:
-            lists = [each for each in lists if self._is_usual(_times(each, times))]
+            lists = [values for values in lists if self._is_usual(_times(values, factor))]
         if lists and "," in figures and self.decimal == "." and not _THOUSANDS.fullmatch(figures):
             single = []  # 60,80 where the decimal separator is a point
         if not (single or lists):
             raise ValueError(no_amount)
-        if not lists and single[0][0] * times > self.maximum:
+        if not lists and single[0][0] * factor > self.maximum:
             raise ValueError(f"must not exceed {self.maximum:,.0f} {self.unit}".rstrip())
-        if not lists and self.integer and not self._is_possible(single[0][0] * times):
+        if not lists and self.integer and not self._is_possible(single[0][0] * factor):
             raise ValueError(NOT_WHOLE)
         unit = f" {match[2]}" if match[2] else ""
         return {
-            _times(each, times): "; ".join(unambiguous_text(value) + unit for value in each)
-            for each in (*single, *lists)
+            _times(values, factor): "; ".join(unambiguous_text(value) + unit for value in values)
+            for values in (*single, *lists)
         }
 
     def _lists(self, figures: str) -> list[Values]:
@@ -277,8 +281,8 @@ def possible_values(figures: str, decimal: str = "") -> Values:
     match = _GROUPS.fullmatch(figures) or _LAKHS.fullmatch(figures)
     match = match or _THOUSANDS.fullmatch(figures)
     if match:
-        integer_part, rest = re.sub(r"[^0-9]", "", match[1]), match.groups()[-1] or ".0"
-        values = [float(f"{integer_part}.{rest[1:]}")]
+        integer_part, fraction = re.sub(r"[^0-9]", "", match[1]), match.groups()[-1] or ".0"
+        values = [float(f"{integer_part}.{fraction[1:]}")]
         if _MISTAKABLE.fullmatch(figures):
             values.append(float(figures.replace(",", ".")))
             sign = match["sign"]
@@ -297,10 +301,10 @@ def decimal_separator(texts: Iterable[str], *, several: bool = False) -> str:
     Values are inconclusive if they are all ambiguous or contradict each other. If cells can hold
     ``several`` values, ``60,80`` is not evidence of a decimal comma.
     """
-    figures = (each[0] for text in texts for each in _WITH_SIGN.finditer(text))
-    signs = {_sign_in(each) for each in figures if not (several and TWO_VALUES.fullmatch(each))} - {
-        ""
-    }
+    figures = (match[0] for text in texts for match in _WITH_SIGN.finditer(text))
+    signs = {
+        _sign_in(figure) for figure in figures if not (several and TWO_VALUES.fullmatch(figure))
+    } - {""}
     return signs.pop() if len(signs) == 1 else ""
 
 

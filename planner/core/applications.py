@@ -137,8 +137,8 @@ def _detect_applications(raw_text: str, patterns: Mapping[str, str]) -> tuple[st
     text = _normalize(raw_text)
     if not any(hint in text for hint in _HINTS):
         return ()
-    found = [key for key, pattern in patterns.items() if re.search(pattern, text)]
-    return tuple(key for key in found if key != "sql_server" or "sql_cluster" not in found)
+    keys = [key for key, pattern in patterns.items() if re.search(pattern, text)]
+    return tuple(key for key in keys if key != "sql_server" or "sql_cluster" not in keys)
 
 
 @once_per_plan
@@ -147,24 +147,24 @@ def vms_by_application(plan: Plan) -> dict[str, list[Vm]]:
 
     Applications without VMs are left out.
     """
-    guests = {
+    keys_by_guest_os = {
         guest_os: _detect_applications(guest_os, _IN_GUEST_OS)
         for guest_os in {vm.guest_os for vm in plan.vms}
         if guest_os
     }
     names = "\n".join([vm.name for vm in plan.vms]).casefold()
-    by_name = any(hint in names for hint in _HINTS)
-    found: dict[str, list[Vm]] = {}
+    names_have_hints = any(hint in names for hint in _HINTS)
+    vms_by_key: dict[str, list[Vm]] = {}
     for vm in plan.vms:
         keys = (
             *vm.roles,
-            *guests.get(vm.guest_os or "", ()),
-            *(_detect_applications(vm.name, _IN_NAME) if by_name else ()),
+            *keys_by_guest_os.get(vm.guest_os or "", ()),
+            *(_detect_applications(vm.name, _IN_NAME) if names_have_hints else ()),
         )
         for key in dict.fromkeys(keys):
             if key in APPLICATIONS:
-                found.setdefault(key, []).append(vm)
-    return {key: found[key] for key in APPLICATIONS if key in found}
+                vms_by_key.setdefault(key, []).append(vm)
+    return {key: vms_by_key[key] for key in APPLICATIONS if key in vms_by_key}
 
 
 def applications(plan: Plan) -> Iterator[tuple[Application, list[Vm]]]:
@@ -179,8 +179,8 @@ def applications_of(plan: Plan, vm: Vm) -> tuple[Application, ...]:
 
 @once_per_plan
 def _by_vm(plan: Plan) -> dict[str, tuple[Application, ...]]:
-    found: dict[str, tuple[Application, ...]] = {}
+    applications_by_vm: dict[str, tuple[Application, ...]] = {}
     for application, vms in applications(plan):
         for vm in vms:
-            found[vm.name] = (*found.get(vm.name, ()), application)
-    return found
+            applications_by_vm[vm.name] = (*applications_by_vm.get(vm.name, ()), application)
+    return applications_by_vm

@@ -32,10 +32,10 @@ def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
 
     @wraps(function)
     def answer(plan: Plan) -> R:
-        kept = vars(plan)
-        if key not in kept:
-            kept[key] = function(plan)
-        return cast("R", kept[key])
+        attributes = vars(plan)
+        if key not in attributes:
+            attributes[key] = function(plan)
+        return cast("R", attributes[key])
 
     return answer
 

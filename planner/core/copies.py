@@ -23,12 +23,12 @@ def _without_unique(item: Any) -> Any:
     """Return a copy of an item with its unique fields cleared, including in its nested lists."""
     unique = fields_with(type(item), "unique")
     changes = {}
-    for each in fields(item):
-        inner = part_of(type(item), each.name)
-        if each.name in unique and each.default is not MISSING:
-            changes[each.name] = each.default
-        elif inner and inner[1]:
-            changes[each.name] = tuple(map(_without_unique, getattr(item, each.name)))
+    for field in fields(item):
+        nested = part_of(type(item), field.name)
+        if field.name in unique and field.default is not MISSING:
+            changes[field.name] = field.default
+        elif nested and nested[1]:
+            changes[field.name] = tuple(map(_without_unique, getattr(item, field.name)))
     return replace(item, **changes)
 
 

@@ -42,7 +42,7 @@ def default_witness_path(file_server: str, cluster: str) -> str:
 
 def default_vm_path(plan: Plan) -> str | None:
     """Return a folder on the first volume for VMs, or None if the plan has no such volume."""
-    volume = next((each for each in plan.storage.volumes if each.purpose == "csv"), None)
+    volume = next((volume for volume in plan.storage.volumes if volume.purpose == "csv"), None)
     if volume is None:
         return None
     if plan.storage.type == "smb":
@@ -84,9 +84,9 @@ def _by_formula(formula: Callable[[Plan, Any], Any]) -> Follow:
     """
 
     def follow(edit: PlanEdit, pair: ValuePair) -> Any:
-        now = formula(edit.after, pair.owner)
-        is_same = now is None or now == formula(edit.before, pair.old_owner)
-        return pair.old_value if is_same else now
+        new_value = formula(edit.after, pair.owner)
+        is_same = new_value is None or new_value == formula(edit.before, pair.old_owner)
+        return pair.old_value if is_same else new_value
 
     return follow
 
@@ -127,8 +127,12 @@ def _follow_witness_path(edit: PlanEdit, pair: ValuePair) -> Any:
 def _follow_vm_vlan(edit: PlanEdit, pair: ValuePair) -> Any:
     """Return the new VLAN of the VM network that a virtual NIC was on."""
     for network in edit.after.networks_for("vm"):
-        was = edit.before.network_by_name.get(edit.former_name("networks", network.name))
-        if was is not None and was.vlan == pair.old_value and network.vlan is not None:
+        old_network = edit.before.network_by_name.get(edit.former_name("networks", network.name))
+        if (
+            old_network is not None
+            and old_network.vlan == pair.old_value
+            and network.vlan is not None
+        ):
             return network.vlan
     return pair.old_value
 
@@ -140,17 +144,27 @@ def _follow_subnet(edit: PlanEdit, pair: ValuePair) -> Any:
     there or is in use.
     """
     name = pair.owner.network if hasattr(pair.owner, "network") else pair.owner.name
-    now = edit.after.network_by_name.get((name or "").casefold())
-    was = now and edit.before.network_by_name.get(edit.former_name("networks", now.name))
-    if now is None or was is None or not (now.subnet and was.subnet):
+    network = edit.after.network_by_name.get((name or "").casefold())
+    old_network = network and edit.before.network_by_name.get(
+        edit.former_name("networks", network.name)
+    )
+    if network is None or old_network is None or not (network.subnet and old_network.subnet):
         return pair.old_value
-    address, old, new = ip_address(pair.old_value), ip_network(was.subnet), ip_network(now.subnet)
-    number = int(address) - int(old.network_address)
-    if address in new or address not in old or not 0 < number < new.num_addresses - 1:
+    address, old_subnet, new_subnet = (
+        ip_address(pair.old_value),
+        ip_network(old_network.subnet),
+        ip_network(network.subnet),
+    )
+    host_number = int(address) - int(old_subnet.network_address)
+    if (
+        address in new_subnet
+        or address not in old_subnet
+        or not 0 < host_number < new_subnet.num_addresses - 1
+    ):
         return pair.old_value
-    moved = str(new[number])
-    is_taken = moved != pair.value and moved in _addresses_on(edit.after, now.name)
-    return pair.old_value if is_taken else moved
+    new_address = str(new_subnet[host_number])
+    is_taken = new_address != pair.value and new_address in _addresses_on(edit.after, network.name)
+    return pair.old_value if is_taken else new_address
 
 
 def _addresses_on(plan: Plan, name: str) -> Iterator[str | None]:
@@ -159,9 +173,9 @@ def _addresses_on(plan: Plan, name: str) -> Iterator[str | None]:
     yield from (network.gateway, *network.dns_servers, *plan.directory.dns_servers)
     yield from (node.management_address for node in plan.nodes)
     holders: list[Any] = [*plan.cluster.addresses]
-    holders += [each for node in plan.nodes for each in (*node.interfaces, *node.hbas)]
+    holders += [adapter for node in plan.nodes for adapter in (*node.interfaces, *node.hbas)]
     holders += [port for array in plan.storage.arrays for port in array.ports]
-    yield from (each.address for each in holders if same_name(each.network or "", name))
+    yield from (holder.address for holder in holders if same_name(holder.network or "", name))
 
 
 _IN_SUBNET = Derivation(lambda plan: plan.networks, _follow_subnet)

@@ -42,12 +42,14 @@ def guessed_hardware(plan: Plan) -> tuple[Guess, ...]:
 
 
 def guessed_topics(plan: Plan) -> frozenset[Topic]:
-    return frozenset(each.topic for each in guessed_hardware(plan))
+    return frozenset(guess.topic for guess in guessed_hardware(plan))
 
 
 def guessed_places(plan: Plan) -> frozenset[str]:
     """Return the paths of the guessed values and lists, such as ``nodes/HV01/memory_gib``."""
-    return frozenset(f"{e.subject}/{e.field}".lstrip("/") for e in guessed_hardware(plan))
+    return frozenset(
+        f"{guess.subject}/{guess.field}".lstrip("/") for guess in guessed_hardware(plan)
+    )
 
 
 def has_guessed_feeds(plan: Plan, device: Node | Switch | StorageArray) -> bool:
@@ -64,7 +66,7 @@ def has_guessed_controllers(plan: Plan, array: StorageArray) -> bool:
     if is_stated or not array.owned or len({port.controller for port in array.ports}) < 2:
         return False
     ports = ("storage", "arrays", array.name, "ports")
-    return all(is_assumed(plan, *ports, each.name, "controller") for each in array.ports)
+    return all(is_assumed(plan, *ports, port.name, "controller") for port in array.ports)
 
 
 def owns_servers(plan: Plan) -> bool:
@@ -73,7 +75,9 @@ def owns_servers(plan: Plan) -> bool:
 
 def _has_existing_network(plan: Plan) -> bool:
     """Return whether the client owns Ethernet switches, or servers that must be cabled to some."""
-    return owns_servers(plan) or any(e.owned and e.kind == "ethernet" for e in plan.switches)
+    return owns_servers(plan) or any(
+        switch.owned and switch.kind == "ethernet" for switch in plan.switches
+    )
 
 
 def _guesses(plan: Plan) -> Iterator[Guess]:
@@ -81,9 +85,9 @@ def _guesses(plan: Plan) -> Iterator[Guess]:
         if node.owned:
             yield from _server_guesses(plan, existing_server(node))
     if _has_existing_network(plan) and any(
-        each.kind == "ethernet" and is_assumed(plan, "switches", each.name, "kind")
-        for each in plan.switches
-        if each.owned is not False
+        switch.kind == "ethernet" and is_assumed(plan, "switches", switch.name, "kind")
+        for switch in plan.switches
+        if switch.owned is not False
     ):
         yield Guess("switches", "", "switches")
     for array in plan.storage.arrays:
@@ -94,7 +98,7 @@ def _guesses(plan: Plan) -> Iterator[Guess]:
 
 def _server_guesses(plan: Plan, node: Node) -> Iterator[Guess]:
     subject = path("nodes", node.name)
-    new = {each.name for each in plan.switches if each.owned is False}
+    new = {switch.name for switch in plan.switches if switch.owned is False}
 
     def is_guess(part: object, *names: str) -> bool:
         return getattr(part, names[-1]) is not None and is_assumed(plan, "nodes", node.name, *names)
@@ -105,22 +109,22 @@ def _server_guesses(plan: Plan, node: Node) -> Iterator[Guess]:
             break
     if is_guess(node, "memory_gib"):
         yield Guess("memory", subject, "memory_gib")
-    if any(is_guess(each, "nics", each.name, "card") for each in node.nics):
+    if any(is_guess(nic, "nics", nic.name, "card") for nic in node.nics):
         yield Guess("cards", subject, "nics")
-    of_hbas = [is_guess(each, "hbas", each.name, "kind") for each in node.hbas]
+    of_hbas = [is_guess(hba, "hbas", hba.name, "kind") for hba in node.hbas]
     if len(node.hbas) > 1:  # Several ports are redundant only on separate cards and switches.
-        of_hbas += (is_guess(each, "hbas", each.name, "card") for each in node.hbas)
+        of_hbas += (is_guess(hba, "hbas", hba.name, "card") for hba in node.hbas)
         of_hbas += (
-            is_assumed(plan, "switches", e.switch, "kind")
-            for e in node.hbas
-            if e.switch and e.switch not in new
+            is_assumed(plan, "switches", hba.switch, "kind")
+            for hba in node.hbas
+            if hba.switch and hba.switch not in new
         )
     if any(of_hbas):
         yield Guess("hbas", subject, "hbas")
     if any(
-        is_guess(e, "drives", e.name, key)
-        for e in node.drives
-        if is_owned(node, e)
+        is_guess(drive, "drives", drive.name, key)
+        for drive in node.drives
+        if is_owned(node, drive)
         for key in ("count", "size_gib")
     ):
         yield Guess("drives", subject, "drives")

@@ -51,14 +51,18 @@ def has_local_storage(plan: Plan, node: Node, storage: str) -> bool:
 
 def shared_address_ports(plan: Plan) -> set[tuple[str, ...]]:
     """Return the path names of the hosted ports whose address is that of their node or of a VM."""
-    found: set[tuple[str, ...]] = set()
+    port_names: set[tuple[str, ...]] = set()
     for array in hosted_arrays(plan):
-        of_vms = {nic.address for _, nic in virtual_nics_with_address(plan)}
+        vm_addresses = {nic.address for _, nic in virtual_nics_with_address(plan)}
         for port in array.ports:
-            shared = _connection_by_address(plan).get(port.address or "")
-            if shared.node is host_of(plan, array, port) if shared else port.address in of_vms:
-                found.add(("storage", "arrays", array.name, "ports", port.name))
-    return found
+            connection = _connection_by_address(plan).get(port.address or "")
+            if (
+                connection.node is host_of(plan, array, port)
+                if connection
+                else port.address in vm_addresses
+            ):
+                port_names.add(("storage", "arrays", array.name, "ports", port.name))
+    return port_names
 
 
 @once_per_plan
@@ -70,18 +74,18 @@ def mirror_networks(plan: Plan) -> tuple[Network, ...]:
     hosts = {node.name for ports in _hosts(plan).values() for node in ports.values()}
     if not hosts or not all(array.ports for array in plan.arrays_of("iscsi")):
         return ()
-    served = set()
+    port_networks = set()
     for port in (port for array in plan.arrays_of("iscsi") for port in array.ports):
-        shared = _connection_by_address(plan).get(port.address or "")
-        name = port.network or (shared.network.name if shared else None)
+        connection = _connection_by_address(plan).get(port.address or "")
+        name = port.network or (connection.network.name if connection else None)
         if name is None:
             return ()
-        served.add(name.casefold())
+        port_networks.add(name.casefold())
     return tuple(
         network
         for network in plan.networks_for("iscsi")
-        if (key := network.name.casefold()) not in served
-        and len(hosts & {each.node.name for each in plan.connections_by_network[key]}) > 1
+        if (key := network.name.casefold()) not in port_networks
+        and len(hosts & {end.node.name for end in plan.connections_by_network[key]}) > 1
     )
 
 
@@ -105,10 +109,10 @@ def _is_evident(plan: Plan, array: StorageArray) -> bool:
     controllers: dict[str, str] = {}
     nodes = set()
     for port in array.ports:
-        shared = _connection_by_address(plan).get(port.address or "")
-        if shared is None or _has_own_cable(port, shared):
+        connection = _connection_by_address(plan).get(port.address or "")
+        if connection is None or _has_own_cable(port, connection):
             return False
-        name = shared.node.name
+        name = connection.node.name
         if port.controller and controllers.setdefault(port.controller.casefold(), name) != name:
             return False
         nodes.add(name)
@@ -123,9 +127,9 @@ def _is_named_as_software(array: StorageArray, nodes: set[str]) -> bool:
     return bool(SOFTWARE.search(product)) or all(node.casefold() in names for node in nodes)
 
 
-def _has_own_cable(port: ArrayPort, shared: Connection) -> bool:
-    taken = {(nic.switch_port or "").casefold() for nic in shared.nics}
-    return bool(port.switch and port.switch_port and port.switch_port.casefold() not in taken)
+def _has_own_cable(port: ArrayPort, connection: Connection) -> bool:
+    node_ports = {(nic.switch_port or "").casefold() for nic in connection.nics}
+    return bool(port.switch and port.switch_port and port.switch_port.casefold() not in node_ports)
 
 
 def _locate_ports(plan: Plan, array: StorageArray) -> dict[str, Node]:
@@ -133,18 +137,18 @@ def _locate_ports(plan: Plan, array: StorageArray) -> dict[str, Node]:
 
     A storage VM has addresses of its own. Its controller is named after the VM or its node.
     """
-    found = {}
+    node_by_port = {}
     for port in array.ports:
-        shared = _connection_by_address(plan).get(port.address or "")
+        connection = _connection_by_address(plan).get(port.address or "")
         node = (
             plan.node_by_name.get((port.controller or "").casefold())
             or _node_of_storage_vm(plan, port)
-            or (shared.node if shared else None)
+            or (connection.node if connection else None)
             or plan.node_by_name.get(port.name.casefold())
         )
         if node is not None:
-            found[port.name] = node
-    return found
+            node_by_port[port.name] = node
+    return node_by_port
 
 
 def _node_of_storage_vm(plan: Plan, port: ArrayPort) -> Node | None:
@@ -186,4 +190,8 @@ def storage_vms(plan: Plan) -> frozenset[str]:
 
 @once_per_plan
 def _connection_by_address(plan: Plan) -> Mapping[str, Connection]:
-    return {each.interface.address: each for each in plan.connections if each.interface.address}
+    return {
+        connection.interface.address: connection
+        for connection in plan.connections
+        if connection.interface.address
+    }

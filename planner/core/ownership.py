@@ -23,7 +23,9 @@ def added_cards(node: Node) -> list[list[Nic | Hba]]:
     One new port makes its whole card new, and a port without a card counts as a card of its own.
     """
     cards = by_key((port.card.casefold() if port.card else port, port) for port in ports(node))
-    return [card for card in cards.values() if node.owned and any(e.owned is False for e in card)]
+    return [
+        card for card in cards.values() if node.owned and any(port.owned is False for port in card)
+    ]
 
 
 def added_controllers(array: StorageArray) -> list[str]:
@@ -49,8 +51,8 @@ def existing_server(node: Node) -> Node:
     return replace(
         node,
         memory_gib=node.owned_memory_gib if added_memory_gib(node) else node.memory_gib,
-        nics=tuple(each for each in node.nics if each not in added),
-        hbas=tuple(each for each in node.hbas if each not in added),
+        nics=tuple(nic for nic in node.nics if nic not in added),
+        hbas=tuple(hba for hba in node.hbas if hba not in added),
     )
 
 
@@ -60,7 +62,7 @@ def existing_array(array: StorageArray) -> StorageArray:
     return replace(
         array,
         usable_gib=array.owned_usable_gib if added_capacity_gib(array) else array.usable_gib,
-        ports=tuple(each for each in array.ports if each.controller not in added),
+        ports=tuple(port for port in array.ports if port.controller not in added),
     )
 
 
@@ -71,12 +73,14 @@ def _increase(existing: float | None, planned: float | None) -> float:
 def with_purchases_marked(before: Plan, after: Plan) -> Plan:
     """Return ``after`` with everything that it adds to the client's hardware marked as new."""
     nodes = (
-        _upgraded(old, each) if (old := before.node_by_name.get(each.name.casefold())) else each
-        for each in _with_new(before.nodes, after.nodes)
+        _upgraded(old, node) if (old := before.node_by_name.get(node.name.casefold())) else node
+        for node in _with_new(before.nodes, after.nodes)
     )
     arrays = (
-        _expanded(was, each) if (was := before.array_by_name.get(each.name.casefold())) else each
-        for each in _with_new(before.storage.arrays, after.storage.arrays)
+        _expanded(old_array, array)
+        if (old_array := before.array_by_name.get(array.name.casefold()))
+        else array
+        for array in _with_new(before.storage.arrays, after.storage.arrays)
     )
     return replace(
         after,
@@ -87,8 +91,10 @@ def with_purchases_marked(before: Plan, after: Plan) -> Plan:
 
 
 def _with_new(before: Iterable[Part], after: Iterable[Part]) -> tuple[Part, ...]:
-    known = {each.name.casefold() for each in before}
-    return tuple(e if e.name.casefold() in known else replace(e, owned=False) for e in after)
+    old_names = {part.name.casefold() for part in before}
+    return tuple(
+        part if part.name.casefold() in old_names else replace(part, owned=False) for part in after
+    )
 
 
 def _upgraded(old: Node, node: Node) -> Node:

@@ -45,9 +45,9 @@ Position = tuple[str | int, ...]
 
 def path(*names: str) -> str:
     """Join field names and item names into a path, escaping any slashes within them."""
-    joined = "/".join(names)
-    if "%" not in joined and joined.count("/") == len(names) - 1:
-        return joined
+    text = "/".join(names)
+    if "%" not in text and text.count("/") == len(names) - 1:
+        return text
     return "/".join(name.replace("%", "%25").replace("/", "%2F") for name in names)
 
 
@@ -107,13 +107,13 @@ def replace_at(part: Any, position: Position, new: Any) -> Any:
     """Return a copy of ``part`` with ``new`` at a position. An index past the end appends it."""
     if not position:
         return new
-    step, rest = position[0], position[1:]
+    step, later_steps = position[0], position[1:]
     if isinstance(step, int):
         old_item = part[step] if step < len(part) else None
         items = list(part)
-        items[step : step + 1] = [replace_at(old_item, rest, new)]
+        items[step : step + 1] = [replace_at(old_item, later_steps, new)]
         return tuple(items)
-    return replace(part, **{step: replace_at(getattr(part, step), rest, new)})
+    return replace(part, **{step: replace_at(getattr(part, step), later_steps, new)})
 
 
 # Following a path
@@ -201,9 +201,9 @@ def find_value(part: Any, names: Iterable[str]) -> Any:
 
 def find_item(items: Iterable[Any], name: str) -> Any:
     """Return the first item called ``name``, or None."""
-    wanted = name.casefold()
+    folded_name = name.casefold()
     for item in items:
-        if member_name(item).casefold() == wanted:
+        if member_name(item).casefold() == folded_name:
             return item
     return None
 

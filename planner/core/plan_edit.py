@@ -74,8 +74,9 @@ class PlanEdit:
             return False
         old, new = ((old,), (new,)) if isinstance(new, str) else (old, new)
         return len(old) == len(new) and all(
-            was.casefold() == now.casefold() or (was.casefold(), now.casefold()) in self._renames
-            for was, now in zip(old, new, strict=True)
+            old_name.casefold() == new_name.casefold()
+            or (old_name.casefold(), new_name.casefold()) in self._renames
+            for old_name, new_name in zip(old, new, strict=True)
         )
 
     def _pairs(self, keys: tuple[str, ...], at: ValuePair) -> Iterator[ValuePair]:
@@ -83,12 +84,14 @@ class PlanEdit:
         if new is None:
             return
         if keys[0] == "*":
-            known = {member_name(each).casefold(): each for each in old or ()}
+            old_items = {member_name(item).casefold(): item for item in old or ()}
             for item in new:
                 name = member_name(item)
-                was = known.get(name.casefold()) or known.get(self._former_key(names, item))
-                old_name = member_name(was) if was else name
-                below = ValuePair((*old_names, old_name), (*names, name), was, item)
+                old_item = old_items.get(name.casefold()) or old_items.get(
+                    self._former_key(names, item)
+                )
+                old_name = member_name(old_item) if old_item else name
+                below = ValuePair((*old_names, old_name), (*names, name), old_item, item)
                 yield from self._pairs(keys[1:], below)
             return
         pair = ValuePair((*old_names, keys[0]), (*names, keys[0]), old, new)

@@ -54,7 +54,7 @@ class Quantity:
     @property
     def range(self) -> str:
         """Return the limits in the unit that people type, such as "0.1 to 800 Gbit/s"."""
-        minimum, maximum = (number(each / self.amounts.one("1")) for each in self.limits)
+        minimum, maximum = (number(limit / self.amounts.one("1")) for limit in self.limits)
         unit = self.amounts.said or self.amounts.unit
         return f"{minimum} to {maximum}{unit if unit in ('', '%') else f' {unit}'}"
 
@@ -68,7 +68,7 @@ class Quantity:
     def _refuse_spaced_values(self, text: str) -> None:
         if spaced := SPACED.fullmatch(text.strip()):
             groups, unit = spaced[1].split(), spaced[2]
-            if all(self.allows(self.amounts.one(each + unit)) for each in groups):
+            if all(self.allows(self.amounts.one(group + unit)) for group in groups):
                 raise SeveralValuesError(
                     f"could mean {''.join(groups)} or the separate values {and_list(groups)}. "
                     "Enter one value without spaces"
@@ -77,7 +77,7 @@ class Quantity:
     def _only_reading(self, text: str, error: AmbiguousError) -> float:
         """Return the only reading that is in range, or raise the ``error``."""
         try:
-            values = [self._read(each) for each in error.spellings]
+            values = [self._read(spelling) for spelling in error.spellings]
         except SeveralValuesError:
             raise error from None
         allowed = list(filter(self.allows, values))
@@ -98,7 +98,9 @@ class Percentage(Quantity):
     def _read(self, text: str) -> float:
         value = self.amounts.one(text)
         if 0 < value < 1 and text.rstrip()[-1].isdigit():
-            raise AmbiguousError(f"{unambiguous_text(round(e, 6))}%" for e in (value * 100, value))
+            raise AmbiguousError(
+                f"{unambiguous_text(round(percent, 6))}%" for percent in (value * 100, value)
+            )
         return value
 
     def _suggests_thousands(self, text: str) -> bool:

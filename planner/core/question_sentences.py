@@ -55,5 +55,5 @@ QUESTIONS = {  # for the values that new plans usually lack, by "Class.field" or
 def question_sentence(subject: str, field: str) -> str:
     """Return the question that asks for ``field`` of the object at the path ``subject``."""
     part, name = field_at(subject, field)
-    known = QUESTIONS.get(f"{part}.{name}") or QUESTIONS.get(name)
-    return known or f"What is the value of “{label(part, name)}”?"
+    question = QUESTIONS.get(f"{part}.{name}") or QUESTIONS.get(name)
+    return question or f"What is the value of “{label(part, name)}”?"

@@ -37,9 +37,9 @@ def ref_of(annotation: Any) -> Ref | None:
     The metadata is also found inside ``X | None`` and ``tuple[X, ...]``.
     """
     if get_origin(annotation) is Annotated:
-        return next((m for m in annotation.__metadata__ if isinstance(m, Ref)), None)
+        return next((marker for marker in annotation.__metadata__ if isinstance(marker, Ref)), None)
     if get_origin(annotation) in (Union, UnionType, tuple):
-        return next((r for r in map(ref_of, get_args(annotation)) if r), None)
+        return next((ref for ref in map(ref_of, get_args(annotation)) if ref), None)
     return None
 
 
@@ -51,14 +51,14 @@ def references_in(part: type) -> tuple[tuple[tuple[str, Ref], ...], tuple[str, .
     name. The second holds the names of the fields that contain nested objects.
     """
     refs = []
-    rest = []
+    nested_fields = []
     for name, annotation in field_annotations(part).items():
         ref = ref_of(annotation)
         if ref:
             refs.append((name, ref))
         elif part_of(part, name):
-            rest.append(name)
-    return tuple(refs), tuple(rest)
+            nested_fields.append(name)
+    return tuple(refs), tuple(nested_fields)
 
 
 class Targets:
@@ -84,9 +84,9 @@ class Targets:
 
     def beside(self, node: Any) -> Targets:
         """Return a name index for the references inside ``node``, which adds the node's NICs."""
-        inner = Targets(self._plan, {"own_nics": _index_names(node.nics)})
-        inner._above = self
-        return inner
+        node_targets = Targets(self._plan, {"own_nics": _index_names(node.nics)})
+        node_targets._above = self
+        return node_targets
 
 
 def list_of(plan: Plan, kind: str) -> tuple[Any, ...]:
@@ -112,19 +112,19 @@ def _names(plan: Plan, kind: str) -> dict[str, str]:
     return nics
 
 
-def _index_names(things: tuple[Any, ...]) -> dict[str, str]:
-    return {thing.name.casefold(): thing.name for thing in things}
+def _index_names(items: tuple[Any, ...]) -> dict[str, str]:
+    return {item.name.casefold(): item.name for item in items}
 
 
 @cache_for_process
 def referenced_lists(part: type) -> frozenset[str]:
     """Return the names of the lists that a plan class or its nested classes can refer to."""
-    refs, rest = references_in(part)
-    names = {to for _, ref in refs for to in ref.to}
-    for name in rest:
-        inner = part_of(part, name)
-        if inner is not None:
-            names |= referenced_lists(inner[0])
+    refs, nested_fields = references_in(part)
+    names = {kind for _, ref in refs for kind in ref.to}
+    for name in nested_fields:
+        nested = part_of(part, name)
+        if nested is not None:
+            names |= referenced_lists(nested[0])
     return frozenset(names)
 
 
@@ -137,20 +137,20 @@ def already_checked(plan: Plan, stored: Plan | None) -> frozenset[str]:
     """
     if stored is None:
         return frozenset()
-    now, before = Targets(plan), Targets(stored)
+    targets, stored_targets = Targets(plan), Targets(stored)
 
     def same(kind: str) -> bool:
-        return list_of(plan, kind) is list_of(stored, kind) or now[kind] == before[kind]
+        return list_of(plan, kind) is list_of(stored, kind) or targets[kind] == stored_targets[kind]
 
     def kinds(name: str) -> frozenset[str]:
-        inner = part_of(Plan, name)
-        return referenced_lists(inner[0]) if inner is not None else frozenset()
+        nested = part_of(Plan, name)
+        return referenced_lists(nested[0]) if nested is not None else frozenset()
 
     return frozenset(
-        each.name
-        for each in fields(Plan)
-        if getattr(plan, each.name) is getattr(stored, each.name)
-        and all(map(same, kinds(each.name)))
+        field.name
+        for field in fields(Plan)
+        if getattr(plan, field.name) is getattr(stored, field.name)
+        and all(map(same, kinds(field.name)))
     )
 
 
@@ -181,54 +181,55 @@ def reference_faults(plan: Plan, stored: Plan | None = None) -> tuple[ReferenceF
 def _faults(
     part: Any, place: Position, targets: Targets, skip: Set[str] = frozenset()
 ) -> Iterator[ReferenceFault]:
-    refs, rest = references_in(type(part))
+    refs, nested_fields = references_in(type(part))
     if hasattr(part, "interfaces"):
         targets = targets.beside(part)
     for name, ref in refs:
         value = getattr(part, name)
         if value and not (isinstance(value, str) and value.casefold() in targets[ref.to[0]]):
             yield from _dangling(value, ref, (*place, name), targets)
-    for name in filterfalse(skip.__contains__, rest):
+    for name in filterfalse(skip.__contains__, nested_fields):
         value = getattr(part, name)
         if is_dataclass(value):
             yield from _faults(value, (*place, name), targets)
         elif isinstance(value, tuple) and value and is_dataclass(value[0]):
             yield from _duplicate_name_faults(name, value, (*place, name))
-            for index, each in enumerate(value if any(references_in(type(value[0]))) else ()):
-                yield from _faults(each, (*place, name, index), targets)
+            for index, item in enumerate(value if any(references_in(type(value[0]))) else ()):
+                yield from _faults(item, (*place, name, index), targets)
 
 
 def _dangling(
     value: str | tuple[str, ...] | None, ref: Ref, place: Position, targets: Targets
 ) -> Iterator[ReferenceFault]:
-    for where, each in _each(value or (), place):
-        if not any(each.casefold() in targets[to] for to in ref.to):
-            *others, last = (WORDS[to] for to in ref.to)
+    for position, name in _each(value or (), place):
+        if not any(name.casefold() in targets[kind] for kind in ref.to):
+            *others, last = (WORDS[kind] for kind in ref.to)
             kinds = f"{', '.join(others)} or {last}" if others else last
-            message = f"refers to “{each}”, but there is no {kinds} with that name"
-            yield ReferenceFault(where, message, names=each, kinds=ref.to)
+            message = f"refers to “{name}”, but there is no {kinds} with that name"
+            yield ReferenceFault(position, message, names=name, kinds=ref.to)
 
 
 def _each(value: str | tuple[str, ...], place: Position) -> Iterator[tuple[Position, str]]:
     if isinstance(value, str):
         yield place, value
     else:
-        yield from (((*place, index), each) for index, each in enumerate(value))
+        yield from (((*place, index), name) for index, name in enumerate(value))
 
 
 def _duplicate_name_faults(
-    list_name: str, things: tuple[Any, ...], place: Position
+    list_name: str, items: tuple[Any, ...], place: Position
 ) -> Iterator[ReferenceFault]:
     keys = KEYS.get(list_name, ("name",))
-    seen: dict[tuple[str, ...], int] = {}
-    for index, thing in enumerate(things):
-        key = tuple(getattr(thing, each).casefold() for each in keys)
-        if key in seen:
-            named = " and ".join(f"{each} (“{getattr(thing, each)}”)" for each in keys)
+    index_by_key: dict[tuple[str, ...], int] = {}
+    for index, item in enumerate(items):
+        key = tuple(getattr(item, field).casefold() for field in keys)
+        if key in index_by_key:
+            key_text = " and ".join(f"{field} (“{getattr(item, field)}”)" for field in keys)
             yield ReferenceFault(
-                (*place, index), f"has the same {named} as item {seen[key] + 1} in this list"
+                (*place, index),
+                f"has the same {key_text} as item {index_by_key[key] + 1} in this list",
             )
-        seen.setdefault(key, index)
+        index_by_key.setdefault(key, index)
 
 
 def references_to(plan: Plan, kind: str, *names: str) -> tuple[Position, ...]:
@@ -237,11 +238,11 @@ def references_to(plan: Plan, kind: str, *names: str) -> tuple[Position, ...]:
     ``kind`` is the list that holds those objects, such as ``networks``. Each path is a tuple of
     field names and list indexes.
     """
-    wanted = set(map(str.casefold, names))
-    names_left = {key: text for key, text in Targets(plan)[kind].items() if key not in wanted}
+    folded_names = set(map(str.casefold, names))
+    names_left = {key: text for key, text in Targets(plan)[kind].items() if key not in folded_names}
     targets = Targets(plan, {kind: names_left})
     return tuple(
         fault.place
         for fault in _faults(plan, (), targets)
-        if fault.names is not None and fault.names.casefold() in wanted
+        if fault.names is not None and fault.names.casefold() in folded_names
     )

@@ -23,10 +23,20 @@ def with_own_evidence(
     cleared. As an exception, it keeps ``evidence`` if ``met`` is None, because that text then
     describes proof that is still to be provided.
     """
-    said = {each.name.casefold(): each for each in own}
+    own_by_name = {requirement.name.casefold(): requirement for requirement in own}
     unsaid = Requirement(name="")
-    pairs = ((e, said.get(e.name.casefold(), e if e.met is None else unsaid)) for e in demanded)
-    return tuple(replace(each, met=its.met, evidence=its.evidence) for each, its in pairs)
+    pairs = (
+        (
+            requirement,
+            own_by_name.get(
+                requirement.name.casefold(), requirement if requirement.met is None else unsaid
+            ),
+        )
+        for requirement in demanded
+    )
+    return tuple(
+        replace(requirement, met=its.met, evidence=its.evidence) for requirement, its in pairs
+    )
 
 
 def follow_requirements(
@@ -41,11 +51,17 @@ def follow_requirements(
     """
     place, moves = ("requirements",), moved_paths(old, new)
     names = {
-        each.name: names_in(follow_path(path(*place, each.name), moves))[-1]
-        for each in old.requirements
+        requirement.name: names_in(follow_path(path(*place, requirement.name), moves))[-1]
+        for requirement in old.requirements
     }
     plan = apply_renames(plan, place, "", names)
     shared = with_own_evidence(new.requirements, (*before, *plan.requirements))
-    listed = {each.name.casefold() for each in (*old.requirements, *new.requirements)}
-    others = (each for each in plan.requirements if each.name.casefold() not in listed)
+    shared_names = {
+        requirement.name.casefold() for requirement in (*old.requirements, *new.requirements)
+    }
+    others = (
+        requirement
+        for requirement in plan.requirements
+        if requirement.name.casefold() not in shared_names
+    )
     return replace(plan, requirements=(*shared, *others))

@@ -30,7 +30,9 @@ def dormant_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
     """
     active = active_ports(array)
     return tuple(
-        port for port in standby_ports(array) if any(_inherits(port, each) for each in active)
+        port
+        for port in standby_ports(array)
+        if any(_inherits(port, active_port) for active_port in active)
     )
 
 

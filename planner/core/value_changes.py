@@ -30,15 +30,15 @@ def _differs(old: Any, new: Any, steps: Sequence[str]) -> bool:
         return False
     if not steps:
         return bool(old != new)
-    step, rest = steps[0], steps[1:]
+    step, later_steps = steps[0], steps[1:]
     if step != "*":
-        return _differs(getattr(old, step), getattr(new, step), rest)
+        return _differs(getattr(old, step), getattr(new, step), later_steps)
     if len(old) != len(new):
         return True
-    if not rest:
+    if not later_steps:
         return False
     for old_item, new_item in zip(old, new, strict=True):
-        if old_item is not new_item and _differs(old_item, new_item, rest):
+        if old_item is not new_item and _differs(old_item, new_item, later_steps):
             return True
     return False
 

@@ -80,7 +80,7 @@ def key_of_released_title(title: str) -> str:
 
 def released_titles(key: str) -> tuple[str, ...]:
     """Return the titles that a task used to have, except those with values in them."""
-    return tuple(title for title, each in _keys_by_title().items() if each == key)
+    return tuple(title for title, task_key in _keys_by_title().items() if task_key == key)
 
 
 @cache

@@ -48,7 +48,11 @@ def plan_model(cls: type[T]) -> type[T]:
 
 @cache
 def field_infos(model: type) -> dict[str, FieldInfo]:
-    return {each.name: each.metadata["info"] for each in fields(model) if each.metadata}
+    return {
+        attribute.name: attribute.metadata["info"]
+        for attribute in fields(model)
+        if attribute.metadata
+    }
 
 
 def fields_with(model: type, trait: str) -> tuple[str, ...]:

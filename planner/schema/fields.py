@@ -24,10 +24,10 @@ class WholeNumber:
     maximum: int | None = None
 
     def __get_pydantic_core_schema__(self, source: object, handler: Handler) -> Schema:
-        inner: Schema = {"type": "int", "strict": True, "ge": self.minimum}
+        schema: Schema = {"type": "int", "strict": True, "ge": self.minimum}
         if self.maximum is not None:
-            inner["le"] = self.maximum
-        return convert_first(without_fraction, inner)
+            schema["le"] = self.maximum
+        return convert_first(without_fraction, schema)
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,12 +46,12 @@ class FreeText:
     max_length: int | None = None
 
     def __get_pydantic_core_schema__(self, source: object, handler: Handler) -> Schema:
-        inner: Schema = {"type": "str", "strict": True}
+        schema: Schema = {"type": "str", "strict": True}
         if self.min_length:
-            inner["min_length"] = self.min_length
+            schema["min_length"] = self.min_length
         if self.max_length is not None:
-            inner["max_length"] = self.max_length
-        return inner
+            schema["max_length"] = self.max_length
+        return schema
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,10 +117,10 @@ def normalize_subnet(text: str) -> str:
     except ValueError:
         pass
     try:
-        wanted = ipaddress.ip_network(text, strict=False)
+        network = ipaddress.ip_network(text, strict=False)
     except ValueError:
         raise ValueError("must be in CIDR notation, such as 192.168.10.0/24") from None
-    raise ValueError(f"has host bits set. Enter {wanted} instead")
+    raise ValueError(f"has host bits set. Enter {network} instead")
 
 
 def normalize_date(text: str) -> str:
@@ -155,8 +155,8 @@ def normalize_text(text: str) -> str:
     Raise ``ValueError`` with the location of any control character or text direction override,
     because only the author knows what the text should be.
     """
-    if wrong := _REFUSED.search(text):
-        before = " ".join(text[: wrong.start()].split())[-20:]
+    if refused := _REFUSED.search(text):
+        before = " ".join(text[: refused.start()].split())[-20:]
         place = f"after “{before}”" if before else "at the beginning"
         raise ValueError(
             f"contains a hidden control character {place}. Retype the text to remove the character"
@@ -270,6 +270,6 @@ Purpose = Literal[
 ]
 
 
-def same_name(one: str, other: str) -> bool:
+def same_name(name: str, other: str) -> bool:
     """Return whether two object names are equal, ignoring case."""
-    return one.casefold() == other.casefold()
+    return name.casefold() == other.casefold()
