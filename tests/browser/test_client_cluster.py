@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in
-from tests.browser.walk import choose, next_button, press
+from tests.browser.walk import choose, go_to_step, press
 from tests.web.wizard.designs import differences, vm_cells
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -62,18 +62,18 @@ def enter_networking(page):
 def test_client_cluster_is_entered_without_leaving_the_wizard(page, alice, team):
     sign_in(page, alice.email)
     fill(page, {"Client": "Harbor Dental"})
-    press(page, next_button(page))
+    go_to_step(page, "Workload")
     fill(page, vm_cells(DESIGN))
-    press(page, next_button(page))
+    go_to_step(page, "Nodes")
     enter_servers(page)
-    press(page, next_button(page))
+    go_to_step(page, "Storage")
     fill(page, {"Usable capacity": "12", "Array model": "Northwind 200"})
     page.get_by_label("already owns").check()
-    press(page, next_button(page))
+    go_to_step(page, "Networking")
     enter_networking(page)
     first = page.get_by_role("list", name="Checks").get_by_role("listitem").first
     expect(first).to_contain_text("If LAN-A fails, the cluster stops")
-    press(page, next_button(page))
+    go_to_step(page, "Addresses")
     fill(
         page,
         {
@@ -84,9 +84,9 @@ def test_client_cluster_is_entered_without_leaving_the_wizard(page, alice, team)
             "DNS servers": "192.168.10.5, 192.168.10.6",
         },
     )
-    press(page, next_button(page))
+    go_to_step(page, "Certification")
     for radio in page.get_by_role("radio", name="Certified", exact=True).all():
         radio.check()
-    press(page, next_button(page))
+    go_to_step(page, "Build plan")
 
     assert differences(snapshot(PlanRow.objects.get()), DESIGN) == []

@@ -9,10 +9,11 @@ from planner.designer.questions.answers import default_answers
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.wizard.steps import LAST, STEPS
+from planner.web.wizard.steps import LAST, STEPS, WITH_QUESTIONS
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.walk import choose, go_to_step, next_button, press
 from tests.support.builders import example
+from tests.web.wizard.pages import step_after
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
@@ -83,9 +84,18 @@ def test_wizard_can_be_completed_by_keyboard(page, alice, team):
     tab_to(page, page.get_by_label("Client (optional)"))
     page.keyboard.type("Contoso")
     press_enter(page)
-    for name in ("growth", "nodes", "storage", "switches", "domain_controllers", "server_1_status"):
-        tab_to(page, page.locator(f"[name={name}]:checked"))
-        page.keyboard.press("ArrowRight")
+    radio_by_step = {
+        "workload": "growth",
+        "nodes": "nodes",
+        "storage": "storage",
+        "networking": "switches",
+        "addresses": "domain_controllers",
+        "certification": "server_1_status",
+    }
+    for step in WITH_QUESTIONS[1:]:
+        if name := radio_by_step.get(step.slug):
+            tab_to(page, page.locator(f"[name={name}]:checked"))
+            page.keyboard.press("ArrowRight")
         tab_to(page, next_button(page))
         press_enter(page)
     tab_to(page, page.get_by_role("button", name="Download build plan"))
@@ -138,7 +148,7 @@ def test_error_summary_leads_to_invalid_field_and_other_input_is_kept(page, row)
     page.keyboard.type("10.20.10.0/24")
     press_enter(page)
 
-    assert page.url.endswith("/certification/")
+    assert page.url.endswith(f"/{step_after('addresses')}/")
     plan = snapshot(PlanRow.objects.get())
     assert plan.directory.domain == "corp.contoso.com"
     assert plan.networks_for("management")[0].subnet == "10.20.10.0/24"
@@ -151,12 +161,12 @@ def test_error_summary_leads_to_invalid_field_and_other_input_is_kept(page, row)
 def test_back_button_after_first_step_edits_the_same_plan(page, alice, team):
     sign_in(page, alice.email)
     page.get_by_label("Client (optional)").fill("Contoso")
-    go_to_step(page, "Workload")
+    go_to_step(page, STEPS[1].title)
 
     page.go_back()
     expect(page.get_by_label("Client (optional)")).to_have_value("Contoso")
     choose(page, "Environment", "Lab")
-    go_to_step(page, "Workload")
+    go_to_step(page, STEPS[1].title)
 
     plans = map(snapshot, PlanRow.objects.all())
     assert [(each.client.name, each.environment) for each in plans] == [("Contoso", "lab")]

@@ -9,9 +9,10 @@ from lxml import html
 
 from planner import plan_json
 from planner.models import Plan as PlanRow
+from planner.web.wizard.steps import LAST, WITH_QUESTIONS
 from tests.support.builders import EXAMPLES
 
-STEPS = ("project", "workload", "nodes", "storage", "networking", "addresses", "certification")
+STEPS = tuple(step.slug for step in WITH_QUESTIONS)
 EXPORT = b"""Name,vCPUs,Memory (GiB),Disks (GiB),Power
 SQL01,8,64,1000,on
 WEB01,2,8,80,on
@@ -19,6 +20,12 @@ OLD01,2,8,80,off
 """
 # The plan fields that only the wizard edits.
 IN_PROJECT_STEP = {("Plan", "title"), ("Plan", "environment"), ("Client", "name")}
+
+
+def step_after(slug):
+    """Return the slug of the step that Next must lead to."""
+    slugs = (*STEPS, LAST.slug)
+    return slugs[slugs.index(slug) + 1]
 
 
 def text_of(element):
@@ -128,6 +135,12 @@ class Page:
         page = page.submit() if page.is_review else page
         assert page.summary == []
         return page
+
+    def continue_to(self, slug, **typed):
+        """Submit this step, and leave any steps between it and ``slug`` as they are."""
+        page = self.submit(**typed)
+        assert page.step == step_after(self.step), page.summary
+        return page if page.step == slug else page.continue_to(slug)
 
     def follow(self, link):
         (found, *_) = (each for each in self.tree.iter("a") if text_of(each).startswith(link))

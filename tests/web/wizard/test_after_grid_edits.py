@@ -13,7 +13,7 @@ from planner.sizing import quick_start
 from tests.support.pages import form_data
 from tests.support.stored import now
 from tests.web.requirements.test_import_vms import bring_in, upload
-from tests.web.wizard.pages import Page, browser_of, open_step, visit
+from tests.web.wizard.pages import Page, browser_of, open_step, step_after, visit
 
 NODES, VMS = "servers/nodes", "requirements/vms"
 MORE_VMS = {"vms-0-count": "50"}
@@ -102,10 +102,9 @@ def test_cables_of_a_removed_switch_move_to_free_ports_of_the_other(web, row):
 def test_first_answers_need_no_review_after_an_edit_in_a_grid(web, row):
     open_grid(web, row, NODES)({"nodes-1-memory_gib": "512"})
 
-    page = open_step(web, row, "storage").submit(storage="fibre_channel")
+    page = open_step(web, row, "storage").continue_to("networking", storage="fibre_channel")
 
-    assert page.step == "networking"
-    assert page.submit(card_1_ports="4").step == "addresses"
+    assert page.submit(card_1_ports="4").step == step_after("networking")
     assert open_step(web, row, "storage").submit(storage="sas").is_review
 
 

@@ -205,7 +205,7 @@ def test_last_step_claims_only_failures_that_the_cluster_survives(web, store):
 def test_uncertified_hardware_is_acceptable_only_for_lab(web, store, environment):
     page = open_step(web, store(quick_start({"environment": environment})), "certification")
 
-    page = page.submit(server_1_status="certified", nic_1_status="not_certified")
+    page = page.continue_to("build-plan", server_1_status="certified", nic_1_status="not_certified")
 
     level, text = page.checks[0]
     is_lab = environment == "lab"

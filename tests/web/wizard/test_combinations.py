@@ -136,18 +136,32 @@ def certification(step):
     return {"certification": joined(*lookups, f"checked on {timezone.localdate()}")}
 
 
+# By slug. Any other step keeps its defaults.
+CHOOSERS = {
+    "project": project,
+    "workload": workload,
+    "nodes": nodes,
+    "storage": storage,
+    "networking": networking,
+    "addresses": addresses,
+    "certification": certification,
+}
+
+
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(count_cases(30)))
 def test_offered_answers_give_quick_start_plan_and_are_shown_again(web, first_step, seed):
     random = Random(seed)  # noqa: S311 - The choices are not a secret.
     page, answers, entered = first_step, {}, {}
-    for choose in (project, workload, nodes, storage, networking, addresses, certification):
+    for slug in STEPS:
         step = Step(page, random)
-        answers |= choose(step)
-        entered[choose.__name__] = step.typed
+        if slug in CHOOSERS:
+            answers |= CHOOSERS[slug](step)
+        entered[slug] = step.typed
         page = page.submit("Next", **step.typed)
         assert (page.summary, page.is_review) == ([], False), answers
 
+    assert CHOOSERS.keys() <= entered.keys()
     row, expected = page.row, quick_start(answers)
     assert changed_values(now(row), expected) == [], answers
     assert now(row) == expected, answers

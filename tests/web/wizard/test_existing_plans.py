@@ -14,7 +14,7 @@ from planner.schema import Vm, VmDisk
 from planner.web.wizard.certification import models_of
 from tests.support.builders import EXAMPLES
 from tests.support.stored import now
-from tests.web.wizard.pages import STEPS, example, open_step
+from tests.web.wizard.pages import STEPS, example, open_step, step_after
 
 NAMES = sorted(each.stem for each in EXAMPLES.glob("*.json"))
 
@@ -39,8 +39,9 @@ def changes(page, plan):
         other = {"vendor": "HPE", "model": "MSA 2070", "certification": None}  # not looked up yet
         arrays = tuple(replace(array, **other) for array in plan.storage.arrays)
         return {"array": "HPE MSA 2070"}, replace_at(plan, ("storage", "arrays"), arrays)
-    if page.step == "networking":  # Any change here is a redesign.
-        return {}, plan
+    if page.step == "storage":
+        drives = (replace(plan.nodes[0].drives[0], count=12),)
+        return {"drive_count": "12"}, with_nodes(plan, ("drives",), drives)
     if page.step == "addresses":
         lan = plan.networks_for("management")[0]
         gateway = str(ip_network(lan.subnet)[250])
@@ -53,8 +54,7 @@ def changes(page, plan):
             return replace(part, vendor="Dell", model="R770") if place in first else part
 
         return {"server_1_model": "Dell R770"}, change_parts(plan, renamed)
-    drives = (replace(plan.nodes[0].drives[0], count=12),)
-    return {"drive_count": "12"}, with_nodes(plan, ("drives",), drives)
+    return {}, plan  # This includes Networking, where any change is a redesign.
 
 
 def without_proof(plan):
@@ -103,7 +103,7 @@ def test_redesign_is_saved_only_after_its_review(web, store, name, step, typed, 
     assert typed.items() <= back.values.items()
     assert now(row) == before
 
-    assert review.submit("Apply").step == STEPS[STEPS.index(step) + 1]
+    assert review.submit("Apply").step == step_after(step)
     after = now(row)
     assert [str(read(after))] == list(typed.values())
     assert [vm.name for vm in after.vms] == [vm.name for vm in before.vms]
@@ -140,10 +140,11 @@ def test_plan_without_design_gets_one_and_needs_no_reviews(web, store, vms):
 
     page = open_step(web, row, "nodes")
     assert not now(row).nodes
-    page = page.submit(nodes="4").submit(storage="fibre_channel").submit(card_1_ports="4")
+    page = page.continue_to("storage", nodes="4")
+    page = page.continue_to("networking", storage="fibre_channel").submit(card_1_ports="4")
 
     plan = now(row)
-    assert page.step == "addresses"
+    assert page.step == step_after("networking")
     assert (plan.title, plan.windows_server, len(plan.nodes)) == ("Ours", "2022", 4)
     assert [vm.name for vm in plan.vms] == (["SQL01"] if vms else ["Small", "Medium", "Large"])
     assert check(plan, stage="proposal").acceptable
@@ -160,8 +161,8 @@ def test_changed_client_name_asks_whether_it_is_a_rename(web, edited, choice, is
     page = question.submit("Save changes", **{"client-change": choice})
 
     assert (now(edited).client.name, now(edited).environment) == ("Contoso", "lab")
-    assert (page.step, page.row.client_since == 2) == ("workload", is_other)
+    assert (page.step, page.row.client_since == 2) == (step_after("project"), is_other)
 
 
 def test_first_client_name_is_saved_without_question(web, row):
-    assert open_step(web, row, "project").submit(client="Contoso").step == "workload"
+    assert open_step(web, row, "project").submit(client="Contoso").step == step_after("project")

@@ -23,6 +23,21 @@ def marks(plan, step=FIRST):
     return {each.step.slug: (each.level, int(each.note.split()[0])) for each in stops if each.level}
 
 
+def test_released_steps_keep_their_slugs_and_order():
+    released = [
+        "project",
+        "workload",
+        "nodes",
+        "storage",
+        "networking",
+        "addresses",
+        "certification",
+    ]
+
+    assert [slug for slug in BY_SLUG if slug in released] == released
+    assert (FIRST.slug, LAST.slug) == ("project", "build-plan")
+
+
 def test_every_rule_has_a_step_and_every_exception_a_rule():
     plan = quick_start({})
 

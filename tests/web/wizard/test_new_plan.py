@@ -11,6 +11,7 @@ from planner.models import Membership, Plan as PlanRow, Team
 from planner.schema import Certification, Node, StorageArray
 from planner.services.library import save_hardware_models
 from planner.sizing import quick_start
+from planner.web.wizard.steps import WITH_QUESTIONS
 from tests.support.builders import a_plan
 from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, open_step, visit
@@ -200,7 +201,14 @@ def test_later_steps_are_marked_as_answered_only_after_the_first_run(web, first_
     open_step(web, workload.row, "build-plan")
 
     reopened = open_step(web, workload.row, "workload")
-    assert done(reopened) == ["Project", "Nodes", "Storage", "Networking", "Addresses"]
+    answered = [
+        step.title
+        for step in WITH_QUESTIONS
+        if step.slug != "workload" and not step.summary(now(workload.row)).is_open
+    ]
+    assert done(reopened) == answered
+    assert {"Project", "Nodes", "Storage", "Networking", "Addresses"} <= set(answered)
+    assert "Certification" not in answered
     assert reopened.submit("Save and close", growth="5").path == f"/plans/{workload.row.code}/"
     assert now(workload.row).capacity.growth_percent_per_year == 5
 

@@ -22,7 +22,7 @@ from planner.web.wizard import change_summary
 from tests.support.builders import example
 from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
-from tests.web.wizard.pages import browser_of, open_step
+from tests.web.wizard.pages import browser_of, open_step, step_after
 
 pytestmark = pytest.mark.very_slow
 
@@ -125,7 +125,8 @@ def test_history_says_which_answer_changed(web, row, step, typed, summary):
 
 
 def test_change_without_effect_on_hardware_design_or_risks_needs_no_review(web, edited):
-    assert open_step(web, edited, "addresses").submit(gateway="10.0.0.254").step == "certification"
+    page = open_step(web, edited, "addresses").submit(gateway="10.0.0.254")
+    assert page.step == step_after("addresses")
 
 
 def test_price_comes_from_price_list_and_is_hidden_from_guests(web, edited, team, mallory):

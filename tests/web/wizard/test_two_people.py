@@ -4,7 +4,7 @@ import pytest
 
 from planner.sizing import quick_start
 from tests.support.stored import now
-from tests.web.wizard.pages import browser_of, open_step
+from tests.web.wizard.pages import browser_of, open_step, step_after
 
 pytestmark = pytest.mark.slow
 
@@ -60,7 +60,7 @@ def test_same_answer_from_both_is_no_conflict(web, bobs, row):
     mine = open_step(web, row, "nodes")
     open_step(bobs, row, "nodes").submit(nodes="4")
 
-    assert mine.submit(nodes_other="4").step == "storage"
+    assert mine.submit(nodes_other="4").step == step_after("nodes")
 
 
 def test_answer_that_colleague_made_irrelevant_is_reported(web, bobs, row):
