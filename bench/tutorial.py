@@ -70,8 +70,19 @@ class Reader(Hand):
         """Check that both the page and the tutorial state each result."""
         for result in results:
             expect(self.page.get_by_role("main")).to_contain_text(result)
-            if result not in self.tutorial:
-                raise SystemExit(f"docs/tutorial.md does not mention “{result}”.")
+            self.find_in_tutorial(result)
+
+    def find_in_tutorial(self, text: str) -> None:
+        if text not in self.tutorial:
+            raise SystemExit(f"docs/tutorial.md does not mention “{text}”.")
+
+    def continue_to(self, title: str) -> None:
+        """Select Next up to the step with this title. The tutorial must name each button."""
+        label = ""
+        while label != f"Next: {title}":
+            label = self.page.get_by_role("button", name="Next: ").inner_text()
+            self.find_in_tutorial(label)
+            self.press(label)
 
     def take_picture(self, name: str, down_to: str = ".step") -> None:
         """Take a picture from the top of the page to the first element that matches ``down_to``."""
@@ -104,21 +115,21 @@ class Reader(Hand):
 def design_cluster(reader: Reader) -> None:
     """Answer the wizard's questions, up to its last step."""
     reader.enter({"Client": "Contoso"})
-    reader.press("Next: Workload")
+    reader.continue_to("Workload")
 
     reader.enter(WORKLOAD)
     reader.see("480 GiB", "638 GiB")
     reader.take_picture("workload")
-    reader.press("Next: Nodes")
+    reader.continue_to("Nodes")
 
     reader.enter({"Processor vendor": "Intel"})
     reader.see("638 of 689 GiB")
     reader.take_picture("nodes")
-    reader.press("Next: Storage")
+    reader.continue_to("Storage")
 
     reader.enter({"Usable capacity": "20"})
     reader.see("9.9 TB", "8.5 TB", "disk witness")
-    reader.press("Next: Networking")
+    reader.continue_to("Networking")
 
     reader.enter({"Switches": "One"})
     reader.see("If LAN-A fails, the cluster stops")
@@ -127,17 +138,17 @@ def design_cluster(reader: Reader) -> None:
     reader.wait_for_update()
     reader.see("No single cable, port or switch can cut off a node.")
     reader.take_picture("wizard")
-    reader.press("Next: Addresses")
+    reader.continue_to("Addresses")
 
     reader.enter(NETWORK)
     reader.see("10.20.10.11")
-    reader.press("Next: Certification")
+    reader.continue_to("Certification")
 
     for component in COMPONENTS:
         group = reader.page.get_by_role("group", name=f"{component}: certification")
         group.get_by_role("radio", name="Certified", exact=True).check()
     reader.wait_for_update()
-    reader.press("Next: Build plan")
+    reader.continue_to("Build plan")
     reader.see("Supported", "The cluster can be built as planned.")
     reader.take_picture("build-plan-step")
 

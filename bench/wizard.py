@@ -4,6 +4,9 @@ Starts the service as ``bin/serve`` does, and posts each step's form as htmx doe
 types. No two requests have the same answers, so that none is served from a cache, and most of them
 also change the design. Warm-up requests are not counted. Exits with status 1 if the 95th percentile
 of a step exceeds the limit for its workload.
+
+A step without an entry in ``ANSWERS`` is posted unchanged. Its row says so, because caches may make
+it look faster than it is.
 """
 
 from __future__ import annotations
@@ -112,8 +115,20 @@ def certification(shown: Fields, number: int) -> Fields:
     return {"server_1_model": f"Model {number}", "nic_1_status": status}
 
 
-# For each step, a function from the form's present values and a request's number to its answers.
-STEPS = (project, workload, nodes, storage, networking, addresses, certification)
+def unchanged(shown: Fields, number: int) -> Fields:
+    return {}
+
+
+# By slug, a function from the form's present values and a request's number to its answers.
+ANSWERS = {
+    "project": project,
+    "workload": workload,
+    "nodes": nodes,
+    "storage": storage,
+    "networking": networking,
+    "addresses": addresses,
+    "certification": certification,
+}
 
 
 def measure(
@@ -156,13 +171,20 @@ def create_plans(workloads: Sequence[Workload]) -> tuple[dict[str, str], list[st
 
 def report(browser: Browser, plan: str, load: Workload, count: int) -> bool:
     """Print a row for each step of a plan, and return whether all of them are within the limit."""
+    from planner.web.wizard.steps import WITH_QUESTIONS
+
+    slugs = [step.slug for step in WITH_QUESTIONS]
+    if unknown := ANSWERS.keys() - slugs:
+        raise SystemExit(f"The wizard does not have the steps {sorted(unknown)}")
     is_within = True
-    for step in STEPS:
-        took_ms = list(measure(browser, f"{plan}wizard/{step.__name__}/", step, count))
+    for slug in slugs:
+        answer = ANSWERS.get(slug, unchanged)
+        took_ms = list(measure(browser, f"{plan}wizard/{slug}/", answer, count))
         p95_ms = quantiles(took_ms, n=20, method="inclusive")[-1]
         is_within &= p95_ms <= load.limit_ms
         figures = f"{median(took_ms):8.0f}{p95_ms:8.0f}{load.limit_ms:8}"
-        print(f"{load.name:24}{load.nodes:5}  {step.__name__:14}{figures}", flush=True)
+        remark = "" if slug in ANSWERS else "  (unchanged answers)"
+        print(f"{load.name:24}{load.nodes:5}  {slug:14}{figures}{remark}", flush=True)
     return is_within
 
 
