@@ -30,15 +30,17 @@ def completed(before: Plan, after: Plan, *, today: Plan, others: Sequence[Plan])
 
 def _is_new_address(former: PartIndex, plan: Plan, place: Position) -> bool:
     """Return whether an empty address field belongs to a connection that a change has added."""
-    *at, field = names_at(plan, place)
+    *part_names, field = names_at(plan, place)
     if field != "address":
         return False
     network = part_at(plan, place[:-1]).network
     if "interfaces" not in place:
-        return bool(former[*at, "network"] != network)
+        return bool(former[*part_names, "network"] != network)
     # A node can be on one network several times, so its connections are counted.
     up_to_this_one = part_at(plan, place[:-2])[: int(place[-2]) + 1]
-    return _count_on(network, up_to_this_one) > _count_on(network, former[tuple(at[:-1])] or ())
+    return _count_on(network, up_to_this_one) > _count_on(
+        network, former[tuple(part_names[:-1])] or ()
+    )
 
 
 def _count_on(network: str, interfaces: Iterable[Interface]) -> int:
@@ -47,8 +49,12 @@ def _count_on(network: str, interfaces: Iterable[Interface]) -> int:
 
 def keeps_identity(before: Plan, after: Plan) -> bool:
     """Return whether every name, address, subnet and VLAN that the user entered is still there."""
-    replaced = (e for e in changes(before, after) if e.old and e.names[-1] in KEPT_FIELDS)
-    return all(is_assumed(before, *each.names) for each in replaced)
+    replaced = (
+        change
+        for change in changes(before, after)
+        if change.old and change.names[-1] in KEPT_FIELDS
+    )
+    return all(is_assumed(before, *change.names) for change in replaced)
 
 
 def is_storable(before: Plan, after: Plan) -> bool:
@@ -58,5 +64,5 @@ def is_storable(before: Plan, after: Plan) -> bool:
     """
     if reference_faults(after, before):
         return False
-    values = (each.new for each in changes(before, after))
-    return all(each <= MAX_NUMBER for each in values if isinstance(each, int | float))
+    values = (change.new for change in changes(before, after))
+    return all(value <= MAX_NUMBER for value in values if isinstance(value, int | float))

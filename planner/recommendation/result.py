@@ -51,12 +51,13 @@ class Recommendation:
         """Return what the reader should know about the changes as a whole."""
         plan, rules = (
             self._before.plan,
-            {e.rule.id for e in self.report.findings if not e.is_waived},
+            {finding.rule.id for finding in self.report.findings if not finding.is_waived},
         )
-        has_risk = any(each.cause is CARDS for each in self.remaining)
+        has_risk = any(problem.cause is CARDS for problem in self.remaining)
         applies = {
-            STOPGAP: "lifecycle.out-of-support" in rules and any(e.purchases for e in self.changes),
-            PRECAUTIONS: any(each.parts for each in self.changes),
+            STOPGAP: "lifecycle.out-of-support" in rules
+            and any(change.purchases for change in self.changes),
+            PRECAUTIONS: any(change.parts for change in self.changes),
             ONE_CARD: self.changes
             and rules.intersection(MINOR_POINTS)
             and not has_risk
@@ -78,7 +79,7 @@ class Recommendation:
     @property
     def remaining(self) -> tuple[Problem, ...]:
         """Return the blockers, unsupported findings and risks that the changes leave."""
-        return tuple(each for each in problems(self.plan, self.report) if each.is_fault)
+        return tuple(problem for problem in problems(self.plan, self.report) if problem.is_fault)
 
     def select(self, keys: Collection[str]) -> Recommendation:
         """Apply only the changes with these keys, and check the result again.
@@ -87,18 +88,20 @@ class Recommendation:
         an unknown key.
         """
         for key in keys:
-            check_choice("change", key, tuple(each.key for each in self.changes))
-        if all(each.key in keys for each in self.changes):
+            check_choice("change", key, tuple(change.key for change in self.changes))
+        if all(change.key in keys for change in self.changes):
             return self
         after = self._before.alone().after(
-            e for e in self._after.changes if self._changes[e].key in keys
+            step for step in self._after.changes if self._changes[step].key in keys
         )
         selected = {
             step: replace(
                 after.changes[step],
                 reason=change.reason,
                 evidence=change.evidence,
-                resolves=tuple(e for e in change.resolves if fault_key(e) not in after.faults),
+                resolves=tuple(
+                    finding for finding in change.resolves if fault_key(finding) not in after.faults
+                ),
             )
             for step, change in self._changes.items()
             if step in after.changes
@@ -110,24 +113,24 @@ class Recommendation:
             "format": FORMAT,
             "changes": [
                 {
-                    "key": each.key,
-                    "title": each.title,
-                    "reason": each.reason,
-                    "evidence": each.evidence,
-                    "actions": list(each.actions),
-                    "purchases": [purchase._asdict() for purchase in each.purchases],
-                    "resolves": list(map(_reference, each.resolves)),
+                    "key": change.key,
+                    "title": change.title,
+                    "reason": change.reason,
+                    "evidence": change.evidence,
+                    "actions": list(change.actions),
+                    "purchases": [purchase._asdict() for purchase in change.purchases],
+                    "resolves": list(map(_reference, change.resolves)),
                 }
-                for each in self.changes
+                for change in self.changes
             ],
             "remaining": [
                 {
-                    "level": str(each.level),
-                    "title": each.title,
-                    "remedy": each.remedy,
-                    "findings": list(map(_reference, each.findings)),
+                    "level": str(problem.level),
+                    "title": problem.title,
+                    "remedy": problem.remedy,
+                    "findings": list(map(_reference, problem.findings)),
                 }
-                for each in self.remaining
+                for problem in self.remaining
             ],
             "notes": list(self.notes),
             "verdict": self.report.verdict,

@@ -60,8 +60,10 @@ class _Search:
         ):
             tried_on[remedy] = trial
             if (better := self._best_option(trial, remedy)) is not trial:
-                gone = [each for key, each in trial.faults.items() if key not in better.faults]
-                self.resolved = dict.fromkeys(better.changes, gone) | self.resolved
+                resolved_faults = [
+                    finding for key, finding in trial.faults.items() if key not in better.faults
+                ]
+                self.resolved = dict.fromkeys(better.changes, resolved_faults) | self.resolved
                 trial = better
                 del tried_on[remedy]
         return trial
@@ -85,36 +87,49 @@ class _Search:
         return best
 
     def without_needless_changes(self, trial: Trial) -> Trial:
-        for step in sorted(trial.changes, key=lambda each: not trial.changes[each].purchases):
-            rest = self._without(trial, step)
-            if rest.faults.keys() <= trial.faults.keys() and _is_acceptable(self.start, rest):
-                return self.without_needless_changes(rest)
+        for step in sorted(trial.changes, key=lambda step: not trial.changes[step].purchases):
+            without_step = self._without(trial, step)
+            if without_step.faults.keys() <= trial.faults.keys() and _is_acceptable(
+                self.start, without_step
+            ):
+                return self.without_needless_changes(without_step)
         return trial
 
     def _without(self, trial: Trial, step: Step) -> Trial:
-        return self.start.after(each for each in trial.changes if each is not step)
+        return self.start.after(other for other in trial.changes if other is not step)
 
     def explained(self, trial: Trial) -> dict[Step, RecommendedChange]:
         """Return the changes with what they resolve, starting with the worst problem."""
         ranked = problems(self.start.plan, self.start.report) if trial.changes else ()
-        ranks = {fault_key(e): n for n, each in enumerate(ranked) for e in each.findings}
+        ranks = {
+            fault_key(finding): index
+            for index, problem in enumerate(ranked)
+            for finding in problem.findings
+        }
         resolves = {step: self._resolved_by(trial, step) for step in trial.changes}
-        served = {step: {ranks[fault_key(e)] for e in each} for step, each in resolves.items()}
-        sharers = Counter(rank for each in served.values() for rank in each)
+        served = {
+            step: {ranks[fault_key(finding)] for finding in findings}
+            for step, findings in resolves.items()
+        }
+        sharers = Counter(rank for step_ranks in served.values() for rank in step_ranks)
 
         def explain(step: Step) -> RecommendedChange:
-            own = ranked[min(served[step], key=lambda rank: (sharers[rank], rank))]
-            rest = self._without(trial, step)
-            if rest.faults.keys().isdisjoint(map(fault_key, resolves[step])):
+            reason = ranked[min(served[step], key=lambda rank: (sharers[rank], rank))]
+            without_step = self._without(trial, step)
+            if without_step.faults.keys().isdisjoint(map(fault_key, resolves[step])):
                 # The change prevents a problem that the other changes would bring.
-                back = (each for key, each in rest.faults.items() if key not in trial.faults)
-                own = next(iter(as_problems(rest.plan, back)), own)
-                own = next((each for each in ranked if each.key == own.key), own)
+                back = (
+                    finding
+                    for key, finding in without_step.faults.items()
+                    if key not in trial.faults
+                )
+                reason = next(iter(as_problems(without_step.plan, back)), reason)
+                reason = next((problem for problem in ranked if problem.key == reason.key), reason)
             return replace(
                 trial.changes[step],
                 resolves=resolves[step],
-                reason=own.title,
-                evidence=own.findings[0].message,
+                reason=reason.title,
+                evidence=reason.findings[0].message,
             )
 
         ordered: dict[Step, RecommendedChange] = {}
@@ -125,32 +140,35 @@ class _Search:
                     add(earlier)
                 ordered[step] = explain(step)
 
-        for step in sorted(served, key=lambda each: min(served[each])):
+        for step in sorted(served, key=lambda step: min(served[step])):
             add(step)
         return ordered
 
     def _prerequisites(self, trial: Trial, step: Step) -> list[Step]:
         """Return the steps without which this one would do something else."""
 
-        def work(each: Trial) -> object:
-            return (change := each.changes.get(step)) and (change.title, change.actions)
+        def work(variant: Trial) -> object:
+            return (change := variant.changes.get(step)) and (change.title, change.actions)
 
-        others = (each for each in trial.changes if each is not step)
-        return [each for each in others if work(self._without(trial, each)) != work(trial)]
+        others = (other for other in trial.changes if other is not step)
+        return [other for other in others if work(self._without(trial, other)) != work(trial)]
 
     def _resolved_by(self, trial: Trial, step: Step) -> tuple[Finding, ...]:
         back = self._without(trial, step).faults.keys() - trial.faults.keys()
         return tuple(
-            [e for key, e in self.start.faults.items() if key in back] or self.resolved[step]
+            [finding for key, finding in self.start.faults.items() if key in back]
+            or self.resolved[step]
         )
 
 
 def _faults_for(trial: Trial, remedy: Remedy) -> list[Finding]:
-    return [each for each in trial.faults.values() if each.rule.id.startswith(remedy.rules)]
+    return [
+        finding for finding in trial.faults.values() if finding.rule.id.startswith(remedy.rules)
+    ]
 
 
 def _is_acceptable(before: Trial, after: Trial) -> bool:
-    keys = [each.key for each in after.changes.values()]
+    keys = [change.key for change in after.changes.values()]
     is_repeated = len(set(keys)) < len(keys)
     return (
         not is_repeated
@@ -162,12 +180,12 @@ def _is_acceptable(before: Trial, after: Trial) -> bool:
 
 def _with_essential_purchases(before: Trial, after: Trial) -> Trial:
     """Leave out the purchases that remove no blocker, since a lab only has to work."""
-    steps = [each for each in after.changes if each not in before.changes]
-    for step in [each for each in steps if after.changes[each].purchases]:
-        rest = [each for each in steps if each is not step]
-        without = before.after(rest)
+    steps = [step for step in after.changes if step not in before.changes]
+    for step in [step for step in steps if after.changes[step].purchases]:
+        other_steps = [other for other in steps if other is not step]
+        without = before.after(other_steps)
         if _blockers(without) <= _blockers(after):
-            steps, after = rest, without
+            steps, after = other_steps, without
     return after
 
 

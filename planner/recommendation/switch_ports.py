@@ -29,14 +29,14 @@ def with_switch_ports(today: Plan, plan: Plan) -> Plan:
     if not records_ports or _ends(_cables(plan)) == _ends(cables_today):
         return plan
     printed = _cables(with_port_numbers(today))
-    taken = _taken_ports(today, plan)
+    taken_ports = _taken_ports(today, plan)
 
-    def numbered(at: Names, port: Port) -> Port:
-        if at in printed and printed[at].switch == port.switch:
-            return replace(port, switch_port=printed[at].switch_port)
+    def numbered(port_path: Names, port: Port) -> Port:
+        if port_path in printed and printed[port_path].switch == port.switch:
+            return replace(port, switch_port=printed[port_path].switch_port)
         if not port.switch or port.switch_port:
             return port
-        numbers = taken[port.switch]
+        numbers = taken_ports[port.switch]
         numbers.append(next_name(numbers[0] if numbers else "0", numbers))
         return replace(port, switch_port=numbers[-1])
 
@@ -47,19 +47,24 @@ def with_switch_ports(today: Plan, plan: Plan) -> Plan:
 
 
 def _cables(plan: Plan) -> dict[Names, Port]:
-    return {at: port for pattern in PORTS for at, port in parts_at(plan, pattern) if port.switch}
+    return {
+        port_path: port
+        for pattern in PORTS
+        for port_path, port in parts_at(plan, pattern)
+        if port.switch
+    }
 
 
 def _ends(cables: dict[Names, Port]) -> dict[Names, tuple[str | None, str | None]]:
-    return {at: (port.switch, port.switch_port) for at, port in cables.items()}
+    return {port_path: (port.switch, port.switch_port) for port_path, port in cables.items()}
 
 
 def _taken_ports(today: Plan, plan: Plan) -> defaultdict[str, list[str]]:
     """Return each switch's ports that are in use today, or that an earlier change has assigned."""
-    taken = defaultdict[str, list[str]](list)
+    taken_ports = defaultdict[str, list[str]](list)
     for cable in cabled_ports(plan):
         if cable.switch and cable.switch_port:
-            taken[cable.switch].append(cable.switch_port)
+            taken_ports[cable.switch].append(cable.switch_port)
     for switch, ports in ports_by_switch(today).items():
-        taken[switch] += [port.number for port in ports if port.number]
-    return taken
+        taken_ports[switch] += [port.number for port in ports if port.number]
+    return taken_ports

@@ -49,7 +49,7 @@ class Trial:
             return self
         plan = with_purchases_marked(self.plan, self.complete(self.plan, changed[0]))
         changes = {**self.changes, step: changed[1]}
-        sized = {key: each.sized_for(plan) for key, each in changes.items()}
+        sized = {key: change.sized_for(plan) for key, change in changes.items()}
         return Trial(plan, self.check, self.complete, self._accepted, sized)
 
     @cached_property
@@ -61,12 +61,18 @@ class Trial:
         """Return what the user accepted in the first plan, even if a change makes that lapse."""
         if self.inherited is not None:
             return self.inherited
-        return frozenset(fault_key(each) for each in self.report.findings if each.is_waived)
+        return frozenset(
+            fault_key(finding) for finding in self.report.findings if finding.is_waived
+        )
 
     @cached_property
     def faults(self) -> dict[FaultKey, Finding]:
-        found = {fault_key(each): each for each in self.report.findings if each.level in FAULTS}
-        return {key: each for key, each in found.items() if key not in self._accepted}
+        all_faults = {
+            fault_key(finding): finding
+            for finding in self.report.findings
+            if finding.level in FAULTS
+        }
+        return {key: finding for key, finding in all_faults.items() if key not in self._accepted}
 
     @property
     def severity(self) -> list[int]:
@@ -79,10 +85,14 @@ class Trial:
 
         Questions that wait until the hardware is ordered, such as its certification, do not count.
         """
-        gone = {rule for rule, _, _ in other.faults.keys() - self.faults.keys()}
-        is_proven = gone.isdisjoint(self._open_rules - other._open_rules)
+        resolved_rules = {rule for rule, _, _ in other.faults.keys() - self.faults.keys()}
+        is_proven = resolved_rules.isdisjoint(self._open_rules - other._open_rules)
         return is_proven and self.faults.keys() < other.faults.keys()
 
     @property
     def _open_rules(self) -> set[str]:
-        return {each.rule.id for each in self.report.for_stage("proposal").findings if each.missing}
+        return {
+            finding.rule.id
+            for finding in self.report.for_stage("proposal").findings
+            if finding.missing
+        }

@@ -35,7 +35,7 @@ MEMORY_RULES = (
     *("capacity.vm-fits-lost-nodes-only", "capacity.vm-larger-than-any-node"),
     *("hardware.too-little-memory", "hosting.vm-needs-numa-spanning", "reserve.none-for-a-site"),
 )
-PROCESSOR_RULES = tuple(each for each in RULES if each.startswith("processors."))
+PROCESSOR_RULES = tuple(rule_id for rule_id in RULES if rule_id.startswith("processors."))
 NODE_RULES = (
     *("nodes.nobody-to-take-over", "nodes.too-few-nodes", "reserve.no-node-left"),
     *("nodes.too-few-nodes-for-storage-spaces-direct", "voters.too-few-for-failures"),
@@ -53,29 +53,35 @@ def _options(others: Sequence[Plan], plan: Plan, faults: Sequence[Finding]) -> I
     """Yield the cheapest combinations that resolve everything, and then those without a node."""
     if not plan.nodes or "memory" in guessed_topics(plan):
         return
-    rules = {each.rule.id for each in faults}
+    rules = {finding.rule.id for finding in faults}
     sites = len({node.site for node in plan.nodes})
     most = min(MAX_ADDED_NODES, max_cluster_nodes(plan) - len(plan.nodes))
-    wanted = rules if plan.environment == "lab" else {*MEMORY_RULES, *PROCESSOR_RULES}
+    rules_to_pass = rules if plan.environment == "lab" else {*MEMORY_RULES, *PROCESSOR_RULES}
 
     def options_with(count: int, cores: Sequence[int]) -> Iterator[Option]:
         nodes: Option = [partial(_with_nodes, count, others), with_best_resiliency] if count else []
         larger = _after(plan, nodes[:1])
-        steps = [partial(_with_cores, each) for each in (0, *cores)]
+        steps = [partial(_with_cores, core_count) for core_count in (0, *cores)]
         for processors in _enough(larger, steps, rules.intersection(PROCESSOR_RULES))[:1]:
             for memory in memory_for(larger):
                 yield [memory, processors, *nodes]
 
-    def memory_for(each: Plan) -> Sequence[Step]:
+    def memory_for(cluster: Plan) -> Sequence[Step]:
         """Return two sizes, since the total may fit although the VMs cannot be placed."""
-        return _enough(each, _memory_steps(plan), wanted.intersection(MEMORY_RULES))[:2]
+        return _enough(cluster, _memory_steps(plan), rules_to_pass.intersection(MEMORY_RULES))[:2]
 
-    are_chosen = plan.is_existing or any(e.owned or e.processor.model for e in plan.nodes)
+    are_chosen = plan.is_existing or any(node.owned or node.processor.model for node in plan.nodes)
     counts = range(sites if rules.intersection(NODE_RULES) else 0, most + 1, sites)
-    found = (e for n in counts for e in options_with(n, () if are_chosen else CORES_PER_SOCKET))
-    yield from sorted(islice(found, COMPARED), key=lambda each: _cost(_after(plan, each)))[:TRIED]
+    options = (
+        option
+        for count in counts
+        for option in options_with(count, () if are_chosen else CORES_PER_SOCKET)
+    )
+    yield from sorted(islice(options, COMPARED), key=lambda option: _cost(_after(plan, option)))[
+        :TRIED
+    ]
     yield from islice(options_with(0, CORES_PER_SOCKET), 1)
-    yield from ([each] for each in memory_for(plan))
+    yield from ([step] for step in memory_for(plan))
 
 
 def _after(plan: Plan, steps: Iterable[Step]) -> Plan:
@@ -96,21 +102,24 @@ def _enough(plan: Plan, steps: Sequence[Step], rules: set[str]) -> Sequence[Step
 
 def _cost(plan: Plan) -> float:
     return sum(
-        SERVER_COST + CORE_COST * (e.processor.cores or 0) + (e.memory_gib or 0) for e in plan.nodes
+        SERVER_COST + CORE_COST * (node.processor.cores or 0) + (node.memory_gib or 0)
+        for node in plan.nodes
     )
 
 
 def _memory_steps(plan: Plan) -> list[Step]:
     present = {node.memory_gib or 0 for node in plan.nodes}
-    sizes = present.union(e for e in MEMORY_GIB if min(present) < e <= USUAL_MAX_GIB)
-    return [partial(_with_memory, each) for each in sorted(sizes)]
+    sizes = present.union(
+        size_gib for size_gib in MEMORY_GIB if min(present) < size_gib <= USUAL_MAX_GIB
+    )
+    return [partial(_with_memory, size) for size in sorted(sizes)]
 
 
 def _with_memory(size_gib: float, plan: Plan) -> Changed:
     added = {
-        e.name: size_gib - e.memory_gib
-        for e in plan.nodes
-        if e.memory_gib and e.memory_gib < size_gib
+        node.name: size_gib - node.memory_gib
+        for node in plan.nodes
+        if node.memory_gib and node.memory_gib < size_gib
     }
     if not added:
         return None
@@ -137,15 +146,19 @@ def _memory_kits(size_gib: float, nodes: Sequence[str]) -> Purchase:
 
 
 def _with_cores(cores: int, plan: Plan) -> Changed:
-    small = {e.name: e for e in plan.nodes if (e.processor.cores_per_socket or cores) < cores}
+    small = {
+        node.name: node for node in plan.nodes if (node.processor.cores_per_socket or cores) < cores
+    }
     if not small:
         return None
     new = map_parts(
         plan,
         "nodes/*/processor",
-        lambda at, e: replace(e, cores_per_socket=cores, model=None) if at[1] in small else e,
+        lambda at, processor: (
+            replace(processor, cores_per_socket=cores, model=None) if at[1] in small else processor
+        ),
     )
-    sockets = sum(each.processor.sockets or 1 for each in small.values())
+    sockets = sum(node.processor.sockets or 1 for node in small.values())
     return new, RecommendedChange(
         "processors",
         f"Use {cores}-core processors in {nodes_text(plan, list(small))}",
@@ -181,7 +194,9 @@ def _with_nodes(count: int, others: Sequence[Plan], plan: Plan) -> Changed:
 
 
 def _purchases(nodes: Sequence[Node]) -> tuple[Purchase, ...]:
-    drives = by_key((drive_text(e), e.count) for node in nodes for e in node.drives if e.count)
+    drives = by_key(
+        (drive_text(drive), drive.count) for node in nodes for drive in node.drives if drive.count
+    )
     return (
         *counted([server_text(node) for node in nodes]),
         *(Purchase(sum(counts), item) for item, counts in drives.items()),

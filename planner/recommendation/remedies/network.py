@@ -91,9 +91,11 @@ class Rewiring:
         new = replace(draft, nodes=nodes)
         new = cables.direct_nics.run(new, Edit(plan, new, replaces=True))
         extended = [
-            e for e, old in zip(nodes, plan.nodes, strict=True) if len(e.nics) > len(old.nics)
+            node
+            for node, old in zip(nodes, plan.nodes, strict=True)
+            if len(node.nics) > len(old.nics)
         ]
-        names = [each.name for each in extended]
+        names = [node.name for node in extended]
         return new, RecommendedChange(
             "ports",
             f"Add {_cards_text(self.cards)} to {nodes_text(plan, names)}"
@@ -101,7 +103,7 @@ class Rewiring:
             else "Reassign the network ports",
             instructions(plan, new),
             counted([card_text(*card) for card in self.cards for _ in names]),
-            tuple(("nodes", each.name, "nics", each.nics[-1].name) for each in extended or nodes),
+            tuple(("nodes", node.name, "nics", node.nics[-1].name) for node in extended or nodes),
         )
 
     def nodes(self, plan: Plan, draft: Plan) -> tuple[Node, ...] | None:
@@ -109,12 +111,18 @@ class Rewiring:
         nodes, reserved = [], {(vm.dedicated_nic or "").casefold() for vm in plan.vms}
         for node, drafted in zip(plan.nodes, draft.nodes, strict=True):
             needs = needs_of(draft, drafted, team_cards=self.spread[0], path_cards=self.spread[1])
-            needs = tuple(each for each in needs if each.ports[0].name.casefold() not in reserved)
+            needs = tuple(need for need in needs if need.ports[0].name.casefold() not in reserved)
             for nics in (node.nics, _with_cards(node, self.cards)):
-                free = tuple(Port.of(each) for each in nics if each.name.casefold() not in reserved)
-                if (chosen := assign(needs, free)) is not None:
-                    used = {e.name for group in port_groups(plan, node) for e in group.nics}
-                    nodes.append(_rewired(drafted, nics, chosen, used & {e.name for e in free}))
+                free = tuple(Port.of(nic) for nic in nics if nic.name.casefold() not in reserved)
+                if (assignment := assign(needs, free)) is not None:
+                    used_names = {
+                        nic.name for group in port_groups(plan, node) for nic in group.nics
+                    }
+                    nodes.append(
+                        _rewired(
+                            drafted, nics, assignment, used_names & {port.name for port in free}
+                        )
+                    )
                     break
             else:
                 return None
@@ -131,12 +139,16 @@ def _draft(plan: Plan, converged: frozenset[str], *, isolates_iscsi: bool) -> Pl
 def _with_cards(node: Node, cards: Sequence[Card]) -> tuple[Nic, ...]:
     nics = list(node.nics)
     for card in cards:
-        taken = {each.card or "" for each in nics}
-        name = next_name(f"Card {len(taken)}", (*taken, *(e.card or "" for e in node.hbas)))
+        card_names = {nic.card or "" for nic in nics}
+        name = next_name(
+            f"Card {len(card_names)}", (*card_names, *(hba.card or "" for hba in node.hbas))
+        )
         for _ in range(card.ports):
             nics.append(
                 replace(
-                    card.like, name=next_name(f"NIC{len(nics)}", (e.name for e in nics)), card=name
+                    card.like,
+                    name=next_name(f"NIC{len(nics)}", (nic.name for nic in nics)),
+                    card=name,
                 )
             )
     return tuple(nics)
@@ -144,7 +156,7 @@ def _with_cards(node: Node, cards: Sequence[Card]) -> tuple[Nic, ...]:
 
 def _rewired(drafted: Node, nics: Sequence[Nic], chosen: dict[str, str], used: set[str]) -> Node:
     """Move the traffic and the cables to the chosen ports, and unplug those that are left over."""
-    sources = {chosen[each.name]: each for each in drafted.nics if each.name in chosen}
+    sources = {chosen[nic.name]: nic for nic in drafted.nics if nic.name in chosen}
 
     def wired(nic: Nic) -> Nic:
         source = sources.get(nic.name)
@@ -153,17 +165,24 @@ def _rewired(drafted: Node, nics: Sequence[Nic], chosen: dict[str, str], used: s
             source and source.name != nic.name and source.switch
         ):  # The port keeps a cable that fits.
             is_kept = nic.switch == source.switch
-            values |= {e: getattr(nic, e) if is_kept else None for e in ("switch_port", "cable")}
+            values |= {
+                field: getattr(nic, field) if is_kept else None
+                for field in ("switch_port", "cable")
+            }
         return replace(nic, **values) if source or nic.name in used else nic
 
     names = {old.casefold(): new for old, new in chosen.items()}
-    interfaces = (replace(e, via=names.get(e.via.casefold(), e.via)) for e in drafted.interfaces)
+    interfaces = (
+        replace(interface, via=names.get(interface.via.casefold(), interface.via))
+        for interface in drafted.interfaces
+    )
     return replace(drafted, nics=tuple(map(wired, nics)), interfaces=tuple(interfaces))
 
 
 def _cards_text(cards: Sequence[Card]) -> str:
     kinds = Counter(
-        f"{'two' if e.ports == 2 else 'four'}-port {gbps(e.like.speed_gbps)} card" for e in cards
+        f"{'two' if card.ports == 2 else 'four'}-port {gbps(card.like.speed_gbps)} card"
+        for card in cards
     )
     return and_list(f"a {kind}" if count == 1 else f"two {kind}s" for kind, count in kinds.items())
 
@@ -172,19 +191,34 @@ def _purchases(plan: Plan) -> list[tuple[Card, ...]]:
     """Return up to two cards per node, of the types that it has, starting with none."""
     unwired: dict[str, Any] = dict.fromkeys((*WIRING, "port", "slot"))
     kinds = {
-        Port.of(e).kind: replace(to_buy(e), **unwired) for e in plan.nodes[0].nics if e.speed_gbps
+        Port.of(nic).kind: replace(to_buy(nic), **unwired)
+        for nic in plan.nodes[0].nics
+        if nic.speed_gbps
     }
-    fast = [each for (speed, _, _), each in kinds.items() if speed >= FAST_GBPS]
+    fast = [nic for (speed, _, _), nic in kinds.items() if speed >= FAST_GBPS]
     # Nobody buys gigabit cards for servers that already have faster ones.
     likes = fast or [
         *kinds.values(),
         Nic(name="NIC", speed_gbps=FAST_GBPS, rdma="none", sr_iov=False),
     ]
-    cards = [Card(e, n) for e in likes for n in (2, 4) if n == 2 or (e.speed_gbps or 0) <= 25]
+    cards = [
+        Card(nic, ports)
+        for nic in likes
+        for ports in (2, 4)
+        if ports == 2 or (nic.speed_gbps or 0) <= 25
+    ]
     room = MAX_NICS - max(len(node.nics) for node in plan.nodes)
-    found = (each for count in range(3) for each in combinations_with_replacement(cards, count))
-    fitting = (each for each in found if sum(card.ports for card in each) <= max(0, room))
-    return sorted(fitting, key=lambda each: sum(card.cost for card in each))
+    combinations = (
+        combination
+        for count in range(3)
+        for combination in combinations_with_replacement(cards, count)
+    )
+    fitting = (
+        combination
+        for combination in combinations
+        if sum(card.ports for card in combination) <= max(0, room)
+    )
+    return sorted(fitting, key=lambda combination: sum(card.cost for card in combination))
 
 
 def _rewirings(plan: Plan, *, isolates_iscsi: bool) -> Iterator[Rewiring]:
@@ -192,14 +226,21 @@ def _rewirings(plan: Plan, *, isolates_iscsi: bool) -> Iterator[Rewiring]:
     levels = [frozenset({"management"}), frozenset({"management", "cluster", "live_migration"})]
     if not at_least(plan.oldest_version, "2012"):  # A virtual switch has one adapter for the host.
         levels = [frozenset(), levels[0]]
-    drafts = {e: draft for e in levels if (draft := _draft(plan, e, isolates_iscsi=isolates_iscsi))}
+    drafts = {
+        level: draft
+        for level in levels
+        if (draft := _draft(plan, level, isolates_iscsi=isolates_iscsi))
+    }
     spreads = list(SPREADS)
     for cards in _purchases(plan):
         steps = (
             Rewiring(cards, level, spread, isolates_iscsi)
             for spread, level in product(spreads, drafts)
         )
-        if step := next((e for e in steps if e.nodes(plan, drafts[e.converged])), None):
+        if step := next(
+            (rewiring for rewiring in steps if rewiring.nodes(plan, drafts[rewiring.converged])),
+            None,
+        ):
             yield step
             del spreads[spreads.index(step.spread) :]
 
@@ -210,7 +251,7 @@ def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     if all(fault.rule.id == "aggregation.one-card" for fault in faults):
         yield [_with_private_migration]  # The VMs can then leave a node whose card has failed.
     if plan.nodes and all(node.nics for node in plan.nodes):
-        is_shared = any(each.rule.id.startswith(SHARED_ISCSI) for each in faults)
+        is_shared = any(finding.rule.id.startswith(SHARED_ISCSI) for finding in faults)
         for step in _rewirings(plan, isolates_iscsi=is_shared):
             if _needs_no_other_switch_ports(plan, step):
                 yield [*cabling, step]  # New cables then go straight to their final switch.
@@ -220,20 +261,24 @@ def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
 def _needs_no_other_switch_ports(plan: Plan, step: Rewiring) -> bool:
     """Return whether a switch that suits today's cables also suits those after a step."""
     changed = step(plan)
-    was, now = (
-        [nic.speed_gbps for node in each.nodes for nic in node.nics if nic.switch]
-        for each in (plan, changed[0] if changed else plan)
+    old_speeds, now = (
+        [nic.speed_gbps for node in cluster.nodes for nic in node.nics if nic.switch]
+        for cluster in (plan, changed[0] if changed else plan)
     )
-    return len(now) <= len(was) and set(now) <= set(was)
+    return len(now) <= len(old_speeds) and set(now) <= set(old_speeds)
 
 
 def _with_private_migration(plan: Plan) -> Changed:
     """Move live migration to the fastest private networks that reach all nodes."""
-    private = (e for e in plan.networks_for("smb", "cluster") if e.cluster_use == "cluster_only")
+    private = (
+        network
+        for network in plan.networks_for("smb", "cluster")
+        if network.cluster_use == "cluster_only"
+    )
     by_speed = by_key(
-        (min((nic.speed_gbps or 0 for end in ends for nic in end.nics), default=0), each.name)
-        for each in private
-        if len(ends := plan.connections_by_network[each.name.casefold()]) >= len(plan.nodes)
+        (min((nic.speed_gbps or 0 for end in ends for nic in end.nics), default=0), network.name)
+        for network in private
+        if len(ends := plan.connections_by_network[network.name.casefold()]) >= len(plan.nodes)
     )
     if not by_speed:
         return None

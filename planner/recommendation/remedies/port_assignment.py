@@ -50,7 +50,7 @@ class Need(NamedTuple):
     def count(self, like: Port) -> int:
         """Return the number of ports. A team makes do with two if they are fast enough."""
         has_enough = 2 * like.speed_gbps >= min(
-            2 * FAST_GBPS, sum(e.speed_gbps for e in self.ports)
+            2 * FAST_GBPS, sum(port.speed_gbps for port in self.ports)
         )
         return min(2, len(self.ports)) if self.is_team and has_enough else len(self.ports)
 
@@ -61,9 +61,12 @@ def needs_of(plan: Plan, node: Node, *, team_cards: int, path_cards: int) -> tup
     def need(nics: Sequence[Nic], purposes: frozenset[str], cards: int) -> Need:
         ports, is_smb = tuple(map(Port.of, nics)), "smb" in purposes
         least = FAST_GBPS if is_smb and plan.has_storage("storage_spaces_direct") else 1
-        slowest, fastest = min(e.speed_gbps for e in ports), max(e.speed_gbps for e in ports)
+        slowest, fastest = (
+            min(port.speed_gbps for port in ports),
+            max(port.speed_gbps for port in ports),
+        )
         is_wasted = nics[0].team and not at_least(plan.oldest_version, "2016")  # Only SET has RDMA.
-        had_rdma = all(each.rdma != "none" for each in ports)
+        had_rdma = all(port.rdma != "none" for port in ports)
         has_rdma = had_rdma if (is_smb if had_rdma else is_wasted) else None
         return Need(
             ports,
@@ -74,35 +77,46 @@ def needs_of(plan: Plan, node: Node, *, team_cards: int, path_cards: int) -> tup
         )
 
     groups = port_groups(plan, node)
-    paths = [each for each in groups if each.is_for_storage and len(each.nics) == 1]
-    needs = [need(e.nics, e.purposes, team_cards) for e in groups if e not in paths]
-    for purpose, each in by_key(
-        ("iscsi" if "iscsi" in e.purposes else "smb", e.nics[0]) for e in paths
+    paths = [group for group in groups if group.is_for_storage and len(group.nics) == 1]
+    needs = [need(group.nics, group.purposes, team_cards) for group in groups if group not in paths]
+    for purpose, nics in by_key(
+        ("iscsi" if "iscsi" in port_group.purposes else "smb", port_group.nics[0])
+        for port_group in paths
     ).items():
-        needs.insert(0, need(each, frozenset({purpose}), path_cards))
-    return tuple(sorted(needs, key=lambda each: (len(each.ports) == 1, -each.speed_gbps)))
+        needs.insert(0, need(nics, frozenset({purpose}), path_cards))
+    return tuple(sorted(needs, key=lambda need: (len(need.ports) == 1, -need.speed_gbps)))
 
 
 @lru_cache(maxsize=256)
 def assign(needs: tuple[Need, ...], ports: tuple[Port, ...]) -> dict[str, str] | None:
     """Map the draft's ports to real ones with few moves, or return None if there are too few."""
-    found = (
-        each for each in islice(_assignments(needs, ports), MAX_ASSIGNMENTS) if each is not None
+    assignments = (
+        candidate
+        for candidate in islice(_assignments(needs, ports), MAX_ASSIGNMENTS)
+        if candidate is not None
     )
-    chosen = min(found, key=lambda each: sum(old != new for old, new in each.items()), default=None)
-    if chosen is None:
+    assignment = min(
+        assignments,
+        key=lambda candidate: sum(old != new for old, new in candidate.items()),
+        default=None,
+    )
+    if assignment is None:
         return None
     for need in needs:  # A large team keeps the members that nothing else needs.
         kinds = {
-            e.kind for e in ports if e.name in map(chosen.get, (each.name for each in need.ports))
+            port.kind
+            for port in ports
+            if port.name in map(assignment.get, (draft_port.name for draft_port in need.ports))
         }
         idle = (
-            e
-            for e in need.ports
-            if e in ports and e.kind in kinds and e.name not in (*chosen, *chosen.values())
+            port
+            for port in need.ports
+            if port in ports
+            and port.kind in kinds
+            and port.name not in (*assignment, *assignment.values())
         )
-        chosen = chosen | {each.name: each.name for each in idle}
-    return chosen
+        assignment = assignment | {port.name: port.name for port in idle}
+    return assignment
 
 
 def _assignments(needs: Sequence[Need], free: Sequence[Port]) -> Iterator[dict[str, str] | None]:
@@ -110,11 +124,13 @@ def _assignments(needs: Sequence[Need], free: Sequence[Port]) -> Iterator[dict[s
     if not needs:
         yield {}
         return
-    need, *rest = needs
-    for chosen in _choices(need, free, {port for each in rest for port in each.ports}):
-        moving = (each for each in need.ports if each not in chosen)
-        pairs = {(e if e in need.ports else next(moving)).name: e.name for e in chosen}
-        for others in _assignments(rest, [each for each in free if each not in chosen]):
+    need, *later_needs = needs
+    for choice in _choices(
+        need, free, {port for later_need in later_needs for port in later_need.ports}
+    ):
+        moving = (port for port in need.ports if port not in choice)
+        pairs = {(port if port in need.ports else next(moving)).name: port.name for port in choice}
+        for others in _assignments(later_needs, [port for port in free if port not in choice]):
             yield None if others is None else pairs | others
     yield None
 
@@ -127,12 +143,13 @@ def _choices(need: Need, free: Sequence[Port], wanted: set[Port]) -> list[list[P
 
     choices = []
     for ports in by_key(
-        (e.kind, e) for e in sorted(free, key=reluctance) if need.accepts(e)
+        (port.kind, port) for port in sorted(free, key=reluctance) if need.accepts(port)
     ).values():
-        cards = by_key((each.card, each) for each in ports)
+        cards = by_key((port.card, port) for port in ports)
         choices += [
             [port for card, number in counts.items() for port in cards[card][:number]]
             for counts in map(Counter, combinations_with_replacement(cards, need.count(ports[0])))
-            if len(counts) >= need.cards and all(n <= len(cards[e]) for e, n in counts.items())
+            if len(counts) >= need.cards
+            and all(count <= len(cards[card]) for card, count in counts.items())
         ]
-    return sorted(choices, key=lambda each: sorted(map(reluctance, each)))
+    return sorted(choices, key=lambda choice: sorted(map(reluctance, choice)))

@@ -39,9 +39,9 @@ def to_buy(part: Part, *, same_model: bool = True) -> Part:
         cleared += ["vendor", "model", "driver", "firmware"]
     values: dict[str, Any] = {name: None for name in cleared if hasattr(part, name)}
     if isinstance(part, Node):
-        values["nics"] = tuple(replace(to_buy(each), owned=None) for each in part.nics)
-        values["hbas"] = tuple(replace(to_buy(each), owned=None) for each in part.hbas)
-        values["drives"] = tuple(replace(each, owned=None) for each in part.drives)
+        values["nics"] = tuple(replace(to_buy(nic), owned=None) for nic in part.nics)
+        values["hbas"] = tuple(replace(to_buy(hba), owned=None) for hba in part.hbas)
+        values["drives"] = tuple(replace(drive, owned=None) for drive in part.drives)
     return replace(part, owned=False, **values)
 
 
@@ -73,57 +73,77 @@ def counted(items: Collection[str]) -> tuple[Purchase, ...]:
 
 
 def _places(faults: Sequence[Finding]) -> set[Names]:
-    return {tuple(names_in(each.subject)) for each in faults}
+    return {tuple(names_in(finding.subject)) for finding in faults}
 
 
 def _server_options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     places = _places(faults)
     unfit = {
-        e.name for e in plan.nodes if places & {("nodes", e.name), ("nodes", e.name, "processor")}
+        node.name
+        for node in plan.nodes
+        if places & {("nodes", node.name), ("nodes", node.name, "processor")}
     }
-    kept = by_key(
-        (e.processor.vendor, e) for e in plan.nodes if e.name not in unfit and e.processor.vendor
+    nodes_by_vendor = by_key(
+        (node.processor.vendor, node)
+        for node in plan.nodes
+        if node.name not in unfit and node.processor.vendor
     )
     most = max(
-        kept.values(),
-        key=lambda nodes: (len(nodes), sum(e.memory_gib or 0 for e in nodes)),
+        nodes_by_vendor.values(),
+        key=lambda nodes: (len(nodes), sum(node.memory_gib or 0 for node in nodes)),
         default=[],
     )
-    if any(each.rule.id == MIXED_VENDORS for each in faults):
-        unfit |= {node.name for nodes in kept.values() if nodes is not most for node in nodes}
+    if any(finding.rule.id == MIXED_VENDORS for finding in faults):
+        unfit |= {
+            node.name for nodes in nodes_by_vendor.values() if nodes is not most for node in nodes
+        }
     if unfit:
         yield [partial(_with_new_servers, unfit, next(iter(most), None))]
 
 
 def _with_new_servers(names: Collection[str], like: Node | None, plan: Plan) -> Changed:
     """Replace servers with ones ``like`` a node that stays, or else with a model yet to choose."""
-    old = [each for each in plan.nodes if each.name in names]
+    old = [node for node in plan.nodes if node.name in names]
     capable: dict[str, Any] = {"model": None, **FEATURES}
     values: dict[str, Any] = {"processor": replace(old[0].processor, **capable)}
     if like:
         values = {
-            e: getattr(like, e) for e in ("vendor", "model", "firmware", "processor", "numa_nodes")
+            field: getattr(like, field)
+            for field in ("vendor", "model", "firmware", "processor", "numa_nodes")
         }
-    new = {e.name: replace(to_buy(e, same_model=False), ecc_memory=True, **values) for e in old}
+    new = {
+        node.name: replace(to_buy(node, same_model=False), ecc_memory=True, **values)
+        for node in old
+    }
     kind = "a {}server" if len(new) == 1 else "{}servers"
     kind = f"{kind.format('')} like {like.name}" if like else kind.format("certified ")
     return map_parts(plan, "nodes/*", lambda _, node: new.get(node.name, node)), RecommendedChange(
         "replace-servers",
         f"Replace {names_text(new)} with {kind}",
         (LOOK_UP, "VMs must be shut down to move between Intel and AMD processors.")
-        if len({e.processor.vendor for e in plan.nodes} - {None}) > 1
+        if len({node.processor.vendor for node in plan.nodes} - {None}) > 1
         else (LOOK_UP,),
-        counted([server_text(each) for each in new.values()]),
+        counted([server_text(node) for node in new.values()]),
         tuple(("nodes", name) for name in new),
     )
 
 
 def _with_new_cards(places: Collection[Names], plan: Plan) -> Changed:
     patterns = ("nodes/*/nics/*", "nodes/*/hbas/*")
-    ports = (each for pattern in patterns for each in parts_at(plan, pattern))
-    cards = by_key(((at[1], port.card or port.name), (at, port)) for at, port in ports)
-    cards = {key: each for key, each in cards.items() if any(at in places for at, _ in each)}
-    new = {at: to_buy(port, same_model=False) for each in cards.values() for at, port in each}
+    ports = (part for pattern in patterns for part in parts_at(plan, pattern))
+    cards = by_key(
+        ((part_path[1], port.card or port.name), (part_path, port)) for part_path, port in ports
+    )
+    cards = {
+        key: card
+        for key, card in cards.items()
+        if any(part_path in places for part_path, _ in card)
+    }
+    new = {
+        part_path: to_buy(port, same_model=False)
+        for card in cards.values()
+        for part_path, port in card
+    }
     if not new:
         return None
     nodes = nodes_text(plan, list(dict.fromkeys(node for node, _ in cards)))
@@ -131,8 +151,8 @@ def _with_new_cards(places: Collection[Names], plan: Plan) -> Changed:
         "replace-cards",
         f"Replace the uncertified cards in {nodes}",
         (f"This applies to {join_names(card for _, card in cards)}.", LOOK_UP),
-        counted([card_text(new[each[0][0]], len(each)) for each in cards.values()]),
-        tuple(each[0][0] for each in cards.values()),
+        counted([card_text(new[card[0][0]], len(card)) for card in cards.values()]),
+        tuple(card[0][0] for card in cards.values()),
     )
     for pattern in patterns:
         plan = map_parts(plan, pattern, new.get)
@@ -141,20 +161,25 @@ def _with_new_cards(places: Collection[Names], plan: Plan) -> Changed:
 
 def _with_new_arrays(places: Collection[Names], plan: Plan) -> Changed:
     arrays = parts_at(plan, "storage/arrays/*")
-    new = {at: to_buy(each, same_model=False) for at, each in arrays if at in places}
+    new = {
+        part_path: to_buy(array, same_model=False)
+        for part_path, array in arrays
+        if part_path in places
+    }
     if not new:
         return None
     sizes = (
-        f" with {storage_size(e.usable_gib)} usable" if e.usable_gib else "" for e in new.values()
+        f" with {storage_size(array.usable_gib)} usable" if array.usable_gib else ""
+        for array in new.values()
     )
     return map_parts(plan, "storage/arrays/*", new.get), RecommendedChange(
         "replace-array",
-        f"Replace {join_names(e.name for e in new.values())} with certified storage",
+        f"Replace {join_names(array.name for array in new.values())} with certified storage",
         (
             "First ask the vendor whether the array is certified with newer firmware.",
             LOOK_UP,
         ),
-        counted([f"Storage array{each}" for each in sizes]),
+        counted([f"Storage array{size}" for size in sizes]),
         tuple(new),
     )
 

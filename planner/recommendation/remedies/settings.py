@@ -42,15 +42,17 @@ CAUTIONS = {
 
 
 def _fix_options(fix: Fix, _: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
-    subjects = dict.fromkeys(each.subject for each in faults if each.rule.id in fix.resolves)
+    subjects = dict.fromkeys(
+        finding.subject for finding in faults if finding.rule.id in fix.resolves
+    )
     yield [partial(_fixed, fix, tuple(subjects))]
 
 
 def _fixed(fix: Fix, subjects: Sequence[str], plan: Plan) -> Changed:
-    fixed = apply_fixes(plan, (ChosenFix(fix, each) for each in subjects))
+    fixed = apply_fixes(plan, (ChosenFix(fix, subject) for subject in subjects))
     if not fixed.done:
         return None
-    items = [each for each in subjects if "/" in each]
+    items = [subject for subject in subjects if "/" in subject]
     place = f"This applies to {join_names(map(subject_label, items))}." if items else ""
     actions = tuple(filter(None, (place, CAUTIONS.get(fix.name))))
     upgraded = sum(
@@ -60,7 +62,7 @@ def _fixed(fix: Fix, subjects: Sequence[str], plan: Plan) -> Changed:
     licenses = (
         (Purchase(upgraded, "Windows Server Datacenter licenses for one node"),) if upgraded else ()
     )
-    parts = tuple(tuple(names_in(each)) for each in items)
+    parts = tuple(tuple(names_in(item)) for item in items)
     return fixed.plan, RecommendedChange(fix.name, fix.title, actions, licenses, parts)
 
 
@@ -78,7 +80,7 @@ def _usual_witness(plan: Plan) -> Changed:
 
 
 def _share_witness(plan: Plan) -> Changed:
-    site = next((each.name for each in plan.sites if each.witness_only), None)
+    site = next((site.name for site in plan.sites if site.witness_only), None)
     witness = Witness(type="file_share", site=site, on_cluster=False, uses_dfs=False)
     action = "Create the share on a server outside the cluster, and enter its path in the plan."
     change = RecommendedChange("witness", "Use a file share witness", (action,))
@@ -86,14 +88,18 @@ def _share_witness(plan: Plan) -> Changed:
 
 
 def _outside_controller(plan: Plan) -> Changed:
-    listed = plan.directory.domain_controllers
-    if listed:
-        name = next_name(listed[-1].name, [e.name for e in listed] + [vm.name for vm in plan.vms])
-        listed += (
-            DomainController(name=name, site=listed[0].site, writable=True, on_cluster=False),
+    controllers = plan.directory.domain_controllers
+    if controllers:
+        name = next_name(
+            controllers[-1].name,
+            [domain_controller.name for domain_controller in controllers]
+            + [vm.name for vm in plan.vms],
+        )
+        controllers += (
+            DomainController(name=name, site=controllers[0].site, writable=True, on_cluster=False),
         )
     directory = replace(
-        plan.directory, domain_controllers=listed, domain_controllers_outside_cluster=True
+        plan.directory, domain_controllers=controllers, domain_controllers_outside_cluster=True
     )
     return replace(plan, directory=directory), RecommendedChange(
         "domain-controller",

@@ -44,8 +44,8 @@ VOLUME_STEP_GIB = 256
 def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     if guessed_topics(plan) & {"capacity", "drives"}:
         return
-    full = {names_in(each.subject)[-1] for each in faults}
-    if any(each.rule.id in MIRROR_RULES for each in faults):
+    full = {names_in(finding.subject)[-1] for finding in faults}
+    if any(finding.rule.id in MIRROR_RULES for finding in faults):
         yield [partial(_with_space, full), with_best_resiliency]
     yield [partial(_with_space, full)]
     yield [partial(_with_space, ())]
@@ -67,21 +67,25 @@ def _with_space(full: Collection[str], plan: Plan) -> Changed:
 def _larger_volumes(plan: Plan, full: Collection[str]) -> dict[str, int]:
     usable = max(1, 100 - plan.capacity.volume_free_percent) / 100
     return {
-        each.volume.name: VOLUME_STEP_GIB
-        * ceil((each.taken_gib + each.growth_gib) / usable / VOLUME_STEP_GIB)
-        for each in volume_spaces(plan)
-        if each.volume.name in full and (each.spare_gib or 0) < 0
+        space.volume.name: VOLUME_STEP_GIB
+        * ceil((space.taken_gib + space.growth_gib) / usable / VOLUME_STEP_GIB)
+        for space in volume_spaces(plan)
+        if space.volume.name in full and (space.spare_gib or 0) < 0
     }
 
 
 def _with_array_capacity(plan: Plan) -> Changed:
     missing_gib = {
-        e.array.name: sum(filter(None, (e.volumes_gib, e.copies_gib, e.snapshots_gib)))
-        - e.array.usable_gib
-        for e in array_spaces(plan)
-        if e.array.usable_gib
+        space.array.name: sum(
+            filter(None, (space.volumes_gib, space.copies_gib, space.snapshots_gib))
+        )
+        - space.array.usable_gib
+        for space in array_spaces(plan)
+        if space.array.usable_gib
     }
-    added_tb = {name: ceil(gib_to_tb(each)) for name, each in missing_gib.items() if each > 0}
+    added_tb = {
+        name: ceil(gib_to_tb(size_gib)) for name, size_gib in missing_gib.items() if size_gib > 0
+    }
     if not added_tb:
         return None
 
@@ -90,7 +94,10 @@ def _with_array_capacity(plan: Plan) -> Changed:
 
     return map_parts(plan, "storage/arrays/*/usable_gib", expanded), RecommendedChange(
         "space",
-        "Add " + and_list(f"{n} TB of usable capacity to {name}" for name, n in added_tb.items()),
+        "Add "
+        + and_list(
+            f"{size_tb} TB of usable capacity to {name}" for name, size_tb in added_tb.items()
+        ),
         purchases=tuple(
             Purchase(1, f"Drives for at least {size} TB more usable capacity in {name}")
             for name, size in added_tb.items()
@@ -105,21 +112,30 @@ def _is_pool_short(plan: Plan) -> bool:
 
 def _capacity_drives(node: Node) -> list[Drive]:
     """Return the node's rows of its largest type of drive."""
-    drives = [each for each in node.drives if each.role != "cache" and each.count and each.size_gib]
-    return [each for each in drives if each.size_gib == max(e.size_gib or 0 for e in drives)]
+    drives = [
+        drive for drive in node.drives if drive.role != "cache" and drive.count and drive.size_gib
+    ]
+    return [
+        drive for drive in drives if drive.size_gib == max(other.size_gib or 0 for other in drives)
+    ]
 
 
 def _with_drives(plan: Plan) -> Changed:
     """Give all nodes the same number of capacity drives, as few as the pool needs."""
-    counts = {node.name: sum(e.count or 0 for e in _capacity_drives(node)) for node in plan.nodes}
+    counts = {
+        node.name: sum(drive.count or 0 for drive in _capacity_drives(node)) for node in plan.nodes
+    }
     if not (counts and all(counts.values()) and _is_pool_short(plan)):
         return None
     like = _capacity_drives(plan.nodes[0])[0]
-    cache = sum(each.count or 0 for each in plan.nodes[0].drives) - counts[plan.nodes[0].name]
+    cache = sum(drive.count or 0 for drive in plan.nodes[0].drives) - counts[plan.nodes[0].name]
     for count in range(max(counts.values()), MAX_DRIVES - cache + 1):
-        added = {name: count - each for name, each in counts.items() if each < count}
+        added = {name: count - old_count for name, old_count in counts.items() if old_count < count}
         new = replace(
-            plan, nodes=tuple(_with_added_drives(plan, e, added.get(e.name, 0)) for e in plan.nodes)
+            plan,
+            nodes=tuple(
+                _with_added_drives(plan, node, added.get(node.name, 0)) for node in plan.nodes
+            ),
         )
         if count % (cache or 1) == 0 and not _is_pool_short(new):
             nodes, numbers = nodes_text(plan, list(added)), set(added.values())
@@ -146,23 +162,27 @@ def _with_added_drives(plan: Plan, node: Node, count: int) -> Node:
     """Add drives. Those for a server that the client owns get a row of their own."""
     like = _capacity_drives(node)[-1]
     if count and (node.owned or plan.is_existing) and like.owned is not False:
-        name = free_name(like.name, (each.name for each in node.drives))
+        name = free_name(like.name, (drive.name for drive in node.drives))
         return replace(node, drives=(*node.drives, replace(like, name=name, count=count)))
-    more = replace(like, count=(like.count or 0) + count)
-    return replace(node, drives=tuple(more if each is like else each for each in node.drives))
+    larger_row = replace(like, count=(like.count or 0) + count)
+    return replace(
+        node, drives=tuple(larger_row if drive is like else drive for drive in node.drives)
+    )
 
 
 def with_best_resiliency(plan: Plan) -> Changed:
     """Replace what a two-node pool can offer with the best for this one, and add drives for it."""
     best = Pool(len(plan.nodes), plan.oldest_version).resiliencies[0]
     weaker = {"two_way_mirror", *(NESTED if plan.nodes[2:] else ())} - {best}
-    names = [each.name for each in plan.storage.volumes if each.resiliency in weaker]
+    names = [volume.name for volume in plan.storage.volumes if volume.resiliency in weaker]
     if not names:
         return None
     new = map_parts(
         plan,
         "storage/volumes/*",
-        lambda _, e: replace(e, **resiliency_values(best)) if e.name in names else e,
+        lambda _, volume: (
+            replace(volume, **resiliency_values(best)) if volume.name in names else volume
+        ),
     )
     change = RecommendedChange(
         "resiliency",

@@ -52,13 +52,13 @@ def _with_second_hba(plan: Plan) -> Changed:
         return None
 
     def equipped(_: object, node: Node) -> Node:
-        ports = {each.name: each for each in (*node.hbas, *cards.get(node.name, ()))}
+        ports = {hba.name: hba for hba in (*node.hbas, *cards.get(node.name, ()))}
         return replace(node, hbas=tuple(ports.values()))
 
     first = next(iter(cards))
     is_zoned = bool(cards[first][0].switch)
     is_moved = len(storage_hbas(plan, plan.node_by_name[first.casefold()])) > 1
-    names = and_list(each.name for each in cards[first])
+    names = and_list(hba.name for hba in cards[first])
     new = with_mpio(map_parts(plan, "nodes/*", equipped))
     if (cabled := new if is_moved else with_direct_cables(plan, new)) is None:
         return None
@@ -72,29 +72,29 @@ def _with_second_hba(plan: Plan) -> Changed:
             f"Register the new ports on the array{', and zone them' if is_zoned else ''}.",
             *more_host_ports(plan, cabled),
         ),
-        counted([card_text(each[0], len(each)) for each in cards.values()]),
-        tuple(("nodes", name, "hbas", each[0].name) for name, each in cards.items()),
+        counted([card_text(card[0], len(card)) for card in cards.values()]),
+        tuple(("nodes", name, "hbas", ports[0].name) for name, ports in cards.items()),
     )
 
 
 def _second_card(plan: Plan, node: Node) -> list[Hba]:
     ports = storage_hbas(plan, node, FABRIC, "sas")
-    cards = {each.card for each in ports}
+    cards = {hba.card for hba in ports}
     if len(cards) != 1 or (ports[1:] and None in cards):
         return []
     first = ports[0]
-    card = next_name(first.card or "HBA card", (e.card or "" for e in host_ports.ports(node)))
-    added = copy_as(first, next_name(first.name, (each.name for each in node.hbas)))
+    card = next_name(first.card or "HBA card", (port.card or "" for port in host_ports.ports(node)))
+    added = copy_as(first, next_name(first.name, (hba.name for hba in node.hbas)))
     added = replace(added, switch=partner_of(plan, first.switch) or first.switch)
-    return [replace(to_buy(each), card=card, port=None) for each in ports[1::2] or [added]]
+    return [replace(to_buy(hba), card=card, port=None) for hba in ports[1::2] or [added]]
 
 
 def _with_second_controller(plan: Plan) -> Changed:
     arrays = plan.arrays_of("iscsi", FABRIC, "sas")
     single = [
-        e.name
-        for e in arrays
-        if not e.runs_on_nodes and common(port.controller for port in e.ports) is not None
+        array.name
+        for array in arrays
+        if not array.runs_on_nodes and common(port.controller for port in array.ports) is not None
     ]
     if not single:
         return None
@@ -120,10 +120,11 @@ def _with_second_controller(plan: Plan) -> Changed:
 def _on_two_controllers(ports: tuple[ArrayPort, ...]) -> tuple[ArrayPort, ...]:
     """Copy the controller. A direct iSCSI cable is a network, so half of those move instead."""
     doubled = ports_for_controllers(ports, 2)
-    if not (ports[1:] and all(each.network and not each.switch for each in ports)):
+    if not (ports[1:] and all(port.network and not port.switch for port in ports)):
         return doubled
     return tuple(
-        replace(e, controller=doubled[-1].controller) if n % 2 else e for n, e in enumerate(ports)
+        replace(port, controller=doubled[-1].controller) if index % 2 else port
+        for index, port in enumerate(ports)
     )
 
 
@@ -138,7 +139,11 @@ def with_direct_cables(before: Plan, plan: Plan) -> Plan | None:
 
 def more_host_ports(before: Plan, after: Plan) -> list[str]:
     pairs = zip(before.storage.arrays, after.storage.arrays, strict=True)
-    return [f"Check that {e.name} has {len(e.ports)} host ports." for old, e in pairs if e != old]
+    return [
+        f"Check that {storage_array.name} has {len(storage_array.ports)} host ports."
+        for old, storage_array in pairs
+        if storage_array != old
+    ]
 
 
 REMEDIES = (

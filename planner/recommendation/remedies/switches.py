@@ -42,39 +42,59 @@ class Group(NamedTuple):
 
 def _groups(plan: Plan) -> Iterator[Group]:
     for node in plan.nodes:
-        paths, rest = Group(is_for_storage=True, ends=[]), Group(is_for_storage=False, ends=[])
-        for each in port_groups(plan, node):
-            is_path = each.is_for_storage and len(each.nics) == 1
-            network = min(each.networks) if is_path else None
+        paths, single_ports = (
+            Group(is_for_storage=True, ends=[]),
+            Group(is_for_storage=False, ends=[]),
+        )
+        for group in port_groups(plan, node):
+            is_path = group.is_for_storage and len(group.nics) == 1
+            network = min(group.networks) if is_path else None
             ends = [
-                End(("nodes", node.name, "nics", e.name), e.switch, e.speed_gbps, network)
-                for e in each.nics
+                End(("nodes", node.name, "nics", nic.name), nic.switch, nic.speed_gbps, network)
+                for nic in group.nics
             ]
             if len(ends) > 1:
-                yield Group(each.is_for_storage, ends)
+                yield Group(group.is_for_storage, ends)
             else:
-                (paths if is_path else rest).ends.extend(ends)
+                (paths if is_path else single_ports).ends.extend(ends)
         hbas = [
-            End(("nodes", node.name, "hbas", e.name), e.switch, e.speed_gbps, e.network)
-            for e in node.hbas
-            if e.switch
+            End(("nodes", node.name, "hbas", hba.name), hba.switch, hba.speed_gbps, hba.network)
+            for hba in node.hbas
+            if hba.switch
         ]
-        yield from (paths, rest, Group(is_for_storage=True, ends=hbas))
+        yield from (paths, single_ports, Group(is_for_storage=True, ends=hbas))
     for array in plan.storage.arrays:
-        controllers = list(by_key((e.controller, e) for e in array.ports if e.switch).values())
-        for ports in controllers if all(each[1:] for each in controllers) else [list(array.ports)]:
-            at = ("storage", "arrays", array.name, "ports")
+        controllers = list(
+            by_key((port.controller, port) for port in array.ports if port.switch).values()
+        )
+        for ports in (
+            controllers
+            if all(controller[1:] for controller in controllers)
+            else [list(array.ports)]
+        ):
+            ports_path = ("storage", "arrays", array.name, "ports")
             ends = [
-                End((*at, e.name), e.switch, None, getattr(network_of(plan, e), "name", None))
-                for e in ports
+                End(
+                    (*ports_path, port.name),
+                    port.switch,
+                    None,
+                    getattr(network_of(plan, port), "name", None),
+                )
+                for port in ports
             ]
             yield Group(is_for_storage=True, ends=ends)
 
 
 def _on_one_switch(plan: Plan, kind: str) -> dict[Switch, list[Group]]:
     """Return the groups whose ports are all on one switch of a kind."""
-    whole = (e for e in _groups(plan) if e.ends[1:] and len({end.switch for end in e.ends}) == 1)
-    pairs = ((plan.switch_by_name.get((e.ends[0].switch or "").casefold()), e) for e in whole)
+    whole = (
+        group
+        for group in _groups(plan)
+        if group.ends[1:] and len({end.switch for end in group.ends}) == 1
+    )
+    pairs = (
+        (plan.switch_by_name.get((group.ends[0].switch or "").casefold()), group) for group in whole
+    )
     return by_key((switch, group) for switch, group in pairs if switch and switch.kind == kind)
 
 
@@ -82,7 +102,9 @@ def partner_of(plan: Plan, name: str | None) -> str | None:
     """Return a switch that does the same job as this one or could, preferably independently."""
     if (switch := plan.switch_by_name.get((name or "").casefold())) is None:
         return None
-    jobs = by_key((end.switch, each.is_for_storage) for each in _groups(plan) for end in each.ends)
+    jobs = by_key(
+        (end.switch, group.is_for_storage) for group in _groups(plan) for end in group.ends
+    )
     for_management = {node.management_switch for node in plan.nodes}
 
     def is_alike(other: Switch) -> bool:
@@ -90,16 +112,35 @@ def partner_of(plan: Plan, name: str | None) -> str | None:
             return all(jobs[other.name]) == all(jobs.get(name, ()))
         return other.model == switch.model and other.name not in for_management
 
-    near = [e for e in plan.switches if (e.kind, e.site) == (switch.kind, switch.site)]
-    apart = [each for each in near if fabric_of(plan, each.name) != fabric_of(plan, name)]
-    linked = [e for e in apart if e.name in switch.connected_to or name in e.connected_to]
-    stacked = [e for e in near if e is not switch and e not in apart and e.kind == "ethernet"]
+    near = [
+        other for other in plan.switches if (other.kind, other.site) == (switch.kind, switch.site)
+    ]
+    independent = [other for other in near if fabric_of(plan, other.name) != fabric_of(plan, name)]
+    linked = [
+        other
+        for other in independent
+        if other.name in switch.connected_to or name in other.connected_to
+    ]
+    stacked = [
+        other
+        for other in near
+        if other is not switch and other not in independent and other.kind == "ethernet"
+    ]
     if switch.kind == "ethernet" and not all(jobs.get(name, ())):  # A team needs one LAN on both.
-        in_use = (switches_by_network(plan)[e.name] for e in plan.networks_for("management", "vm"))
+        in_use = (
+            switches_by_network(plan)[network.name]
+            for network in plan.networks_for("management", "vm")
+        )
         on_lan = uplinked(plan).union(*in_use)
-        apart = [e for e in apart if e in linked or {name, e.name} <= on_lan]
-    found = (*filter(is_alike, apart), *(e for e in linked if e.name in jobs), *stacked)
-    return found[0].name if found else None
+        independent = [
+            other for other in independent if other in linked or {name, other.name} <= on_lan
+        ]
+    candidates = (
+        *filter(is_alike, independent),
+        *(other for other in linked if other.name in jobs),
+        *stacked,
+    )
+    return candidates[0].name if candidates else None
 
 
 def _moves(plan: Plan, kind: str, partners: Mapping[str, str | None]) -> dict[End, str]:
@@ -107,7 +148,7 @@ def _moves(plan: Plan, kind: str, partners: Mapping[str, str | None]) -> dict[En
     sides = {
         end.network: end.switch
         for group in _groups(plan)
-        if len({each.switch for each in group.ends}) > 1
+        if len({end.switch for end in group.ends}) > 1
         for end in group.ends
     }
     moves = {}
@@ -115,7 +156,7 @@ def _moves(plan: Plan, kind: str, partners: Mapping[str, str | None]) -> dict[En
         if not (partner := partners.get(switch.name)):
             continue
         for group in groups:
-            has_networks = len({each.network for each in group.ends}) > 1
+            has_networks = len({end.network for end in group.ends}) > 1
             for number, end in enumerate(group.ends):
                 side = partner if number % 2 else switch.name
                 if (sides.setdefault(end.network, side) if has_networks else side) == partner:
@@ -132,23 +173,23 @@ def _moved(plan: Plan, moves: Mapping[End, str]) -> tuple[Plan, tuple[str, ...]]
 
     for pattern in PORTS:
         plan = map_parts(plan, pattern, move)
-    plan, more = _with_independent_teams(plan)
-    return plan, (*more, *cable_instructions(plan, targets))
+    plan, team_actions = _with_independent_teams(plan)
+    return plan, (*team_actions, *cable_instructions(plan, targets))
 
 
 def _with_independent_teams(plan: Plan) -> tuple[Plan, tuple[str, ...]]:
     """End link aggregation for teams that now span independent switches."""
     stacks = by_key(
-        ((node.name, e.team), stack_of(plan, e.switch))
+        ((node.name, nic.team), stack_of(plan, nic.switch))
         for node in plan.nodes
-        for e in node.nics
-        if e.switch
+        for nic in node.nics
+        if nic.switch
     )
-    spread = {team for (_, team), each in stacks.items() if len(set(each)) > 1}
+    spread = {team for (_, team), team_stacks in stacks.items() if len(set(team_stacks)) > 1}
     names = [
-        e.name
-        for e in plan.teams
-        if e.name in spread and e.mode not in (None, "switch_independent")
+        team.name
+        for team in plan.teams
+        if team.name in spread and team.mode not in (None, "switch_independent")
     ]
     new = map_parts(
         plan, "teams/*/mode", lambda at, old: "switch_independent" if at[1] in names else old
@@ -158,7 +199,7 @@ def _with_independent_teams(plan: Plan) -> tuple[Plan, tuple[str, ...]]:
 
 
 def recabled(kind: str, plan: Plan) -> Changed:
-    partners = {each.name: partner_of(plan, each.name) for each in _on_one_switch(plan, kind)}
+    partners = {switch.name: partner_of(plan, switch.name) for switch in _on_one_switch(plan, kind)}
     if not (moves := _moves(plan, kind, partners)):
         return None
     new, actions = _moved(plan, moves)
@@ -167,7 +208,7 @@ def recabled(kind: str, plan: Plan) -> Changed:
         f"{KEYS[kind]}-cables",
         title,
         actions,
-        parts=tuple(("switches", e) for e in dict.fromkeys(moves.values())),
+        parts=tuple(("switches", name) for name in dict.fromkeys(moves.values())),
     )
 
 
@@ -175,7 +216,7 @@ def with_partners(kind: str, plan: Plan) -> Changed:
     """Add a switch beside each one that has all the ports of a group."""
     switches, added = list(plan.switches), dict[str, Switch]()
     for switch, groups in _on_one_switch(plan, kind).items():
-        are_separate = all(len({end.network for end in e.ends}) > 1 for e in groups)
+        are_separate = all(len({end.network for end in group.ends}) > 1 for group in groups)
         is_linked = kind == "ethernet" and not are_separate
         added[switch.name] = new = _partner(switch, switches, is_linked=is_linked)
         if is_linked:
@@ -184,33 +225,34 @@ def with_partners(kind: str, plan: Plan) -> Changed:
                 switch, connected_to=links, link_cables=new.link_cables
             )
         switches.append(new)
-    if not (moves := _moves(plan, kind, {name: each.name for name, each in added.items()})):
+    if not (moves := _moves(plan, kind, {name: partner.name for name, partner in added.items()})):
         return None
     changed, actions = _moved(replace(plan, switches=tuple(switches)), moves)
     second = "a second Fibre Channel fabric" if kind == "fibre_channel" else "a second switch"
-    names = [each.name for each in added.values()]
-    is_only = sum(each.kind == kind for each in plan.switches) == 1
+    names = [partner.name for partner in added.values()]
+    is_only = sum(switch.kind == kind for switch in plan.switches) == 1
     return changed, RecommendedChange(
         KEYS[kind],
         f"Add {second}"
         if is_only
         else f"Add {second} beside {'each of ' if len(added) > 1 else ''}{and_list(added)}",
-        (*(_setup_text(name, each) for name, each in added.items()), *actions),
+        (*(_setup_text(name, partner) for name, partner in added.items()), *actions),
         parts=tuple(("switches", name) for name in names),
         purchases_for=lambda final: tuple(
-            _purchase(final, each) for each in final.switches if each.name in names
+            _purchase(final, switch) for switch in final.switches if switch.name in names
         ),
     )
 
 
 def _partner(switch: Switch, switches: list[Switch], *, is_linked: bool) -> Switch:
     return replace(
-        copy_as(switch, second_name(switch.name, [each.name for each in switches])),
-        fabric=switch.fabric and second_name(switch.fabric, [e.fabric or "" for e in switches]),
+        copy_as(switch, second_name(switch.name, [other.name for other in switches])),
+        fabric=switch.fabric
+        and second_name(switch.fabric, [other.fabric or "" for other in switches]),
         stacked_with=None,
         connected_to=(switch.name, *switch.connected_to) if is_linked else (),
         link_cables=switch.link_cables or LINK_CABLES if is_linked else None,
-        power_feeds=tuple(second_name(e, []) for e in switch.power_feeds)
+        power_feeds=tuple(second_name(feed, []) for feed in switch.power_feeds)
         if len(switch.power_feeds) == 1
         else switch.power_feeds,
     )
@@ -221,8 +263,8 @@ def second_name(name: str, taken: list[str]) -> str:
     lettered = re.sub(r"(?<![A-Za-z])A(?=\d*$)", "B", name)
     if lettered == name and not re.search(r"\d", name):
         lettered += "-2"
-    used = {each.casefold() for each in (name, *taken)}
-    return next_name(name, used) if lettered.casefold() in used else lettered
+    used_names = {other.casefold() for other in (name, *taken)}
+    return next_name(name, used_names) if lettered.casefold() in used_names else lettered
 
 
 def _setup_text(first: str, new: Switch) -> str:
@@ -238,7 +280,7 @@ def _setup_text(first: str, new: Switch) -> str:
 def _purchase(plan: Plan, switch: Switch) -> Purchase:
     kind = "Ethernet" if switch.kind == "ethernet" else "Fibre Channel"
     counts = switch_port_counts(plan, switch)
-    speeds = sorted({each.speed_gbps for each in counts if each.speed_gbps})
+    speeds = sorted({cable_kind.speed_gbps for cable_kind in counts if cable_kind.speed_gbps})
     speed = f" for {and_list(map(gbps, speeds))}" if speeds else ""
     model = f" ({switch.model})" if switch.model else ""
     return Purchase(1, f"{kind} switch with at least {sum(counts.values())} ports{speed}{model}")
@@ -247,12 +289,21 @@ def _purchase(plan: Plan, switch: Switch) -> Purchase:
 def unstacked(plan: Plan) -> Changed:
     """Turn each stack that has all the ports of a group into linked switches."""
     spans = (
-        {stack_of(plan, end.switch or "") for end in e.ends} for e in _groups(plan) if e.ends[1:]
+        {stack_of(plan, end.switch or "") for end in group.ends}
+        for group in _groups(plan)
+        if group.ends[1:]
     )
-    shared = {min(each) for each in spans if len(each) == 1}
-    stacks = by_key((stack_of(plan, e.name), e.name) for e in plan.switches if e.kind == "ethernet")
+    shared = {min(span) for span in spans if len(span) == 1}
+    stacks = by_key(
+        (stack_of(plan, switch.name), switch.name)
+        for switch in plan.switches
+        if switch.kind == "ethernet"
+    )
     members = {
-        name: each for key, each in stacks.items() if key in shared and each[1:] for name in each
+        name: stack
+        for key, stack in stacks.items()
+        if key in shared and stack[1:]
+        for name in stack
     }
     if not members:
         return None
@@ -261,9 +312,9 @@ def unstacked(plan: Plan) -> Changed:
         if switch.name not in members:
             return switch
         links = tuple(
-            e
-            for e in dict.fromkeys((*switch.connected_to, *members[switch.name]))
-            if e != switch.name
+            name
+            for name in dict.fromkeys((*switch.connected_to, *members[switch.name]))
+            if name != switch.name
         )
         return replace(
             switch,

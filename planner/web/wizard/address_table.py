@@ -18,10 +18,16 @@ def address_table(plan: Plan) -> AddressTable:
         (plan.cluster.name or "Cluster", plan.cluster.addresses),
         *((array.name, array.ports) for array in plan.storage.arrays),
     ]
-    used = {end.network for _, ends in owners for end in ends if end.address}
-    networks = [each.name for each in plan.networks if each.name in used]
+    used_networks = {end.network for _, ends in owners for end in ends if end.address}
+    networks = [network.name for network in plan.networks if network.name in used_networks]
     rows = (
-        (name, [[e.address for e in ends if e.address and e.network == n] for n in networks])
+        (
+            name,
+            [
+                [end.address for end in ends if end.address and end.network == network]
+                for network in networks
+            ],
+        )
         for name, ends in owners
     )
     return AddressTable(networks, [(name, cells) for name, cells in rows if any(cells)])

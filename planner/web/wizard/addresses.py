@@ -103,7 +103,7 @@ class AddressesForm(StepForm):
         self._ask_for_unsaved(self.sent.get("new_networks", "").splitlines()[:MAX_NEW_NETWORKS])
 
     def _ask_for_network(self, network: str, values: Values, *, is_lan: bool = False) -> None:
-        for column in (each for each in COLUMNS if each.name in values):
+        for column in (column for column in COLUMNS if column.name in values):
             name = f"network_{name_key(network)}_{column.name}"
             if is_lan and column.name in OF_LAN:
                 name = column.name
@@ -114,7 +114,7 @@ class AddressesForm(StepForm):
 
     def _ask_for_unsaved(self, networks: Iterable[str]) -> None:
         """Add empty rows for the networks that other answers on the page have added."""
-        for network in (each for each in networks if each not in self.cells):
+        for network in (name for name in networks if name not in self.cells):
             self.unsaved.append(network)
             self._ask_for_network(network, dict.fromkeys(("vlan", "subnet", "first_address")))
 
@@ -146,8 +146,14 @@ class AddressesForm(StepForm):
         name = cells["subnet"]
         address, subnet = self.value(name).ip, self.value(name).network
         self.cleaned_data[name] = str(subnet)
-        typed = (self.entered(cells[e]) for e in ("gateway", "first_address") if e in cells)
-        if address == subnet[0] or any(f".{address}".endswith(f".{e.lstrip('.')}") for e in typed):
+        entered_addresses = (
+            self.entered(cells[column])
+            for column in ("gateway", "first_address")
+            if column in cells
+        )
+        if address == subnet[0] or any(
+            f".{address}".endswith(f".{text.lstrip('.')}") for text in entered_addresses
+        ):
             return
         has_gateway = "gateway" in cells
         if has_gateway and not self.entered("gateway") and address in (subnet[1], subnet[-2]):
@@ -160,7 +166,7 @@ class AddressesForm(StepForm):
             self.add_error(name, message)
 
     def change(self, answers: Answers) -> Answers:
-        for name in (each for each in self.shown if each in QUESTIONS and self.has(each)):
+        for name in (name for name in self.shown if name in QUESTIONS and self.has(name)):
             if (value := self.value(name)) is not None:
                 answers = answers.given(**{name: value})
             else:
@@ -168,13 +174,17 @@ class AddressesForm(StepForm):
         if self.implied_gateway:
             answers = answers.given(gateway=self.implied_gateway)
         rows = (*answers.networks, *map(Numbering, self.unsaved))
-        changed = tuple(new for e in rows if (new := self._numbering(e)) != e)
+        changed = tuple(new for row in rows if (new := self._numbering(row)) != row)
         return answers.given(networks=changed) if changed else answers
 
-    def _numbering(self, was: Numbering) -> Numbering:
-        cells = self.cells[was.name].items()
-        return was._replace(
-            **{column: self.value(e) for column, e in cells if self.has(e) and e not in OF_LAN}
+    def _numbering(self, numbering: Numbering) -> Numbering:
+        cells = self.cells[numbering.name].items()
+        return numbering._replace(
+            **{
+                column: self.value(name)
+                for column, name in cells
+                if self.has(name) and name not in OF_LAN
+            }
         )
 
     def suggestions(self, result: Plan) -> Values:
@@ -199,16 +209,24 @@ class AddressesForm(StepForm):
                 "first_address": first and shortened(first, network.subnet),
                 "gateway": network.gateway and shortened(network.gateway, network.subnet),
             }
-            yield from ((name, values[e]) for e, name in self.cells.get(network.name, {}).items())
+            yield from (
+                (name, values[column]) for column, name in self.cells.get(network.name, {}).items()
+            )
 
     def follow(self, result: Plan) -> None:
         """Show the networks that result from the page's answers, and any row with input."""
-        self._ask_for_unsaved(each.name for each in numberings(result))
+        self._ask_for_unsaved(numbering.name for numbering in numberings(result))
         self.data = {**self.shown, **self.data}
         super().follow(result)
         self.addresses = address_table(result)
         self.rows = [
-            Row(network, [(e, self[cells[e.name]] if e.name in cells else None) for e in COLUMNS])
+            Row(
+                network,
+                [
+                    (column, self[cells[column.name]] if column.name in cells else None)
+                    for column in COLUMNS
+                ],
+            )
             for network, cells in self.cells.items()
             if network.casefold() in result.network_by_name
             or "gateway" in cells

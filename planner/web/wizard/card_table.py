@@ -25,7 +25,9 @@ class CardTable(RowTable):
     def __init__(self, form: StepForm, present: Sequence[Card]) -> None:
         self.present = dict(enumerate(present, 1))
         self.usual = Card("", PORTS_PER_CARD, *usual_nics(form.plan)[0], frozenset(FACTS))
-        rdma = RDMA | {e.rdma: choice(e.rdma, "Nic.rdma") for e in present if e.rdma not in RDMA}
+        rdma = RDMA | {
+            card.rdma: choice(card.rdma, "Nic.rdma") for card in present if card.rdma not in RDMA
+        }
         columns = (
             Column("name", TextField("Name")),
             Column("ports", AmountField("Ports", quantities.PORTS.between(1, MAX_NICS)), "s"),
@@ -39,28 +41,32 @@ class CardTable(RowTable):
     def cards(self) -> tuple[Card, ...]:
         """Return the cards, with a suggestion wherever a cell is empty."""
         cards = [self._card(key) for key in self.keys]
-        taken = {each.name for each in cards}
+        taken_names = {card.name for card in cards}
         for row, key in enumerate(self.keys):
             if not cards[row].name and cards[row] != self.present.get(key):
-                name = next(e for n in count(row + 1) if (e := f"Card {n}") not in taken)
+                name = next(
+                    candidate
+                    for number in count(row + 1)
+                    if (candidate := f"Card {number}") not in taken_names
+                )
                 cards[row] = cards[row]._replace(name=name)
-                taken.add(name)
+                taken_names.add(name)
         return tuple(cards)
 
     def _card(self, key: int) -> Card:
-        was, typed = self.present.get(key, self.usual), self.values(key)
-        changed = {column for column in typed if self.form.has(self.field(key, column))}
+        old_card, cells = self.present.get(key, self.usual), self.values(key)
+        changed = {column for column in cells if self.form.has(self.field(key, column))}
         is_counted = not self.present.keys() <= set(self.keys) or key not in self.present
         if not changed and not is_counted:
-            return was
-        rdma = typed["rdma"] or was.rdma
-        is_typed = any(typed[each] for each in ("name", "ports", "speed"))
-        has_rdma = typed["speed"] or rdma != self.usual.rdma
-        entered = zip(FACTS, (is_typed or is_counted, typed["speed"], has_rdma), strict=True)
+            return old_card
+        rdma = cells["rdma"] or old_card.rdma
+        is_typed = any(cells[column] for column in ("name", "ports", "speed"))
+        has_rdma = cells["speed"] or rdma != self.usual.rdma
+        entered = zip(FACTS, (is_typed or is_counted, cells["speed"], has_rdma), strict=True)
         return Card(
-            typed["name"] or ("" if "name" in changed else was.name),
-            typed["ports"] or (self.usual if "ports" in changed else was).ports,
-            typed["speed"] or (self.usual if "speed" in changed else was).speed_gbps,
+            cells["name"] or ("" if "name" in changed else old_card.name),
+            cells["ports"] or (self.usual if "ports" in changed else old_card).ports,
+            cells["speed"] or (self.usual if "speed" in changed else old_card).speed_gbps,
             rdma,
             frozenset(fact for fact, is_entered in entered if not is_entered),
         )
@@ -81,7 +87,7 @@ class CardTable(RowTable):
         """Describe the suggested cards if another answer on the page has changed them."""
         if (
             self.is_changed
-            or [e.rdma for e in designed] == [e.rdma for e in self.cards]
+            or [card.rdma for card in designed] == [card.rdma for card in self.cards]
             or not designed
         ):
             return ""
@@ -100,12 +106,12 @@ class CardTable(RowTable):
 
 def _added_by_link(present: Sequence[Card], ports: str) -> dict[str, str]:
     """Return the input that adds a card, if a link asks for more ports than the nodes have."""
-    has, key = sum(each.ports for each in present), len(present) + 1
-    if not present or ports not in map(str, range(has + 1, MAX_NICS + 1)):
+    port_count, key = sum(card.ports for card in present), len(present) + 1
+    if not present or ports not in map(str, range(port_count + 1, MAX_NICS + 1)):
         return {}
-    cells = _cells(added_card(present, int(ports) - has))
+    cells = _cells(added_card(present, int(ports) - port_count))
     rows = {"card_rows": " ".join(map(str, range(1, key + 1)))}
-    return rows | {f"card_{key}_{column}": plain_text(each) for column, each in cells.items()}
+    return rows | {f"card_{key}_{column}": plain_text(value) for column, value in cells.items()}
 
 
 def _cells(card: Card) -> Values:

@@ -62,12 +62,12 @@ class Model:
         return "unknown" in map(self._status, self.like.parts.values())
 
     def _status(self, part: Any) -> str:
-        known = part.certification
-        if known is None or known.windows_server not in (None, self.like.version):
+        certification = part.certification
+        if certification is None or certification.windows_server not in (None, self.like.version):
             return "unknown"
-        if known.status == "certified" and known.windows_server is None:
+        if certification.status == "certified" and certification.windows_server is None:
             return "unknown"
-        return known.status or "unknown"
+        return certification.status or "unknown"
 
     @property
     def quantity(self) -> str:
@@ -81,10 +81,14 @@ class Model:
     def remark(self) -> str:
         if self.status is None:
             return "The status differs between these components."
-        known = self.like.first.certification
-        if known and known.windows_server not in (None, self.like.version):
-            return f"It was checked only for {version_name(known.windows_server)}."
-        if known and known.status == "certified" and known.windows_server is None:
+        certification = self.like.first.certification
+        if certification and certification.windows_server not in (None, self.like.version):
+            return f"It was checked only for {version_name(certification.windows_server)}."
+        if (
+            certification
+            and certification.status == "certified"
+            and certification.windows_server is None
+        ):
             return "It is marked as certified, but the Windows Server version is not set."
         return ""
 
@@ -92,7 +96,7 @@ class Model:
 def models_of(plan: Plan) -> list[Model]:
     """Return the models of a plan's servers, network adapters, HBAs and arrays."""
     groups = hardware_kinds(plan)
-    total, seen = Counter(each.kind for each in groups), Counter[type]()
+    total, seen = Counter(group.kind for group in groups), Counter[type]()
     models = []
     for like in groups:
         seen[like.kind] += 1
@@ -104,7 +108,9 @@ def _label(plan: Plan, like: LikeParts, is_one_of_several: bool) -> str:
     is_file_server = like.kind is StorageArray and plan.type_of(like.first) == "smb"
     names = {Node: "Server", Nic: "Network adapter", Hba: "HBA", StorageArray: "Storage array"}
     label = "File server" if is_file_server else names[like.kind]
-    cards = [*dict.fromkeys(filter(None, (entered_card(plan, *e) for e in like.parts.items())))]
+    cards = [
+        *dict.fromkeys(filter(None, (entered_card(plan, *item) for item in like.parts.items())))
+    ]
     if not is_one_of_several:
         return f"{label} ({cards[0]})" if len(cards) == 1 else label
     return f"{label} ({', '.join(_details(plan, like, cards))})"
@@ -115,9 +121,9 @@ def _details(plan: Plan, like: LikeParts, cards: list[str]) -> Iterator[str]:
     owners = dict.fromkeys(owner for _, owner, _ in like.parts)
     if like.kind in (Nic, Hba):
         names = cards or dict.fromkeys(port for _, _, port in like.parts)
-        where = f" in {abbreviate_names(owners, MAX_NAMES)}" * (len(owners) < len(plan.nodes))
-        yield abbreviate_names(names, MAX_NAMES) + where
-        if not cards and (speed_gbps := common(e.speed_gbps for e in like.parts.values())):
+        location = f" in {abbreviate_names(owners, MAX_NAMES)}" * (len(owners) < len(plan.nodes))
+        yield abbreviate_names(names, MAX_NAMES) + location
+        if not cards and (speed_gbps := common(part.speed_gbps for part in like.parts.values())):
             yield gbps(speed_gbps)
         return
     yield abbreviate_names(owners, MAX_NAMES)
@@ -138,7 +144,7 @@ class CertificationForm(StepForm):
                 self._ask_again(model)
             self._ask_for(model.key, model.label, model_name(model.like.first), status)
         names = self.sent if "storage" in self.sent else ()
-        for key in (found[1] for name in names if (found := FIELD.fullmatch(name))):
+        for key in (match[1] for name in names if (match := FIELD.fullmatch(name))):
             if f"{key}_model" not in self.fields:
                 self._ask_for(key, "Added hardware", None, "unknown")
 
@@ -208,7 +214,7 @@ class CertificationForm(StepForm):
 
     def _edit_part(self, part: Any, model: Model) -> Any:
         key = model.key
-        known = part.certification or Certification()
+        certification = part.certification or Certification()
         if self.has(f"{key}_model"):
             name = self.value(f"{key}_model")
             if isinstance(part, Nic | Hba):
@@ -218,14 +224,16 @@ class CertificationForm(StepForm):
                 part = replace(part, vendor=vendor, model=name)
             if self.shown[f"{key}_model"] and part.certification:
                 # The catalog page and the note were about the former model.
-                known = replace(known, catalog_url=None, note=None)
-                part = replace(part, certification=known)
+                certification = replace(certification, catalog_url=None, note=None)
+                part = replace(part, certification=certification)
         status = self.value(self._status_field(key))
         if not (status and self.has(self._status_field(key))):
             return part
         if status == "unknown":
-            rest = replace(known, status=None, windows_server=None, checked_on=None)
-            return replace(part, certification=None if rest == Certification() else rest)
+            unchecked = replace(certification, status=None, windows_server=None, checked_on=None)
+            return replace(part, certification=None if unchecked == Certification() else unchecked)
         today = timezone.localdate().isoformat()
-        result = replace(known, status=status, windows_server=model.like.version, checked_on=today)
+        result = replace(
+            certification, status=status, windows_server=model.like.version, checked_on=today
+        )
         return replace(part, certification=result)

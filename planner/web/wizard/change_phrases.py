@@ -52,8 +52,8 @@ def describe_changes(draft: Draft, after: Answers, *, is_first: bool) -> list[st
         for form, name in draft.changed_fields
         if not _has_phrase(form, name)
     ]
-    first, *rest = phrases or ["answers confirmed" if draft.is_changed else "design completed"]
-    return [first if first.startswith("iSCSI") else first[0].upper() + first[1:], *rest]
+    first, *others = phrases or ["answers confirmed" if draft.is_changed else "design completed"]
+    return [first if first.startswith("iSCSI") else first[0].upper() + first[1:], *others]
 
 
 def _has_phrase(form: StepForm, name: str) -> bool:
@@ -82,7 +82,9 @@ def _about_vms(before: Answers, after: Answers, *, is_first: bool) -> list[str]:
 def _about_workload(before: Answers, after: Answers, *, is_first: bool) -> Iterator[str]:
     changed = after.changed_from(before)
     if after.windows_server != before.windows_server:
-        yield " instead of ".join(version_name(e.windows_server) for e in (after, before))
+        yield " instead of ".join(
+            version_name(answers.windows_server) for answers in (after, before)
+        )
     if "vms" in changed:
         yield from _about_vms(before, after, is_first=is_first)
     if "growth_percent" in changed:
@@ -96,7 +98,9 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
     if after.nodes != before.nodes:
         yield f"{pluralize(after.nodes, 'node')} instead of {before.nodes}"
     if after.storage != before.storage:
-        yield " instead of ".join(choice(e.storage, "Storage.type") for e in (after, before))
+        yield " instead of ".join(
+            choice(answers.storage, "Storage.type") for answers in (after, before)
+        )
     if "usable_gib" in changed and after.usable_gib:
         yield f"{storage_size(after.usable_gib)} of usable capacity"
     elif "usable_gib" in changed and after.storage == before.storage:
@@ -110,22 +114,24 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
 
 
 def _about_cards(before: Sequence[Card], after: Sequence[Card]) -> Iterator[str]:
-    was, now = (sum(card.ports for card in each) for each in (before, after))
-    if now != was:
-        yield f"{pluralize(now, 'NIC port')} per node instead of {was}"
-    old, new = (dict.fromkeys((e.speed_gbps, e.rdma) for e in each) for each in (before, after))
+    old_count, now = (sum(card.ports for card in cards) for cards in (before, after))
+    if now != old_count:
+        yield f"{pluralize(now, 'NIC port')} per node instead of {old_count}"
+    old, new = (
+        dict.fromkeys((card.speed_gbps, card.rdma) for card in cards) for cards in (before, after)
+    )
     if new != old:
         yield f"NICs with {and_list(map(_about_nic, new))}"
 
 
 def _about_servers(before: Plan, after: Plan) -> Iterator[str]:
     """Describe what was entered about the servers, and name the nodes unless it applies to all."""
-    old, new = ([*map(server_cells, answers_of(each).servers)] for each in (before, after))
+    old, new = ([*map(server_cells, answers_of(plan).servers)] for plan in (before, after))
     changes = by_key(
         (_about_cell(column, value), node.name)
-        for node, was, now in zip(after.nodes, chain(old, repeat(None)), new, strict=False)
+        for node, old_cells, now in zip(after.nodes, chain(old, repeat(None)), new, strict=False)
         for column, value in now.items()
-        if (value != was[column] if was else value and now not in old)
+        if (value != old_cells[column] if old_cells else value and now not in old)
     )
     for phrase, names in changes.items():
         yield f"{phrase} in {'each node' if len(names) == len(new) else join_names(names)}"

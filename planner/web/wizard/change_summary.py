@@ -122,8 +122,12 @@ def _date_change(row: PlanRow) -> DateChange | None:
     """
     if status_of(row.project).stage not in ("sent", "asked"):
         return None
-    was, now = released_calendar(row), calendar_of_draft(row)
-    return DateChange(was.end, now.end) if was and now and was.end != now.end else None
+    old_calendar, now = released_calendar(row), calendar_of_draft(row)
+    return (
+        DateChange(old_calendar.end, now.end)
+        if old_calendar and now and old_calendar.end != now.end
+        else None
+    )
 
 
 def _prices(row: PlanRow, plan: Plan) -> Offer:
@@ -142,27 +146,30 @@ def _price_change(row: PlanRow, old: Plan, new: Plan) -> PriceChange | None:
     means that the client already owns the item. That price is not used for additional units,
     because they have to be bought.
     """
-    offer, listed = _prices(row, old), price_list(row.team)
-    entered = [*(e.unit_price_cents for e in offer.prices or ()), *(e.cents for e in listed)]
-    if all(each is None for each in entered):
+    offer, list_prices = _prices(row, old), price_list(row.team)
+    entered = [
+        *(price.unit_price_cents for price in offer.prices or ()),
+        *(listed_price.cents for listed_price in list_prices),
+    ]
+    if all(cents is None for cents in entered):
         return None
     before, after = Counter(pieces(old)), Counter(pieces(new))
     piece_by_displayed = {with_times_sign(piece): piece for piece in (*before, *after)}
-    currency = offer.currency or next((each.currency for each in listed), "")
+    currency = offer.currency or next((listed_price.currency for listed_price in list_prices), "")
     lines = [line for line in offer.prices or () if not line.is_extra]
     owned = {line.piece for line in lines if line.unit_price_cents == 0}
-    known = {line.piece: line.unit_price_cents for line in lines if line.unit_price_cents}
+    offer_prices = {line.piece: line.unit_price_cents for line in lines if line.unit_price_cents}
     cents, missing = 0, []
     for displayed, name in TEXTS.price_names(piece_by_displayed).items():
         piece = piece_by_displayed[displayed]
         number = after[piece] - before[piece]
         if not number:
             continue
-        price = known.get(piece, 0 if number < 0 and piece in owned else None)
+        price = offer_prices.get(piece, 0 if number < 0 and piece in owned else None)
         if (
             price is None
             and not piece.lacks
-            and (entry := find_list_price(listed, piece, currency))
+            and (entry := find_list_price(list_prices, piece, currency))
         ):
             price = entry.cents
         if price is None:

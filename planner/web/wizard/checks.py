@@ -53,11 +53,11 @@ class Checks:
 
     @property
     def first_fault(self) -> Check | None:
-        return next((each for each in self.lines if each.pin or each.is_guess), None)
+        return next((check for check in self.lines if check.pin or check.is_guess), None)
 
     @property
     def pins(self) -> tuple[Pin, ...]:
-        return tuple(each.pin for each in self.lines if each.pin)
+        return tuple(check.pin for check in self.lines if check.pin)
 
 
 def checks_for(step: Step, report: Report) -> Checks:
@@ -68,35 +68,37 @@ def checks_for(step: Step, report: Report) -> Checks:
         for group in open_findings(report)
         if step is LAST or step_of(group[0].rule, plan) == step.slug
     ]
-    found = as_problems(plan, chain.from_iterable(groups))
-    faults = [each for each in found if each.is_fault]
+    step_problems = as_problems(plan, chain.from_iterable(groups))
+    faults = [problem for problem in step_problems if problem.is_fault]
     questions = [group for group in groups if group[0].missing]
     lines = chain(
         _numbered(faults),
         (_guess(group[0].rule) for group in questions if is_guess(group[0])),
-        (_problem(each) for each in found if not each.is_fault),
+        (_problem(problem) for problem in step_problems if not problem.is_fault),
         (_question(group, plan) for group in questions if not is_guess(group[0])),
         _other_lines(step, report),
     )
-    room = max(USUAL_LINES, min(len(faults), MAX_FAULTS))
-    return Checks(list(islice(lines, room)), max(0, len(groups) - room))
+    max_lines = max(USUAL_LINES, min(len(faults), MAX_FAULTS))
+    return Checks(list(islice(lines, max_lines)), max(0, len(groups) - max_lines))
 
 
 def worst_faults(report: Report) -> Checks:
     """Return only the problems that are a risk or worse, for the plan's overview."""
-    faults = [each for each in problems(report.plan, report) if each.is_fault]
+    faults = [problem for problem in problems(report.plan, report) if problem.is_fault]
     return Checks(list(_numbered(faults[:USUAL_LINES])), len(faults[USUAL_LINES:]))
 
 
 def _numbered(faults: Iterable[Problem]) -> Iterator[Check]:
-    for number, each in enumerate(faults, start=1):
-        yield _problem(each, Pin(number, each.level, each.parts))
+    for number, problem in enumerate(faults, start=1):
+        yield _problem(problem, Pin(number, problem.level, problem.parts))
 
 
 def _problem(problem: Problem, pin: Pin | None = None) -> Check:
     first, plan = problem.findings[0], problem.plan
-    text = first.message + _elsewhere([e for e in problem.findings if e.rule is first.rule])
-    headline, *others = dict.fromkeys(each.rule.title for each in problem.findings)
+    text = first.message + _elsewhere(
+        [finding for finding in problem.findings if finding.rule is first.rule]
+    )
+    headline, *others = dict.fromkeys(finding.rule.title for finding in problem.findings)
     if others and headline != problem.title:  # One message would tell only part of the problem.
         text = f"{'; '.join([headline, *map(lower_first, others)])}."
     if plan.environment == "lab" and first.level is Level.UNSUPPORTED and first.policy != "refused":
@@ -112,7 +114,7 @@ def _guess(rule: Rule) -> Check:
 def _question(findings: list[Finding], plan: Plan) -> Check:
     first = findings[0]
     text = question_sentence(first.subject, first.missing or "")
-    if places := subjects_label(each.subject for each in findings if "/" in each.subject):
+    if places := subjects_label(finding.subject for finding in findings if "/" in finding.subject):
         text += f" ({places})"
     return Check(Level.UNKNOWN, text, fix=_fix(findings, plan))
 
@@ -122,13 +124,15 @@ def _fix(findings: Iterable[Finding], plan: Plan) -> FixButton | None:
 
 
 def _elsewhere(findings: list[Finding]) -> str:
-    others = len({each.subject for each in findings}) - 1
+    others = len({finding.subject for finding in findings}) - 1
     return f" The same applies to {pluralize(others, _other(findings))}." if others else ""
 
 
 def _other(findings: list[Finding]) -> str:
     """Return what to call one more of the objects that the findings are about."""
-    lists = ([name for name in names_in(each.subject)[:-1] if name in NOUNS] for each in findings)
+    lists = (
+        [name for name in names_in(finding.subject)[:-1] if name in NOUNS] for finding in findings
+    )
     kind = common(names[-1] if names else "" for names in lists)
     return f"other {NOUNS.get(kind or '', 'item')}"
 

@@ -26,8 +26,8 @@ def describe_design(before: Plan, after: Plan) -> list[str]:
 
 def _edition(before: Plan, after: Plan) -> Iterator[str]:
     if before.edition and after.edition and before.edition != after.edition:
-        was, now = (choice(each.edition, "Plan.edition") for each in (before, after))
-        yield f"Change the edition from {was} to {now}."
+        old_edition, now = (choice(plan.edition, "Plan.edition") for plan in (before, after))
+        yield f"Change the edition from {old_edition} to {now}."
 
 
 def _networks(before: Plan, after: Plan) -> Iterator[str]:
@@ -36,12 +36,16 @@ def _networks(before: Plan, after: Plan) -> Iterator[str]:
         old = before.network_by_name.get(new.name.casefold())
         is_lan = {"management", "vm"}.intersection(new.purposes)
         if old is None:
-            where = f" on {_numbers(new)}" if new.vlan or new.subnet else ""
-            yield f"Add the network {new.name}{where}."
+            numbers = f" on {_numbers(new)}" if new.vlan or new.subnet else ""
+            yield f"Add the network {new.name}{numbers}."
         elif not is_lan and old.subnet and _numbers(old) != _numbers(new):
             yield f"Renumber {new.name} from {_numbers(old)} to {_numbers(new)}."
-    if gone := [e.name for e in before.networks if e.name.casefold() not in after.network_by_name]:
-        yield f"Remove the network{'s' * (len(gone) > 1)} {and_list(gone)}."
+    if removed := [
+        network.name
+        for network in before.networks
+        if network.name.casefold() not in after.network_by_name
+    ]:
+        yield f"Remove the network{'s' * (len(removed) > 1)} {and_list(removed)}."
 
 
 def _moved_addresses(before: Plan, after: Plan) -> Iterator[str]:
@@ -50,10 +54,10 @@ def _moved_addresses(before: Plan, after: Plan) -> Iterator[str]:
         former = before.network_by_name.get(network.name.casefold())
         if not (former and network.subnet) or former.subnet == network.subnet:
             continue
-        kept = _addresses_on(after, network).values()
+        new_addresses = _addresses_on(after, network).values()
         if any(
-            address not in kept and not is_assumed(before, *at)
-            for at, address in _addresses_on(before, former).items()
+            address not in new_addresses and not is_assumed(before, *names)
+            for names, address in _addresses_on(before, former).items()
         ):
             yield f"Move the addresses that were entered for {network.name} to {network.subnet}."
 
@@ -63,9 +67,9 @@ def _addresses_on(plan: Plan, network: Network) -> dict[Names, str]:
     if network.gateway:
         addresses["networks", network.name, "gateway"] = network.gateway
     for pattern in ENDS:
-        for at, end in parts_at(plan, pattern):
+        for names, end in parts_at(plan, pattern):
             if end.address and end.network == network.name:
-                addresses[*at, "address"] = end.address
+                addresses[*names, "address"] = end.address
     return addresses
 
 
@@ -73,14 +77,16 @@ def _ports(before: Plan, after: Plan) -> Iterator[str]:
     """Describe the first node's NICs that join another team or carry other networks."""
     if not (before.nodes and after.nodes):
         return
-    was, now = (
+    old_duties, now = (
         {
             nic: team or and_list(sorted(networks)) or "VM traffic"
-            for nic, (team, networks) in duties(each, each.nodes[0]).items()
+            for nic, (team, networks) in duties(plan, plan.nodes[0]).items()
         }
-        for each in (before, after)
+        for plan in (before, after)
     )
-    moves = by_key(((was.get(e.name), now.get(e.name)), e.name) for e in after.nodes[0].nics)
+    moves = by_key(
+        ((old_duties.get(nic.name), now.get(nic.name)), nic.name) for nic in after.nodes[0].nics
+    )
     for (old, new), names in moves.items():
         if old and new and old != new:
             yield f"Move {and_list(names)} from {old} to {new}."
@@ -97,24 +103,28 @@ def _numbers(network: Network) -> str:
 
 def _volumes(before: Plan, after: Plan) -> Iterator[str]:
     former = {volume.name: volume for volume in before.storage.volumes}
-    if added := [each.name for each in after.storage.volumes if each.name not in former]:
+    if added := [volume.name for volume in after.storage.volumes if volume.name not in former]:
         yield f"Add the volume{'s' * (len(added) > 1)} {join_names(added)}."
-    if gone := [name for name in former if name.casefold() not in after.volume_by_name]:
-        yield f"Remove the volume{'s' * (len(gone) > 1)} {join_names(gone)}."
+    if removed := [name for name in former if name.casefold() not in after.volume_by_name]:
+        yield f"Remove the volume{'s' * (len(removed) > 1)} {join_names(removed)}."
     changes = by_key(
         (change, volume.name)
         for volume in after.storage.volumes
         if volume.name in former
         for change in _volume_changes(former[volume.name], volume)
     )
-    for (verb, was, now), names in changes.items():
-        yield f"{verb} {join_names(names)} from {was} to {now}."
+    for (verb, old_text, new_text), names in changes.items():
+        yield f"{verb} {join_names(names)} from {old_text} to {new_text}."
 
 
 def _volume_changes(old: Volume, new: Volume) -> Iterator[tuple[str, str, str]]:
     if old.size_gib and new.size_gib and old.size_gib != new.size_gib:
-        was, now = (storage_size(each, with_gib=True) for each in (old.size_gib, new.size_gib))
-        yield "Resize", was, now
+        old_text, now = (
+            storage_size(size_gib, with_gib=True) for size_gib in (old.size_gib, new.size_gib)
+        )
+        yield "Resize", old_text, now
     if old.resiliency and new.resiliency and old.resiliency != new.resiliency:
-        was, now = (lower_first(choice(e.resiliency, "Volume.resiliency")) for e in (old, new))
-        yield "Change the resiliency of", was, now
+        old_text, now = (
+            lower_first(choice(volume.resiliency, "Volume.resiliency")) for volume in (old, new)
+        )
+        yield "Change the resiliency of", old_text, now

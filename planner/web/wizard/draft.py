@@ -44,7 +44,7 @@ class Draft:
         self.general_errors: list[str] = []
 
     def form(self, kind: type[Form]) -> Form | None:
-        return next((each for each in self.forms if isinstance(each, kind)), None)
+        return next((form for form in self.forms if isinstance(form, kind)), None)
 
     @property
     def answers(self) -> Answers | None:
@@ -75,10 +75,10 @@ class Draft:
 
     def _check_limits(self, answers: Answers) -> None:
         """Refuse a workload that is too large, before any time is spent on its design."""
-        wanted = replace(self.base, vms=answers.vms)
+        requested_plan = replace(self.base, vms=answers.vms)
         if answers.growth_percent != self.before.growth_percent:
-            wanted = with_growth(wanted, answers)
-        if message := limit_fault(self.base, wanted):
+            requested_plan = with_growth(requested_plan, answers)
+        if message := limit_fault(self.base, requested_plan):
             raise AnswersError(
                 "growth_percent" if answers.vms == self.before.vms else "vms", message
             )
@@ -133,5 +133,7 @@ class Draft:
             for name in form.errors:
                 field = form[name]
                 field_id = field.id_for_label or f"{field.auto_id}_0"  # the first radio button
-                corrections += [Correction(field_id, f"{field.label}: {e}") for e in field.errors]
+                corrections += [
+                    Correction(field_id, f"{field.label}: {error}") for error in field.errors
+                ]
         return corrections

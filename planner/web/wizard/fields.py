@@ -47,7 +47,7 @@ class Choice(forms.ChoiceField):
         super().__init__(
             label=label,
             help_text=help_text,
-            choices=[each[:2] for each in self.options],
+            choices=[option[:2] for option in self.options],
             required=False,
             widget=forms.RadioSelect,
             error_messages={"invalid_choice": "Select one of the options"},
@@ -56,13 +56,15 @@ class Choice(forms.ChoiceField):
     @property
     def reasons(self) -> list[str]:
         """Return why options are disabled."""
-        return list(dict.fromkeys(each.unavailable for each in self.options if each.unavailable))
+        return list(
+            dict.fromkeys(option.unavailable for option in self.options if option.unavailable)
+        )
 
     def validate(self, value: str) -> None:
         super().validate(value)
-        for each in self.options:
-            if each.value == value and each.unavailable:
-                raise ValidationError(each.unavailable)
+        for option in self.options:
+            if option.value == value and option.unavailable:
+                raise ValidationError(option.unavailable)
 
 
 class ClearableCheckboxInput(forms.CheckboxInput):
@@ -86,7 +88,7 @@ def number_options(
 ) -> list[Option]:
     """Return an option for each usual number, and for the plan's own if it is not among them."""
     numbers = sorted({*usual, *([] if current is None else [current])})
-    return [Option(plain_text(each), label.format(plain_text(each))) for each in numbers]
+    return [Option(plain_text(number), label.format(plain_text(number))) for number in numbers]
 
 
 def select(label: str, choices: Iterable[tuple[str, str]]) -> forms.ChoiceField:
@@ -192,7 +194,9 @@ def read_full_domain(text: str) -> str:
 def read_dns_servers(text: str) -> tuple[str, ...]:
     """Parse a list of IP addresses and drop duplicates."""
     entries = re.findall(r"[^\s,;]+", text)
-    return tuple(dict.fromkeys(_checked(typed_addresses.read_dns_server, e) for e in entries))
+    return tuple(
+        dict.fromkeys(_checked(typed_addresses.read_dns_server, entry) for entry in entries)
+    )
 
 
 def _checked(read: Callable[[str], str], text: str) -> str:

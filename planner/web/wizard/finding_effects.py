@@ -37,37 +37,45 @@ class FindingEffects:
 
 
 def finding_effects(preview: ChangePreview) -> FindingEffects:
-    was, now = (group_by_cause(e.plan, e.findings) for e in (preview.before, preview.after))
+    old_groups, now = (
+        group_by_cause(report.plan, report.findings) for report in (preview.before, preview.after)
+    )
     new, spread = [], []
     for cause, findings in now.items():
         worst = findings[0]
         if worst.level not in NOUNS:
             continue
-        if cause not in was or worst.level.rank < was[cause][0].level.rank:
+        if cause not in old_groups or worst.level.rank < old_groups[cause][0].level.rank:
             new.append(worst)
-        elif _per_rule(findings) - _per_rule(was[cause]):
+        elif _per_rule(findings) - _per_rule(old_groups[cause]):
             spread.append(worst)
     # A finding that has given way to an open question about the same object is not resolved.
-    asked = {subject for subject, _ in _questions(preview.after) - _questions(preview.before)}
-    changed = {each.rule.id for each in preview.changed}
+    questioned_subjects = {
+        subject for subject, _ in _questions(preview.after) - _questions(preview.before)
+    }
+    changed = {level_change.rule.id for level_change in preview.changed}
     resolved = [
         findings[0]
-        for cause, findings in was.items()
+        for cause, findings in old_groups.items()
         if cause not in now and findings[0].rule.id not in changed and findings[0].level in NOUNS
-        if asked.isdisjoint(each.subject for each in findings)
+        if questioned_subjects.isdisjoint(finding.subject for finding in findings)
     ]
     return FindingEffects(new, spread, resolved)
 
 
 def _questions(report: Report) -> set[tuple[str, str]]:
     """Return the (object, missing value) of each open question about a particular object."""
-    return {(e.subject, e.missing) for e in report.all_findings if e.subject and e.missing}
+    return {
+        (finding.subject, finding.missing)
+        for finding in report.all_findings
+        if finding.subject and finding.missing
+    }
 
 
 def _per_rule(findings: Iterable[Finding]) -> Counter[str]:
-    return Counter(each.rule.id for each in findings if each.level in NOUNS)
+    return Counter(finding.rule.id for finding in findings if finding.level in NOUNS)
 
 
 def _count(findings: Iterable[Finding], adjective: str = "") -> str:
-    counts = Counter(each.level for each in findings)
+    counts = Counter(finding.level for finding in findings)
     return and_list(pluralize(count, adjective + NOUNS[level]) for level, count in counts.items())

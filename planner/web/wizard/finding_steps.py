@@ -54,11 +54,14 @@ def open_findings(report: Report) -> list[list[Finding]]:
 
     The questions about certification are left out, because the wizard asks them by model.
     """
-    findings = [each for each in report.findings if not each.is_waived]
+    findings = [finding for finding in report.findings if not finding.is_waived]
     questions = by_key(
-        (each.rule.id if is_guess(each) else field_at(each.subject, each.missing), each)
-        for each in findings
-        if each.missing and not each.rule.id.startswith("certification.")
+        (
+            finding.rule.id if is_guess(finding) else field_at(finding.subject, finding.missing),
+            finding,
+        )
+        for finding in findings
+        if finding.missing and not finding.rule.id.startswith("certification.")
     )
     return [*group_by_cause(report.plan, findings).values(), *questions.values()]
 

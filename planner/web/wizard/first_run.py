@@ -22,4 +22,4 @@ def is_on(request: PageRequest, row: PlanRow) -> bool:
 def end(request: PageRequest, row: PlanRow) -> None:
     if is_on(request, row):
         codes = request.session[SESSION_KEY]
-        request.session[SESSION_KEY] = [each for each in codes if each != str(row.code)]
+        request.session[SESSION_KEY] = [code for code in codes if code != str(row.code)]

@@ -37,14 +37,14 @@ def describe_hardware(before: Plan, after: Plan) -> list[str]:
 
 def describe_licenses(before: Plan, after: Plan) -> list[str]:
     """Return a sentence for each difference in the licenses that the two plans need."""
-    was, now = _license_counts(before), _license_counts(after)
-    if was == now:
+    old_counts, new_counts = _license_counts(before), _license_counts(after)
+    if old_counts == new_counts:
         return []
-    if any(each.lacks for each in now):
+    if any(piece.lacks for piece in new_counts):
         return ["The number of Windows Server licenses is not yet known."]
-    if any(each.lacks for each in was):
-        return [f"The design needs {_licenses(now)}."] if now else []
-    added, removed = now - was, was - now
+    if any(piece.lacks for piece in old_counts):
+        return [f"The design needs {_licenses(new_counts)}."] if new_counts else []
+    added, removed = new_counts - old_counts, old_counts - new_counts
     if added and removed:
         return [f"Replace {_licenses(removed)} with {_licenses(added)}."]
     return [f"{'Add' if added else 'Remove'} {_licenses(added or removed)}."]
@@ -57,7 +57,7 @@ def _licenses(counts: Counter[Piece]) -> str:
         unit = f"{TIMES} {CORES_IN_A_PACK}-core license" if is_pack(piece) else "license"
         return f"{pluralize(count, unit)} for {price_name(piece)}"
 
-    return and_list(describe(*each) for each in counts.items())
+    return and_list(describe(*item) for item in counts.items())
 
 
 def _license_counts(plan: Plan) -> Counter[Piece]:
@@ -75,11 +75,15 @@ def _match(
 
     Parts are matched by name and then in order, so that renaming one does not replace it.
     """
-    old, new = ({each.name: each for each in parts} for parts in (before, after))
-    gone = [each for each in before if each.name not in new]
-    come = [each for each in after if each.name not in old]
-    kept = [(each, new[each.name]) for each in before if each.name in new]
-    return [*kept, *zip(gone, come, strict=False)], come[len(gone) :], gone[len(come) :]
+    old, new = ({part.name: part for part in parts} for parts in (before, after))
+    removed = [part for part in before if part.name not in new]
+    added = [part for part in after if part.name not in old]
+    pairs = [(part, new[part.name]) for part in before if part.name in new]
+    return (
+        [*pairs, *zip(removed, added, strict=False)],
+        added[len(removed) :],
+        removed[len(added) :],
+    )
 
 
 def _join(*details: str | None, separator: str = ", ") -> str:
@@ -91,26 +95,26 @@ def _with_details(text: str, details: str) -> str:
 
 
 def _add_or_remove(verb: str, noun: str, details: Iterable[str]) -> Iterator[str]:
-    for each, count in Counter(details).items():
-        yield f"{verb} {_with_details(pluralize(count, noun), each)}."
+    for detail, count in Counter(details).items():
+        yield f"{verb} {_with_details(pluralize(count, noun), detail)}."
 
 
-def _change(subject: str, was: str, now: str, verb: str = "Change") -> Iterator[str]:
-    if was and now and was != now:
-        yield f"{verb} {subject} from {was} to {now}."
-    elif was != now:
-        yield f"Set {subject} to {now}." if now else f"Leave {subject} unspecified."
+def _change(subject: str, old: str, new: str, verb: str = "Change") -> Iterator[str]:
+    if old and new and old != new:
+        yield f"{verb} {subject} from {old} to {new}."
+    elif old != new:
+        yield f"Set {subject} to {new}." if new else f"Leave {subject} unspecified."
 
 
-def _resize_verb(was: float | None, now: float | None) -> str:
-    return "Increase" if (now or 0) > (was or 0) else "Reduce"
+def _resize_verb(old_size: float | None, new_size: float | None) -> str:
+    return "Increase" if (new_size or 0) > (old_size or 0) else "Reduce"
 
 
 def _servers(before: Plan, after: Plan) -> Iterator[str]:
-    kept, added, removed = _match(before.nodes, after.nodes)
-    yield from _add_or_remove("Add", "server", (_server(after, each) for each in added))
+    pairs, added, removed = _match(before.nodes, after.nodes)
+    yield from _add_or_remove("Add", "server", (_server(after, node) for node in added))
     if removed:
-        names = and_list(each.name for each in removed)
+        names = and_list(node.name for node in removed)
         yield f"Remove {pluralize(len(removed), 'server')} ({names})."
 
     def changes(old: Node, new: Node, count: int, where: str) -> Iterator[str]:
@@ -122,15 +126,15 @@ def _servers(before: Plan, after: Plan) -> Iterator[str]:
         yield from _ports("HBA", old.hbas, new.hbas, count, where)
         yield from _parts("drive", _drives(before, old), _drives(after, new), count, where)
 
-    alike: dict[tuple[str, ...], list[tuple[Node, Node]]] = {}
-    for old, new in kept:
-        alike.setdefault(tuple(changes(old, new, 1, "")), []).append((old, new))
-    for group in alike.values():
-        where = and_list(new.name for _, new in group)
-        if len(group) == len(kept) > 1:
-            which = "existing " if added else "remaining " if removed else ""
-            where = f"the {len(group)} {which}servers"
-        yield from changes(*group[0], len(group), f"each of {where}" if group[1:] else where)
+    pairs_by_change: dict[tuple[str, ...], list[tuple[Node, Node]]] = {}
+    for old, new in pairs:
+        pairs_by_change.setdefault(tuple(changes(old, new, 1, "")), []).append((old, new))
+    for group in pairs_by_change.values():
+        servers = and_list(new.name for _, new in group)
+        if len(group) == len(pairs) > 1:
+            adjective = "existing " if added else "remaining " if removed else ""
+            servers = f"the {len(group)} {adjective}servers"
+        yield from changes(*group[0], len(group), f"each of {servers}" if group[1:] else servers)
 
 
 def _server(plan: Plan, node: Node) -> str:
@@ -148,13 +152,13 @@ def _server(plan: Plan, node: Node) -> str:
 
 
 def _processors(node: Node) -> str:
-    each = node.processor
-    name = each.model or (each.vendor and choice(each.vendor, "Processor.vendor"))
-    cores = f"{each.cores_per_socket}-core" if each.cores_per_socket else ""
+    processor = node.processor
+    name = processor.model or (processor.vendor and choice(processor.vendor, "Processor.vendor"))
+    cores = f"{processor.cores_per_socket}-core" if processor.cores_per_socket else ""
     text = _join(cores, name, separator=" ")
-    if not each.sockets:
+    if not processor.sockets:
         return text
-    return pluralize(each.sockets, f"{TIMES} {text} CPU" if text else "CPU")
+    return pluralize(processor.sockets, f"{TIMES} {text} CPU" if text else "CPU")
 
 
 def _memory(node: Node) -> str:
@@ -163,10 +167,10 @@ def _memory(node: Node) -> str:
 
 def _drives(plan: Plan, node: Node) -> Parts:
     counts: Parts = Counter()
-    for each in node.drives if has_pool(plan) else ():
-        size = tb(each.size_gib, 2) if each.size_gib else ""
-        media = BUSES.get(each.bus or ""), MEDIA.get(each.media or "")
-        counts[_join(size, *media, each.model, separator=" ") or "drive"] += each.count or 0
+    for drive in node.drives if has_pool(plan) else ():
+        size = tb(drive.size_gib, 2) if drive.size_gib else ""
+        media = BUSES.get(drive.bus or ""), MEDIA.get(drive.media or "")
+        counts[_join(size, *media, drive.model, separator=" ") or "drive"] += drive.count or 0
     return +counts
 
 
@@ -186,16 +190,24 @@ def _ports(
 
     Entering a model that was not set only names the card, unless the card was not certified.
     """
-    was, now = Counter(map(_port, old)), Counter(map(_port, new))
-    named = [
+    old_counts, new_counts = Counter(map(_port, old)), Counter(map(_port, new))
+    named_ports = [
         port if _is_identified(port) else replace(port, model=other.model)
         for port, other in zip(old, new, strict=False)
     ]
-    if was != now and len(old) == len(new) and Counter(map(_port, named)) == now:
-        models = dict.fromkeys(b.model or "" for a, b in zip(old, new, strict=True) if not a.model)
+    if (
+        old_counts != new_counts
+        and len(old) == len(new)
+        and Counter(map(_port, named_ports)) == new_counts
+    ):
+        models = dict.fromkeys(
+            new_port.model or ""
+            for old_port, new_port in zip(old, new, strict=True)
+            if not old_port.model
+        )
         yield f"Use {and_list(filter(None, models))} {card}s in {where}."
     else:
-        yield from _parts(card, was, now, servers, where, unit=f"{card} port")
+        yield from _parts(card, old_counts, new_counts, servers, where, unit=f"{card} port")
 
 
 def _is_identified(port: Nic | Hba) -> bool:
@@ -203,9 +215,9 @@ def _is_identified(port: Nic | Hba) -> bool:
 
 
 def _parts(
-    noun: str, was: Parts, now: Parts, servers: int, where: str, *, unit: str = ""
+    noun: str, old: Parts, new: Parts, servers: int, where: str, *, unit: str = ""
 ) -> Iterator[str]:
-    added, removed = now - was, was - now
+    added, removed = new - old, old - new
     if added and removed:
         yield f"Replace the {noun}s in {where}: {_list(added)} instead of {_list(removed)}."
     elif parts := added or removed:
@@ -219,12 +231,12 @@ def _list(parts: Parts) -> str:
 
 
 def _arrays(before: Plan, after: Plan) -> Iterator[str]:
-    kept, added, removed = _match(before.storage.arrays, after.storage.arrays)
-    for each in added:
-        yield f"Add {_array(after, each)}."
-    for each in removed:
-        yield f"Remove {_array(before, each)}."
-    for old, new in kept:
+    pairs, added, removed = _match(before.storage.arrays, after.storage.arrays)
+    for array in added:
+        yield f"Add {_array(after, array)}."
+    for array in removed:
+        yield f"Remove {_array(before, array)}."
+    for old, new in pairs:
         if _array_noun(before, old) != _array_noun(after, new):
             yield f"Replace {_array(before, old)} with {_array(after, new)}."
             continue
@@ -234,8 +246,8 @@ def _arrays(before: Plan, after: Plan) -> Iterator[str]:
         yield from _change(f"the model of {name}", model_name(old), model_name(new))
         verb = _resize_verb(old.usable_gib, new.usable_gib)
         yield from _change(f"the usable capacity of {name}", _capacity(old), _capacity(new), verb)
-        was, now = (str(len(each.ports) or "") for each in (old, new))
-        yield from _change(f"the number of ports on {name}", was, now)
+        old_ports, now = (str(len(array.ports) or "") for array in (old, new))
+        yield from _change(f"the number of ports on {name}", old_ports, now)
 
 
 def _array(plan: Plan, array: StorageArray) -> str:
@@ -258,20 +270,29 @@ def _capacity(array: StorageArray) -> str:
 
 
 def _switches(before: Plan, after: Plan) -> Iterator[str]:
-    owned = {e.name for e in before.switches} & {e.name for e in after.switches if e.owned}
-    was, now = (  # The client's switches stay as they are, however many ports the design uses.
-        Counter(switch_piece(plan, e) for e in plan.switches if e.name not in owned)
+    owned = {switch.name for switch in before.switches} & {
+        switch.name for switch in after.switches if switch.owned
+    }
+    (
+        old_counts,
+        now,
+    ) = (  # The client's switches stay as they are, however many ports the design uses.
+        Counter(switch_piece(plan, switch) for switch in plan.switches if switch.name not in owned)
         for plan in (before, after)
     )
-    for kind in dict.fromkeys(each.type for each in (*now, *was)):
+    for kind in dict.fromkeys(piece.type for piece in (*now, *old_counts)):
         added, removed = (
-            [(e.model, *e.inside) for e in counts.elements() if e.type == kind]
-            for counts in (now - was, was - now)
+            [(piece.model, *piece.inside) for piece in counts.elements() if piece.type == kind]
+            for counts in (now - old_counts, old_counts - now)
         )
         noun = SWITCHES.get(kind, "switch")
         for pair, count in Counter(zip(removed, added, strict=False)).items():
             subject = f"the specification of {pluralize(count, noun)}"
-            old, new = (_join(*each, separator=" at ") for each in pair)
+            old, new = (_join(*details, separator=" at ") for details in pair)
             yield from _change(subject, old, new)
-        yield from _add_or_remove("Add", noun, (_join(*e) for e in added[len(removed) :]))
-        yield from _add_or_remove("Remove", noun, (_join(*e) for e in removed[len(added) :]))
+        yield from _add_or_remove(
+            "Add", noun, (_join(*details) for details in added[len(removed) :])
+        )
+        yield from _add_or_remove(
+            "Remove", noun, (_join(*details) for details in removed[len(added) :])
+        )

@@ -30,7 +30,7 @@ class Stop(NamedTuple):
 def navigation(step: Step, report: Report, *, is_first_run: bool) -> dict[str, Any]:
     """Return the template context for a step's place in the wizard."""
     plan, index = report.plan, STEPS.index(step)
-    answered = STEPS[:index] if is_first_run else [each for each in STEPS if each is not step]
+    answered = STEPS[:index] if is_first_run else [other for other in STEPS if other is not step]
     findings = by_key((step_of(group[0].rule, plan), group[0]) for group in open_findings(report))
     return {
         "step": step,
@@ -39,8 +39,8 @@ def navigation(step: Step, report: Report, *, is_first_run: bool) -> dict[str, A
         "previous": STEPS[index - 1] if index else None,
         "next": STEPS[index + 1] if step is not LAST else None,
         "stops": [
-            _stop(each, plan, findings.get(each.slug, ()), is_answered=each in answered)
-            for each in STEPS
+            _stop(other, plan, findings.get(other.slug, ()), is_answered=other in answered)
+            for other in STEPS
         ],
     }
 
@@ -48,12 +48,12 @@ def navigation(step: Step, report: Report, *, is_first_run: bool) -> dict[str, A
 def _stop(step: Step, plan: Plan, findings: Sequence[Finding], *, is_answered: bool) -> Stop:
     """Mark a step that has a fault even if it is still ahead, and sum it up once it is answered."""
     for level, nouns in FAULT_NOUNS.items():
-        if count := sum(each.level is level for each in findings):
+        if count := sum(finding.level is level for finding in findings):
             return Stop(step, pluralize(count, *nouns), level)
     if not (is_answered and step.summary):
         return Stop(step)
     if count := sum(
-        is_guess(each) or each.rule.worst in GRAVE for each in findings if each.missing
+        is_guess(finding) or finding.rule.worst in GRAVE for finding in findings if finding.missing
     ):
         return Stop(step, pluralize(count, "question"), Level.UNKNOWN)
     summary = step.summary(plan)

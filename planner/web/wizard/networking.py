@@ -61,7 +61,9 @@ class NetworkingForm(StepForm):
     def _ask_for_switches(self, *, has_hbas: bool) -> None:
         count = len(switch_names(self.plan))
         offered = {1, 2, count or 2, *[4] * (not has_hbas and not self.answers.storage_cabling)}
-        options = (Option(str(e), SWITCHES.get(e, str(e))) for e in sorted(offered))
+        options = (
+            Option(str(number), SWITCHES.get(number, str(number))) for number in sorted(offered)
+        )
         field = Choice("Ethernet switches" if has_hbas else "Switches", options)
         self.ask(
             "switches", field, None if "switches" in guessed_topics(self.plan) else count or None
@@ -116,16 +118,16 @@ class NetworkingForm(StepForm):
     def change(self, answers: Answers) -> Answers:
         if not self.has_tables:
             return answers
-        given = {name: self.value(name) for name in ("teaming", "stacked") if self.has(name)}
+        changes = {name: self.value(name) for name in ("teaming", "stacked") if self.has(name)}
         if self.cards.is_changed or (self.has("ports") and not self.answers.cards):
-            given["cards"] = self.cards.cards
+            changes["cards"] = self.cards.cards
         if self.cards.is_changed or self.has("ports"):
-            given["ports"] = self.traffic.ports
+            changes["ports"] = self.traffic.ports
         if self.has("owns_switches"):
-            given["owns_switches"] = self.value("owns_switches") or None
+            changes["owns_switches"] = self.value("owns_switches") or None
         if self.has("switches", "owns_switches", "stacked") and self.value("switches"):
-            given["switches"] = int(self.value("switches"))
-        return answers.given(**given)
+            changes["switches"] = int(self.value("switches"))
+        return answers.given(**changes)
 
     def suggestions(self, result: Plan) -> Values:
         if not self.has_tables:

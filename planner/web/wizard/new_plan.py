@@ -73,16 +73,20 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     if not teams:
         return redirect("plan-new")  # which explains how to get a team
     sent = read_input(request)
-    by_key = {str(each.pk): each for each in teams}
-    team, shown = (by_key.get(sent.get(name, ""), teams[0]) for name in ("team", "defaults_of"))
+    team_by_id = {str(team.pk): team for team in teams}
+    team, shown_team = (
+        team_by_id.get(sent.get(name, ""), teams[0]) for name in ("team", "defaults_of")
+    )
     base = _default_plan(team)
-    seen = base if team == shown else _default_plan(shown)  # the defaults that the page showed
-    if outdated := read_outdated_form(request, steps, seen, sent):
+    shown_plan = (
+        base if team == shown_team else _default_plan(shown_team)
+    )  # the defaults that the page showed
+    if outdated := read_outdated_form(request, steps, shown_plan, sent):
         if request.htmx:
             return refuse_live_checks()
         steps, sent = outdated.steps, outdated.sent
-    if team != shown:
-        sent = rebase(steps, sent, seen, base).sent
+    if team != shown_team:
+        sent = rebase(steps, sent, shown_plan, base).sent
     draft = Draft(steps, base, sent)
     cast(ProjectForm, draft.form(ProjectForm)).ask_for_team(teams)
     if draft.plan and wants_to_save(request) and not outdated:

@@ -64,15 +64,17 @@ MAX_KINDS = 16
 class NodesForm(StepForm):
     def questions(self) -> None:
         servers = self.answers.servers
-        self.server_of = {node.name: e for node, e in zip(self.plan.nodes, servers, strict=True)}
+        self.server_of = {
+            node.name: server for node, server in zip(self.plan.nodes, servers, strict=True)
+        }
         kinds = by_key(
-            (tuple(server_cells(e).values()), name) for name, e in self.server_of.items()
+            (tuple(server_cells(server).values()), name) for name, server in self.server_of.items()
         )
         self.kinds = dict(enumerate(kinds.values(), 1))  # the names of each stored row's nodes
         is_known = (
             len(kinds) > 1
             or self.answers.owns_servers
-            or any(e != Server(processor_vendor=e.processor_vendor) for e in servers)
+            or any(server != Server(processor_vendor=server.processor_vendor) for server in servers)
             or not all(node.memory_gib for node in self.plan.nodes)
         )
         self.ask("servers", Choice("Servers", SERVERS, "row"), "known" if is_known else "sized")
@@ -82,16 +84,16 @@ class NodesForm(StepForm):
     def _ask_for_sizing(self) -> None:
         plan = self.plan
         self.counts = counts_to_offer(plan, self.answers)
-        options = (Option(str(each), pluralize(each, "node")) for each in self.counts)
+        options = (Option(str(count), pluralize(count, "node")) for count in self.counts)
         self.ask("nodes", Choice("Number of nodes", options, "row"), len(plan.nodes) or None)
-        most = max_cluster_nodes(plan)
+        max_nodes = max_cluster_nodes(plan)
         other = AmountField(
-            "Another number of nodes", quantities.NODES.between(2, most), f"2 to {most}"
+            "Another number of nodes", quantities.NODES.between(2, max_nodes), f"2 to {max_nodes}"
         )
         self.ask("nodes_other", other)
         if NAMES in assumed_fields(plan) and len(self.kinds) == 1:
             self.ask_to_suggest("nodes", "Let the number of nodes follow the workload")
-        vendors = [*(Option(*each) for each in VENDORS.items()), Option("open", "Not decided")]
+        vendors = [*(Option(*item) for item in VENDORS.items()), Option("open", "Not decided")]
         vendor = common(node.processor.vendor for node in plan.nodes)
         self.ask("processor_vendor", Choice("Processor vendor", vendors), vendor or "open")
 
@@ -109,8 +111,8 @@ class NodesForm(StepForm):
         self.ask("owns_servers", owned, answers.owns_servers)
         texts = {value: text for text, value in IS_CONFIRMED.items()}
         for name, label in FEATURES.items():
-            shown = common(texts[getattr(each, name)] for each in answers.servers)
-            self.ask(name, Choice(label, CONFIRMATION), shown)
+            confirmation = common(texts[getattr(server, name)] for server in answers.servers)
+            self.ask(name, Choice(label, CONFIRMATION), confirmation)
 
     def _preset_quantity(self, total: str) -> None:
         """Make the last row add up to the number of nodes that a link asks for."""
@@ -151,9 +153,9 @@ class NodesForm(StepForm):
 
     def clean(self) -> dict[str, Any]:
         super().clean()
-        most = max_cluster_nodes(self.plan)
-        if self.table.is_changed and not self.errors and self._quantities().total() > most:
-            self.add_error(self.field_for("nodes"), f"Enter a total of 2 to {most} nodes")
+        max_nodes = max_cluster_nodes(self.plan)
+        if self.table.is_changed and not self.errors and self._quantities().total() > max_nodes:
+            self.add_error(self.field_for("nodes"), f"Enter a total of 2 to {max_nodes} nodes")
         return self.cleaned_data
 
     def change(self, answers: Answers) -> Answers:
@@ -173,9 +175,14 @@ class NodesForm(StepForm):
     def _with_known_servers(self, answers: Answers) -> Answers:
         if self.has("owns_servers"):
             answers = answers.given(owns_servers=self.value("owns_servers") or None)
-        servers = [was._replace(**dict(self._changes(key, was))) for key, was in self._nodes]
+        servers = [
+            old_server._replace(**dict(self._changes(key, old_server)))
+            for key, old_server in self._nodes
+        ]
         counts = [self.table.field(key, "count") for key in self.table.keys]
-        if len(servers) != answers.nodes or any(self.has(e) and self.value(e) for e in counts):
+        if len(servers) != answers.nodes or any(
+            self.has(name) and self.value(name) for name in counts
+        ):
             answers = answers.given(nodes=len(servers), leaving=self._leaving())
         elif self.has(*counts):
             answers = answers.handed_back("nodes")
@@ -191,27 +198,27 @@ class NodesForm(StepForm):
 
     def _leaving(self) -> tuple[str, ...]:
         """Return the nodes of a removed or shrunken row. Among like nodes, the designer chooses."""
-        wanted, kinds = self._quantities(), self.kinds if len(self.kinds) > 1 else {}
-        return tuple(name for key, names in kinds.items() for name in names[wanted[key] :])
+        counts, kinds = self._quantities(), self.kinds if len(self.kinds) > 1 else {}
+        return tuple(name for key, names in kinds.items() for name in names[counts[key] :])
 
     @cached_property
     def _nodes(self) -> list[tuple[int, Server]]:
         """Return each resulting node's row and former server. Nodes keep their row if they can."""
-        left, nodes = self._quantities(), self.plan.nodes
-        total = left.total()
+        vacancies, nodes = self._quantities(), self.plan.nodes
+        total = vacancies.total()
         if len(self.kinds) > 1:
             nodes = with_node_count(self.plan, total, (), self._leaving()).nodes
         row_of = {name: key for key, names in self.kinds.items() for name in names}
-        kept = {}
+        staying_nodes = {}
         for index, node in enumerate(nodes[:total]):
-            if (key := row_of.get(node.name)) and left[key]:
-                kept[index] = key, self.server_of[node.name]
-                left[key] -= 1
+            if (key := row_of.get(node.name)) and vacancies[key]:
+                staying_nodes[index] = key, self.server_of[node.name]
+                vacancies[key] -= 1
         first = {key: self.server_of[names[0]] for key, names in self.kinds.items()}
-        rest = ((key, first.get(key, Server())) for key in left.elements())
-        return [kept.get(index) or next(rest) for index in range(total)]
+        new_nodes = ((key, first.get(key, Server())) for key in vacancies.elements())
+        return [staying_nodes.get(index) or next(new_nodes) for index in range(total)]
 
-    def _changes(self, key: int, was: Server) -> Iterator[tuple[str, Any]]:
+    def _changes(self, key: int, old_server: Server) -> Iterator[tuple[str, Any]]:
         """Yield the values of a ``Server`` that the user changed in a row, or for all rows."""
         for column, value in self.table.values(key).items():
             if not self.has(self.table.field(key, column)):
@@ -224,7 +231,9 @@ class NodesForm(StepForm):
                 )
             elif column == "processor":
                 yield from zip(
-                    ("processor_vendor", "processor"), _read_processor(value, was), strict=True
+                    ("processor_vendor", "processor"),
+                    _read_processor(value, old_server),
+                    strict=True,
                 )
         for name in FEATURES:
             if self.has(name) or key not in self.kinds:
@@ -238,7 +247,7 @@ class NodesForm(StepForm):
         for key, nodes in by_key(zip(row_of_node, result.nodes, strict=False)).items():
             processor = nodes[0].processor
             sizes = (len(nodes), processor.sockets, processor.cores_per_socket, nodes[0].memory_gib)
-            names = (self.table.field(key, each) for each in ("count", *SIZES))
+            names = (self.table.field(key, column) for column in ("count", *SIZES))
             suggested |= dict(zip(names, sizes, strict=True))
         return suggested
 
@@ -246,7 +255,7 @@ class NodesForm(StepForm):
         super().follow(result)
         if not self.is_known:
             cast(Choice, self.fields["nodes"]).options = [
-                count_card(result, e) for e in self.counts
+                count_card(result, count) for count in self.counts
             ]
 
 
@@ -261,11 +270,13 @@ def server_cells(server: Server) -> Values:
     }
 
 
-def _read_processor(text: str | None, was: Server) -> tuple[str | None, str | None]:
+def _read_processor(text: str | None, old_server: Server) -> tuple[str | None, str | None]:
     """Return the vendor and the model. Unless a vendor was entered, it follows from the model."""
     if text is None or text.lower() in VENDORS:
         return processor_vendor(text), None
-    return was.processor_vendor and (processor_vendor(text) or was.processor_vendor), text
+    return old_server.processor_vendor and (
+        processor_vendor(text) or old_server.processor_vendor
+    ), text
 
 
 def _with_servers(answers: Answers, servers: list[Server]) -> Answers:

@@ -51,14 +51,16 @@ def read_outdated_form(
         draft = Draft(WITH_QUESTIONS, plan, fields)
         has_moved_answer = any(name in unread for _, name in draft.changed_fields)
         steps = WITH_QUESTIONS if has_moved_answer else steps
-    lost = _unread_fields(draft, fields)
+    lost_fields = _unread_fields(draft, fields)
     for form in draft.forms:
-        lost.update(form.ambiguous_fields())
-    left_over = [(name, text) for name, text in fields.items() if name in lost and text.strip()]
+        lost_fields.update(form.ambiguous_fields())
+    left_over = [
+        (name, text) for name, text in fields.items() if name in lost_fields and text.strip()
+    ]
     left_over += [(name, str(file)) for name, file in request.FILES.items()]
     return OutdatedForm(
         steps,
-        {name: text for name, text in fields.items() if name not in lost},
+        {name: text for name, text in fields.items() if name not in lost_fields},
         [(former_label(name), text) for name, text in left_over],
     )
 
@@ -81,12 +83,12 @@ def _is_outdated(
 
 def _unread_fields(draft: Draft, sent: Mapping[str, str]) -> set[str]:
     """Return the names of the answers in ``sent`` that the draft's forms would ignore."""
-    read = set(CONTROLS)
+    read_fields = set(CONTROLS)
     for form in draft.forms:
-        for name, shown in form.shown.items():
-            if form.is_asked(name) or form.data[name] == shown:
-                read.add(name)
-            read.add(f"{name}_suggested")
-    if "ports" in read:
-        read.update(name for name in sent if name.startswith(BOX))
-    return sent.keys() - read
+        for name, stored_text in form.shown.items():
+            if form.is_asked(name) or form.data[name] == stored_text:
+                read_fields.add(name)
+            read_fields.add(f"{name}_suggested")
+    if "ports" in read_fields:
+        read_fields.update(name for name in sent if name.startswith(BOX))
+    return sent.keys() - read_fields

@@ -42,9 +42,9 @@ def _passed(report: Report, *rules: str) -> bool:
 
     An open question counts against them, because a value that is not set is never a pass.
     """
-    ids = {each for each in RULES if each in rules or each.partition(".")[0] in rules}
+    ids = {rule_id for rule_id in RULES if rule_id in rules or rule_id.partition(".")[0] in rules}
     return not ids.isdisjoint(report.passed) and ids.isdisjoint(
-        each.rule.id for each in report.all_findings
+        finding.rule.id for finding in report.all_findings
     )
 
 
@@ -80,8 +80,10 @@ def of_nodes(report: Report) -> Iterator[str]:
 
 def of_storage(report: Report) -> Iterator[str]:
     plan = report.plan
-    shared = sum(each.purpose == "csv" for each in plan.storage.volumes)
-    are_sized = plan.vms and all(e.disks and all(d.size_gib for d in e.disks) for e in plan.vms)
+    shared = sum(volume.purpose == "csv" for volume in plan.storage.volumes)
+    are_sized = plan.vms and all(
+        vm.disks and all(disk.size_gib for disk in vm.disks) for vm in plan.vms
+    )
     capacity = ("space", "pool", "storage.array-too-small", "storage.luns-beyond-array")
     fits = _passed(report, *capacity, "disks.not-on-cluster-storage")
     if shared and are_sized and fits and _is_known(plan, "drives", "capacity"):
@@ -102,7 +104,9 @@ def of_networking(report: Report) -> Iterator[str]:
         return
     arrays = plan.arrays_of("iscsi")
     if arrays and plan.nodes and _is_known(plan, "switches") and _is_iscsi_dedicated(report):
-        paths = min(len(certain_paths(plan, e, array)) for e in plan.nodes for array in arrays)
+        paths = min(
+            len(certain_paths(plan, node, array)) for node in plan.nodes for array in arrays
+        )
         if paths:
             yield f"iSCSI has dedicated NICs, with {pluralize(paths, 'path')} to the array."
     if _is_known(plan, "hbas", "switches") and _is_redundant(report):
@@ -122,10 +126,10 @@ def _is_iscsi_dedicated(report: Report) -> bool:
 def _is_redundant(report: Report) -> bool:
     """Return whether all traffic can be traced, and depends on no single port or switch."""
     plan = report.plan
-    used = (nic for connection in plan.connections for nic in connection.nics)
+    used_nics = (nic for connection in plan.connections for nic in connection.nics)
     return (
         _passed(report, "single_points", "reach", "paths.single-path", "paths.one-switch")
-        and all(nic.switch or nic.direct_cable for nic in used)
+        and all(nic.switch or nic.direct_cable for nic in used_nics)
         and has_redundant_connections(plan)
     )
 
@@ -146,7 +150,7 @@ def of_addresses(report: Report) -> Iterator[str]:
 
 
 def of_certification(report: Report) -> Iterator[str]:
-    certified = [each for each in models_of(report.plan) if each.status == "certified"]
+    certified = [model for model in models_of(report.plan) if model.status == "certified"]
     if certified and _passed(report, "certification.certified-for-another-version"):
         verb = "is" if len(certified) == 1 else "are"
         yield f"{_names(certified)} {verb} certified for {version_name(certified[0].like.version)}."
@@ -154,7 +158,7 @@ def of_certification(report: Report) -> Iterator[str]:
 
 def unchecked(plan: Plan) -> str:
     """Return sentences on the models that nobody has looked up yet, or "" if there are none."""
-    models = [each for each in models_of(plan) if each.is_unchecked]
+    models = [model for model in models_of(plan) if model.is_unchecked]
     if not models:
         return ""
     return (
@@ -164,9 +168,11 @@ def unchecked(plan: Plan) -> str:
 
 
 def _names(models: list[Model]) -> str:
-    if len({each.like.kind for each in models}) < len(models):  # Their labels are too long to list.
+    if len({model.like.kind for model in models}) < len(
+        models
+    ):  # Their labels are too long to list.
         return pluralize(len(models), "model")
-    return "T" + and_list(f"the {lower_first(each.label)}" for each in models)[1:]
+    return "T" + and_list(f"the {lower_first(model.label)}" for model in models)[1:]
 
 
 def of_whole_plan(report: Report) -> Iterator[str]:
@@ -177,7 +183,9 @@ def of_whole_plan(report: Report) -> Iterator[str]:
     for row in failure_matrix(report.plan).singles:
         kind = row.parts[0].kind
         worst[kind] = max(worst.get(kind, 0), RANKS[row.loss.effect])
-    survived = [e for kind, e in PARTS.items() if kind in worst and worst[kind] <= RANKS[FAILOVER]]
+    survived = [
+        noun for kind, noun in PARTS.items() if kind in worst and worst[kind] <= RANKS[FAILOVER]
+    ]
     if survived:
         names = " or ".join(filter(None, (", ".join(survived[:-1]), survived[-1])))
         yield f"Any one {names} can fail, and all VMs keep running or restart."

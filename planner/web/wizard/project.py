@@ -22,7 +22,7 @@ DETAILS = "You can also record a contact and requirements."
 class ProjectForm(StepForm):
     def questions(self) -> None:
         answers = self.answers
-        versions = ((each, version_name(each)) for each in reversed(VERSIONS))
+        versions = ((version, version_name(version)) for version in reversed(VERSIONS))
         self.ask("client", TextField("Client (optional)"), answers.client, plain_label="Client")
         version = select("Windows Server version", versions)
         self.ask("windows_server", version, answers.windows_server)
@@ -55,9 +55,9 @@ class ProjectForm(StepForm):
 
     def change(self, answers: Answers) -> Answers:
         texts = {name: self.value(name) or "" for name in ("client", "title") if self.has(name)}
-        chosen = {
+        choices = {
             name: self.value(name)
             for name in ("windows_server", "environment")
             if self.has(name) and self.value(name)
         }
-        return answers.given(**texts, **chosen)
+        return answers.given(**texts, **choices)

@@ -32,8 +32,8 @@ class Rebased(NamedTuple):
             if self.lost
             else "Your answers are still below. Submit them again to use them instead."
         )
-        listed = and_list(phrases)
-        return f"While you were editing, {author} changed the same answers: {listed}. {advice}"
+        listing = and_list(phrases)
+        return f"While you were editing, {author} changed the same answers: {listing}. {advice}"
 
 
 def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan) -> Rebased:
@@ -41,33 +41,33 @@ def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan)
 
     The fields that the user left alone take the colleague's values.
     """
-    kept, conflicts, lost = dict(sent), list[str](), list[str]()
+    merged_input, conflicts, lost = dict(sent), list[str](), list[str]()
     for kind in (step.form for step in steps if step.form):
-        mine, theirs = kind(old, sent), kind(new, {})
-        changed = list(filter(mine.has, mine.shown))
-        renamed = mine.renamed_fields(new)
-        kept |= (
-            mine.shown
-            | theirs.shown
-            | {renamed.get(name, name): mine.data[name] for name in changed}
+        user_form, colleague_form = kind(old, sent), kind(new, {})
+        changed = list(filter(user_form.has, user_form.shown))
+        renamed = user_form.renamed_fields(new)
+        merged_input |= (
+            user_form.shown
+            | colleague_form.shown
+            | {renamed.get(name, name): user_form.data[name] for name in changed}
         )
-        for table, newer in _tables_to_keep(mine, theirs):
-            kept |= {name: mine.data[name] for name in table.names}
+        for table, newer in _tables_to_keep(user_form, colleague_form):
+            merged_input |= {name: user_form.data[name] for name in table.names}
             changed = [name for name in changed if name not in table.names]
             if newer.stored != table.stored:
                 conflicts.append(f"The list of {table.noun}s has changed")
-        both = kind(new, kept)
+        both = kind(new, merged_input)
         for name in changed:
             if (now := renamed.get(name, name)) in both.shown and both.is_asked(now):
-                conflicts += _conflicts(name, mine, theirs, renamed)
+                conflicts += _conflicts(name, user_form, colleague_form, renamed)
             else:
-                text = mine.describe(name, mine.data[name])
+                text = user_form.describe(name, user_form.data[name])
                 lost.append(
-                    f"{mine.label(name)} is no longer part of the plan (you entered {text})"
+                    f"{user_form.label(name)} is no longer part of the plan (you entered {text})"
                 )
-        conflicts += mine.list_conflicts(theirs.answers)
-    kept.pop("add_size", None)  # its row is among the kept fields now
-    return Rebased(kept, list(dict.fromkeys(conflicts)), lost)
+        conflicts += user_form.list_conflicts(colleague_form.answers)
+    merged_input.pop("add_size", None)  # its row is among the kept fields now
+    return Rebased(merged_input, list(dict.fromkeys(conflicts)), lost)
 
 
 def _tables_to_keep(mine: StepForm, theirs: StepForm) -> Iterator[tuple[RowTable, RowTable]]:
@@ -84,8 +84,8 @@ def _tables_to_keep(mine: StepForm, theirs: StepForm) -> Iterator[tuple[RowTable
 def _conflicts(
     name: str, mine: StepForm, theirs: StepForm, renamed: Mapping[str, str]
 ) -> Iterator[str]:
-    for each in mine.contested_by(name):
-        if (now := renamed.get(each, each)) in theirs.shown and theirs.is_asked(now):
+    for field in mine.contested_by(name):
+        if (now := renamed.get(field, field)) in theirs.shown and theirs.is_asked(now):
             text = theirs.shown[now]
-            if text not in (mine.shown[each], mine.entered(each)):
-                yield f"{mine.label(each)} is now {theirs.describe(now, text)}"
+            if text not in (mine.shown[field], mine.entered(field)):
+                yield f"{mine.label(field)} is now {theirs.describe(now, text)}"

@@ -65,13 +65,15 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "may_propose": opened.edits_for_team,
         "has_proposal": not opened.is_guest and bool(current_offer(row)),
     }
-    has_faults = any(each.level in FAULTS for each in report.findings)
-    found = _recommendation(request, opened) if has_faults else None
-    context["notes"] = found.notes if found else ()
-    if not (found and found.changes):
+    has_faults = any(finding.level in FAULTS for finding in report.findings)
+    recommendation = _recommendation(request, opened) if has_faults else None
+    context["notes"] = recommendation.notes if recommendation else ()
+    if not (recommendation and recommendation.changes):
         return render(request, "wizard/build_plan.html", context)
-    keys = set(request.GET.getlist("change")) if "selected" in request.GET else _keys(found)
-    context |= _selection(found, keys & _keys(found))
+    keys = (
+        set(request.GET.getlist("change")) if "selected" in request.GET else _keys(recommendation)
+    )
+    context |= _selection(recommendation, keys & _keys(recommendation))
     context["letter"] = letter_to_add(row) if opened.edits_for_team else ""
     return render(request, "wizard/changes.html", context)
 
@@ -80,27 +82,27 @@ def _recommendation(request: PageRequest, opened: OpenedPlan) -> Recommendation:
     return _recommend(opened.plan, *opened.terms, other_clusters(opened.row, request.user))
 
 
-def _keys(found: Recommendation) -> set[str]:
-    return {each.key for each in found.changes}
+def _keys(recommendation: Recommendation) -> set[str]:
+    return {change.key for change in recommendation.changes}
 
 
-def _selection(found: Recommendation, keys: Collection[str]) -> dict[str, Any]:
-    chosen = found.select(keys)
-    applied = {each.key: each for each in chosen.changes}
+def _selection(recommendation: Recommendation, keys: Collection[str]) -> dict[str, Any]:
+    selection = recommendation.select(keys)
+    applied = {change.key: change for change in selection.changes}
     lines = [
-        Line(number, applied.get(e.key, e), e.key in keys, e.key in applied)
-        for number, e in enumerate(found.changes, 1)
+        Line(number, applied.get(change.key, change), change.key in keys, change.key in applied)
+        for number, change in enumerate(recommendation.changes, 1)
     ]
     pins = (
-        Pin(e.number, "change", tuple(path(*at) for at in e.change.parts))
-        for e in lines
-        if e.is_applied
+        Pin(line.number, "change", tuple(path(*names) for names in line.change.parts))
+        for line in lines
+        if line.is_applied
     )
     return {
         "lines": lines,
-        "chosen": chosen,
+        "chosen": selection,
         "pins": tuple(pins),
-        "passed": list(of_whole_plan(chosen.report)),
+        "passed": list(of_whole_plan(selection.report)),
     }
 
 
@@ -121,22 +123,27 @@ def _save(request: PageRequest, opened: OpenedPlan, keys: Collection[str]) -> Pl
     as_option = "as_option" in request.POST
     if as_option:
         open_plan(request, opened.row.code, for_team=True)
-    found = _recommendation(request, opened)
-    if read_version(request, opened.row) != opened.row.version or not _keys(found).issuperset(keys):
+    recommendation = _recommendation(request, opened)
+    if read_version(request, opened.row) != opened.row.version or not _keys(
+        recommendation
+    ).issuperset(keys):
         messages.warning(request, OUTDATED)
         return None
-    chosen = found.select(keys)
-    if not chosen.changes:
+    selection = recommendation.select(keys)
+    if not selection.changes:
         messages.warning(
             request, "Nothing was applied. Select a change, along with any that it depends on."
         )
         return None
-    summary = f"Recommended changes: {join_names(lower_first(e.title) for e in chosen.changes)}"
+    summary = (
+        "Recommended changes: "
+        f"{join_names(lower_first(change.title) for change in selection.changes)}"
+    )
     try:
         saved = save_from_button(
             request,
             opened,
-            chosen.plan,
+            selection.plan,
             summary,
             save_as_option if as_option else save_derived_plan,
         )
@@ -146,5 +153,5 @@ def _save(request: PageRequest, opened: OpenedPlan, keys: Collection[str]) -> Pl
     if saved and as_option:
         messages.success(request, f"Saved as {saved.part}.")
     elif saved:
-        message_done(request, saved, f"Applied {pluralize(len(chosen.changes), 'change')}.")
+        message_done(request, saved, f"Applied {pluralize(len(selection.changes), 'change')}.")
     return saved

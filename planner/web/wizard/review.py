@@ -63,7 +63,7 @@ class Review:
 
     @cached_property
     def preview(self) -> ChangePreview:
-        before, after = (check(each, *self.opened.terms) for each in (self.opened.plan, self.plan))
+        before, after = (check(plan, *self.opened.terms) for plan in (self.opened.plan, self.plan))
         return preview_changes(before, after, self.opened.row.code)
 
     @cached_property
@@ -86,19 +86,23 @@ class Review:
         row, old = self.opened.row, self.opened.plan
         if has_same_workload(old, self.plan):
             return []
-        rows = [each for each in open_options(row, self.request.user) if each != row]
-        plans = {e: load_stored_plan(e) for e in [*[row] * self.is_for_option, *rows]}
+        rows = [option for option in open_options(row, self.request.user) if option != row]
+        plans = {
+            option: load_stored_plan(option) for option in [*[row] * self.is_for_option, *rows]
+        }
         changes = (
             PlanChange(
-                each, plan, follow_workload(plan, old, self.plan, resize=not is_committed(each))
+                option, plan, follow_workload(plan, old, self.plan, resize=not is_committed(option))
             )
-            for each, plan in plans.items()
+            for option, plan in plans.items()
         )
-        return [each for each in changes if each.old != each.new]
+        return [change for change in changes if change.old != change.new]
 
     def _effect_on(self, option: PlanChange) -> str:
         row = option.row
-        before, after = (check(e, *verdict_terms(row, e)) for e in (option.old, option.new))
+        before, after = (
+            check(plan, *verdict_terms(row, plan)) for plan in (option.old, option.new)
+        )
         preview = preview_changes(before, after, row.code)
         return summarize_change((), row, preview, with_price=not self.opened.is_guest).effect
 
@@ -128,7 +132,7 @@ class Review:
             "summary": self.summary,
             "outlook": self.preview,
             "differences": changed_values(opened.plan, self.plan),
-            "options": [(each.row, self._effect_on(each)) for each in self.options],
+            "options": [(option.row, self._effect_on(option)) for option in self.options],
             "is_accepted": not opened.is_guest and stage in ("accepted", "ordered", "built"),
             "is_for_option": self.is_for_option,
             "letter": letter_to_add(opened.row) if may_add else "",

@@ -60,8 +60,8 @@ class RowTable:
         self.name, self.max_rows = f"{noun}_rows", max(max_rows, len(stored))
         self.stored = dict(enumerate(stored or [{}], 1))
         before = self._read(form.sent.get(self.name, "")) or list(self.stored)
-        button, _, wanted = form.sent.get("check", "").partition("=")
-        self.keys = self._read(wanted if button == self.name else "") or before
+        button, _, requested_keys = form.sent.get("check", "").partition("=")
+        self.keys = self._read(requested_keys if button == self.name else "") or before
         self.has_lost_row = len(self.keys) < len(before)
         form.sent = {**form.sent, self.name: _listed(self.keys)}
         listing = forms.CharField(
@@ -73,7 +73,9 @@ class RowTable:
             self._ask_for_row(number, key, is_new=key not in before)
 
     def _read(self, text: str) -> list[int]:
-        return [int(e) for e in dict.fromkeys(text.split()) if KEY.fullmatch(e)][: self.max_rows]
+        return [int(key) for key in dict.fromkeys(text.split()) if KEY.fullmatch(key)][
+            : self.max_rows
+        ]
 
     def _ask_for_row(self, number: int, key: int, *, is_new: bool) -> None:
         row = f"{self.noun.capitalize()} {number}"
@@ -90,7 +92,7 @@ class RowTable:
     def values(self, key: int) -> dict[str, Any]:
         """Return a row's parsed values by column. An unchanged cell keeps even an invalid value."""
         form, stored = self.form, self.stored.get(key, {})
-        names = {each.name: self.field(key, each.name) for each in self.columns}
+        names = {column.name: self.field(key, column.name) for column in self.columns}
         return {
             column: form.value(name) if name in form.cleaned_data else stored.get(column)
             for column, name in names.items()
@@ -98,7 +100,10 @@ class RowTable:
 
     @property
     def names(self) -> list[str]:
-        return [self.name, *(self.field(key, e.name) for key in self.keys for e in self.columns)]
+        return [
+            self.name,
+            *(self.field(key, column.name) for key in self.keys for column in self.columns),
+        ]
 
     @property
     def is_changed(self) -> bool:
@@ -117,9 +122,9 @@ class RowTable:
     @property
     def rows(self) -> Iterator[Row]:
         for number, key in enumerate(self.keys, 1):
-            cells = [(each, self.form[self.field(key, each.name)]) for each in self.columns]
-            rest = _listed([each for each in self.keys if each != key])
-            yield Row(f"{self.noun} {number}", cells, rest and f"{self.name}={rest}")
+            cells = [(column, self.form[self.field(key, column.name)]) for column in self.columns]
+            other_keys = _listed([other for other in self.keys if other != key])
+            yield Row(f"{self.noun} {number}", cells, other_keys and f"{self.name}={other_keys}")
 
 
 def cell_field(row: str, column: Column) -> forms.Field:

@@ -79,15 +79,15 @@ def save(request: PageRequest, review: Review) -> PlanRow:
 
 
 def _model_names(plan: Plan) -> set[str]:
-    return {model_name(each.first) for each in like_parts(plan) if each.first.model}
+    return {model_name(group.first) for group in like_parts(plan) if group.first.model}
 
 
 def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: str) -> PlanRow:
     opened = review.opened
     # On the first run, a message at every step would only push the form down.
     is_quiet = first_run.is_on(request, opened.row) and review.has_nothing_to_lose
-    chosen = CHOICES.get(request.POST.get("client-change", ""))
-    is_answered = chosen and request.POST.get("client-asked") == plan.client.name
+    client_change = CHOICES.get(request.POST.get("client-change", ""))
+    is_answered = client_change and request.POST.get("client-asked") == plan.client.name
     saved = save_with_others(
         row=opened.row,
         plan=plan,
@@ -95,7 +95,7 @@ def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: st
         by=request.user,
         summary=summary,
         is_derived=True,
-        client_change=chosen if is_answered else ClientChange.ASK,
+        client_change=client_change if is_answered else ClientChange.ASK,
     )
     if not is_quiet or saved.client_change:
         message_saved(request, saved)

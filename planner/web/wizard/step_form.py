@@ -33,8 +33,8 @@ class StepField(forms.BoundField):
 
     @property
     def aria_describedby(self) -> str:
-        own = f"{self.auto_id}_suggestion" if self.name in self.form.suggested else ""
-        return f"{super().aria_describedby or ''} {own}".strip()
+        suggestion_id = f"{self.auto_id}_suggestion" if self.name in self.form.suggested else ""
+        return f"{super().aria_describedby or ''} {suggestion_id}".strip()
 
 
 class StepForm(forms.Form):
@@ -95,8 +95,11 @@ class StepForm(forms.Form):
     @property
     def version(self) -> Version:
         """Return the Windows Server version, which the page with all steps can change."""
-        sent = self.sent.get("windows_server")
-        return next((each for each in VERSIONS if each == sent), self.plan.windows_server)
+        selected_version = self.sent.get("windows_server")
+        return next(
+            (version for version in VERSIONS if version == selected_version),
+            self.plan.windows_server,
+        )
 
     @property
     def suggest_fields(self) -> list[str]:
@@ -245,7 +248,7 @@ def side_by_side(*fields: Any, only: str = "") -> Div:
 
 def stacked(*parts: Any) -> Layout:
     """Lay out the parts that are not None, one below the other."""
-    return Layout(*(each for each in parts if each is not None))
+    return Layout(*(part for part in parts if part is not None))
 
 
 class Include(LayoutObject):
@@ -274,8 +277,8 @@ class Live(LayoutObject):
 
 
 def _live_parts(layout: Any) -> Iterator[Live]:
-    for each in getattr(layout, "fields", ()):
-        yield from [each] if isinstance(each, Live) else _live_parts(each)
+    for part in getattr(layout, "fields", ()):
+        yield from [part] if isinstance(part, Live) else _live_parts(part)
 
 
 def rows(table: RowTable, title: str, add: str) -> Include:
@@ -296,10 +299,10 @@ class MoreOptions(LayoutObject):
 
     def __init__(self, *fields: Any, is_answered: bool = False) -> None:
         self.is_answered = is_answered
-        self.fields = [each for each in fields if each is not None]
+        self.fields = [field for field in fields if field is not None]
 
     def render(self, form: Any, context: Context, **options: Any) -> str:
-        names = [each.name for each in self.get_field_names()]  # type: ignore[no-untyped-call]
+        names = [field.name for field in self.get_field_names()]  # type: ignore[no-untyped-call]
         values = {
             **context.flatten(),
             "fields": self.get_rendered_fields(form, context, **options),  # type: ignore[no-untyped-call]

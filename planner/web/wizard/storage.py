@@ -94,7 +94,9 @@ class StorageForm(StepForm):
         self.kind: str | None = plan.storage.type
         if has_simple_storage(plan):
             self.kind = self.sent.get("storage", self.kind)
-            types = (self._since(FIRST_VERSION[each.value], each, each.label) for each in TYPES)
+            types = (
+                self._since(FIRST_VERSION[option.value], option, option.label) for option in TYPES
+            )
             self.ask("storage", Choice("Storage type", types), plan.storage.type)
             self._ask_for_hbas()
         self._ask_for_array()
@@ -124,10 +126,12 @@ class StorageForm(StepForm):
         if len(set(map(model_name, arrays))) <= 1:
             model = common(map(model_name, arrays))
             self.ask("array", TextField("Array model (optional)"), model, plain_label="Array model")
-        is_guess = any(has_guessed_controllers(self.plan, each) for each in arrays)
+        is_guess = any(has_guessed_controllers(self.plan, array) for array in arrays)
         count = "" if is_guess else str(controllers(self.plan) or ("" if arrays else 2))
         options = (
-            Option(e, CONTROLLERS.get(e, e)) for e in dict.fromkeys((*CONTROLLERS, count)) if e
+            Option(value, CONTROLLERS.get(value, value))
+            for value in dict.fromkeys((*CONTROLLERS, count))
+            if value
         )
         self.ask(
             "controllers", Choice("Controllers", options), "standby" if answers.standby else count
@@ -149,8 +153,10 @@ class StorageForm(StepForm):
             ("hba_cards", "HBA cards per node", (1, 2), hba_cards(plan)),
             ("fabrics", "Fibre Channel switches", (1, 2), len(switch_names(plan, "fibre_channel"))),
         ):
-            shown = getattr(self.answers, name) if self.answers.owns_servers else present or usual
-            self.ask(name, Choice(label, number_options(offered, shown)), shown)
+            preselected = (
+                getattr(self.answers, name) if self.answers.owns_servers else present or usual
+            )
+            self.ask(name, Choice(label, number_options(offered, preselected)), preselected)
 
     def _ask_for_drives(self) -> None:
         answers, present = self.answers, drive_of(self.plan)
@@ -180,7 +186,9 @@ class StorageForm(StepForm):
             answers.resiliency,
         )
         labels = {"": "Automatic"} | {
-            e: choice_label(e, "Volume.resiliency") for e in possible if e
+            resiliency: choice_label(resiliency, "Volume.resiliency")
+            for resiliency in possible
+            if resiliency
         }
         self.ask("resiliency", select("Resiliency", labels.items()), answers.resiliency)
 
@@ -199,7 +207,7 @@ class StorageForm(StepForm):
             self._since("2016", Option("cloud", "Cloud"), "A cloud witness"),
             Option("none", "None"),
         ]
-        if entered and entered not in (each.value for each in options):
+        if entered and entered not in (option.value for option in options):
             options.append(Option(entered, choice_label(entered, "Witness.type")))
         if (
             not has_disks
@@ -244,11 +252,13 @@ class StorageForm(StepForm):
 
     def _row(self, *names: str) -> Div | None:
         """Lay out fields that depend on the type. If that is fixed, the others are left out."""
-        asked = [
-            e for e in names if e in self.fields and ("storage" in self.fields or self.is_asked(e))
+        visible_names = [
+            name
+            for name in names
+            if name in self.fields and ("storage" in self.fields or self.is_asked(name))
         ]
-        cells = (Div(self._part(each), css_class=_shown_for(each)) for each in asked)
-        return side_by_side(*cells, only=_shown_for(*asked)) if asked else None
+        cells = (Div(self._part(name), css_class=_shown_for(name)) for name in visible_names)
+        return side_by_side(*cells, only=_shown_for(*visible_names)) if visible_names else None
 
     def _part(self, name: str) -> Any:
         if name == "subnets":
@@ -285,21 +295,21 @@ class StorageForm(StepForm):
         if not self.has(*self.shown):
             return answers
         plain = ("resiliency", "witness", "witness_path", "owns_storage")
-        given = {name: self.value(name) or None for name in plain if self.has(name)}
+        changes = {name: self.value(name) or None for name in plain if self.has(name)}
         if self.value("storage"):
-            given["storage"] = self.value("storage")
+            changes["storage"] = self.value("storage")
         if self.has("storage") and POOL in (self.value("storage"), answers.storage):
-            given |= {"usable_gib": None, "drives": None}
+            changes |= {"usable_gib": None, "drives": None}
         if self.has("storage", "storage_cabling"):
             is_direct = (
                 self.is_asked("storage_cabling") and self.value("storage_cabling") == "direct"
             )
-            given |= (
+            changes |= (
                 {"storage_cabling": "direct", "single_subnet": None}
                 if is_direct
                 else {"storage_cabling": None}
             )
-        return answers.given(**given | dict(self._array_changes()) | dict(self._drive_changes()))
+        return answers.given(**changes | dict(self._array_changes()) | dict(self._drive_changes()))
 
     def _array_changes(self) -> Iterator[tuple[str, Any]]:
         if self.has("capacity"):
@@ -310,11 +320,11 @@ class StorageForm(StepForm):
                 split_vendor(self.value("array") or ""),
                 strict=True,
             )
-        if (chosen := self.value("controllers")) and (
-            self.has("controllers") or (self.has("owns_storage") and chosen in CONTROLLERS)
+        if (selection := self.value("controllers")) and (
+            self.has("controllers") or (self.has("owns_storage") and selection in CONTROLLERS)
         ):
-            yield "standby", chosen == "standby"
-            yield "controllers", 2 if chosen == "standby" else int(chosen)
+            yield "standby", selection == "standby"
+            yield "controllers", 2 if selection == "standby" else int(selection)
         if self.has("subnets") and self.value("subnets"):
             yield "single_subnet", self.value("subnets") == "single"
         yield from ((name, int(count)) for name in HBAS if (count := self.new_number(name)))
@@ -334,13 +344,13 @@ class StorageForm(StepForm):
     def suggestions(self, result: Plan) -> Values:
         drive = drive_of(result) or NVME
         values = {
-            "capacity": _in_tb(common(each.usable_gib for each in result.storage.arrays), 1),
+            "capacity": _in_tb(common(array.usable_gib for array in result.storage.arrays), 1),
             "drive_count": drive.count,
             "drive_size": _in_tb(drive.size_gib),
             "cache_count": "None",
             "witness_path": result.quorum.witness.path,
         }
-        return {name: each for name, each in values.items() if name in self.fields}
+        return {name: value for name, value in values.items() if name in self.fields}
 
     def follow(self, result: Plan) -> None:
         super().follow(result)

@@ -13,11 +13,11 @@ NOTABLE_REST = 0.1  # the share of an array from which its unassigned capacity i
 def describe_need(plan: Plan) -> str:
     """Return sentences on the space that the VMs need, and on the storage that provides it."""
     spaces = volume_spaces(plan)
-    disks_gib = sum(each.disks_gib for each in spaces)
+    disks_gib = sum(space.disks_gib for space in spaces)
     if not disks_gib:
         return ""
     free = min(plan.capacity.volume_free_percent, 99) / 100
-    needed_gib = sum(each.taken_gib + each.growth_gib for each in spaces) / (1 - free)
+    needed_gib = sum(space.taken_gib + space.growth_gib for space in spaces) / (1 - free)
     return (
         f"The VMs need {storage_size(needed_gib)}, including growth and free space."
         f"{_describe_resiliency(plan)}{''.join(map(_describe_rest, array_spaces(plan)))}"
@@ -36,5 +36,5 @@ def _describe_rest(space: ArraySpace) -> str:
 
 
 def _describe_resiliency(plan: Plan) -> str:
-    resiliency = common(each.resiliency for each in plan.storage.volumes)
+    resiliency = common(volume.resiliency for volume in plan.storage.volumes)
     return f" The volumes use {RESILIENCY_WORDS[resiliency]}." if resiliency else ""

@@ -35,7 +35,7 @@ class Summary(NamedTuple):
 
 
 def _join(*parts: object) -> str:
-    return ", ".join(str(each) for each in parts if each)
+    return ", ".join(str(part) for part in parts if part)
 
 
 def project(plan: Plan) -> Summary:
@@ -71,7 +71,10 @@ def nodes(plan: Plan) -> Summary:
         return Summary(brief, f"{count}, each with {_size(plan.nodes[0])}")
     if len(sizes) > MAX_SIZES:
         return Summary(brief, f"{count} of different sizes")
-    return Summary(brief, _join(*(f"{pluralize(n, 'node')} with {e}" for e, n in sizes.items())))
+    return Summary(
+        brief,
+        _join(*(f"{pluralize(number, 'node')} with {size}" for size, number in sizes.items())),
+    )
 
 
 def _size(node: Node) -> str:
@@ -83,9 +86,9 @@ def _size(node: Node) -> str:
 def storage(plan: Plan) -> Summary:
     if plan.storage.type is None:
         return Summary(NOT_SET, NOT_SET, is_open=True)
-    shared = [each for each in plan.storage.volumes if each.purpose == "csv"]
+    shared = [volume for volume in plan.storage.volumes if volume.purpose == "csv"]
     usable_gib = usable_storage_gib(plan)
-    size_gib = usable_gib or sum(each.size_gib or 0 for each in shared)
+    size_gib = usable_gib or sum(volume.size_gib or 0 for volume in shared)
     name, size = choice(plan.storage.type, "Storage.type"), size_gib and storage_size(size_gib)
     brief = _join(SHORT_NAMES.get(plan.storage.type, name), size)
     measure = " usable" if usable_gib else " allocated" * bool(size_gib)
@@ -103,7 +106,7 @@ def networking(plan: Plan) -> Summary:
         f"{count} {TIMES} {gbps(speed)}" if speed else pluralize(count, "port")
         for speed, count in speeds.items()
     )
-    count = sum(each.kind != "fibre_channel" for each in plan.switches)
+    count = sum(switch.kind != "fibre_channel" for switch in plan.switches)
     switches = count and pluralize(count, "switch")
     networks = plan.networks and pluralize(len(plan.networks), "network")
     if not has_like_nics(plan):
@@ -113,7 +116,7 @@ def networking(plan: Plan) -> Summary:
 
 
 def addresses(plan: Plan) -> Summary:
-    subnets = [each.subnet for each in plan.networks_for("management") if each.subnet]
+    subnets = [network.subnet for network in plan.networks_for("management") if network.subnet]
     line = _join(plan.cluster.name, plan.directory.domain, join_names(subnets))
     return Summary(_join(*subnets) or NOT_SET, line or NOT_SET, is_open=not subnets)
 
@@ -127,6 +130,8 @@ def certification(plan: Plan) -> Summary:
     if certified == total:
         return Summary(brief, f"All {total} models certified" if total > 1 else "Certified")
     labels = {"not_certified": "not certified", "unknown": "not checked", "mixed": "mixed"}
-    rest = (f"{counts[status]} {label}" for status, label in labels.items() if counts[status])
-    line = _join(f"{certified} of {pluralize(total, 'model')} certified", *rest)
+    other_counts = (
+        f"{counts[status]} {label}" for status, label in labels.items() if counts[status]
+    )
+    line = _join(f"{certified} of {pluralize(total, 'model')} certified", *other_counts)
     return Summary(brief, line, is_open=True)

@@ -66,9 +66,9 @@ class TrafficTable:
         self.form, self.cards = form, cards
         is_iscsi = storage.storage.type == "iscsi"
         self.columns = [
-            each._replace(label="iSCSI") if is_iscsi and each.traffic == "storage" else each
-            for each in COLUMNS
-            if each.traffic in traffic_types(storage)
+            column._replace(label="iSCSI") if is_iscsi and column.traffic == "storage" else column
+            for column in COLUMNS
+            if column.traffic in traffic_types(storage)
         ]
         self.runs: list[Run] = []
         starts = self._starts(list(cards.present), list(cards.present.values()))
@@ -78,7 +78,9 @@ class TrafficTable:
         form.ask(
             "ports",
             field,
-            _listed(f"{starts[name]}{e}" for name, traffic in form.answers.ports for e in traffic),
+            _listed(
+                f"{starts[name]}{kind}" for name, traffic in form.answers.ports for kind in traffic
+            ),
         )
         checked = _listed(
             name for name, value in form.sent.items() if name.startswith(BOX) and value
@@ -93,7 +95,7 @@ class TrafficTable:
     def _starts(self, keys: Sequence[int], cards: Sequence[Card]) -> dict[str, str]:
         """Map each port's name to the start of its boxes' names."""
         ports = card_ports(self.form.plan, cards)
-        return {e.name: f"{BOX}{keys[e.row]}_{e.number + 1}_" for e in ports}
+        return {port.name: f"{BOX}{keys[port.row]}_{port.number + 1}_" for port in ports}
 
     @property
     def ports(self) -> Ports:
@@ -101,34 +103,48 @@ class TrafficTable:
         checked = self.form.entered("ports").split()
         starts = self._starts(self.cards.keys, self.cards.cards) if checked else {}
         return tuple(
-            (name, frozenset(e.traffic for e in self.columns if start + e.traffic in checked))
+            (
+                name,
+                frozenset(
+                    column.traffic for column in self.columns if start + column.traffic in checked
+                ),
+            )
             for name, start in starts.items()
         )
 
     @property
     def may_keep(self) -> bool:
         """Return whether to offer keeping the suggestion, which may match the client's layout."""
-        return any("card" not in each.suggested for each in self.cards.cards)
+        return any("card" not in card.suggested for card in self.cards.cards)
 
     @property
     def shown(self) -> str:
         return _listed(
-            e.name for run in self.runs for line in run.lines for e in line.boxes if e.is_checked
+            box.name
+            for run in self.runs
+            for line in run.lines
+            for box in line.boxes
+            if box.is_checked
         )
 
     def follow(self, result: Plan) -> None:
         """Arrange the lines. The teams are those of ``result``, if it has this table."""
         cards, designed = self.cards.cards, dict(ports_of(result))
         starts, traffic = self._starts(self.cards.keys, cards), dict(self.ports) or designed
-        teams = {e.name: e.team for e in result.nodes[0].nics if e.team and traffic == designed}
+        teams = {
+            nic.name: nic.team for nic in result.nodes[0].nics if nic.team and traffic == designed
+        }
         names = list(dict.fromkeys(teams.values()))
         lines = []
         for name, row, _ in card_ports(self.form.plan, cards):
-            card, carried = cards[row], traffic.get(name, frozenset())
+            card, port_traffic = cards[row], traffic.get(name, frozenset())
             detail = filter(
                 None, (card.name, f"{plain_text(card.speed_gbps)}G" * bool(card.speed_gbps))
             )
-            boxes = [Box(starts[name] + e.traffic, e, e.traffic in carried) for e in self.columns]
+            boxes = [
+                Box(starts[name] + column.traffic, column, column.traffic in port_traffic)
+                for column in self.columns
+            ]
             lines.append(Line(name, ", ".join(detail), boxes))
         self.runs = []
         for key, members in groupby(lines, lambda line: teams.get(line.name) or line.name):

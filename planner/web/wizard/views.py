@@ -86,26 +86,29 @@ def _read_draft(
 
     base = designed(opened.plan)
     version = version_seen(request, row, sent.get("version", ""))
-    seen = base if version == row.version else designed(plan_as_of(row, version, opened.plan))
-    if outdated := read_outdated_form(request, steps, seen, sent):
+    shown_plan = base if version == row.version else designed(plan_as_of(row, version, opened.plan))
+    if outdated := read_outdated_form(request, steps, shown_plan, sent):
         steps, sent = outdated.steps, outdated.sent
     if version != row.version:
-        rebased = rebase(steps, sent, seen, base)
+        rebased = rebase(steps, sent, shown_plan, base)
         sent, conflict = rebased.sent, rebased.message(str(row.changed_by or "someone"))
     return Draft(steps, base, sent, others), conflict, outdated
 
 
 def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse | dict[str, Any]:
     """Save the change and redirect, or return the context for what the user must decide first."""
-    carried = [(name, request.POST[name]) for name in CARRIED if name in request.POST]
+    carried_fields = [(name, request.POST[name]) for name in CARRIED if name in request.POST]
     if review.is_needed and "reviewed" not in request.POST:
-        typed = [each for form in review.draft.forms for each in form.data.items()]
-        return {"review": review.context(), "carried": [*typed, *carried, ("reviewed", "yes")]}
+        answer_fields = [field for form in review.draft.forms for field in form.data.items()]
+        return {
+            "review": review.context(),
+            "carried": [*answer_fields, *carried_fields, ("reviewed", "yes")],
+        }
     try:
         row = saving.save(request, review)
     except ClientQuestionError as question:
         is_unanswered = "client-asked" in request.POST
-        return {"question": question, "unanswered": is_unanswered, "carried": carried}
+        return {"question": question, "unanswered": is_unanswered, "carried": carried_fields}
     except saving.NotSavedError as error:
         review.draft.general_errors.append(str(error))
         return {}
@@ -113,7 +116,7 @@ def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse | dict[st
 
 
 def _render(
-    request: PageRequest, opened: OpenedPlan, draft: Draft, more: dict[str, Any]
+    request: PageRequest, opened: OpenedPlan, draft: Draft, extra_context: dict[str, Any]
 ) -> HttpResponse:
     plan = draft.plan or draft.base
     report = opened.report if plan is opened.plan else check(plan, *opened.terms)
@@ -129,7 +132,7 @@ def _render(
         "letter": letter_to_add(opened.row) if opened.edits_for_team else "",
         "action": request.path,
         "restored": "restore" in request.GET,
-        **more,
+        **extra_context,
     }
     if opened.edits_for_team and "new_option" in (request.POST or request.GET):
         has_proposal = current_offer(opened.row) is not None

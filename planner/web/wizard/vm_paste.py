@@ -9,9 +9,11 @@ from planner.web.grid.lists import VMS
 from planner.web.grid.pasted_rows import PastedRows, read_pasted
 
 # The grid's key for each of the table's columns, and the reverse.
-KEYS = {e: e for e in ("name", "count", "vcpus", "memory_gib")} | {"disk_gib": "disks.size_gib"}
+KEYS = {column: column for column in ("name", "count", "vcpus", "memory_gib")} | {
+    "disk_gib": "disks.size_gib"
+}
 COLUMNS = {key: column for column, key in KEYS.items()}
-SPEC = replace(VMS, columns=tuple(each for each in VMS.columns if each.key in COLUMNS))
+SPEC = replace(VMS, columns=tuple(column for column in VMS.columns if column.key in COLUMNS))
 ROW_END = re.compile(r"([0-9][0-9.,]*(?: ?[MGT]i?B)?+|\D+?\)) (.+)", re.IGNORECASE)
 
 
@@ -26,10 +28,12 @@ def read_rows(text: str, start: str, quantities: Mapping[str, Quantity]) -> Past
     """
     if "\n" not in text:
         text = _with_line_breaks(text, width=len(KEYS) - list(KEYS).index(start))
-    fields = {"name": str, **{KEYS[column]: each for column, each in quantities.items()}}
+    fields = {"name": str, **{KEYS[column]: quantity for column, quantity in quantities.items()}}
     pasted = read_pasted(text, SPEC, fields.get, KEYS[start])
     single = {"count": "1"} if pasted.has_headers and pasted.named else {}
-    rows = [single | {COLUMNS[e]: row[e] for e in COLUMNS if e in row} for row in pasted.rows]
+    rows = [
+        single | {COLUMNS[key]: row[key] for key in COLUMNS if key in row} for row in pasted.rows
+    ]
     return replace(pasted, rows=rows)
 
 

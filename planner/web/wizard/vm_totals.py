@@ -20,10 +20,12 @@ def average_vms(totals: VmTotals) -> tuple[Vm, ...]:
     """Return rows that add up to exactly the totals, with sizes that differ by at most 1."""
 
     def share(total: float, index: int) -> float:
-        each, rest = divmod(total, totals.vms)
-        return round(each + min(1, max(0, rest - index)), 2)
+        even_share, remainder = divmod(total, totals.vms)
+        return round(even_share + min(1, max(0, remainder - index)), 2)
 
-    sizes = Counter(tuple(share(each, index) for each in totals[1:]) for index in range(totals.vms))
+    sizes = Counter(
+        tuple(share(total, index) for total in totals[1:]) for index in range(totals.vms)
+    )
     return tuple(
         vm_row(name=_name(row), count=count, vcpus=int(vcpus), memory_gib=memory, disk_gib=disk)
         for row, ((vcpus, memory, disk), count) in enumerate(sizes.items())

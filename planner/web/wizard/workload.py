@@ -180,10 +180,12 @@ class WorkloadForm(StepForm):
     def layout(self) -> Layout:
         cells = [name for name in self.fields if name.startswith("vm_")]
         count = pluralize(sum(vm.count for vm in self.answers.vms), "VM")
-        listed = note(f"The plan lists {count} individually.", "requirements/", "Edit the VM list")
+        list_note = note(
+            f"The plan lists {count} individually.", "requirements/", "Edit the VM list"
+        )
         totals = Include("wizard/_vm_totals.html", *TOTALS)
         return stacked(
-            Include("wizard/_vm_table.html", *cells) if self.rows else listed,
+            Include("wizard/_vm_table.html", *cells) if self.rows else list_note,
             Include("wizard/_vm_import.html"),
             side_by_side(choice("growth"), choice("failures")),
             MoreOptions(
@@ -233,8 +235,8 @@ class WorkloadForm(StepForm):
 
     def renamed_fields(self, newer: Plan) -> dict[str, str]:
         return {
-            Row.named(each.old).field(column): Row.named(each.new).field(column)
-            for each in find_renames(self.plan, newer, ("vms",))
+            Row.named(rename.old).field(column): Row.named(rename.new).field(column)
+            for rename in find_renames(self.plan, newer, ("vms",))
             for column in CELLS
         }
 
@@ -273,8 +275,8 @@ class WorkloadForm(StepForm):
     def _check_totals(self) -> None:
         """Require all four totals, which must give each VM a size that the table would accept."""
         vms = self.value("total_vms")
-        for name, each in zip(TOTALS, COLUMNS.values(), strict=True):
-            total, most, unit = self.value(name), each.limits[1], each.amounts.unit
+        for name, quantity in zip(TOTALS, COLUMNS.values(), strict=True):
+            total, most, unit = self.value(name), quantity.limits[1], quantity.amounts.unit
             if total is None and name not in self.errors:
                 self.add_error(name, "Enter all four totals, or clear them")
             elif total and vms and not vms <= total <= vms * most:
@@ -319,7 +321,11 @@ class WorkloadForm(StepForm):
         return self.value(row.field("name")) or ""
 
     def _vm(self, row: Row) -> Vm:
-        sizes = {e: self.value(row.field(e)) for e in row.sizes if self.has(row.field(e))}
+        sizes = {
+            column: self.value(row.field(column))
+            for column in row.sizes
+            if self.has(row.field(column))
+        }
         if row.vm is None:
             return vm_row(name=self._name(row), **sizes)
         if "disk_gib" in sizes:
