@@ -1,4 +1,8 @@
-"""A change to a plan, and the remedies that propose changes."""
+"""A change to a plan, and the remedies that propose changes.
+
+A *remedy* responds to the findings of certain rules with alternative *options*. An option is a list
+of *steps*, and a step is a function that makes one change to a plan.
+"""
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
@@ -17,49 +21,53 @@ class Purchase(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class RecommendedChange:
-    """Something to do or to buy. ``parts`` are the paths of the hardware that it affects.
-
-    ``purchases_for`` works out the purchases that later changes can affect, such as a switch.
-
-    The search fills in the rest. ``resolves`` holds the findings that return without this change.
-    ``reason`` is the title of their problem, and ``evidence`` is what the rules found.
-    """
+    """Something to do or to buy."""
 
     key: str
     title: str
     actions: tuple[str, ...] = ()
     purchases: tuple[Purchase, ...] = ()
-    parts: tuple[Names, ...] = ()
-    resolves: tuple[Finding, ...] = ()
-    reason: str = ""
-    evidence: str = ""
+    parts: tuple[Names, ...] = ()  # the paths of the hardware that it affects
+
+    # These three are filled in after the search.
+    resolves: tuple[Finding, ...] = ()  # the findings that return without this change
+    reason: str = ""  # the title of their problem
+    evidence: str = ""  # the message of that problem's first finding
+
+    # Set if later changes can affect the purchases, such as the number of ports on a new switch.
     purchases_for: Callable[[Plan], tuple[Purchase, ...]] | None = field(
         default=None, compare=False, repr=False
     )
 
     def sized_for(self, plan: Plan) -> Self:
+        """Return the change with the purchases that ``plan`` needs."""
         return replace(self, purchases=self.purchases_for(plan)) if self.purchases_for else self
 
 
 Change = RecommendedChange  # its name in version 1.2.0
 
-# None if the plan needs no such change, or cannot take it.
-Changed = tuple[Plan, RecommendedChange] | None
-Step = Callable[[Plan], Changed]
-Option = Sequence[Step]  # steps that are tried together
+Outcome = tuple[Plan, RecommendedChange]  # the changed plan, and a description of the change
+Step = Callable[[Plan], Outcome | None]  # returns None if its change is needless or impossible
+Option = Sequence[Step]
 
 
 class Remedy(NamedTuple):
-    """Proposes options for the findings of some rules, the cheapest first.
+    """Proposes options for the findings of some rules, the cheapest first."""
 
-    ``rules`` holds rule IDs, or their beginnings.
-    """
-
-    rules: tuple[str, ...]
+    rules: tuple[str, ...]  # rule IDs, or prefixes of them
     options: Callable[[Plan, Sequence[Finding]], Iterable[Option]]
 
 
+def apply_steps(plan: Plan, steps: Iterable[Step]) -> Plan:
+    """Return the plan after the steps that apply to it, without completing or checking it."""
+    for step in steps:
+        if outcome := step(plan):
+            plan, _ = outcome
+    return plan
+
+
 def nodes_text(plan: Plan, names: Sequence[str]) -> str:
+    """Return a phrase such as "HV01", "each node" or "each of HV01 and HV02"."""
     if len(names) == 1:
         return names[0]
     return "each node" if len(names) == len(plan.nodes) else f"each of {names_text(names)}"

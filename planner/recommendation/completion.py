@@ -1,4 +1,4 @@
-"""Completes a changed plan, and checks that it can be saved with the user's names intact."""
+"""Completes a changed plan, and checks that it can be saved with the entered names intact."""
 
 from collections.abc import Iterable, Sequence
 from functools import partial
@@ -14,33 +14,40 @@ from planner.plan_json import MAX_NUMBER
 from planner.recommendation.switch_ports import with_switch_ports
 from planner.schema import Interface
 
-KEPT_FIELDS = ("name", "address", "subnet", "vlan", "domain")
+IDENTITY_FIELDS = ("name", "address", "subnet", "vlan", "domain")
 
 
-def completed(before: Plan, after: Plan, *, today: Plan, others: Sequence[Plan]) -> Plan:
+def complete_change(before: Plan, after: Plan, *, original: Plan, others: Sequence[Plan]) -> Plan:
     """Record a change as entered, and give addresses and switch ports to whatever it added.
 
-    ``today`` is the cluster without any of the changes, and ``before`` is that without this one.
+    ``before`` lacks only this change, whereas ``original`` has none of the recommended changes.
     ``others`` are the project's other clusters.
     """
     plan = as_entered(before, after)
     plan = with_addresses(plan, partial(_is_new_address, PartIndex(before), plan), others)
-    return with_switch_ports(today, plan)
+    return with_switch_ports(original, plan)
 
 
-def _is_new_address(former: PartIndex, plan: Plan, place: Position) -> bool:
+def _is_new_address(old_parts: PartIndex, plan: Plan, position: Position) -> bool:
     """Return whether an empty address field belongs to a connection that a change has added."""
-    *part_names, field = names_at(plan, place)
+    *connection_names, field = names_at(plan, position)
     if field != "address":
         return False
-    network = part_at(plan, place[:-1]).network
-    if "interfaces" not in place:
-        return bool(former[*part_names, "network"] != network)
-    # A node can be on one network several times, so its connections are counted.
-    up_to_this_one = part_at(plan, place[:-2])[: int(place[-2]) + 1]
-    return _count_on(network, up_to_this_one) > _count_on(
-        network, former[tuple(part_names[:-1])] or ()
-    )
+    connection_position = position[:-1]
+    if "interfaces" in connection_position:
+        return _is_new_interface(old_parts, plan, connection_position)
+    old_network = old_parts[*connection_names, "network"]
+    return bool(part_at(plan, connection_position).network != old_network)
+
+
+def _is_new_interface(old_parts: PartIndex, plan: Plan, position: Position) -> bool:
+    """Return whether an interface is beyond the number that its node had on the same network."""
+    list_position = position[:-1]
+    index = int(position[-1])
+    interfaces = part_at(plan, list_position)
+    old_interfaces = old_parts[names_at(plan, list_position)] or ()
+    network = interfaces[index].network
+    return _count_on(network, interfaces[: index + 1]) > _count_on(network, old_interfaces)
 
 
 def _count_on(network: str, interfaces: Iterable[Interface]) -> int:
@@ -52,7 +59,7 @@ def keeps_identity(before: Plan, after: Plan) -> bool:
     replaced = (
         change
         for change in changes(before, after)
-        if change.old and change.names[-1] in KEPT_FIELDS
+        if change.old and change.names[-1] in IDENTITY_FIELDS
     )
     return all(is_assumed(before, *change.names) for change in replaced)
 

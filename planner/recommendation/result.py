@@ -29,7 +29,7 @@ ONE_CARD = (
     "A single card or cable can still cause a failover or slow down the storage. If that is not "
     "acceptable, follow the recommendations in the plan's findings too."
 )
-MINOR_POINTS = ("redundancy.shared-card", "aggregation.one-card", "single_points.storage-network")
+ONE_CARD_RULES = ("redundancy.shared-card", "aggregation.one-card", "single_points.storage-network")
 
 
 @dataclass(frozen=True)
@@ -49,22 +49,24 @@ class Recommendation:
     @property
     def notes(self) -> tuple[str, ...]:
         """Return what the reader should know about the changes as a whole."""
-        plan, rules = (
-            self._before.plan,
-            {finding.rule.id for finding in self.report.findings if not finding.is_waived},
-        )
-        has_risk = any(problem.cause is CARDS for problem in self.remaining)
-        applies = {
-            STOPGAP: "lifecycle.out-of-support" in rules
-            and any(change.purchases for change in self.changes),
-            PRECAUTIONS: any(change.parts for change in self.changes),
-            ONE_CARD: self.changes
-            and rules.intersection(MINOR_POINTS)
-            and not has_risk
-            and plan.environment != "lab",
-            STOPPED_EARLY: self.stopped_early,
+        remaining_rules = {
+            finding.rule.id for finding in self.report.findings if not finding.is_waived
         }
-        return tuple(text for text, is_due in applies.items() if is_due)
+        has_purchases = any(change.purchases for change in self.changes)
+        depends_on_one_card = not remaining_rules.isdisjoint(ONE_CARD_RULES)
+        lists_card_problem = any(problem.cause is CARDS for problem in self.remaining)
+        is_lab = self._before.plan.environment == "lab"
+
+        notes = []
+        if has_purchases and "lifecycle.out-of-support" in remaining_rules:
+            notes.append(STOPGAP)
+        if any(change.parts for change in self.changes):
+            notes.append(PRECAUTIONS)
+        if self.changes and depends_on_one_card and not lists_card_problem and not is_lab:
+            notes.append(ONE_CARD)
+        if self.stopped_early:
+            notes.append(STOPPED_EARLY)
+        return tuple(notes)
 
     @property
     def plan(self) -> Plan:
@@ -87,26 +89,26 @@ class Recommendation:
         A change is left out if it depends on one that is not selected. Raise ``ArgumentError`` for
         an unknown key.
         """
+        all_keys = tuple(change.key for change in self.changes)
         for key in keys:
-            check_choice("change", key, tuple(change.key for change in self.changes))
-        if all(change.key in keys for change in self.changes):
+            check_choice("change", key, all_keys)
+        if all(key in keys for key in all_keys):
             return self
-        after = self._before.alone().after(
-            step for step in self._after.changes if self._changes[step].key in keys
-        )
-        selected = {
-            step: replace(
-                after.changes[step],
+        steps = [step for step in self._after.changes if self._changes[step].key in keys]
+        trial = self._before.without_cache().after(steps)
+
+        selected_changes = {}
+        for step, change in self._changes.items():
+            if step not in trial.changes:
+                continue
+            resolves = [fault for fault in change.resolves if fault_key(fault) not in trial.faults]
+            selected_changes[step] = replace(
+                trial.changes[step],
                 reason=change.reason,
                 evidence=change.evidence,
-                resolves=tuple(
-                    finding for finding in change.resolves if fault_key(finding) not in after.faults
-                ),
+                resolves=tuple(resolves),
             )
-            for step, change in self._changes.items()
-            if step in after.changes
-        }
-        return replace(self, _after=after, _changes=selected)
+        return replace(self, _after=trial, _changes=selected_changes)
 
     def as_json(self) -> dict[str, Any]:
         return {

@@ -18,35 +18,38 @@ from planner.schema import ArrayPort, Hba, Nic
 Port = Nic | Hba | ArrayPort
 
 
-def with_switch_ports(today: Plan, plan: Plan) -> Plan:
-    """Return the changed plan with no cable on a switch port that another one uses ``today``.
+def with_switch_ports(original: Plan, plan: Plan) -> Plan:
+    """Return the changed plan with no cable on a switch port that another one originally used.
 
-    A cable that stays on its switch keeps its port. This includes the ports that only today's build
-    plan gives, which would otherwise shift into the gaps.
+    A cable that stays on its switch keeps its port. If that port was empty, the cable gets the
+    number that the original build plan printed, so that it does not shift into a gap.
     """
-    cables_today = _cables(today)
-    records_ports = any(port.switch_port for port in cables_today.values())
-    if not records_ports or _ends(_cables(plan)) == _ends(cables_today):
+    original_ports = _ports_on_switches(original)
+    if not any(port.switch_port for port in original_ports.values()):
         return plan
-    printed = _cables(with_port_numbers(today))
-    taken_ports = _taken_ports(today, plan)
+    if _switch_ends(_ports_on_switches(plan)) == _switch_ends(original_ports):
+        return plan
+    printed_ports = _ports_on_switches(with_port_numbers(original))
+    numbers_by_switch = _numbers_in_use(original, plan)
 
-    def numbered(port_path: Names, port: Port) -> Port:
-        if port_path in printed and printed[port_path].switch == port.switch:
-            return replace(port, switch_port=printed[port_path].switch_port)
+    def with_number(port_path: Names, port: Port) -> Port:
+        printed_port = printed_ports.get(port_path)
+        if printed_port and printed_port.switch == port.switch:
+            return replace(port, switch_port=printed_port.switch_port)
         if not port.switch or port.switch_port:
             return port
-        numbers = taken_ports[port.switch]
-        numbers.append(next_name(numbers[0] if numbers else "0", numbers))
-        return replace(port, switch_port=numbers[-1])
+        used_numbers = numbers_by_switch[port.switch]
+        number = next_name(used_numbers[0] if used_numbers else "0", used_numbers)
+        used_numbers.append(number)
+        return replace(port, switch_port=number)
 
-    changed = plan
+    numbered_plan = plan
     for pattern in PORTS:
-        changed = map_parts(changed, pattern, numbered)
-    return assume_changes(plan, changed)
+        numbered_plan = map_parts(numbered_plan, pattern, with_number)
+    return assume_changes(plan, numbered_plan)
 
 
-def _cables(plan: Plan) -> dict[Names, Port]:
+def _ports_on_switches(plan: Plan) -> dict[Names, Port]:
     return {
         port_path: port
         for pattern in PORTS
@@ -55,16 +58,16 @@ def _cables(plan: Plan) -> dict[Names, Port]:
     }
 
 
-def _ends(cables: dict[Names, Port]) -> dict[Names, tuple[str | None, str | None]]:
-    return {port_path: (port.switch, port.switch_port) for port_path, port in cables.items()}
+def _switch_ends(ports: dict[Names, Port]) -> dict[Names, tuple[str | None, str | None]]:
+    return {port_path: (port.switch, port.switch_port) for port_path, port in ports.items()}
 
 
-def _taken_ports(today: Plan, plan: Plan) -> defaultdict[str, list[str]]:
-    """Return each switch's ports that are in use today, or that an earlier change has assigned."""
+def _numbers_in_use(original: Plan, plan: Plan) -> defaultdict[str, list[str]]:
+    """Return each switch's ports that the original plan uses, or an earlier change assigned."""
     taken_ports = defaultdict[str, list[str]](list)
     for cable in cabled_ports(plan):
         if cable.switch and cable.switch_port:
             taken_ports[cable.switch].append(cable.switch_port)
-    for switch, ports in ports_by_switch(today).items():
+    for switch, ports in ports_by_switch(original).items():
         taken_ports[switch] += [port.number for port in ports if port.number]
     return taken_ports

@@ -1,4 +1,7 @@
-"""Applies steps to a plan, and checks the result."""
+"""Applies steps to a plan, and checks the result.
+
+A *fault* is a blocker, an unsupported finding or a risk that the user has not accepted.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from typing import NamedTuple
 
 from planner.core.ownership import with_purchases_marked
 from planner.core.plan import Plan
@@ -13,86 +17,100 @@ from planner.recommendation.change import RecommendedChange, Step
 from planner.rules import Finding, Level, Report
 from planner.rules.report import FAULTS
 
-FaultKey = tuple[str, str, Level]
+
+class FaultKey(NamedTuple):
+    """Identifies a fault across trials, even if the numbers in its message change."""
+
+    rule_id: str
+    subject: str
+    level: Level
 
 
 def fault_key(finding: Finding) -> FaultKey:
-    return finding.rule.id, finding.subject, finding.level
+    return FaultKey(finding.rule.id, finding.subject, finding.level)
 
 
 @dataclass(frozen=True)
 class Trial:
-    """A plan after some steps, with the change that each step made."""
+    """A plan after some steps, with the change that each step made.
+
+    Each trial caches the trials that follow from it, so no series of steps is checked twice.
+    """
 
     plan: Plan
     check: Callable[[Plan], Report]
     complete: Callable[[Plan, Plan], Plan]  # takes the plan before and after a step
-    inherited: frozenset[FaultKey] | None = None
+    accepted_at_start: frozenset[FaultKey] | None = None  # None in the first trial
     changes: dict[Step, RecommendedChange] = field(default_factory=dict)
-    _next: dict[Step, Trial] = field(default_factory=dict)
+    _next_trials: dict[Step, Trial] = field(default_factory=dict)
 
     def after(self, steps: Iterable[Step]) -> Trial:
-        """Take further steps, skipping those that do not apply. No step is worked out twice."""
+        """Return the trial after further steps, or this very trial if none of them applies."""
         trial = self
         for step in steps:
-            if step not in trial._next:
-                trial._next[step] = trial._after(step)
-            trial = trial._next[step]
+            if step not in trial._next_trials:
+                trial._next_trials[step] = trial._take_step(step)
+            trial = trial._next_trials[step]
         return trial
 
-    def alone(self) -> Trial:
-        """Return a copy that does not keep the further trials in memory."""
-        return replace(self, _next={})
+    def steps_except(self, excluded: Step) -> list[Step]:
+        return [step for step in self.changes if step is not excluded]
 
-    def _after(self, step: Step) -> Trial:
-        if (changed := step(self.plan)) is None:
+    def without_cache(self) -> Trial:
+        """Return a copy that does not keep the further trials in memory."""
+        return replace(self, _next_trials={})
+
+    def _take_step(self, step: Step) -> Trial:
+        outcome = step(self.plan)
+        if outcome is None:
             return self
-        plan = with_purchases_marked(self.plan, self.complete(self.plan, changed[0]))
-        changes = {**self.changes, step: changed[1]}
-        sized = {key: change.sized_for(plan) for key, change in changes.items()}
-        return Trial(plan, self.check, self.complete, self._accepted, sized)
+        plan, new_change = outcome
+        plan = self.complete(self.plan, plan)
+        plan = with_purchases_marked(self.plan, plan)
+        changes = {earlier: change.sized_for(plan) for earlier, change in self.changes.items()}
+        changes[step] = new_change.sized_for(plan)
+        return Trial(plan, self.check, self.complete, self._accepted_keys, changes)
 
     @cached_property
     def report(self) -> Report:
         return self.check(self.plan)
 
     @cached_property
-    def _accepted(self) -> frozenset[FaultKey]:
-        """Return what the user accepted in the first plan, even if a change makes that lapse."""
-        if self.inherited is not None:
-            return self.inherited
+    def _accepted_keys(self) -> frozenset[FaultKey]:
+        """Return the findings accepted in the original plan. They stay accepted in every trial."""
+        if self.accepted_at_start is not None:
+            return self.accepted_at_start
         return frozenset(
             fault_key(finding) for finding in self.report.findings if finding.is_waived
         )
 
     @cached_property
     def faults(self) -> dict[FaultKey, Finding]:
-        all_faults = {
+        return {
             fault_key(finding): finding
             for finding in self.report.findings
-            if finding.level in FAULTS
+            if finding.level in FAULTS and fault_key(finding) not in self._accepted_keys
         }
-        return {key: finding for key, finding in all_faults.items() if key not in self._accepted}
+
+    def faults_not_in(self, other: Trial) -> list[Finding]:
+        return [fault for key, fault in self.faults.items() if key not in other.faults]
 
     @property
     def severity(self) -> list[int]:
-        """Return a sort key by which better plans come first."""
-        counts = Counter(level for _, _, level in self.faults)
+        """Return the number of faults at each level, worst first. Better plans sort first."""
+        counts = Counter(key.level for key in self.faults)
         return [counts[level] for level in FAULTS]
 
     def improves(self, other: Trial) -> bool:
-        """Return whether faults are gone, with none added and none turned into an open question.
-
-        Questions that wait until the hardware is ordered, such as its certification, do not count.
-        """
-        resolved_rules = {rule for rule, _, _ in other.faults.keys() - self.faults.keys()}
-        is_proven = resolved_rules.isdisjoint(self._open_rules - other._open_rules)
-        return is_proven and self.faults.keys() < other.faults.keys()
+        """Return whether faults are gone, with none added and none turned into an open question."""
+        resolved_rules = {fault.rule.id for fault in other.faults_not_in(self)}
+        newly_open_rules = self._open_rules - other._open_rules
+        if resolved_rules & newly_open_rules:
+            return False
+        return self.faults.keys() < other.faults.keys()
 
     @property
     def _open_rules(self) -> set[str]:
-        return {
-            finding.rule.id
-            for finding in self.report.for_stage("proposal").findings
-            if finding.missing
-        }
+        """Return the rules with open questions, except those that can wait until ordering."""
+        findings = self.report.for_stage("proposal").findings
+        return {finding.rule.id for finding in findings if finding.missing}

@@ -182,7 +182,7 @@ def test_new_switch_has_ports_for_the_node_that_another_change_adds():
 
 def test_team_with_one_member_is_assigned_one_port():
     ports = tuple(Port(name, "Card 1", 10, "none", "") for name in ("NIC1", "NIC2"))
-    team = Need(ports[:1], speed_gbps=10, has_rdma=None, is_team=True, cards=1)
+    team = Need(ports[:1], speed_gbps=10, has_rdma=None, is_team=True, min_cards=1)
 
     assert assign((team,), ports) == {"NIC1": "NIC1"}
 

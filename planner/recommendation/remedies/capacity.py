@@ -1,29 +1,36 @@
 """Adds memory, cores or nodes, whichever is the smaller purchase."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from itertools import dropwhile, islice
+from itertools import islice
 
 from planner.analysis.failures.phrases import names_text
 from planner.core.formatting import gib
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics
-from planner.core.paths import map_parts
+from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.node_copies import with_node_count
 from planner.recommendation.change import (
-    Changed,
     Option,
+    Outcome,
     Purchase,
     RecommendedChange,
     Remedy,
     Step,
+    apply_steps,
     nodes_text,
 )
-from planner.recommendation.remedies.replacement import counted, server_text, to_buy
-from planner.recommendation.remedies.space import drive_text, with_best_resiliency
-from planner.recommendation.remedies.storage_paths import more_host_ports, with_direct_cables
+from planner.recommendation.remedies.named_items import change_items
+from planner.recommendation.remedies.purchases import (
+    count_purchases,
+    drive_text,
+    server_text,
+    to_buy,
+)
+from planner.recommendation.remedies.space import use_best_resiliency
+from planner.recommendation.remedies.storage_paths import host_port_instructions, with_direct_cables
 from planner.rules import RULES, Finding
 from planner.rules.fixes.edits import faulty_subjects
 from planner.schema import Node
@@ -31,73 +38,94 @@ from planner.sizing.node_count import max_cluster_nodes
 from planner.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB
 
 MEMORY_RULES = (
-    *("capacity.too-little-memory", "capacity.too-little-memory-after-failures"),
-    *("capacity.vm-fits-lost-nodes-only", "capacity.vm-larger-than-any-node"),
-    *("hardware.too-little-memory", "hosting.vm-needs-numa-spanning", "reserve.none-for-a-site"),
+    "capacity.too-little-memory",
+    "capacity.too-little-memory-after-failures",
+    "capacity.vm-fits-lost-nodes-only",
+    "capacity.vm-larger-than-any-node",
+    "hardware.too-little-memory",
+    "hosting.vm-needs-numa-spanning",
+    "reserve.none-for-a-site",
 )
 PROCESSOR_RULES = tuple(rule_id for rule_id in RULES if rule_id.startswith("processors."))
 NODE_RULES = (
-    *("nodes.nobody-to-take-over", "nodes.too-few-nodes", "reserve.no-node-left"),
-    *("nodes.too-few-nodes-for-storage-spaces-direct", "voters.too-few-for-failures"),
-    *("capacity.too-many-vms-per-host", "capacity.too-many-vms-per-host-after-failures"),
+    "nodes.nobody-to-take-over",
+    "nodes.too-few-nodes",
+    "reserve.no-node-left",
+    "nodes.too-few-nodes-for-storage-spaces-direct",
+    "voters.too-few-for-failures",
+    "capacity.too-many-vms-per-host",
+    "capacity.too-many-vms-per-host-after-failures",
     "resiliency.fewer-copies-than-failures",
 )
 MAX_ADDED_NODES = 8
-COMPARED, TRIED = 6, 5  # options
+MAX_PRICED_OPTIONS = 6
+MAX_PROPOSED_OPTIONS = 5
 USUAL_MAX_GIB = 1536  # A server is not expected to take more, unless another node already has it.
 # Rough prices that only rank the options, in GiB of memory. A core includes its licenses.
-SERVER_COST, CORE_COST = 800, 40
+SERVER_COST = 800
+CORE_COST = 40
 
 
 def _options(others: Sequence[Plan], plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     """Yield the cheapest combinations that resolve everything, and then those without a node."""
     if not plan.nodes or "memory" in guessed_topics(plan):
         return
-    rules = {finding.rule.id for finding in faults}
-    sites = len({node.site for node in plan.nodes})
-    most = min(MAX_ADDED_NODES, max_cluster_nodes(plan) - len(plan.nodes))
-    rules_to_pass = rules if plan.environment == "lab" else {*MEMORY_RULES, *PROCESSOR_RULES}
+    failed_rules = {fault.rule.id for fault in faults}
+    options = islice(_complete_options(plan, failed_rules, others), MAX_PRICED_OPTIONS)
+    cheapest_first = sorted(options, key=lambda option: _cost(apply_steps(plan, option)))
+    yield from cheapest_first[:MAX_PROPOSED_OPTIONS]
 
-    def options_with(count: int, cores: Sequence[int]) -> Iterator[Option]:
-        nodes: Option = [partial(_with_nodes, count, others), with_best_resiliency] if count else []
-        larger = _after(plan, nodes[:1])
-        steps = [partial(_with_cores, core_count) for core_count in (0, *cores)]
-        for processors in _enough(larger, steps, rules.intersection(PROCESSOR_RULES))[:1]:
-            for memory in memory_for(larger):
-                yield [memory, processors, *nodes]
+    yield from _upgrades(plan, failed_rules, CORES_PER_SOCKET)[:1]
+    for memory_step in _memory_steps(plan, failed_rules):
+        yield [memory_step]
 
-    def memory_for(cluster: Plan) -> Sequence[Step]:
-        """Return two sizes, since the total may fit although the VMs cannot be placed."""
-        return _enough(cluster, _memory_steps(plan), rules_to_pass.intersection(MEMORY_RULES))[:2]
 
-    are_chosen = plan.is_existing or any(node.owned or node.processor.model for node in plan.nodes)
-    counts = range(sites if rules.intersection(NODE_RULES) else 0, most + 1, sites)
-    options = (
-        option
-        for count in counts
-        for option in options_with(count, () if are_chosen else CORES_PER_SOCKET)
+def _complete_options(
+    plan: Plan, failed_rules: set[str], others: Sequence[Plan]
+) -> Iterator[Option]:
+    """Yield more and more added nodes, each time with the upgrades that are still needed."""
+    has_fixed_processors = plan.is_existing or any(
+        node.owned or node.processor.model for node in plan.nodes
     )
-    yield from sorted(islice(options, COMPARED), key=lambda option: _cost(_after(plan, option)))[
-        :TRIED
-    ]
-    yield from islice(options_with(0, CORES_PER_SOCKET), 1)
-    yield from ([step] for step in memory_for(plan))
+    core_counts = () if has_fixed_processors else CORES_PER_SOCKET
+    max_added = min(MAX_ADDED_NODES, max_cluster_nodes(plan) - len(plan.nodes))
+    if max_added >= 0 and failed_rules.isdisjoint(NODE_RULES):
+        yield from _upgrades(plan, failed_rules, core_counts)
+
+    site_count = len({node.site for node in plan.nodes})  # Every site grows by the same number.
+    for count in range(site_count, max_added + 1, site_count):
+        add_nodes = partial(_add_nodes, count, others)
+        for upgrade in _upgrades(apply_steps(plan, [add_nodes]), failed_rules, core_counts):
+            yield [*upgrade, add_nodes, use_best_resiliency]
 
 
-def _after(plan: Plan, steps: Iterable[Step]) -> Plan:
-    for step in steps:
-        plan = changed[0] if (changed := step(plan)) else plan
-    return plan
+def _upgrades(plan: Plan, failed_rules: set[str], core_counts: Sequence[int]) -> list[Option]:
+    """Combine the smallest sufficient processors with sufficient amounts of memory."""
+    steps = [partial(_add_cores, cores) for cores in (0, *core_counts)]  # 0 changes nothing
+    core_steps = _sufficient_steps(plan, steps, failed_rules.intersection(PROCESSOR_RULES))
+    if not core_steps:
+        return []
+    return [[memory_step, core_steps[0]] for memory_step in _memory_steps(plan, failed_rules)]
 
 
-def _enough(plan: Plan, steps: Sequence[Step], rules: set[str]) -> Sequence[Step]:
-    """Return those of the increasingly large steps after which the rules find nothing."""
+def _memory_steps(plan: Plan, failed_rules: set[str]) -> Sequence[Step]:
+    """Return the two smallest sufficient sizes. With the first, the VMs may not be placeable."""
+    rules = set(MEMORY_RULES)
+    if plan.environment == "lab":
+        rules &= failed_rules
+    installed_sizes = {node.memory_gib or 0 for node in plan.nodes}
+    larger_sizes = {size for size in MEMORY_GIB if min(installed_sizes) < size <= USUAL_MAX_GIB}
+    steps = [partial(_add_memory, size) for size in sorted(installed_sizes | larger_sizes)]
+    return _sufficient_steps(plan, steps, rules)[:2]
 
-    def is_enough(step: Step) -> bool:
-        new = _after(plan, [step])
-        return not any(faulty_subjects(new, rule) for rule in rules)
 
-    return list(dropwhile(lambda step: not is_enough(step), steps))
+def _sufficient_steps(plan: Plan, steps: Sequence[Step], rules: set[str]) -> Sequence[Step]:
+    """Return the increasingly large steps from the first one that satisfies the rules."""
+    for index, step in enumerate(steps):
+        new_plan = apply_steps(plan, [step])
+        if not any(faulty_subjects(new_plan, rule) for rule in rules):
+            return steps[index:]
+    return []
 
 
 def _cost(plan: Plan) -> float:
@@ -107,33 +135,32 @@ def _cost(plan: Plan) -> float:
     )
 
 
-def _memory_steps(plan: Plan) -> list[Step]:
-    present = {node.memory_gib or 0 for node in plan.nodes}
-    sizes = present.union(
-        size_gib for size_gib in MEMORY_GIB if min(present) < size_gib <= USUAL_MAX_GIB
-    )
-    return [partial(_with_memory, size) for size in sorted(sizes)]
-
-
-def _with_memory(size_gib: float, plan: Plan) -> Changed:
-    added = {
+def _add_memory(size_gib: float, plan: Plan) -> Outcome | None:
+    """Bring each node up to ``size_gib`` of memory."""
+    added_gib_by_node = {
         node.name: size_gib - node.memory_gib
         for node in plan.nodes
         if node.memory_gib and node.memory_gib < size_gib
     }
-    if not added:
+    if not added_gib_by_node:
         return None
-    amounts = by_key((amount, name) for name, amount in added.items())
-    nodes = nodes_text(plan, list(added))
-    new = map_parts(plan, "nodes/*/memory_gib", lambda at, old: size_gib if at[1] in added else old)
-    return new, RecommendedChange(
-        "memory",
-        f"Add {gib(*amounts)} of memory to {nodes}"
-        if len(amounts) == 1
-        else f"Increase the memory of {nodes} to {gib(size_gib)}",
-        (f"Check in the vendor's population rules which modules give a total of {gib(size_gib)}.",),
-        tuple(_memory_kits(amount, names) for amount, names in amounts.items()),
-        tuple(("nodes", name) for name in added),
+    names = list(added_gib_by_node)
+    nodes_by_kit = by_key((kit_gib, name) for name, kit_gib in added_gib_by_node.items())
+    if len(nodes_by_kit) == 1:
+        (kit_gib,) = nodes_by_kit
+        title = f"Add {gib(kit_gib)} of memory to {nodes_text(plan, names)}"
+    else:
+        title = f"Increase the memory of {nodes_text(plan, names)} to {gib(size_gib)}"
+    new_plan = change_items(plan, "nodes/*", names, memory_gib=size_gib)
+    return new_plan, RecommendedChange(
+        key="memory",
+        title=title,
+        actions=(
+            "Check in the vendor's population rules which modules give a total of "
+            f"{gib(size_gib)}.",
+        ),
+        purchases=tuple(_memory_kits(kit_gib, nodes) for kit_gib, nodes in nodes_by_kit.items()),
+        parts=tuple(("nodes", name) for name in names),
     )
 
 
@@ -145,61 +172,63 @@ def _memory_kits(size_gib: float, nodes: Sequence[str]) -> Purchase:
     )
 
 
-def _with_cores(cores: int, plan: Plan) -> Changed:
-    small = {
-        node.name: node for node in plan.nodes if (node.processor.cores_per_socket or cores) < cores
-    }
-    if not small:
+def _add_cores(cores: int, plan: Plan) -> Outcome | None:
+    """Bring each node up to ``cores`` per socket."""
+    upgraded_nodes = {}
+    for node in plan.nodes:
+        if node.processor.cores_per_socket and node.processor.cores_per_socket < cores:
+            processor = replace(node.processor, cores_per_socket=cores, model=None)
+            upgraded_nodes[node.name] = replace(node, processor=processor)
+    if not upgraded_nodes:
         return None
-    new = map_parts(
-        plan,
-        "nodes/*/processor",
-        lambda at, processor: (
-            replace(processor, cores_per_socket=cores, model=None) if at[1] in small else processor
+    sockets = sum(node.processor.sockets or 1 for node in upgraded_nodes.values())
+    new_plan = map_parts(plan, "nodes/*", lambda _, node: upgraded_nodes.get(node.name, node))
+    return new_plan, RecommendedChange(
+        key="processors",
+        title=f"Use {cores}-core processors in {nodes_text(plan, list(upgraded_nodes))}",
+        actions=(
+            "Check that the server takes them. The additional cores need Windows Server licenses.",
         ),
-    )
-    sockets = sum(node.processor.sockets or 1 for node in small.values())
-    return new, RecommendedChange(
-        "processors",
-        f"Use {cores}-core processors in {nodes_text(plan, list(small))}",
-        ("Check that the server takes them. The additional cores need Windows Server licenses.",),
-        (Purchase(sockets, f"Processor with {cores} cores"),),
-        tuple(("nodes", name) for name in small),
+        purchases=(Purchase(sockets, f"Processor with {cores} cores"),),
+        parts=tuple(("nodes", name) for name in upgraded_nodes),
     )
 
 
-def _with_nodes(count: int, others: Sequence[Plan], plan: Plan) -> Changed:
-    new = with_node_count(plan, len(plan.nodes) + count, others)
-    added = tuple(map(to_buy, new.nodes[len(plan.nodes) :]))
-    names = [node.name for node in added]
-    new = map_parts(
-        replace(new, nodes=plan.nodes + added),
-        "storage/volumes/*/presented_to",
-        lambda _, nodes: (*nodes, *names) if nodes and len(nodes) == len(plan.nodes) else nodes,
-    )
-    if (cabled := with_direct_cables(plan, new)) is None:
+def _add_nodes(count: int, others: Sequence[Plan], plan: Plan) -> Outcome | None:
+    old_count = len(plan.nodes)
+    new_plan = with_node_count(plan, old_count + count, others)
+    new_nodes = tuple(to_buy(node) for node in new_plan.nodes[old_count:])
+    new_names = tuple(node.name for node in new_nodes)
+
+    def present_to_new_nodes(_: Names, node_names: tuple[str, ...]) -> tuple[str, ...]:
+        lists_all_nodes = node_names and len(node_names) == old_count
+        return node_names + new_names if lists_all_nodes else node_names
+
+    new_plan = replace(new_plan, nodes=plan.nodes + new_nodes)
+    new_plan = map_parts(new_plan, "storage/volumes/*/presented_to", present_to_new_nodes)
+    cabled_plan = with_direct_cables(plan, new_plan)
+    if cabled_plan is None:
         return None
-    return cabled, RecommendedChange(
-        "nodes",
-        "Add a node" if count == 1 else f"Add {count} nodes",
-        (
+    return cabled_plan, RecommendedChange(
+        key="nodes",
+        title="Add a node" if count == 1 else f"Add {count} nodes",
+        actions=(
             "This is based on the planned VM sizes, so measure the actual load before you order.",
             f"Equip and cable the new {'node' if count == 1 else 'nodes'} like the others.",
             "If their generation of processor is no longer sold, the VMs need compatibility mode.",
-            *more_host_ports(plan, cabled),
+            *host_port_instructions(plan, cabled_plan),
         ),
-        _purchases(added),
-        tuple(("nodes", name) for name in names),
+        purchases=_node_purchases(new_nodes),
+        parts=tuple(("nodes", name) for name in new_names),
     )
 
 
-def _purchases(nodes: Sequence[Node]) -> tuple[Purchase, ...]:
-    drives = by_key(
-        (drive_text(drive), drive.count) for node in nodes for drive in node.drives if drive.count
-    )
+def _node_purchases(nodes: Sequence[Node]) -> tuple[Purchase, ...]:
+    drives = [drive for node in nodes for drive in node.drives]
+    counts_by_drive = by_key((drive_text(drive), drive.count) for drive in drives if drive.count)
     return (
-        *counted([server_text(node) for node in nodes]),
-        *(Purchase(sum(counts), item) for item, counts in drives.items()),
+        *count_purchases([server_text(node) for node in nodes]),
+        *(Purchase(sum(counts), text) for text, counts in counts_by_drive.items()),
         Purchase(len(nodes), "Windows Server licenses for one node"),
     )
 

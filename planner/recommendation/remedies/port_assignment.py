@@ -1,4 +1,8 @@
-"""Finds real ports for a drafted layout, with redundant ones on different cards."""
+"""Finds real ports for a drafted layout, with redundant ones on different cards.
+
+The draft's ports are grouped into needs, such as a team. A backtracking search gives each need real
+ports of one kind, and the assignment that moves the fewest cables wins.
+"""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -12,7 +16,8 @@ from planner.core.plan import Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
 from planner.schema import Nic, Node
 
-MAX_ASSIGNMENTS = 400  # that are examined for one node
+MAX_ATTEMPTS = 400  # for one node, including dead ends
+Assignment = dict[str, str]  # the name of the real port for each port in the draft
 
 
 class Port(NamedTuple):
@@ -25,7 +30,7 @@ class Port(NamedTuple):
     model: str
 
     @classmethod
-    def of(cls, nic: Nic) -> "Port":
+    def from_nic(cls, nic: Nic) -> "Port":
         return cls(
             nic.name, nic.card or nic.name, nic.speed_gbps or 0, nic.rdma or "none", nic.model or ""
         )
@@ -35,6 +40,13 @@ class Port(NamedTuple):
         return self.speed_gbps, self.rdma, self.model
 
 
+class Spread(NamedTuple):
+    """The minimum number of cards that each team, and the storage paths together, must span."""
+
+    team_cards: int
+    storage_cards: int
+
+
 class Need(NamedTuple):
     """A team, the storage paths or a single port, with the ``ports`` that it has in the draft."""
 
@@ -42,114 +54,126 @@ class Need(NamedTuple):
     speed_gbps: float
     has_rdma: bool | None  # None if it makes no difference
     is_team: bool
-    cards: int  # the least number of cards
+    min_cards: int
 
     def accepts(self, port: Port) -> bool:
-        return port.speed_gbps >= self.speed_gbps and self.has_rdma in (None, port.rdma != "none")
+        port_has_rdma = port.rdma != "none"
+        return port.speed_gbps >= self.speed_gbps and self.has_rdma in (None, port_has_rdma)
 
-    def count(self, like: Port) -> int:
-        """Return the number of ports. A team makes do with two if they are fast enough."""
-        has_enough = 2 * like.speed_gbps >= min(
-            2 * FAST_GBPS, sum(port.speed_gbps for port in self.ports)
-        )
-        return min(2, len(self.ports)) if self.is_team and has_enough else len(self.ports)
+    def port_count(self, speed_gbps: float) -> int:
+        """Return the number of ports needed at a speed. Two are enough for a team if fast."""
+        drafted_gbps = sum(port.speed_gbps for port in self.ports)
+        are_two_enough = speed_gbps >= FAST_GBPS or 2 * speed_gbps >= drafted_gbps
+        if self.is_team and are_two_enough:
+            return min(2, len(self.ports))
+        return len(self.ports)
 
 
-def needs_of(plan: Plan, node: Node, *, team_cards: int, path_cards: int) -> tuple[Need, ...]:
-    """Return what a node needs, starting with the most demanding. No traffic gets slower ports."""
-
-    def need(nics: Sequence[Nic], purposes: frozenset[str], cards: int) -> Need:
-        ports, is_smb = tuple(map(Port.of, nics)), "smb" in purposes
-        least = FAST_GBPS if is_smb and plan.has_storage("storage_spaces_direct") else 1
-        slowest, fastest = (
-            min(port.speed_gbps for port in ports),
-            max(port.speed_gbps for port in ports),
-        )
-        is_wasted = nics[0].team and not at_least(plan.oldest_version, "2016")  # Only SET has RDMA.
-        had_rdma = all(port.rdma != "none" for port in ports)
-        has_rdma = had_rdma if (is_smb if had_rdma else is_wasted) else None
-        return Need(
-            ports,
-            slowest and max(least, fastest),
-            has_rdma,
-            bool(nics[0].team),
-            min(cards, len(ports)),
-        )
-
-    groups = port_groups(plan, node)
-    paths = [group for group in groups if group.is_for_storage and len(group.nics) == 1]
-    needs = [need(group.nics, group.purposes, team_cards) for group in groups if group not in paths]
-    for purpose, nics in by_key(
-        ("iscsi" if "iscsi" in port_group.purposes else "smb", port_group.nics[0])
-        for port_group in paths
-    ).items():
-        needs.insert(0, need(nics, frozenset({purpose}), path_cards))
+def needs_of(plan: Plan, node: Node, spread: Spread) -> tuple[Need, ...]:
+    """Return what a node needs, starting with the most demanding."""
+    needs = []
+    storage_nics: dict[str, list[Nic]] = {}
+    for group in port_groups(plan, node):
+        if group.is_for_storage and len(group.nics) == 1:
+            protocol = "iscsi" if "iscsi" in group.purposes else "smb"
+            storage_nics.setdefault(protocol, []).extend(group.nics)
+        else:
+            needs.append(_need(plan, group.nics, spread.team_cards, is_smb="smb" in group.purposes))
+    for protocol, nics in storage_nics.items():
+        needs.insert(0, _need(plan, nics, spread.storage_cards, is_smb=protocol == "smb"))
     return tuple(sorted(needs, key=lambda need: (len(need.ports) == 1, -need.speed_gbps)))
 
 
+def _need(plan: Plan, nics: Sequence[Nic], min_cards: int, *, is_smb: bool) -> Need:
+    """Return the need for some drafted NICs. Their traffic never gets slower ports."""
+    ports = tuple(Port.from_nic(nic) for nic in nics)
+    is_team = bool(nics[0].team)
+
+    speeds = [port.speed_gbps for port in ports]
+    min_gbps = FAST_GBPS if is_smb and plan.has_storage("storage_spaces_direct") else 1
+    speed_gbps = max(min_gbps, *speeds) if all(speeds) else 0  # An unknown speed sets no minimum.
+
+    had_rdma = all(port.rdma != "none" for port in ports)
+    has_rdma = None
+    if had_rdma and is_smb:
+        has_rdma = True
+    elif not had_rdma and is_team and not at_least(plan.oldest_version, "2016"):
+        has_rdma = False  # Only a SET team can use RDMA, so those ports would be wasted.
+    return Need(ports, speed_gbps, has_rdma, is_team, min(min_cards, len(ports)))
+
+
 @lru_cache(maxsize=256)
-def assign(needs: tuple[Need, ...], ports: tuple[Port, ...]) -> dict[str, str] | None:
+def assign(needs: tuple[Need, ...], ports: tuple[Port, ...]) -> Assignment | None:
     """Map the draft's ports to real ones with few moves, or return None if there are too few."""
-    assignments = (
-        candidate
-        for candidate in islice(_assignments(needs, ports), MAX_ASSIGNMENTS)
-        if candidate is not None
-    )
-    assignment = min(
-        assignments,
-        key=lambda candidate: sum(old != new for old, new in candidate.items()),
-        default=None,
-    )
-    if assignment is None:
+    attempts = islice(_attempts(needs, ports), MAX_ATTEMPTS)
+    assignments = [attempt for attempt in attempts if attempt is not None]
+    if not assignments:
         return None
-    for need in needs:  # A large team keeps the members that nothing else needs.
-        kinds = {
-            port.kind
-            for port in ports
-            if port.name in map(assignment.get, (draft_port.name for draft_port in need.ports))
-        }
-        idle = (
-            port
-            for port in need.ports
-            if port in ports
-            and port.kind in kinds
-            and port.name not in (*assignment, *assignment.values())
-        )
-        assignment = assignment | {port.name: port.name for port in idle}
-    return assignment
+    best = min(assignments, key=_count_moves)
+    for need in needs:
+        best |= {port.name: port.name for port in _spare_members(need, ports, best)}
+    return best
 
 
-def _assignments(needs: Sequence[Need], free: Sequence[Port]) -> Iterator[dict[str, str] | None]:
-    """Yield each complete assignment, and None for each dead end."""
+def _count_moves(assignment: Assignment) -> int:
+    return sum(draft_name != real_name for draft_name, real_name in assignment.items())
+
+
+def _spare_members(need: Need, ports: Sequence[Port], assignment: Assignment) -> list[Port]:
+    """Return the further members that a large team can keep, because nothing else needs them."""
+    member_names = {assignment.get(port.name) for port in need.ports}
+    member_kinds = {port.kind for port in ports if port.name in member_names}
+    assigned_names = {*assignment, *assignment.values()}
+    idle_ports = [port for port in ports if port.name not in assigned_names]
+    return [port for port in need.ports if port in idle_ports and port.kind in member_kinds]
+
+
+def _attempts(needs: Sequence[Need], free_ports: Sequence[Port]) -> Iterator[Assignment | None]:
+    """Yield each complete assignment, and None for each dead end so that those count too."""
     if not needs:
         yield {}
         return
     need, *later_needs = needs
-    for choice in _choices(
-        need, free, {port for later_need in later_needs for port in later_need.ports}
-    ):
-        moving = (port for port in need.ports if port not in choice)
-        pairs = {(port if port in need.ports else next(moving)).name: port.name for port in choice}
-        for others in _assignments(later_needs, [port for port in free if port not in choice]):
-            yield None if others is None else pairs | others
+    needed_later = {port for later_need in later_needs for port in later_need.ports}
+    for choice in _choices(need, free_ports, needed_later):
+        assignment = _pair_ports(need.ports, choice)
+        remaining_ports = [port for port in free_ports if port not in choice]
+        for later_assignment in _attempts(later_needs, remaining_ports):
+            yield None if later_assignment is None else assignment | later_assignment
     yield None
 
 
-def _choices(need: Need, free: Sequence[Port], wanted: set[Port]) -> list[list[Port]]:
-    """Return the ways to meet a need from like ports, with one way for each number per card."""
+def _pair_ports(draft_ports: Sequence[Port], real_ports: Sequence[Port]) -> Assignment:
+    """Pair a port that is in both lists with itself, and the others in order."""
+    moving_ports = [port for port in draft_ports if port not in real_ports]
+    assignment = {}
+    for port in real_ports:
+        draft_port = port if port in draft_ports else moving_ports.pop(0)
+        assignment[draft_port.name] = port.name
+    return assignment
 
-    def reluctance(port: Port) -> tuple[bool, bool]:
-        return port not in need.ports, port in wanted
 
-    choices = []
-    for ports in by_key(
-        (port.kind, port) for port in sorted(free, key=reluctance) if need.accepts(port)
-    ).values():
-        cards = by_key((port.card, port) for port in ports)
-        choices += [
-            [port for card, number in counts.items() for port in cards[card][:number]]
-            for counts in map(Counter, combinations_with_replacement(cards, need.count(ports[0])))
-            if len(counts) >= need.cards
-            and all(count <= len(cards[card]) for card, count in counts.items())
-        ]
-    return sorted(choices, key=lambda choice: sorted(map(reluctance, choice)))
+def _choices(need: Need, free_ports: Sequence[Port], needed_later: set[Port]) -> list[list[Port]]:
+    """Return the sets of like ports that meet a need, the least disruptive first."""
+
+    def disruption(port: Port) -> tuple[bool, bool]:
+        return port not in need.ports, port in needed_later
+
+    suitable_ports = sorted(filter(need.accepts, free_ports), key=disruption)
+    choices: list[list[Port]] = []
+    for like_ports in by_key((port.kind, port) for port in suitable_ports).values():
+        choices += _distributions(need, like_ports)
+    return sorted(choices, key=lambda choice: sorted(map(disruption, choice)))
+
+
+def _distributions(need: Need, ports: Sequence[Port]) -> Iterator[list[Port]]:
+    """Yield each way to distribute a need over enough cards, using the first ports of each card."""
+    ports_by_card = by_key((port.card, port) for port in ports)
+    port_count = need.port_count(ports[0].speed_gbps)
+    for cards in combinations_with_replacement(ports_by_card, port_count):
+        count_by_card = Counter(cards)
+        choice = []
+        for card, count in count_by_card.items():
+            choice += ports_by_card[card][:count]
+        if len(choice) == port_count and len(count_by_card) >= need.min_cards:
+            yield choice

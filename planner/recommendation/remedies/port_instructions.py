@@ -20,37 +20,49 @@ TEAM_KINDS: dict[str | None, str] = {
 
 
 def instructions(before: Plan, after: Plan) -> tuple[str, ...]:
-    pairs = zip(before.nodes, after.nodes, strict=True)
-    uses = by_key(
-        (text, new.name) for old, new in pairs for text in _port_uses(before, old, after, new)
-    )
+    """Return the sentences that lead from one layout to the other, in the order of the work."""
     return (
         *_matching_cards(before, after),
         *_switch_ports(before, after),
         *_networks(before, after),
         *_array_ports(before, after),
         *_direct_cables(before, after),
-        *(
-            f"{text}."
-            if len(node_names) == len(after.nodes)
-            else f"{text} on {nodes_text(after, node_names)}."
-            for text, node_names in uses.items()
-        ),
+        *_port_uses(before, after),
         *_teams(before, after),
     )
 
 
 def _matching_cards(before: Plan, after: Plan) -> Iterator[str]:
     """Name the existing ports that are teamed with new ones."""
-    former, nics = PartIndex(before), parts_at(after, "nodes/*/nics/*")
-    teams = {nic.team for port_path, nic in nics if nic.team and not former[port_path]}
-    if names := dict.fromkeys(
-        nic.name for port_path, nic in nics if nic.team in teams and former[port_path]
-    ):
+    old_parts = PartIndex(before)
+    existing_nics = []
+    teams_with_new_nics = set()
+    for nic_path, nic in parts_at(after, "nodes/*/nics/*"):
+        if old_parts[nic_path]:
+            existing_nics.append(nic)
+        elif nic.team:
+            teams_with_new_nics.add(nic.team)
+    names = dict.fromkeys(nic.name for nic in existing_nics if nic.team in teams_with_new_nics)
+    if names:
         yield (
             f"Choose cards with the same controller and driver as {and_list(names)}, "
             "because team members must match."
         )
+
+
+def _switch_ports(before: Plan, after: Plan) -> Iterator[str]:
+    added_ports = _switch_ports_by_speed(after) - _switch_ports_by_speed(before)
+    phrases = [
+        f"{pluralize(count, 'more switch port')} at {gbps(speed)}"
+        for speed, count in added_ports.items()
+    ]
+    if phrases:
+        yield f"The nodes need {and_list(phrases)}."
+
+
+def _switch_ports_by_speed(plan: Plan) -> Counter[float]:
+    nics = (nic for node in plan.nodes for nic in node.nics)
+    return Counter(nic.speed_gbps for nic in nics if nic.switch and nic.speed_gbps)
 
 
 def _networks(before: Plan, after: Plan) -> Iterator[str]:
@@ -60,101 +72,112 @@ def _networks(before: Plan, after: Plan) -> Iterator[str]:
             vlan = f" on VLAN {network.vlan}" if network.vlan else ""
             use = "storage" if STORAGE & set(network.purposes) else "heartbeats and live migration"
             yield f"Add the network {network.name} for {use}, such as {network.subnet}{vlan}."
-        elif network.purposes == ("iscsi",) != old.purposes:
+        elif network.purposes == ("iscsi",) and old.purposes != network.purposes:
             yield f"Reserve the network {network.name} for iSCSI, and close it to cluster traffic."
 
 
-def _port_uses(before: Plan, old: Node, after: Plan, new: Node) -> Iterator[str]:
-    old_networks = {
-        tuple(nic.name for nic in group.nics): group.networks for group in port_groups(before, old)
-    }
-    cables = {(nic.name, nic.switch) for nic in old.nics}
-    vm_uplinks = [after.nics_below(new, switch.name)[0] for switch in switches_open_to_vms(after)]
-
-    def with_cable(nic: Nic) -> str:
-        is_new = nic.switch and after.switches[1:] and (nic.name, nic.switch) not in cables
-        return f"{nic.name} (cable it to {nic.switch})" if is_new else nic.name
-
-    # Storage moves first, because a team may take over its former ports.
-    for group in sorted(
-        port_groups(after, new),
-        key=lambda port_group: (not port_group.is_for_storage, len(port_group.nics)),
-    ):
-        names = tuple(nic.name for nic in group.nics)
-        if old_networks.get(names) != group.networks:
-            traffic = [*sorted(group.networks), *(["the VMs"] if group.nics in vm_uplinks else [])]
-            start = "Team the ports" if names[1:] else "Use the port"
-            yield f"{start} {and_list(map(with_cable, group.nics))} for {and_list(traffic)}"
-    used_names = {nic.name for group in port_groups(after, new) for nic in group.nics}
-    if idle := [name for names in old_networks for name in names if name not in used_names]:
-        yield f"Then take {and_list(idle)} out of use"
-
-
-def _teams(before: Plan, after: Plan) -> Iterator[str]:
-    for team in after.teams[len(before.teams) :]:
-        switch = next(
-            (switch.name for switch in after.virtual_switches if switch.via == team.name), None
+def _array_ports(before: Plan, after: Plan) -> Iterator[str]:
+    old_parts = PartIndex(before)
+    for array in after.storage.arrays:
+        ports_path = ("storage", "arrays", array.name, "ports")
+        names_by_target = by_key(
+            ((port.network, port.switch), port.name)
+            for port in array.ports
+            if port.network != old_parts[*ports_path, port.name, "network"]
         )
-        start = f"Create {switch} again on" if switch else f"Make {team.name}"
-        yield f"{start} {TEAM_KINDS[team.kind]}."
+        for (network, switch), names in names_by_target.items():
+            target = f"{network} through {switch}" if switch else network
+            text = f"Connect {and_list(names)} on {array.name} to {target}, and use MPIO."
+            if not all(old_parts[*ports_path, name] for name in names):
+                text += " Check that it has these ports free."
+            yield text
 
 
 def _direct_cables(before: Plan, after: Plan) -> Iterator[str]:
-    former = PartIndex(before)
-    cables = dict.fromkeys(
-        " to ".join(sorted((f"{port_path[1]} {nic.name}", nic.switch_port)))
-        for port_path, nic in parts_at(after, "nodes/*/nics/*")
-        if nic.direct_cable and nic.switch_port not in (None, former[*port_path, "switch_port"])
-    )
+    old_parts = PartIndex(before)
+    cables = []
+    for node in after.nodes:
+        for nic in node.nics:
+            far_end = nic.switch_port
+            old_far_end = old_parts["nodes", node.name, "nics", nic.name, "switch_port"]
+            if nic.direct_cable and far_end is not None and far_end != old_far_end:
+                # Sorting makes a cable read the same from both ends, so it is listed once.
+                cables.append(" to ".join(sorted((f"{node.name} {nic.name}", far_end))))
     if cables:
-        yield f"Cable {and_list(cables)}."
+        yield f"Cable {and_list(dict.fromkeys(cables))}."
 
 
-def cable_instructions(plan: Plan, switches: Mapping[Names, str]) -> Iterator[str]:
-    ports = by_key(
-        ((port_path[0], port_path[-3], switch), port_path[-1])
-        for port_path, switch in sorted(switches.items())
-    )
-    owners = by_key(
-        ((kind, and_list(port_names), switch), owner)
-        for (kind, owner, switch), port_names in ports.items()
-    )
-    for (kind, names, switch), device_names in owners.items():
-        owner = nodes_text(plan, device_names) if kind == "nodes" else and_list(device_names)
-        yield f"Connect {names} on {owner} to {switch}."
+def _port_uses(before: Plan, after: Plan) -> Iterator[str]:
+    """Say what the changed ports carry, and name the nodes unless it applies to all."""
+    nodes_by_phrase: dict[str, list[str]] = {}
+    for old_node, node in zip(before.nodes, after.nodes, strict=True):
+        for phrase in _node_port_uses(before, old_node, after, node):
+            nodes_by_phrase.setdefault(phrase, []).append(node.name)
+    for phrase, node_names in nodes_by_phrase.items():
+        if len(node_names) == len(after.nodes):
+            yield f"{phrase}."
+        else:
+            yield f"{phrase} on {nodes_text(after, node_names)}."
 
 
-def _array_ports(before: Plan, after: Plan) -> Iterator[str]:
-    former = PartIndex(before)
-    ports = parts_at(after, "storage/arrays/*/ports/*")
-    moved = by_key(
-        ((port_path[2], port.network, port.switch), port_path)
-        for port_path, port in ports
-        if former[*port_path, "network"] != port.network
-    )
-    for (array, network, switch), places in moved.items():
-        names = and_list(port_path[-1] for port_path in places)
-        note = (
-            ""
-            if all(former[port_path] for port_path in places)
-            else " Check that it has these ports free."
-        )
-        through = f" through {switch}" if switch else ""
-        yield f"Connect {names} on {array} to {network}{through}, and use MPIO.{note}"
+def _node_port_uses(before: Plan, old_node: Node, after: Plan, node: Node) -> Iterator[str]:
+    old_groups = port_groups(before, old_node)
+    old_networks = {_nic_names(group.nics): group.networks for group in old_groups}
+    old_cables = {(nic.name, nic.switch) for nic in old_node.nics}
+    vm_uplinks = []
+    for switch in switches_open_to_vms(after):
+        nics, *_ = after.nics_below(node, switch.name)
+        vm_uplinks.append(nics)
+
+    def describe_port(nic: Nic) -> str:
+        has_new_cable = nic.switch and (nic.name, nic.switch) not in old_cables
+        if has_new_cable and len(after.switches) > 1:
+            return f"{nic.name} (cable it to {nic.switch})"
+        return nic.name
+
+    groups = port_groups(after, node)
+    # Storage moves first, because a team may take over its former ports.
+    for group in sorted(groups, key=lambda group: (not group.is_for_storage, len(group.nics))):
+        if old_networks.get(_nic_names(group.nics)) == group.networks:
+            continue
+        traffic = sorted(group.networks)
+        if group.nics in vm_uplinks:
+            traffic.append("the VMs")
+        action = "Team the ports" if len(group.nics) > 1 else "Use the port"
+        yield f"{action} {and_list(map(describe_port, group.nics))} for {and_list(traffic)}"
+
+    old_names = [nic.name for group in old_groups for nic in group.nics]
+    new_names = {nic.name for group in groups for nic in group.nics}
+    if idle_names := [name for name in old_names if name not in new_names]:
+        yield f"Then take {and_list(idle_names)} out of use"
 
 
-def _switch_ports(before: Plan, after: Plan) -> Iterator[str]:
-    old_counts, now = (
-        Counter(
-            nic.speed_gbps
-            for node in plan.nodes
-            for nic in node.nics
-            if nic.switch and nic.speed_gbps
-        )
-        for plan in (before, after)
-    )
-    if phrases := [
-        f"{pluralize(count, 'more switch port')} at {gbps(speed)}"
-        for speed, count in (now - old_counts).items()
-    ]:
-        yield f"The nodes need {and_list(phrases)}."
+def _nic_names(nics: tuple[Nic, ...]) -> tuple[str, ...]:
+    return tuple(nic.name for nic in nics)
+
+
+def _teams(before: Plan, after: Plan) -> Iterator[str]:
+    new_teams = after.teams[len(before.teams) :]
+    for team in new_teams:
+        switches = [switch for switch in after.virtual_switches if switch.via == team.name]
+        if switches:
+            yield f"Create {switches[0].name} again on {TEAM_KINDS[team.kind]}."
+        else:
+            yield f"Make {team.name} {TEAM_KINDS[team.kind]}."
+
+
+def cable_instructions(plan: Plan, switch_by_port: Mapping[Names, str]) -> Iterator[str]:
+    """Say which ports to connect to which switch. Devices with the same moves share a sentence."""
+    port_names: dict[tuple[bool, str, str], list[str]] = {}
+    for port_path, switch in sorted(switch_by_port.items()):
+        *_, device_list, device, _port_list, port = port_path
+        is_node = device_list == "nodes"
+        port_names.setdefault((is_node, device, switch), []).append(port)
+
+    device_names: dict[tuple[bool, str, str], list[str]] = {}
+    for (is_node, device, switch), names in port_names.items():
+        device_names.setdefault((is_node, and_list(names), switch), []).append(device)
+
+    for (is_node, ports, switch), names in device_names.items():
+        devices = nodes_text(plan, names) if is_node else and_list(names)
+        yield f"Connect {ports} on {devices} to {switch}."

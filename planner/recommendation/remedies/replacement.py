@@ -1,193 +1,170 @@
 """Replaces hardware that is not certified or cannot run in the cluster."""
 
-from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.formatting import and_list, gbps, gib, join_names, pluralize, storage_size
+from planner.core.formatting import join_names
 from planner.core.grouping import by_key
-from planner.core.hardware import model_name
-from planner.core.host_ports import physical_port
 from planner.core.paths import Names, map_parts, names_in, parts_at
 from planner.core.plan import Plan
 from planner.designer.stages.nodes import FEATURES
 from planner.recommendation.change import (
-    Changed,
     Option,
-    Purchase,
+    Outcome,
     RecommendedChange,
     Remedy,
     nodes_text,
 )
+from planner.recommendation.remedies.purchases import (
+    array_text,
+    card_text,
+    count_purchases,
+    server_text,
+    to_buy,
+)
 from planner.rules import Finding
-from planner.schema import Hba, Nic, Node, StorageArray
+from planner.schema import Node
 
-Part = TypeVar("Part", Node, Nic, Hba, StorageArray)
 UNCERTIFIED = "certification.not-certified"
 MIXED_VENDORS = "nodes.mixed-processor-makes"
 LOOK_UP = "Check the new model in the Windows Server Catalog before you order it."
+SERVER_RULES = (UNCERTIFIED, MIXED_VENDORS, "hardware.no-slat", "hardware.not-64-bit")
+SERVER_MODEL_FIELDS = ("vendor", "model", "firmware", "processor", "numa_nodes")
+CARD_PORTS = ("nodes/*/nics/*", "nodes/*/hbas/*")
 
 
-def to_buy(part: Part, *, same_model: bool = True) -> Part:
-    """Return a new part like this one. Its certification is left for the user to look up."""
-    is_refused = part.certification and part.certification.status == "not_certified"
-    cleared = ["certification", "serial", "wwpn", "wwnn", "owned_memory_gib", "owned_usable_gib"]
-    if is_refused or not same_model:
-        cleared += ["vendor", "model", "driver", "firmware"]
-    values: dict[str, Any] = {name: None for name in cleared if hasattr(part, name)}
-    if isinstance(part, Node):
-        values["nics"] = tuple(replace(to_buy(nic), owned=None) for nic in part.nics)
-        values["hbas"] = tuple(replace(to_buy(hba), owned=None) for hba in part.hbas)
-        values["drives"] = tuple(replace(drive, owned=None) for drive in part.drives)
-    return replace(part, owned=False, **values)
-
-
-def server_text(node: Node) -> str:
-    vendor = {"intel": "Intel ", "amd": "AMD "}.get(node.processor.vendor or "", "")
-    cores, memory_gib = node.processor.cores, node.memory_gib
-    nics, hbas = len(set(map(physical_port, node.nics))), len(node.hbas)
-    parts = [
-        *([f"{cores} {vendor}cores"] if cores else ()),
-        *([f"{gib(memory_gib)} of memory"] if memory_gib else ()),
-        *([pluralize(nics, "network port")] if nics else ()),
-        *([pluralize(hbas, "HBA port")] if hbas else ()),
-    ]
-    size = f" with {and_list(parts)}" if parts else ""
-    return (f"{model_name(node)} server" if node.model else "Server") + size
-
-
-def card_text(port: Nic | Hba, count: int) -> str:
-    kinds = {"fibre_channel": "Fibre Channel HBA", "sas": "SAS HBA", "iscsi": "iSCSI HBA"}
-    kind = "Network card" if isinstance(port, Nic) else kinds.get(port.kind or "", "HBA")
-    speed = f" at {gbps(port.speed_gbps)}" if port.speed_gbps else ""
-    rdma = {"iwarp": " and iWARP", "roce_v2": " and RoCE v2"}.get(getattr(port, "rdma", ""), "")
-    model = f" ({port.model})" if port.model else ""
-    return f"{kind} with {pluralize(count, 'port')}{speed}{rdma}{model}"
-
-
-def counted(items: Collection[str]) -> tuple[Purchase, ...]:
-    return tuple(Purchase(count, item) for item, count in Counter(items).items())
-
-
-def _places(faults: Sequence[Finding]) -> set[Names]:
-    return {tuple(names_in(finding.subject)) for finding in faults}
+def _faulty_paths(faults: Sequence[Finding]) -> set[Names]:
+    return {tuple(names_in(fault.subject)) for fault in faults}
 
 
 def _server_options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
-    places = _places(faults)
-    unfit = {
-        node.name
-        for node in plan.nodes
-        if places & {("nodes", node.name), ("nodes", node.name, "processor")}
-    }
-    nodes_by_vendor = by_key(
-        (node.processor.vendor, node)
-        for node in plan.nodes
-        if node.name not in unfit and node.processor.vendor
-    )
-    most = max(
-        nodes_by_vendor.values(),
-        key=lambda nodes: (len(nodes), sum(node.memory_gib or 0 for node in nodes)),
-        default=[],
-    )
-    if any(finding.rule.id == MIXED_VENDORS for finding in faults):
-        unfit |= {
-            node.name for nodes in nodes_by_vendor.values() if nodes is not most for node in nodes
-        }
-    if unfit:
-        yield [partial(_with_new_servers, unfit, next(iter(most), None))]
+    """Replace the faulty servers. Of mixed processor vendors, the one with most nodes stays."""
+    faulty_paths = _faulty_paths(faults)
+    names_to_replace = set()
+    sound_nodes = []
+    for node in plan.nodes:
+        if faulty_paths & {("nodes", node.name), ("nodes", node.name, "processor")}:
+            names_to_replace.add(node.name)
+        elif node.processor.vendor:
+            sound_nodes.append(node)
+
+    nodes_by_vendor = by_key((node.processor.vendor, node) for node in sound_nodes)
+    majority = max(nodes_by_vendor.values(), key=_count_and_memory, default=[])
+    if any(fault.rule.id == MIXED_VENDORS for fault in faults):
+        names_to_replace.update(node.name for node in sound_nodes if node not in majority)
+    if names_to_replace:
+        template = majority[0] if majority else None
+        yield [partial(_replace_servers, names_to_replace, template)]
 
 
-def _with_new_servers(names: Collection[str], like: Node | None, plan: Plan) -> Changed:
-    """Replace servers with ones ``like`` a node that stays, or else with a model yet to choose."""
-    old = [node for node in plan.nodes if node.name in names]
-    capable: dict[str, Any] = {"model": None, **FEATURES}
-    values: dict[str, Any] = {"processor": replace(old[0].processor, **capable)}
-    if like:
-        values = {
-            field: getattr(like, field)
-            for field in ("vendor", "model", "firmware", "processor", "numa_nodes")
-        }
-    new = {
-        node.name: replace(to_buy(node, same_model=False), ecc_memory=True, **values)
-        for node in old
+def _count_and_memory(nodes: Sequence[Node]) -> tuple[int, float]:
+    return len(nodes), sum(node.memory_gib or 0 for node in nodes)
+
+
+def _replace_servers(names: Collection[str], template: Node | None, plan: Plan) -> Outcome:
+    """Replace servers with the model of the ``template`` node, or with one yet to be chosen."""
+    old_nodes = [node for node in plan.nodes if node.name in names]
+    if template:
+        model_values = {field: getattr(template, field) for field in SERVER_MODEL_FIELDS}
+        servers = "a server" if len(old_nodes) == 1 else "servers"
+        replacement = f"{servers} like {template.name}"
+    else:
+        processor_values: dict[str, Any] = {"model": None, **FEATURES}
+        model_values = {"processor": replace(old_nodes[0].processor, **processor_values)}
+        replacement = "a certified server" if len(old_nodes) == 1 else "certified servers"
+    new_nodes = {
+        node.name: replace(to_buy(node, same_model=False), ecc_memory=True, **model_values)
+        for node in old_nodes
     }
-    kind = "a {}server" if len(new) == 1 else "{}servers"
-    kind = f"{kind.format('')} like {like.name}" if like else kind.format("certified ")
-    return map_parts(plan, "nodes/*", lambda _, node: new.get(node.name, node)), RecommendedChange(
-        "replace-servers",
-        f"Replace {names_text(new)} with {kind}",
-        (LOOK_UP, "VMs must be shut down to move between Intel and AMD processors.")
-        if len({node.processor.vendor for node in plan.nodes} - {None}) > 1
-        else (LOOK_UP,),
-        counted([server_text(node) for node in new.values()]),
-        tuple(("nodes", name) for name in new),
+
+    actions = [LOOK_UP]
+    vendors = {node.processor.vendor for node in plan.nodes} - {None}
+    if len(vendors) > 1:
+        actions.append("VMs must be shut down to move between Intel and AMD processors.")
+    new_plan = map_parts(plan, "nodes/*", lambda _, node: new_nodes.get(node.name, node))
+    return new_plan, RecommendedChange(
+        key="replace-servers",
+        title=f"Replace {names_text(new_nodes)} with {replacement}",
+        actions=tuple(actions),
+        purchases=count_purchases([server_text(node) for node in new_nodes.values()]),
+        parts=tuple(("nodes", name) for name in new_nodes),
     )
 
 
-def _with_new_cards(places: Collection[Names], plan: Plan) -> Changed:
-    patterns = ("nodes/*/nics/*", "nodes/*/hbas/*")
-    ports = (part for pattern in patterns for part in parts_at(plan, pattern))
-    cards = by_key(
-        ((part_path[1], port.card or port.name), (part_path, port)) for part_path, port in ports
-    )
-    cards = {
-        key: card
-        for key, card in cards.items()
-        if any(part_path in places for part_path, _ in card)
+def _card_options(_: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+    yield [partial(_replace_cards, _faulty_paths(faults))]
+
+
+def _ports_by_card(plan: Plan) -> dict[tuple[str, str], dict[Names, Any]]:
+    """Map each (node name, card name) to the card's ports, by path."""
+    cards: dict[tuple[str, str], dict[Names, Any]] = {}
+    for pattern in CARD_PORTS:
+        for port_path, port in parts_at(plan, pattern):
+            _, node_name, _, _ = port_path
+            card_ports = cards.setdefault((node_name, port.card or port.name), {})
+            card_ports[port_path] = port
+    return cards
+
+
+def _replace_cards(faulty_paths: set[Names], plan: Plan) -> Outcome | None:
+    """Replace each card that has a faulty port, along with all of its other ports."""
+    faulty_cards = {
+        card: ports for card, ports in _ports_by_card(plan).items() if faulty_paths & ports.keys()
     }
-    new = {
-        part_path: to_buy(port, same_model=False)
-        for card in cards.values()
-        for part_path, port in card
-    }
-    if not new:
+    if not faulty_cards:
         return None
-    nodes = nodes_text(plan, list(dict.fromkeys(node for node, _ in cards)))
-    change = RecommendedChange(
-        "replace-cards",
-        f"Replace the uncertified cards in {nodes}",
-        (f"This applies to {join_names(card for _, card in cards)}.", LOOK_UP),
-        counted([card_text(new[card[0][0]], len(card)) for card in cards.values()]),
-        tuple(card[0][0] for card in cards.values()),
+    new_ports = {}
+    text_by_first_port = {}
+    for ports in faulty_cards.values():
+        for port_path, port in ports.items():
+            new_ports[port_path] = to_buy(port, same_model=False)
+        first_path = next(iter(ports))
+        text_by_first_port[first_path] = card_text(new_ports[first_path], len(ports))
+    for pattern in CARD_PORTS:
+        plan = map_parts(plan, pattern, new_ports.get)
+
+    node_names = list(dict.fromkeys(node_name for node_name, _ in faulty_cards))
+    card_names = [card_name for _, card_name in faulty_cards]
+    return plan, RecommendedChange(
+        key="replace-cards",
+        title=f"Replace the uncertified cards in {nodes_text(plan, node_names)}",
+        actions=(f"This applies to {join_names(card_names)}.", LOOK_UP),
+        purchases=count_purchases(text_by_first_port.values()),
+        parts=tuple(text_by_first_port),
     )
-    for pattern in patterns:
-        plan = map_parts(plan, pattern, new.get)
-    return plan, change
 
 
-def _with_new_arrays(places: Collection[Names], plan: Plan) -> Changed:
-    arrays = parts_at(plan, "storage/arrays/*")
-    new = {
-        part_path: to_buy(array, same_model=False)
-        for part_path, array in arrays
-        if part_path in places
+def _array_options(_: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+    yield [partial(_replace_arrays, _faulty_paths(faults))]
+
+
+def _replace_arrays(faulty_paths: set[Names], plan: Plan) -> Outcome | None:
+    new_arrays = {
+        array_path: to_buy(array, same_model=False)
+        for array_path, array in parts_at(plan, "storage/arrays/*")
+        if array_path in faulty_paths
     }
-    if not new:
+    if not new_arrays:
         return None
-    sizes = (
-        f" with {storage_size(array.usable_gib)} usable" if array.usable_gib else ""
-        for array in new.values()
-    )
-    return map_parts(plan, "storage/arrays/*", new.get), RecommendedChange(
-        "replace-array",
-        f"Replace {join_names(array.name for array in new.values())} with certified storage",
-        (
+    names = join_names(array.name for array in new_arrays.values())
+    new_plan = map_parts(plan, "storage/arrays/*", new_arrays.get)
+    return new_plan, RecommendedChange(
+        key="replace-array",
+        title=f"Replace {names} with certified storage",
+        actions=(
             "First ask the vendor whether the array is certified with newer firmware.",
             LOOK_UP,
         ),
-        counted([f"Storage array{size}" for size in sizes]),
-        tuple(new),
+        purchases=count_purchases([array_text(array) for array in new_arrays.values()]),
+        parts=tuple(new_arrays),
     )
 
 
 REMEDIES = (
-    Remedy(
-        (UNCERTIFIED, MIXED_VENDORS, "hardware.no-slat", "hardware.not-64-bit"), _server_options
-    ),
-    Remedy((UNCERTIFIED,), lambda _, faults: [[partial(_with_new_cards, _places(faults))]]),
-    Remedy((UNCERTIFIED,), lambda _, faults: [[partial(_with_new_arrays, _places(faults))]]),
+    Remedy(SERVER_RULES, _server_options),
+    Remedy((UNCERTIFIED,), _card_options),
+    Remedy((UNCERTIFIED,), _array_options),
 )

@@ -9,20 +9,25 @@ from planner.core.name_series import next_name
 from planner.core.paths import names_in, with_value
 from planner.core.plan import Plan
 from planner.core.subject_labels import subject_label
-from planner.recommendation.change import Changed, Option, Purchase, RecommendedChange, Remedy
+from planner.recommendation.change import Option, Outcome, Purchase, RecommendedChange, Remedy
 from planner.rules import Finding
 from planner.rules.fixes import FIXES, ChosenFix, Fix, apply_fixes
 from planner.schema import DomainController, Witness
 
-WITNESS = FIXES["propose-witness"]
+WITNESS_FIX = FIXES["propose-witness"]
 NOT_RECOMMENDED = frozenset(
     (
         # These give up protection or a feature, which is for the client to decide.
-        *("bitlocker-off", "ntlm-allowed", "no-virtual-fibre-channel", "no-copy-to-itself"),
+        "bitlocker-off",
+        "ntlm-allowed",
+        "no-virtual-fibre-channel",
+        "no-copy-to-itself",
         # A VM is usually restricted to a node because of a device or a license.
         "any-owner",
         # These are part of other remedies.
-        *(WITNESS.name, "second-path", "usual-mirror"),
+        WITNESS_FIX.name,
+        "second-path",
+        "usual-mirror",
     )
 )
 CAUTIONS = {
@@ -45,29 +50,46 @@ def _fix_options(fix: Fix, _: Plan, faults: Sequence[Finding]) -> Iterator[Optio
     subjects = dict.fromkeys(
         finding.subject for finding in faults if finding.rule.id in fix.resolves
     )
-    yield [partial(_fixed, fix, tuple(subjects))]
+    yield [partial(_apply_fix, fix, tuple(subjects))]
 
 
-def _fixed(fix: Fix, subjects: Sequence[str], plan: Plan) -> Changed:
+def _apply_fix(fix: Fix, subjects: Sequence[str], plan: Plan) -> Outcome | None:
     fixed = apply_fixes(plan, (ChosenFix(fix, subject) for subject in subjects))
     if not fixed.done:
         return None
-    items = [subject for subject in subjects if "/" in subject]
-    place = f"This applies to {join_names(map(subject_label, items))}." if items else ""
-    actions = tuple(filter(None, (place, CAUTIONS.get(fix.name))))
-    upgraded = sum(
-        fixed.plan.edition_of(new) != plan.edition_of(old)
-        for old, new in zip(plan.nodes, fixed.plan.nodes, strict=True)
+    # A whole section, such as "quorum", is not worth naming.
+    part_paths = [subject for subject in subjects if len(names_in(subject)) > 1]
+    actions = []
+    if part_paths:
+        actions.append(f"This applies to {join_names(map(subject_label, part_paths))}.")
+    if fix.name in CAUTIONS:
+        actions.append(CAUTIONS[fix.name])
+    return fixed.plan, RecommendedChange(
+        key=fix.name,
+        title=fix.title,
+        actions=tuple(actions),
+        purchases=_license_upgrades(plan, fixed.plan),
+        parts=tuple(tuple(names_in(part_path)) for part_path in part_paths),
     )
-    licenses = (
-        (Purchase(upgraded, "Windows Server Datacenter licenses for one node"),) if upgraded else ()
-    )
-    parts = tuple(tuple(names_in(item)) for item in items)
-    return fixed.plan, RecommendedChange(fix.name, fix.title, actions, licenses, parts)
 
 
-def _usual_witness(plan: Plan) -> Changed:
-    if (new := WITNESS.apply(plan, "quorum")) is None:
+def _license_upgrades(before: Plan, after: Plan) -> tuple[Purchase, ...]:
+    node_count = sum(
+        before.edition_of(old) != after.edition_of(new)
+        for old, new in zip(before.nodes, after.nodes, strict=True)
+    )
+    if not node_count:
+        return ()
+    return (Purchase(node_count, "Windows Server Datacenter licenses for one node"),)
+
+
+def _witness_options(*_: object) -> Iterator[Option]:
+    yield [_use_usual_witness]
+    yield [_use_share_witness]
+
+
+def _use_usual_witness(plan: Plan) -> Outcome | None:
+    if (new := WITNESS_FIX.apply(plan, "quorum")) is None:
         return None
     if volume := new.quorum.witness.volume:
         action = f"Present a small LUN of its own ({volume}) to all nodes, and make it the witness."
@@ -79,7 +101,7 @@ def _usual_witness(plan: Plan) -> Changed:
     return new, RecommendedChange("witness", "Use a cloud witness", (action,))
 
 
-def _share_witness(plan: Plan) -> Changed:
+def _use_share_witness(plan: Plan) -> Outcome | None:
     site = next((site.name for site in plan.sites if site.witness_only), None)
     witness = Witness(type="file_share", site=site, on_cluster=False, uses_dfs=False)
     action = "Create the share on a server outside the cluster, and enter its path in the plan."
@@ -87,37 +109,32 @@ def _share_witness(plan: Plan) -> Changed:
     return with_value(plan, "quorum/witness", witness), change
 
 
-def _outside_controller(plan: Plan) -> Changed:
+def _domain_controller_options(*_: object) -> Iterator[Option]:
+    yield [_add_domain_controller]
+
+
+def _add_domain_controller(plan: Plan) -> Outcome:
+    """Add a domain controller outside the cluster. It is listed only if the others are."""
     controllers = plan.directory.domain_controllers
     if controllers:
-        name = next_name(
-            controllers[-1].name,
-            [domain_controller.name for domain_controller in controllers]
-            + [vm.name for vm in plan.vms],
-        )
-        controllers += (
-            DomainController(name=name, site=controllers[0].site, writable=True, on_cluster=False),
-        )
+        taken_names = [controller.name for controller in controllers] + [vm.name for vm in plan.vms]
+        name = next_name(controllers[-1].name, taken_names)
+        site = controllers[0].site
+        controllers += (DomainController(name=name, site=site, writable=True, on_cluster=False),)
     directory = replace(
         plan.directory, domain_controllers=controllers, domain_controllers_outside_cluster=True
     )
+    server = "Small server with a Windows Server license, unless the client has a spare host"
     return replace(plan, directory=directory), RecommendedChange(
-        "domain-controller",
-        "Run a domain controller outside the cluster",
-        ("Install DNS on it too, and add it to the nodes' DNS servers.",),
-        (
-            Purchase(
-                1, "Small server with a Windows Server license, unless the client has a spare host"
-            ),
-        ),
+        key="domain-controller",
+        title="Run a domain controller outside the cluster",
+        actions=("Install DNS on it too, and add it to the nodes' DNS servers.",),
+        purchases=(Purchase(1, server),),
     )
 
 
 REMEDIES = (
-    Remedy(
-        (*WITNESS.resolves, "voters.too-few-for-failures"),
-        lambda *_: ([_usual_witness], [_share_witness]),
-    ),
+    Remedy((*WITNESS_FIX.resolves, "voters.too-few-for-failures"), _witness_options),
     *(
         Remedy(fix.resolves, partial(_fix_options, fix))
         for fix in FIXES.values()
@@ -130,6 +147,6 @@ REMEDIES = (
             "directory.domain-controllers-on-one-node",
             "domain_controllers.on-the-share-they-open",
         ),
-        lambda *_: ([_outside_controller],),
+        _domain_controller_options,
     ),
 )

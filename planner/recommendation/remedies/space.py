@@ -8,25 +8,28 @@ from math import ceil
 from planner.analysis.capacity.array_space import array_spaces
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.network_layout.networks import free_name
-from planner.core.formatting import and_list, choice, gib, gib_to_tb, join_names, pluralize, tb
+from planner.core.formatting import and_list, choice, gib, gib_to_tb, join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics
-from planner.core.paths import Names, map_parts, names_in
+from planner.core.paths import names_in
 from planner.core.plan import Plan
 from planner.designer.stages.volumes import resiliency_values
 from planner.recommendation.change import (
-    Changed,
     Option,
+    Outcome,
     Purchase,
     RecommendedChange,
     Remedy,
     nodes_text,
 )
+from planner.recommendation.remedies.named_items import change_items
+from planner.recommendation.remedies.purchases import drive_text
 from planner.rules import Finding
 from planner.rules.fixes.edits import faulty_subjects
 from planner.schema import Drive, Node
 from planner.sizing.pool import MAX_DRIVES, NESTED, Pool
 
+SPACE_RULES = ("space.", "storage.array-too-small", "storage.luns-beyond-array")
 POOL_RULES = (
     "pool.too-small",
     "pool.volumes-beyond-drives",
@@ -44,65 +47,68 @@ VOLUME_STEP_GIB = 256
 def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     if guessed_topics(plan) & {"capacity", "drives"}:
         return
-    full = {names_in(finding.subject)[-1] for finding in faults}
-    if any(finding.rule.id in MIRROR_RULES for finding in faults):
-        yield [partial(_with_space, full), with_best_resiliency]
-    yield [partial(_with_space, full)]
-    yield [partial(_with_space, ())]
+    faulty_names = {names_in(fault.subject)[-1] for fault in faults}
+    if any(fault.rule.id in MIRROR_RULES for fault in faults):
+        yield [partial(_add_space, faulty_names), use_best_resiliency]
+    yield [partial(_add_space, faulty_names)]
+    yield [partial(_add_space, ())]
 
 
-def _with_space(full: Collection[str], plan: Plan) -> Changed:
-    sizes = _larger_volumes(plan, full)
-    new = map_parts(plan, "storage/volumes/*/size_gib", lambda at, old: sizes.get(at[2], old))
-    by_size = by_key((size, name) for name, size in sizes.items())
-    enlarged = join_names(f"{join_names(names)} to {gib(size)}" for size, names in by_size.items())
-    actions = (f"Extend {enlarged}.",) if sizes else ()
-    if bought := _with_array_capacity(new) or _with_drives(new):
-        return bought[0], replace(bought[1], actions=actions)
-    return (
-        (new, RecommendedChange("space", f"Extend {join_names(sizes)}", actions)) if sizes else None
-    )
+def _add_space(volume_names: Collection[str], plan: Plan) -> Outcome | None:
+    """Extend these volumes if they are full, and buy whatever capacity is then missing."""
+    size_by_volume = _needed_volume_sizes(plan, volume_names)
+    volumes_by_size = by_key((size_gib, name) for name, size_gib in size_by_volume.items())
+    extensions = []
+    for size_gib, names in volumes_by_size.items():
+        plan = change_items(plan, "storage/volumes/*", names, size_gib=size_gib)
+        extensions.append(f"{join_names(names)} to {gib(size_gib)}")
+    actions = (f"Extend {join_names(extensions)}.",) if extensions else ()
+
+    if outcome := _add_array_capacity(plan) or _add_drives(plan):
+        plan, change = outcome
+        return plan, replace(change, actions=actions)
+    if extensions:
+        return plan, RecommendedChange("space", f"Extend {join_names(size_by_volume)}", actions)
+    return None
 
 
-def _larger_volumes(plan: Plan, full: Collection[str]) -> dict[str, int]:
-    usable = max(1, 100 - plan.capacity.volume_free_percent) / 100
-    return {
-        space.volume.name: VOLUME_STEP_GIB
-        * ceil((space.taken_gib + space.growth_gib) / usable / VOLUME_STEP_GIB)
-        for space in volume_spaces(plan)
-        if space.volume.name in full and (space.spare_gib or 0) < 0
-    }
+def _needed_volume_sizes(plan: Plan, volume_names: Collection[str]) -> dict[str, int]:
+    """Return the new size in GiB of each of these volumes that is too small."""
+    usable_share = max(1, 100 - plan.capacity.volume_free_percent) / 100
+    sizes = {}
+    for space in volume_spaces(plan):
+        if space.volume.name in volume_names and (space.spare_gib or 0) < 0:
+            needed_gib = (space.taken_gib + space.growth_gib) / usable_share
+            sizes[space.volume.name] = VOLUME_STEP_GIB * ceil(needed_gib / VOLUME_STEP_GIB)
+    return sizes
 
 
-def _with_array_capacity(plan: Plan) -> Changed:
-    missing_gib = {
-        space.array.name: sum(
-            filter(None, (space.volumes_gib, space.copies_gib, space.snapshots_gib))
-        )
-        - space.array.usable_gib
-        for space in array_spaces(plan)
-        if space.array.usable_gib
-    }
-    added_tb = {
-        name: ceil(gib_to_tb(size_gib)) for name, size_gib in missing_gib.items() if size_gib > 0
-    }
-    if not added_tb:
+def _add_array_capacity(plan: Plan) -> Outcome | None:
+    """Add whole terabytes to each array that is too small for its volumes."""
+    new_plan = plan
+    added_tb_by_array = {}
+    for space in array_spaces(plan):
+        array = space.array
+        needed_gib = sum(filter(None, (space.volumes_gib, space.copies_gib, space.snapshots_gib)))
+        if array.usable_gib and needed_gib > array.usable_gib:
+            added_tb = ceil(gib_to_tb(needed_gib - array.usable_gib))
+            size_gib = ceil(array.usable_gib + added_tb / gib_to_tb(1))
+            new_plan = change_items(new_plan, "storage/arrays/*", [array.name], usable_gib=size_gib)
+            added_tb_by_array[array.name] = added_tb
+    if not added_tb_by_array:
         return None
-
-    def expanded(at: Names, size_gib: float) -> float:
-        return ceil(size_gib + added_tb[at[2]] / gib_to_tb(1)) if at[2] in added_tb else size_gib
-
-    return map_parts(plan, "storage/arrays/*/usable_gib", expanded), RecommendedChange(
-        "space",
-        "Add "
-        + and_list(
-            f"{size_tb} TB of usable capacity to {name}" for name, size_tb in added_tb.items()
-        ),
+    additions = and_list(
+        f"{added_tb} TB of usable capacity to {name}"
+        for name, added_tb in added_tb_by_array.items()
+    )
+    return new_plan, RecommendedChange(
+        key="space",
+        title=f"Add {additions}",
         purchases=tuple(
-            Purchase(1, f"Drives for at least {size} TB more usable capacity in {name}")
-            for name, size in added_tb.items()
+            Purchase(1, f"Drives for at least {added_tb} TB more usable capacity in {name}")
+            for name, added_tb in added_tb_by_array.items()
         ),
-        parts=tuple(("storage", "arrays", name) for name in added_tb),
+        parts=tuple(("storage", "arrays", name) for name in added_tb_by_array),
     )
 
 
@@ -115,103 +121,95 @@ def _capacity_drives(node: Node) -> list[Drive]:
     drives = [
         drive for drive in node.drives if drive.role != "cache" and drive.count and drive.size_gib
     ]
-    return [
-        drive for drive in drives if drive.size_gib == max(other.size_gib or 0 for other in drives)
-    ]
+    largest_gib = max((drive.size_gib or 0 for drive in drives), default=0)
+    return [drive for drive in drives if drive.size_gib == largest_gib]
 
 
-def _with_drives(plan: Plan) -> Changed:
+def _count_drives(rows: Sequence[Drive]) -> int:
+    return sum(row.count or 0 for row in rows)
+
+
+def _add_drives(plan: Plan) -> Outcome | None:
     """Give all nodes the same number of capacity drives, as few as the pool needs."""
-    counts = {
-        node.name: sum(drive.count or 0 for drive in _capacity_drives(node)) for node in plan.nodes
-    }
-    if not (counts and all(counts.values()) and _is_pool_short(plan)):
+    old_counts = {node.name: _count_drives(_capacity_drives(node)) for node in plan.nodes}
+    all_have_drives = old_counts and all(old_counts.values())
+    if not all_have_drives or not _is_pool_short(plan):
         return None
-    like = _capacity_drives(plan.nodes[0])[0]
-    cache = sum(drive.count or 0 for drive in plan.nodes[0].drives) - counts[plan.nodes[0].name]
-    for count in range(max(counts.values()), MAX_DRIVES - cache + 1):
-        added = {name: count - old_count for name, old_count in counts.items() if old_count < count}
-        new = replace(
-            plan,
-            nodes=tuple(
-                _with_added_drives(plan, node, added.get(node.name, 0)) for node in plan.nodes
-            ),
-        )
-        if count % (cache or 1) == 0 and not _is_pool_short(new):
-            nodes, numbers = nodes_text(plan, list(added)), set(added.values())
-            return new, RecommendedChange(
-                "space",
-                f"Add {pluralize(min(numbers), 'capacity drive')} to {nodes}"
-                if len(numbers) == 1
-                else f"Bring {nodes} up to {count} capacity drives",
-                purchases=(Purchase(sum(added.values()), drive_text(like)),),
-                parts=tuple(("nodes", name) for name in added),
-            )
+    first_node = plan.nodes[0]
+    cache_count = _count_drives(first_node.drives) - old_counts[first_node.name]
+    for count in range(max(old_counts.values()), MAX_DRIVES - cache_count + 1):
+        if cache_count and count % cache_count != 0:
+            continue  # Every cache drive should serve the same number of capacity drives.
+        nodes = [
+            _with_added_drives(plan, node, count - old_counts[node.name]) for node in plan.nodes
+        ]
+        new_plan = replace(plan, nodes=tuple(nodes))
+        if not _is_pool_short(new_plan):
+            return new_plan, _describe_added_drives(plan, old_counts, count)
     return None
 
 
-def drive_text(drive: Drive) -> str:
-    size, media = (
-        drive.size_gib and tb(drive.size_gib, 2),
-        drive.media and choice(drive.media, "media"),
+def _describe_added_drives(
+    plan: Plan, old_counts: dict[str, int], new_count: int
+) -> RecommendedChange:
+    added_by_node = {
+        name: new_count - count for name, count in old_counts.items() if count < new_count
+    }
+    added_counts = list(added_by_node.values())
+    nodes = nodes_text(plan, list(added_by_node))
+    if len(set(added_counts)) == 1:
+        title = f"Add {pluralize(added_counts[0], 'capacity drive')} to {nodes}"
+    else:
+        title = f"Bring {nodes} up to {new_count} capacity drives"
+    drive = _capacity_drives(plan.nodes[0])[0]
+    return RecommendedChange(
+        key="space",
+        title=title,
+        purchases=(Purchase(sum(added_counts), drive_text(drive)),),
+        parts=tuple(("nodes", name) for name in added_by_node),
     )
-    return f"{size or 'Pool'} {media + ' ' if media else ''}drive, like the existing ones"
 
 
 def _with_added_drives(plan: Plan, node: Node, count: int) -> Node:
-    """Add drives. Those for a server that the client owns get a row of their own."""
-    like = _capacity_drives(node)[-1]
-    if count and (node.owned or plan.is_existing) and like.owned is not False:
-        name = free_name(like.name, (drive.name for drive in node.drives))
-        return replace(node, drives=(*node.drives, replace(like, name=name, count=count)))
-    larger_row = replace(like, count=(like.count or 0) + count)
-    return replace(
-        node, drives=tuple(larger_row if drive is like else drive for drive in node.drives)
-    )
+    """Add drives to the last row of capacity drives, or in a new row if the client owns those."""
+    last_row = _capacity_drives(node)[-1]
+    is_owned = (node.owned or plan.is_existing) and last_row.owned is not False
+    if count and is_owned:
+        name = free_name(last_row.name, (row.name for row in node.drives))
+        return replace(node, drives=(*node.drives, replace(last_row, name=name, count=count)))
+    larger_row = replace(last_row, count=(last_row.count or 0) + count)
+    rows = tuple(larger_row if row is last_row else row for row in node.drives)
+    return replace(node, drives=rows)
 
 
-def with_best_resiliency(plan: Plan) -> Changed:
-    """Replace what a two-node pool can offer with the best for this one, and add drives for it."""
+def use_best_resiliency(plan: Plan) -> Outcome | None:
+    """Give the volumes the best resiliency for the number of nodes, with any drives it needs."""
     best = Pool(len(plan.nodes), plan.oldest_version).resiliencies[0]
-    weaker = {"two_way_mirror", *(NESTED if plan.nodes[2:] else ())} - {best}
-    names = [volume.name for volume in plan.storage.volumes if volume.resiliency in weaker]
+    to_replace = {"two_way_mirror"}
+    if len(plan.nodes) > 2:
+        to_replace.update(NESTED)  # Nested resiliency exists only for two nodes.
+    to_replace.discard(best)
+    names = [volume.name for volume in plan.storage.volumes if volume.resiliency in to_replace]
     if not names:
         return None
-    new = map_parts(
-        plan,
-        "storage/volumes/*",
-        lambda _, volume: (
-            replace(volume, **resiliency_values(best)) if volume.name in names else volume
-        ),
-    )
+    new_plan = change_items(plan, "storage/volumes/*", names, **resiliency_values(best))
     change = RecommendedChange(
-        "resiliency",
-        f"Use a {choice(best, 'resiliency').lower()} for {join_names(names)}",
-        (
+        key="resiliency",
+        title=f"Use a {choice(best, 'resiliency').lower()} for {join_names(names)}",
+        actions=(
             "Existing volumes cannot be converted. Replace one at a time, moving its VMs to a "
             "new one, and check first that the pool can hold both.",
         ),
     )
-    if bought := _with_drives(new):
-        new, drives = bought
+    if outcome := _add_drives(new_plan):
+        new_plan, drive_change = outcome
         change = replace(
             change,
-            actions=(f"{drives.title}.", *change.actions),
-            purchases=drives.purchases,
-            parts=drives.parts,
+            actions=(f"{drive_change.title}.", *change.actions),
+            purchases=drive_change.purchases,
+            parts=drive_change.parts,
         )
-    return new, change
+    return new_plan, change
 
 
-REMEDIES = (
-    Remedy(
-        (
-            "space.",
-            "storage.array-too-small",
-            "storage.luns-beyond-array",
-            *POOL_RULES,
-            *MIRROR_RULES,
-        ),
-        _options,
-    ),
-)
+REMEDIES = (Remedy((*SPACE_RULES, *POOL_RULES, *MIRROR_RULES), _options),)

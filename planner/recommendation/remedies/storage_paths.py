@@ -10,32 +10,44 @@ from planner.core.copies import copy_as
 from planner.core.formatting import and_list
 from planner.core.grouping import common
 from planner.core.name_series import next_name
-from planner.core.paths import map_parts, with_value
+from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.questions.shared_storage import ports_for_controllers
 from planner.designer.stages import cables
 from planner.designer.stages.storage import has_direct_hbas
 from planner.recommendation.change import (
-    Changed,
     Option,
+    Outcome,
     Purchase,
     RecommendedChange,
     Remedy,
     nodes_text,
 )
-from planner.recommendation.remedies.replacement import card_text, counted, to_buy
-from planner.recommendation.remedies.switches import partner_of, recabled, with_partners
+from planner.recommendation.remedies.named_items import change_items
+from planner.recommendation.remedies.purchases import card_text, count_purchases, to_buy
+from planner.recommendation.remedies.redundant_ports import partner_of
+from planner.recommendation.remedies.switches import add_partner_switches, spread_cables
 from planner.schema import ArrayPort, Hba, Node
 
-FABRIC = "fibre_channel"
+PATH_RULES = (
+    "paths.single-path",
+    "paths.one-card",
+    "paths.one-switch",
+    "reach.array-on-one-switch",
+    "storage.single-controller",
+    "single_points.single-switch",
+)
 
 
 def _options(*_: object) -> Iterator[Option]:
-    fabric = [partial(recabled, FABRIC), partial(with_partners, FABRIC)]
-    yield [_with_second_controller, _with_second_hba, *fabric]
-    yield [_with_second_hba, *fabric]
-    yield [_with_second_controller, *fabric]
+    fabric_steps = [
+        partial(spread_cables, "fibre_channel"),
+        partial(add_partner_switches, "fibre_channel"),
+    ]
+    yield [_add_second_controller, _add_second_hba, *fabric_steps]
+    yield [_add_second_hba, *fabric_steps]
+    yield [_add_second_controller, *fabric_steps]
 
 
 def with_mpio(plan: Plan) -> Plan:
@@ -45,85 +57,108 @@ def with_mpio(plan: Plan) -> Plan:
     )
 
 
-def _with_second_hba(plan: Plan) -> Changed:
-    """Give a second card to each node that has one. It takes over half of the cables."""
-    cards = {node.name: ports for node in plan.nodes if (ports := _second_card(plan, node))}
-    if not cards:
+def _add_second_hba(plan: Plan) -> Outcome | None:
+    """Give a second card to each node that has only one."""
+    new_ports_by_node = {}
+    for node in plan.nodes:
+        if ports := _second_card_ports(plan, node):
+            new_ports_by_node[node.name] = ports
+    if not new_ports_by_node:
         return None
 
-    def equipped(_: object, node: Node) -> Node:
-        ports = {hba.name: hba for hba in (*node.hbas, *cards.get(node.name, ()))}
-        return replace(node, hbas=tuple(ports.values()))
+    def install_card(_: Names, node: Node) -> Node:
+        hba_by_name = {hba.name: hba for hba in node.hbas}
+        hba_by_name |= {hba.name: hba for hba in new_ports_by_node.get(node.name, ())}
+        return replace(node, hbas=tuple(hba_by_name.values()))
 
-    first = next(iter(cards))
-    is_zoned = bool(cards[first][0].switch)
-    is_moved = len(storage_hbas(plan, plan.node_by_name[first.casefold()])) > 1
-    names = and_list(hba.name for hba in cards[first])
-    new = with_mpio(map_parts(plan, "nodes/*", equipped))
-    if (cabled := new if is_moved else with_direct_cables(plan, new)) is None:
-        return None
-    return cabled, RecommendedChange(
-        "hba",
-        f"Add a second HBA to {nodes_text(plan, list(cards))}",
-        (
-            f"Move the connection of {names} to the new card."
-            if is_moved
-            else "Cable it as a second path, and use MPIO.",
-            f"Register the new ports on the array{', and zone them' if is_zoned else ''}.",
-            *more_host_ports(plan, cabled),
+    new_plan = with_mpio(map_parts(plan, "nodes/*", install_card))
+    # The instructions for the first node stand for all of them.
+    first_node = next(node for node in plan.nodes if node.name in new_ports_by_node)
+    new_ports = new_ports_by_node[first_node.name]
+    if len(storage_hbas(plan, first_node)) > 1:
+        port_names = and_list(port.name for port in new_ports)
+        cabling = f"Move the connection of {port_names} to the new card."
+    else:
+        cabling = "Cable it as a second path, and use MPIO."
+        cabled_plan = with_direct_cables(plan, new_plan)
+        if cabled_plan is None:
+            return None
+        new_plan = cabled_plan
+    zoning = ", and zone them" if new_ports[0].switch else ""
+    cards = [card_text(ports[0], len(ports)) for ports in new_ports_by_node.values()]
+    return new_plan, RecommendedChange(
+        key="hba",
+        title=f"Add a second HBA to {nodes_text(plan, list(new_ports_by_node))}",
+        actions=(
+            cabling,
+            f"Register the new ports on the array{zoning}.",
+            *host_port_instructions(plan, new_plan),
         ),
-        counted([card_text(card[0], len(card)) for card in cards.values()]),
-        tuple(("nodes", name, "hbas", ports[0].name) for name, ports in cards.items()),
+        purchases=count_purchases(cards),
+        parts=tuple(
+            ("nodes", name, "hbas", ports[0].name) for name, ports in new_ports_by_node.items()
+        ),
     )
 
 
-def _second_card(plan: Plan, node: Node) -> list[Hba]:
-    ports = storage_hbas(plan, node, FABRIC, "sas")
-    cards = {hba.card for hba in ports}
-    if len(cards) != 1 or (ports[1:] and None in cards):
+def _second_card_ports(plan: Plan, node: Node) -> list[Hba]:
+    """Return the ports of a second HBA card, unless the node may already have two cards.
+
+    Every second port moves to the new card. A single port is copied instead.
+    """
+    ports = storage_hbas(plan, node, "fibre_channel", "sas")
+    has_one_card = len(ports) == 1 or common(port.card for port in ports) is not None
+    if not has_one_card:
         return []
     first = ports[0]
+    if len(ports) > 1:
+        new_ports = list(ports[1::2])
+    else:
+        name = next_name(first.name, (hba.name for hba in node.hbas))
+        switch = partner_of(plan, first.switch) or first.switch
+        new_ports = [replace(copy_as(first, name), switch=switch)]
     card = next_name(first.card or "HBA card", (port.card or "" for port in host_ports.ports(node)))
-    added = copy_as(first, next_name(first.name, (hba.name for hba in node.hbas)))
-    added = replace(added, switch=partner_of(plan, first.switch) or first.switch)
-    return [replace(to_buy(hba), card=card, port=None) for hba in ports[1::2] or [added]]
+    return [replace(to_buy(port), card=card, port=None) for port in new_ports]
 
 
-def _with_second_controller(plan: Plan) -> Changed:
-    arrays = plan.arrays_of("iscsi", FABRIC, "sas")
-    single = [
-        array.name
-        for array in arrays
-        if not array.runs_on_nodes and common(port.controller for port in array.ports) is not None
-    ]
-    if not single:
+def _add_second_controller(plan: Plan) -> Outcome | None:
+    new_plan = plan
+    array_names = []
+    for array in plan.arrays_of("iscsi", "fibre_channel", "sas"):
+        has_one_controller = common(port.controller for port in array.ports) is not None
+        if has_one_controller and not array.runs_on_nodes:
+            ports = _on_two_controllers(array.ports)
+            new_plan = change_items(new_plan, "storage/arrays/*", [array.name], ports=ports)
+            array_names.append(array.name)
+    if not array_names:
         return None
-    new = map_parts(
-        plan,
-        "storage/arrays/*/ports",
-        lambda at, ports: _on_two_controllers(ports) if at[2] in single else ports,
-    )
-    if (cabled := with_direct_cables(plan, with_mpio(new))) is None:
+    cabled_plan = with_direct_cables(plan, with_mpio(new_plan))
+    if cabled_plan is None:
         return None
-    return cabled, RecommendedChange(
-        "controller",
-        f"Add a second controller to {and_list(single)}",
-        (
+    return cabled_plan, RecommendedChange(
+        key="controller",
+        title=f"Add a second controller to {and_list(array_names)}",
+        actions=(
             "Give every node a path to each controller.",
             "If the model has no slot for a second controller, replace it with one that has two.",
         ),
-        tuple(Purchase(1, f"Second controller for {name}") for name in single),
-        tuple(("storage", "arrays", name) for name in single),
+        purchases=tuple(Purchase(1, f"Second controller for {name}") for name in array_names),
+        parts=tuple(("storage", "arrays", name) for name in array_names),
     )
 
 
 def _on_two_controllers(ports: tuple[ArrayPort, ...]) -> tuple[ArrayPort, ...]:
-    """Copy the controller. A direct iSCSI cable is a network, so half of those move instead."""
-    doubled = ports_for_controllers(ports, 2)
-    if not (ports[1:] and all(port.network and not port.switch for port in ports)):
-        return doubled
+    """Return the ports together with their copies on a second controller.
+
+    A direct iSCSI cable is a network with only two ends, so every second one moves instead.
+    """
+    doubled_ports = ports_for_controllers(ports, 2)
+    is_direct_iscsi = all(port.network and not port.switch for port in ports)
+    if len(ports) < 2 or not is_direct_iscsi:
+        return doubled_ports
+    second_controller = doubled_ports[-1].controller
     return tuple(
-        replace(port, controller=doubled[-1].controller) if index % 2 else port
+        replace(port, controller=second_controller) if index % 2 else port
         for index, port in enumerate(ports)
     )
 
@@ -137,25 +172,12 @@ def with_direct_cables(before: Plan, plan: Plan) -> Plan | None:
     return plan if has_direct_hbas(plan) else None
 
 
-def more_host_ports(before: Plan, after: Plan) -> list[str]:
-    pairs = zip(before.storage.arrays, after.storage.arrays, strict=True)
+def host_port_instructions(before: Plan, after: Plan) -> list[str]:
     return [
-        f"Check that {storage_array.name} has {len(storage_array.ports)} host ports."
-        for old, storage_array in pairs
-        if storage_array != old
+        f"Check that {new.name} has {len(new.ports)} host ports."
+        for old, new in zip(before.storage.arrays, after.storage.arrays, strict=True)
+        if new != old
     ]
 
 
-REMEDIES = (
-    Remedy(
-        (
-            *("paths.single-path", "paths.one-card", "paths.one-switch"),
-            *(
-                "reach.array-on-one-switch",
-                "storage.single-controller",
-                "single_points.single-switch",
-            ),
-        ),
-        _options,
-    ),
-)
+REMEDIES = (Remedy(PATH_RULES, _options),)

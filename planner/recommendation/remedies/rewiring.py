@@ -1,0 +1,234 @@
+"""Gives the nodes a redundant port layout, with new cards where they have too few ports.
+
+``layout`` drafts which ports a node needs, and ``port_assignment`` maps those to its real NICs.
+This module tries that with more and more expensive cards, and moves the traffic and the cables.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from itertools import combinations_with_replacement, product
+from typing import Any, NamedTuple
+
+from planner.analysis.network_layout.cables import port_groups
+from planner.analysis.network_layout.free_ranges import RangeTooSmallError
+from planner.core.formatting import and_list, gbps
+from planner.core.name_series import next_name
+from planner.core.plan import Plan, at_least
+from planner.designer.edit import Edit
+from planner.designer.nic_cards import MAX_NICS
+from planner.designer.port_layout import FAST_GBPS
+from planner.designer.stages import cables
+from planner.recommendation.change import Outcome, RecommendedChange, nodes_text
+from planner.recommendation.remedies.layout import redundant_layout
+from planner.recommendation.remedies.port_assignment import (
+    Assignment,
+    Port,
+    Spread,
+    assign,
+    needs_of,
+)
+from planner.recommendation.remedies.port_instructions import instructions
+from planner.recommendation.remedies.purchases import card_text, count_purchases, to_buy
+from planner.schema import Nic, Node
+
+# The fields of a NIC that move to another port along with its traffic.
+WIRING_FIELDS = ("team", "switch", "switch_port", "direct_cable", "cable", "mtu")
+SPREADS = (  # from the most robust to the least
+    Spread(team_cards=2, storage_cards=2),
+    Spread(team_cards=2, storage_cards=1),
+    Spread(team_cards=1, storage_cards=2),
+    Spread(team_cards=1, storage_cards=1),
+)
+MAX_FOUR_PORT_GBPS = 25
+
+
+class NewCard(NamedTuple):
+    template: Nic
+    port_count: int
+
+    @property
+    def cost(self) -> float:
+        """Return a rough price, which only ranks the options."""
+        return (2 + self.port_count) * (FAST_GBPS + (self.template.speed_gbps or 0) / 4)
+
+
+@dataclass(frozen=True)
+class Rewiring:
+    """A step that changes the layout, and adds the ``cards`` to each node that needs them."""
+
+    cards: tuple[NewCard, ...]
+    spread: Spread
+    draft_layout: Callable[[Plan], Plan | None]
+
+    def __call__(self, plan: Plan) -> Outcome | None:
+        draft = self.draft_layout(plan)
+        if draft is None:
+            return None
+        nodes = self.rewire_nodes(plan, draft)
+        if not nodes or nodes == plan.nodes:
+            return None
+        new_plan = replace(draft, nodes=nodes)
+        new_plan = cables.direct_nics.run(new_plan, Edit(plan, new_plan, replaces=True))
+
+        nodes_with_cards = [
+            new for old, new in zip(plan.nodes, nodes, strict=True) if len(new.nics) > len(old.nics)
+        ]
+        names = [node.name for node in nodes_with_cards]
+        if names:
+            title = f"Add {_cards_text(self.cards)} to {nodes_text(plan, names)}"
+        else:
+            title = "Reassign the network ports"
+        cards_per_node = [card_text(card.template, card.port_count) for card in self.cards]
+        affected_nodes = nodes_with_cards or nodes
+        return new_plan, RecommendedChange(
+            key="ports",
+            title=title,
+            actions=instructions(plan, new_plan),
+            purchases=count_purchases(cards_per_node * len(nodes_with_cards)),
+            parts=tuple(
+                ("nodes", node.name, "nics", node.nics[-1].name) for node in affected_nodes
+            ),
+        )
+
+    def rewire_nodes(self, plan: Plan, draft: Plan) -> tuple[Node, ...] | None:
+        """Return the draft's nodes with real ports, or None if a node has too few."""
+        dedicated_nics = {(vm.dedicated_nic or "").casefold() for vm in plan.vms}
+
+        def may_reassign(port: Nic | Port) -> bool:
+            return port.name.casefold() not in dedicated_nics
+
+        def free_ports(nics: Sequence[Nic]) -> tuple[Port, ...]:
+            return tuple(Port.from_nic(nic) for nic in nics if may_reassign(nic))
+
+        nodes = []
+        for node, draft_node in zip(plan.nodes, draft.nodes, strict=True):
+            needs = needs_of(draft, draft_node, self.spread)
+            needs = tuple(need for need in needs if may_reassign(need.ports[0]))
+            nics = node.nics
+            assignment = assign(needs, free_ports(nics))
+            if assignment is None:
+                nics = _nics_with_cards(node, self.cards)
+                assignment = assign(needs, free_ports(nics))
+            if assignment is None:
+                return None
+            used_nics = [nic for group in port_groups(plan, node) for nic in group.nics]
+            formerly_used = {nic.name for nic in used_nics if may_reassign(nic)}
+            nodes.append(_apply_assignment(draft_node, nics, assignment, formerly_used))
+        return tuple(nodes)
+
+
+def rewirings(plan: Plan, *, isolates_iscsi: bool) -> Iterator[Rewiring]:
+    """Yield the most robust layout for each purchase, unless a cheaper one was as robust."""
+    drafts = []
+    for converged in _convergence_levels(plan):
+        draft_layout = partial(_draft_layout, converged=converged, isolates_iscsi=isolates_iscsi)
+        if draft := draft_layout(plan):
+            drafts.append((draft_layout, draft))
+
+    better_spreads = list(SPREADS)
+    for cards in _card_purchases(plan):
+        for spread, (draft_layout, draft) in product(better_spreads, drafts):
+            step = Rewiring(cards, spread, draft_layout)
+            if step.rewire_nodes(plan, draft):
+                yield step
+                better_spreads = better_spreads[: better_spreads.index(spread)]
+                break
+
+
+def _convergence_levels(plan: Plan) -> list[frozenset[str]]:
+    """Return the sets of traffic that may share the VMs' team, the smaller one first."""
+    if at_least(plan.oldest_version, "2012"):
+        return [frozenset({"management"}), frozenset({"management", "cluster", "live_migration"})]
+    # An older virtual switch has only one adapter for the host.
+    return [frozenset(), frozenset({"management"})]
+
+
+def _draft_layout(plan: Plan, converged: frozenset[str], *, isolates_iscsi: bool) -> Plan | None:
+    try:
+        return redundant_layout(plan, converged, isolates_iscsi=isolates_iscsi)
+    except RangeTooSmallError:  # The problem is then listed as remaining.
+        return None
+
+
+def _card_purchases(plan: Plan) -> list[tuple[NewCard, ...]]:
+    """Return the ways to add up to two cards to a node, the cheapest (none at all) first."""
+    card_types = []
+    for nic in _nic_types_to_buy(plan.nodes[0]):
+        card_types.append(NewCard(nic, port_count=2))
+        if (nic.speed_gbps or 0) <= MAX_FOUR_PORT_GBPS:
+            card_types.append(NewCard(nic, port_count=4))
+
+    max_new_ports = max(0, MAX_NICS - max(len(node.nics) for node in plan.nodes))
+    purchases = []
+    for card_count in (0, 1, 2):
+        for cards in combinations_with_replacement(card_types, card_count):
+            if sum(card.port_count for card in cards) <= max_new_ports:
+                purchases.append(cards)
+    return sorted(purchases, key=lambda cards: sum(card.cost for card in cards))
+
+
+def _nic_types_to_buy(node: Node) -> list[Nic]:
+    """Return the node's fast types of NIC. If it has none, return its slow ones and a fast one."""
+    no_wiring: dict[str, Any] = dict.fromkeys((*WIRING_FIELDS, "port", "slot"))
+    nic_by_kind = {Port.from_nic(nic).kind: nic for nic in node.nics if nic.speed_gbps}
+    nics = [replace(to_buy(nic), **no_wiring) for nic in nic_by_kind.values()]
+    if fast_nics := [nic for nic in nics if (nic.speed_gbps or 0) >= FAST_GBPS]:
+        return fast_nics
+    return [*nics, Nic(name="NIC", speed_gbps=FAST_GBPS, rdma="none", sr_iov=False)]
+
+
+def _nics_with_cards(node: Node, cards: Sequence[NewCard]) -> tuple[Nic, ...]:
+    nics = list(node.nics)
+    hba_cards = {hba.card or "" for hba in node.hbas}
+    for card in cards:
+        nic_cards = {nic.card or "" for nic in nics}
+        card_name = next_name(f"Card {len(nic_cards)}", nic_cards | hba_cards)
+        for _ in range(card.port_count):
+            name = next_name(f"NIC{len(nics)}", (nic.name for nic in nics))
+            nics.append(replace(card.template, name=name, card=card_name))
+    return tuple(nics)
+
+
+def _apply_assignment(
+    draft_node: Node, nics: Sequence[Nic], assignment: Assignment, formerly_used: set[str]
+) -> Node:
+    """Move the traffic and the cables to the assigned NICs, and unplug those that are left over."""
+    draft_by_real_name = {
+        assignment[nic.name]: nic for nic in draft_node.nics if nic.name in assignment
+    }
+    no_wiring: dict[str, Any] = dict.fromkeys(WIRING_FIELDS)
+    new_nics = []
+    for nic in nics:
+        if nic.name in draft_by_real_name:
+            new_nics.append(_wire_like(nic, draft_by_real_name[nic.name]))
+        elif nic.name in formerly_used:
+            new_nics.append(replace(nic, **no_wiring))
+        else:
+            new_nics.append(nic)
+
+    real_names = {draft_name.casefold(): name for draft_name, name in assignment.items()}
+    interfaces = tuple(
+        replace(interface, via=real_names.get(interface.via.casefold(), interface.via))
+        for interface in draft_node.interfaces
+    )
+    return replace(draft_node, nics=tuple(new_nics), interfaces=interfaces)
+
+
+def _wire_like(nic: Nic, draft_nic: Nic) -> Nic:
+    """Give a NIC the draft's wiring. It keeps its cable if that leads to the right switch."""
+    wiring = {field: getattr(draft_nic, field) for field in WIRING_FIELDS}
+    if draft_nic.name != nic.name and draft_nic.switch:
+        keeps_cable = nic.switch == draft_nic.switch
+        wiring["switch_port"] = nic.switch_port if keeps_cable else None
+        wiring["cable"] = nic.cable if keeps_cable else None
+    return replace(nic, **wiring)
+
+
+def _cards_text(cards: Sequence[NewCard]) -> str:
+    kinds: Counter[str] = Counter()
+    for card in cards:
+        size = "two-port" if card.port_count == 2 else "four-port"
+        kinds[f"{size} {gbps(card.template.speed_gbps)} card"] += 1
+    return and_list(f"a {kind}" if count == 1 else f"two {kind}s" for kind, count in kinds.items())
