@@ -83,22 +83,27 @@ def _results(checked: CheckedFile) -> Iterator[dict[str, Any]]:
             "message": {"text": f"{fault.place} {fault.message}".strip()},
             "locations": [_location(checked.file, _line_of_fault(text, steps))],
         }
-    lines = locate(text) if checked.findings and text.lstrip().startswith("{") else None
+    is_json = text.lstrip().startswith("{")  # unlike a PDF or a plan on a server
+    document = locate(text) if checked.findings and is_json else None
     for finding in checked.findings:
-        steps = [*names_in(finding["subject"]), *(finding["missing"] or "").split("/")]
-        location = _location(checked.file, line_of(lines, filter(None, steps)) if lines else 1)
-        if finding["subject"]:
-            location["logicalLocations"] = [{"fullyQualifiedName": finding["subject"]}]
-        result = {
-            "ruleId": finding["rule"],
-            "level": LEVELS[finding["level"]],
-            "message": {"text": finding["message"]},
-            "locations": [location],
-        }
-        if accepted := finding["accepted"]:
-            reason = accepted["reason"] or "Accepted in the plan"
-            result["suppressions"] = [{"kind": "inSource", "justification": reason}]
-        yield result
+        names = [*names_in(finding["subject"]), *names_in(finding["missing"] or "")]
+        line = line_of(document, filter(None, names)) if document else 1
+        yield _finding_result(finding, _location(checked.file, line))
+
+
+def _finding_result(finding: Mapping[str, Any], location: dict[str, Any]) -> dict[str, Any]:
+    if finding["subject"]:
+        location["logicalLocations"] = [{"fullyQualifiedName": finding["subject"]}]
+    result = {
+        "ruleId": finding["rule"],
+        "level": LEVELS[finding["level"]],
+        "message": {"text": finding["message"]},
+        "locations": [location],
+    }
+    if accepted := finding["accepted"]:
+        reason = accepted["reason"] or "Accepted in the plan"
+        result["suppressions"] = [{"kind": "inSource", "justification": reason}]
+    return result
 
 
 def _line_of_fault(text: str, steps: Sequence[str | int]) -> int:

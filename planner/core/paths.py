@@ -23,7 +23,7 @@ objects take it as their ``root`` argument.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from functools import lru_cache
@@ -31,7 +31,15 @@ from operator import is_
 from typing import TYPE_CHECKING, Any
 
 from planner.core.caching import copy_cached, once_per_plan
-from planner.core.structure import KEYS, UNSET, field_annotations, member_name, part_of, shape_of
+from planner.core.structure import (
+    UNSET,
+    field_annotations,
+    key_fields,
+    list_fields,
+    member_name,
+    part_of,
+    shape_of,
+)
 
 if TYPE_CHECKING:
     from planner.core.plan import Plan
@@ -62,6 +70,54 @@ def names_in(subject: str) -> list[str]:
 def first_field(subject: str) -> str:
     """Return the field that a path or a pattern starts with, such as ``nodes``."""
     return subject.partition("/")[0]
+
+
+def field_path(subject: str, field: str) -> str:
+    """Return the full path of a field, given its path relative to the part at ``subject``."""
+    return f"{subject}/{field}" if subject else field
+
+
+def is_within(subject: str, ancestor: str) -> bool:
+    """Return whether a path leads to the part or list at ``ancestor``, or to something in it."""
+    return f"{subject}/".casefold().startswith(f"{ancestor}/".casefold())
+
+
+def field_names_in(root: type, subject: str) -> Names:
+    """Return the field names in the path of a list item, such as ``("nodes", "nics")``.
+
+    Field names and item names alternate, after a first field such as ``storage`` that is no list.
+    """
+    names = names_in(subject)
+    if names[0] in list_fields(root):
+        return tuple(names[::2])
+    return (names[0], *names[1::2])
+
+
+def item_names_in(root: type, subject: str) -> list[str]:
+    """Return the names that ``field_names_in`` leaves out, such as ``["HV01", "NIC1"]``."""
+    names = names_in(subject)
+    return names[1::2] if names[0] in list_fields(root) else names[2::2]
+
+
+def interleaved_path(root: type, field_names: Names, item_names: Iterable[str]) -> str:
+    """Build a path from field names, following each list with the next item name, if any."""
+    names = []
+    remaining_items = list(item_names)
+    part_class = root
+    for field in field_names:
+        nested = part_of(part_class, field)
+        if nested is None:
+            raise LookupError(f"{part_class.__name__} has no parts called {field}")
+        names.append(field)
+        if nested.is_list and remaining_items:
+            names.append(remaining_items.pop(0))
+        part_class = nested.part_class
+    return path(*names)
+
+
+def field_position(position: Position) -> Position:
+    """Return the position of the field that holds a value, which may be one entry of a list."""
+    return position[:-1] if isinstance(position[-1], int) else position
 
 
 def names_at(plan: Plan, position: Position) -> Names:
@@ -157,12 +213,11 @@ def _locate_part(plan: Plan, subject: str) -> tuple[Position, Any] | None:
         nested = part_of(type(part), field)
         if nested is None:
             return None
-        _, is_list = nested
         owner, part = part, getattr(part, field)
         if part is None:
             return None
         position.append(field)
-        if is_list:
+        if nested.is_list:
             index = _item_index(plan, owner, field, names.pop(0)) if names else None
             if index is None:
                 return None
@@ -175,7 +230,7 @@ def _item_index(plan: Plan, owner: Any, field: str, name: str) -> int | None:
     """Return the index of the first item called ``name`` in a list of ``owner``."""
     indexes = _top_level_indexes(plan) if owner is plan else {}
     if field not in indexes:
-        name_field = KEYS.get(field, ("name",))[0]
+        name_field = key_fields(field)[0]
         index_by_name: dict[str, int] = {}
         for index, item in enumerate(getattr(owner, field)):
             index_by_name.setdefault(getattr(item, name_field).casefold(), index)
@@ -206,6 +261,30 @@ def find_item(items: Iterable[Any], name: str) -> Any:
         if member_name(item).casefold() == folded_name:
             return item
     return None
+
+
+def copy_value(target: Any, source: Any, names: Sequence[str]) -> Any:
+    """Return ``target`` with the part or value that ``names`` lead to taken from ``source``.
+
+    If the names end at a list item, it is added, replaced or removed to match ``source``. Nothing
+    is copied if an item along the way is missing on either side.
+    """
+    if not names or target is None or source is None:
+        return source
+    name, later_names = names[0], names[1:]
+    if not isinstance(target, tuple):
+        value = copy_value(getattr(target, name), getattr(source, name), later_names)
+        return replace(target, **{name: value})
+    old_item = find_item(target, name)
+    new_item = find_item(source, name)
+    if old_item is not None and new_item is not None:
+        copy = copy_value(old_item, new_item, later_names)
+        return tuple(copy if item is old_item else item for item in target)
+    if later_names:
+        return target
+    if new_item is None:
+        return tuple(item for item in target if item is not old_item)
+    return (*target, new_item)
 
 
 class PartIndex:
@@ -332,5 +411,29 @@ def owner_class(root: type, steps: Position) -> type:
     for step in steps[:-1]:
         nested = part_of(part_class, step) if isinstance(step, str) else None
         if nested is not None:
-            part_class, _ = nested
+            part_class = nested.part_class
     return part_class
+
+
+@lru_cache(maxsize=4096)
+def resolve_field(root: type, subject_fields: Names, field: str) -> tuple[type, str]:
+    """Return the class that declares the field at the end of a relative path, and its name.
+
+    The path ``field`` starts at the part that the field names ``subject_fields`` lead to. If a step
+    does not fit the schema, the last class that was reached is returned.
+    """
+    *steps, name = names_in(field)
+    part_class = root
+    for subject_field in filter(None, subject_fields):
+        nested = part_of(part_class, subject_field)
+        if nested is None:
+            return part_class, name
+        part_class = nested.part_class
+    while steps:
+        nested = part_of(part_class, steps.pop(0))
+        if nested is None:
+            break
+        part_class = nested.part_class
+        if nested.is_list and steps:
+            steps.pop(0)  # the item's name
+    return part_class, name

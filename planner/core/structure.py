@@ -1,7 +1,7 @@
 """Describes how the classes of a plan are nested, and what identifies the items of its lists."""
 
 from dataclasses import fields, is_dataclass
-from typing import Any, get_args, get_origin, get_type_hints
+from typing import Any, NamedTuple, get_args, get_origin, get_type_hints
 
 from planner.core.caching import cache_for_process
 
@@ -23,21 +23,41 @@ def field_annotations(part: type) -> dict[str, Any]:
     return {field.name: hints[field.name] for field in fields(part)}
 
 
-@cache_for_process
-def part_of(part: type, name: str) -> tuple[type, bool] | None:
-    """Return (nested dataclass, is a list) for the field ``name`` of the dataclass ``part``.
+class Nested(NamedTuple):
+    """What a field holds if it does not hold plain values: one object, or a list of them."""
 
-    Return None if the field holds plain values instead of nested objects.
-    """
+    part_class: type
+    is_list: bool
+
+
+@cache_for_process
+def part_of(part: type, name: str) -> Nested | None:
+    """Return what is nested in the field ``name`` of a plan class, or None for plain values."""
     annotation = field_annotations(part).get(name)
     for candidate in (annotation, *get_args(annotation)):
         if isinstance(candidate, type) and is_dataclass(candidate):
-            return candidate, get_origin(annotation) is tuple
+            return Nested(candidate, is_list=get_origin(annotation) is tuple)
     return None
 
 
 @cache_for_process
-def shape_of(part: type) -> dict[str, tuple[type, bool] | None]:
+def list_fields(part: type) -> tuple[str, ...]:
+    """Return the names of a plan class's fields that hold lists of objects."""
+    names = []
+    for name in field_annotations(part):
+        nested = part_of(part, name)
+        if nested is not None and nested.is_list:
+            names.append(name)
+    return tuple(names)
+
+
+def is_part_list(value: Any) -> bool:
+    """Return whether a field's value is a list that has at least one object, such as a node."""
+    return isinstance(value, tuple) and bool(value) and is_dataclass(value[0])
+
+
+@cache_for_process
+def shape_of(part: type) -> dict[str, Nested | None]:
     """Return ``part_of`` for each field of a plan class, except for the records about the plan."""
     names = (field.name for field in fields(part) if field.name not in ("assumed", "accepted"))
     return {name: part_of(part, name) for name in names}
@@ -48,9 +68,11 @@ def member_name(member: Any) -> str:
     return str(getattr(member, "name", None) or member.network)
 
 
-def identity(list_name: str, part: Any) -> str:
-    """Return the key that identifies the item ``part`` in the plan's list ``list_name``.
+def key_fields(list_name: str) -> tuple[str, ...]:
+    """Return the fields that identify an item of a list, which is usually just its name."""
+    return KEYS.get(list_name, ("name",))
 
-    This is the item's name, unless ``KEYS`` gives other identifying fields for that list.
-    """
-    return "\n".join(getattr(part, key) for key in KEYS.get(list_name, ("name",)))
+
+def identity(list_name: str, part: Any) -> str:
+    """Return the values of a list item's key fields, one per line."""
+    return "\n".join(getattr(part, key) for key in key_fields(list_name))

@@ -18,6 +18,34 @@ PLAN = Plan(
 NIC_PATH = "nodes/HV02/nics/Slot 1%2F2"
 
 
+@pytest.mark.parametrize(
+    ("subject", "field_names", "item_names"),
+    [
+        (NIC_PATH, ("nodes", "nics"), ["HV02", "Slot 1/2"]),
+        ("storage/arrays/SAN/ports/A0", ("storage", "arrays", "ports"), ["SAN", "A0"]),
+        ("quorum/witness", ("quorum", "witness"), []),
+    ],
+)
+def test_path_splits_into_field_names_and_item_names(subject, field_names, item_names):
+    assert paths.field_names_in(Plan, subject) == field_names
+    assert paths.item_names_in(Plan, subject) == item_names
+    assert paths.interleaved_path(Plan, field_names, item_names) == subject
+
+
+def test_is_within_compares_whole_names_in_any_case():
+    assert paths.is_within(NIC_PATH, NIC_PATH)
+    assert paths.is_within(NIC_PATH, "nodes/hv02")
+    assert not paths.is_within(NIC_PATH, "nodes/HV02/nics/Slot 1")
+
+
+def test_copy_value_adds_and_removes_only_the_item_that_it_names():
+    one_node = paths.replace_at(PLAN, ("nodes",), PLAN.nodes[:1])
+
+    assert paths.copy_value(one_node, PLAN, ("nodes", "HV02")) == PLAN
+    assert paths.copy_value(PLAN, one_node, ("nodes", "HV02")) == one_node
+    assert paths.copy_value(PLAN, one_node, ("nodes", "HV02", "nics", "NIC1")) == PLAN
+
+
 def test_every_notation_leads_to_the_same_part():
     nic = PLAN.nodes[1].nics[1]
     position = ("nodes", 1, "nics", 1)
