@@ -33,7 +33,8 @@ def default_organizational_unit(cluster: str, domain: str) -> str:
 def default_iqn(plan: Plan, node: Node) -> str:
     """Return the iSCSI initiator name that Windows assigns to a node."""
     domain = plan.domain_of(node)
-    return f"{MICROSOFT_IQN}{node.name}{f'.{domain}' if domain else ''}".lower()
+    host_name = f"{node.name}.{domain}" if domain else node.name
+    return f"{MICROSOFT_IQN}{host_name}".lower()
 
 
 def default_witness_path(file_server: str, cluster: str) -> str:
@@ -78,7 +79,7 @@ class Derivation(NamedTuple):
 
 
 def _by_formula(formula: Callable[[Plan, Any], Any]) -> Follow:
-    """Follow a formula of a plan and the field's owner, whenever the edit changes its result.
+    """Recompute a value with ``formula(plan, object with the field)`` if its result changes.
 
     A value stays as it is while the formula lacks an input, which it signals by returning None.
     """
@@ -91,7 +92,7 @@ def _by_formula(formula: Callable[[Plan, Any], Any]) -> Follow:
     return follow
 
 
-def _if_it_matched(formula: Callable[[Plan, Any], Any]) -> Follow:
+def _by_formula_if_derived(formula: Callable[[Plan, Any], Any]) -> Follow:
     """Follow a formula only if the value came from it, because the field has other origins too."""
 
     def follow(edit: PlanEdit, pair: ValuePair) -> Any:
@@ -143,24 +144,21 @@ def _follow_subnet(edit: PlanEdit, pair: ValuePair) -> Any:
     An address stays as it is if it is still in the subnet, or if its host number does not exist
     there or is in use.
     """
+    # A gateway belongs to the network itself. The owners of other addresses refer to a network.
     name = pair.owner.network if hasattr(pair.owner, "network") else pair.owner.name
     network = edit.after.network_by_name.get((name or "").casefold())
-    old_network = network and edit.before.network_by_name.get(
-        edit.former_name("networks", network.name)
-    )
-    if network is None or old_network is None or not (network.subnet and old_network.subnet):
+    if network is None or not network.subnet:
         return pair.old_value
-    address, old_subnet, new_subnet = (
-        ip_address(pair.old_value),
-        ip_network(old_network.subnet),
-        ip_network(network.subnet),
-    )
+    old_network = edit.before.network_by_name.get(edit.former_name("networks", network.name))
+    if old_network is None or not old_network.subnet:
+        return pair.old_value
+
+    address = ip_address(pair.old_value)
+    old_subnet = ip_network(old_network.subnet)
+    new_subnet = ip_network(network.subnet)
     host_number = int(address) - int(old_subnet.network_address)
-    if (
-        address in new_subnet
-        or address not in old_subnet
-        or not 0 < host_number < new_subnet.num_addresses - 1
-    ):
+    fits_new_subnet = 0 < host_number < new_subnet.num_addresses - 1
+    if address in new_subnet or address not in old_subnet or not fits_new_subnet:
         return pair.old_value
     new_address = str(new_subnet[host_number])
     is_taken = new_address != pair.value and new_address in _addresses_on(edit.after, network.name)
@@ -183,7 +181,7 @@ _IN_SUBNET = Derivation(lambda plan: plan.networks, _follow_subnet)
 DERIVATIONS: dict[str, Derivation] = {
     "title": Derivation(
         lambda plan: plan.client.name,
-        _if_it_matched(lambda plan, _: default_title(plan.client.name)),
+        _by_formula_if_derived(lambda plan, _: default_title(plan.client.name)),
     ),
     "cluster/organizational_unit": Derivation(
         lambda plan: (plan.cluster.name, plan.directory.domain), _by_formula(_organizational_unit)
@@ -192,7 +190,7 @@ DERIVATIONS: dict[str, Derivation] = {
         lambda plan: (plan.nodes, plan.directory.domain), _by_formula(default_iqn)
     ),
     "nodes/*/numa_nodes": Derivation(
-        lambda plan: plan.nodes, _if_it_matched(lambda _, node: node.processor.sockets)
+        lambda plan: plan.nodes, _by_formula_if_derived(lambda _, node: node.processor.sockets)
     ),
     "nodes/*/processor/vendor": Derivation(
         lambda plan: plan.nodes, _by_formula(lambda _, processor: processor_vendor(processor.model))
@@ -204,10 +202,11 @@ DERIVATIONS: dict[str, Derivation] = {
         lambda plan: (plan.host, plan.storage), _by_formula(lambda plan, _: default_vm_path(plan))
     ),
     "capacity/growth_percent": Derivation(
-        lambda plan: plan.capacity, _if_it_matched(_growth_percent)
+        lambda plan: plan.capacity, _by_formula_if_derived(_growth_percent)
     ),
     "networks/*/dns_servers": Derivation(
-        lambda plan: plan.directory, _if_it_matched(lambda plan, _: plan.directory.dns_servers)
+        lambda plan: plan.directory,
+        _by_formula_if_derived(lambda plan, _: plan.directory.dns_servers),
     ),
     "networks/*/gateway": _IN_SUBNET,
     "cluster/addresses/*/address": _IN_SUBNET,
@@ -216,7 +215,7 @@ DERIVATIONS: dict[str, Derivation] = {
     "vms/*/nics/*/vlan": Derivation(lambda plan: plan.networks, _follow_vm_vlan),
     "vms/*/guest_os": Derivation(
         lambda plan: plan.windows_server,
-        _if_it_matched(lambda plan, _: version_name(plan.windows_server)),
+        _by_formula_if_derived(lambda plan, _: version_name(plan.windows_server)),
     ),
 }
 

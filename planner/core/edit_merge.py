@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from planner.core.assumptions import assumed_places, is_assumed
 from planner.core.merge import Conflict, Merge, Side, merge
-from planner.core.paths import Names, names_at, path
+from planner.core.paths import Names, field_position, names_at, path
 from planner.core.plan import Plan
-from planner.core.plan_edit import PlanEdit
+from planner.core.plan_edit import PlanEdit, ValuePair
 from planner.core.references import reference_faults
 from planner.core.rename_detection import follow_path, moved_paths
 from planner.core.renaming import remove_references
@@ -19,73 +19,129 @@ def merge_edits(
     base: Plan, mine: Plan, theirs: Plan, choices: Mapping[str, Side] | None = None
 ) -> Merge:
     """Merge as ``merge`` does, but an entered value wins over one that followed from an edit."""
-    plans = (base, mine, theirs)
-    if not any(each.assumed for each in plans) or base in (mine, theirs) or mine == theirs:
-        return merge(*plans, choices)
-    old, own, other = (replace(each, assumed=()) for each in plans)
-    merged = merge(old, own, other, choices)
-    if merged.clashes:
-        was, my, their = (_Entered(base, each) for each in plans)
-        decided: dict[str, Side] = {}
-        for each in merged.clashes:
-            is_mine = my.has(each, each.mine) or was.loses(each, each.mine)
-            if not (is_mine and (their.has(each, each.theirs) or was.loses(each, each.theirs))):
-                decided[each.key] = "mine" if is_mine or each.mine is None else "theirs"
-        merged = merge(old, own, other, {**(choices or {}), **decided})
-        merged = replace(merged, clashes=tuple(e for e in merged.clashes if e.key not in decided))
-    edits = [PlanEdit(each, merged.plan) for each in plans]
-    entries = {each.field: each for each in (*base.assumed, *theirs.assumed)}
-    reasons = {each.field: each.reason for each in base.assumed}
-    entries |= {e.field: e for e in mine.assumed if e.reason != reasons.get(e.field, "")}
-    assumed = tuple(filter(None, (_merged(each, edits) for each in entries.values())))
-    plan = replace(merged.plan, assumed=assumed)
+    has_assumptions = base.assumed or mine.assumed or theirs.assumed
+    if not has_assumptions or base in (mine, theirs) or mine == theirs:
+        return merge(base, mine, theirs, choices)
+    merged = _merge_values(base, mine, theirs, choices or {})
+    plan = replace(merged.plan, assumed=_merge_assumptions(base, mine, theirs, merged.plan))
     if not merged.faults:
         return replace(merged, plan=plan)
-    broken = (each.place for each in merged.faults if each.names is not None)
-    fields = {at: at[:-1] if isinstance(at[-1], int) else at for at in broken}
-    plan = remove_references(
-        plan, tuple(at for at in fields if is_assumed(plan, *names_at(plan, fields[at])))
+    # A reference to something that the other person removed can go if it was only assumed.
+    assumed_references = tuple(
+        fault.place
+        for fault in merged.faults
+        if fault.names is not None
+        and is_assumed(plan, *names_at(plan, field_position(fault.place)))
     )
+    plan = remove_references(plan, assumed_references)
     return replace(merged, plan=plan, faults=reference_faults(plan))
 
 
-class _Entered:
-    """Tells which of the values in a conflict a person entered in ``plan``."""
+def _merge_values(base: Plan, mine: Plan, theirs: Plan, choices: Mapping[str, Side]) -> Merge:
+    """Merge everything but the assumptions, and keep only the conflicts that need a person."""
+    plans = (replace(base, assumed=()), replace(mine, assumed=()), replace(theirs, assumed=()))
+    merged = merge(*plans, choices)
+    if not merged.clashes:
+        return merged
+    automatic = _automatic_choices(base, mine, theirs, merged.clashes)
+    merged = merge(*plans, {**choices, **automatic})
+    conflicts = tuple(conflict for conflict in merged.clashes if conflict.key not in automatic)
+    return replace(merged, clashes=conflicts)
+
+
+def _automatic_choices(
+    base: Plan, mine: Plan, theirs: Plan, conflicts: tuple[Conflict, ...]
+) -> dict[str, Side]:
+    """Decide each conflict in which at most one person made a deliberate change.
+
+    A change is deliberate if the new value was entered, or if it replaces a value that was.
+    """
+    base_values = _EnteredValues(base, base)
+    my_values = _EnteredValues(base, mine)
+    their_values = _EnteredValues(base, theirs)
+
+    def is_deliberate(side: _EnteredValues, conflict: Conflict, value: object) -> bool:
+        return side.includes(conflict, value) or base_values.is_replaced(conflict, value)
+
+    choices: dict[str, Side] = {}
+    for conflict in conflicts:
+        if not is_deliberate(my_values, conflict, conflict.mine):
+            choices[conflict.key] = "theirs"
+        elif not is_deliberate(their_values, conflict, conflict.theirs):
+            choices[conflict.key] = "mine"
+    return choices
+
+
+class _EnteredValues:
+    """The values that a person entered in ``plan``, looked up by their paths in ``base``."""
 
     def __init__(self, base: Plan, plan: Plan) -> None:
         self._assumed = {place.casefold() for place in assumed_places(plan)}
         self._moves = moved_paths(base, plan)
 
+    def includes(self, conflict: Conflict, new_value: object) -> bool:
+        """Return whether one side's change was entered. Removing something counts as entering."""
+        if new_value is None:
+            return True
+        if conflict.field:
+            return self._is_entered(conflict.place)
+        return any(
+            change.new is not None and self._is_entered(change.names)
+            for change in changes(conflict.base, new_value, conflict.place)
+        )
+
+    def is_replaced(self, conflict: Conflict, new_value: object) -> bool:
+        """Return whether one side's change replaces a value that was entered in this plan."""
+        if conflict.field:
+            return conflict.base is not None and self._is_entered(conflict.place)
+        return any(
+            change.old is not None and self._is_entered(change.names)
+            for change in changes(conflict.base, new_value, conflict.place)
+        )
+
     def _is_entered(self, names: Names) -> bool:
-        place = path(
-            *(each.partition("\n")[0] for each in names)
-        )  # an interface's key has two parts
+        # A conflict names an interface by its network and adapter, but a path only by the former.
+        place = path(*(name.partition("\n")[0] for name in names))
         return follow_path(place, self._moves).casefold() not in self._assumed
 
-    def has(self, clash: Conflict, value: object) -> bool:
-        """Return whether one side's change was entered. Removing something counts as entering."""
-        if value is None or clash.field:
-            return value is None or self._is_entered(clash.place)
-        changed = [e.names for e in changes(clash.base, value, clash.place) if e.new is not None]
-        return any(map(self._is_entered, changed))
 
-    def loses(self, clash: Conflict, value: object) -> bool:
-        """Return whether one side replaced a value that was entered in this plan."""
-        if value is None or clash.field:
-            return clash.base is not None and self._is_entered(clash.place)
-        changed = (e.names for e in changes(clash.base, value, clash.place) if e.old is not None)
-        return any(map(self._is_entered, changed))
+def _merge_assumptions(
+    base: Plan, mine: Plan, theirs: Plan, merged: Plan
+) -> tuple[Assumption, ...]:
+    """Return the assumptions of the merged plan. Their reason wins unless I changed mine."""
+    by_field = {assumption.field: assumption for assumption in (*base.assumed, *theirs.assumed)}
+    base_reasons = {assumption.field: assumption.reason for assumption in base.assumed}
+    for assumption in mine.assumed:
+        if assumption.reason != base_reasons.get(assumption.field, ""):
+            by_field[assumption.field] = assumption
+
+    edits = [PlanEdit(plan, merged) for plan in (base, mine, theirs)]
+    assumptions = []
+    for field, assumption in by_field.items():
+        assumed_by_place = _assumed_by_place(field, edits)
+        if any(assumed_by_place.values()):
+            settled = tuple(place for place, assumed in assumed_by_place.items() if not assumed)
+            assumptions.append(replace(assumption, settled=settled))
+    return tuple(assumptions)
 
 
-def _merged(entry: Assumption, edits: list[PlanEdit]) -> Assumption | None:
-    """Give each merged value of a field the state that it has on the side that it came from."""
-    states = {}
-    for pairs in zip(*(edit.pairs(entry.field) for edit in edits), strict=True):
-        was, *sides = (
-            pair.old_place in assumed_places(edit.before) if edit.is_unchanged(pair) else None
-            for edit, pair in zip(edits, pairs, strict=True)
-        )
-        known = [each for each in sides if each is not None]
-        states[pairs[0].place] = all([each for each in known if each != was] or known or [False])
-    settled = tuple(place for place, state in states.items() if not state)
-    return replace(entry, settled=settled) if len(settled) < len(states) else None
+def _assumed_by_place(field: str, edits: list[PlanEdit]) -> dict[str, bool]:
+    """Return whether each merged value of a field is assumed on the side that it came from.
+
+    ``edits`` lead from the base, my plan and their plan to the merged plan.
+    """
+    assumed_by_place = {}
+    for pairs in zip(*(edit.pairs(field) for edit in edits), strict=True):
+        in_base, in_mine, in_theirs = map(_was_assumed, edits, pairs)
+        states = {in_mine, in_theirs} - {None}
+        if len(states) > 1:
+            states.discard(in_base)  # The sides disagree, so the one that changed the state wins.
+        assumed_by_place[pairs[0].place] = states == {True}
+    return assumed_by_place
+
+
+def _was_assumed(edit: PlanEdit, pair: ValuePair) -> bool | None:
+    """Return whether a merged value was assumed in an earlier plan, or None if it was not there."""
+    if not edit.is_unchanged(pair):
+        return None
+    return pair.old_place in assumed_places(edit.before)

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Any, NamedTuple
 
-from planner.core.paths import names_in, path
+from planner.core.paths import Names, names_in, path
 from planner.core.plan import Plan
 from planner.core.references import ref_of
 from planner.core.rename_detection import moved_paths
@@ -55,11 +55,15 @@ class PlanEdit:
 
     @cached_property
     def _renames(self) -> set[tuple[str, str]]:
-        return {(old, names_in(new)[-1].casefold()) for new, old in self._old_names.items()}
+        """Return the case-folded old and new name of each renamed item."""
+        return {
+            (old_name, names_in(new_path)[-1].casefold())
+            for new_path, old_name in self._old_names.items()
+        }
 
     def pairs(self, pattern: str) -> Iterator[ValuePair]:
         """Yield each value that is set at a pattern such as ``nodes/*/name`` after the edit."""
-        return self._pairs(tuple(names_in(pattern)), ValuePair((), (), self.before, self.after))
+        return self._descend(names_in(pattern), (), (), self.before, self.after)
 
     def former_name(self, *names: str) -> str:
         """Return the case-folded name that the item at a path had before the edit."""
@@ -70,34 +74,44 @@ class PlanEdit:
         old, new = pair.old_value, pair.value
         if old == new:
             return True
-        if old is None or not ref_of(field_annotations(type(pair.owner))[pair.names[-1]]):
+        annotation = field_annotations(type(pair.owner))[pair.names[-1]]
+        if old is None or not ref_of(annotation):
             return False
-        old, new = ((old,), (new,)) if isinstance(new, str) else (old, new)
-        return len(old) == len(new) and all(
-            old_name.casefold() == new_name.casefold()
-            or (old_name.casefold(), new_name.casefold()) in self._renames
-            for old_name, new_name in zip(old, new, strict=True)
-        )
+        if isinstance(new, str):
+            return self._is_same_item(old, new)
+        return len(old) == len(new) and all(map(self._is_same_item, old, new))
 
-    def _pairs(self, keys: tuple[str, ...], at: ValuePair) -> Iterator[ValuePair]:
-        old_names, names, old, new = at
+    def _is_same_item(self, old_name: str, new_name: str) -> bool:
+        old_name, new_name = old_name.casefold(), new_name.casefold()
+        return old_name == new_name or (old_name, new_name) in self._renames
+
+    def _descend(
+        self, steps: list[str], old_names: Names, names: Names, old: Any, new: Any
+    ) -> Iterator[ValuePair]:
+        """Follow the remaining steps of a pattern in both plans at once.
+
+        ``old`` and ``new`` are the objects or lists that ``old_names`` and ``names`` lead to.
+        """
         if new is None:
             return
-        if keys[0] == "*":
+        step, later_steps = steps[0], steps[1:]
+        if step == "*":
             old_items = {member_name(item).casefold(): item for item in old or ()}
             for item in new:
                 name = member_name(item)
-                old_item = old_items.get(name.casefold()) or old_items.get(
-                    self._former_key(names, item)
-                )
+                old_item = old_items.get(name.casefold())
+                if old_item is None:
+                    old_item = old_items.get(self._former_key(names, item))
                 old_name = member_name(old_item) if old_item else name
-                below = ValuePair((*old_names, old_name), (*names, name), old_item, item)
-                yield from self._pairs(keys[1:], below)
+                yield from self._descend(
+                    later_steps, (*old_names, old_name), (*names, name), old_item, item
+                )
             return
-        pair = ValuePair((*old_names, keys[0]), (*names, keys[0]), old, new)
-        if len(keys) > 1:
-            below = ValuePair(pair.old_names, pair.names, pair.old_value, pair.value)
-            yield from self._pairs(keys[1:], below)
+        pair = ValuePair((*old_names, step), (*names, step), old, new)
+        if later_steps:
+            yield from self._descend(
+                later_steps, pair.old_names, pair.names, pair.old_value, pair.value
+            )
         elif pair.value not in (None, ()):
             yield pair
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass, fields, is_dataclass
-from itertools import filterfalse
 from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
 
 from planner.core.caching import cache_for_process
 from planner.core.paths import Position
 from planner.core.plan import Plan
-from planner.core.structure import KEYS, field_annotations, part_of
+from planner.core.structure import field_annotations, is_part_list, key_fields, part_of
+from planner.schema import Node
 from planner.schema.fields import Ref
 
 
@@ -74,18 +74,20 @@ class Targets:
         Those lists are not read from the plan.
         """
         self._plan = plan
-        self._found = dict(known or {})
-        self._above: Targets | None = None
+        self._names_by_kind = dict(known or {})
+        self._parent: Targets | None = None
 
     def __getitem__(self, kind: str) -> dict[str, str]:
-        if kind not in self._found:
-            self._found[kind] = self._above[kind] if self._above else _names(self._plan, kind)
-        return self._found[kind]
+        if kind not in self._names_by_kind:
+            self._names_by_kind[kind] = (
+                self._parent[kind] if self._parent else _names(self._plan, kind)
+            )
+        return self._names_by_kind[kind]
 
-    def beside(self, node: Any) -> Targets:
+    def with_nics_of(self, node: Any) -> Targets:
         """Return a name index for the references inside ``node``, which adds the node's NICs."""
         node_targets = Targets(self._plan, {"own_nics": _index_names(node.nics)})
-        node_targets._above = self
+        node_targets._parent = self
         return node_targets
 
 
@@ -124,7 +126,7 @@ def referenced_lists(part: type) -> frozenset[str]:
     for name in nested_fields:
         nested = part_of(part, name)
         if nested is not None:
-            names |= referenced_lists(nested[0])
+            names |= referenced_lists(nested.part_class)
     return frozenset(names)
 
 
@@ -137,21 +139,20 @@ def already_checked(plan: Plan, stored: Plan | None) -> frozenset[str]:
     """
     if stored is None:
         return frozenset()
-    targets, stored_targets = Targets(plan), Targets(stored)
+    targets = Targets(plan)
+    stored_targets = Targets(stored)
 
-    def same(kind: str) -> bool:
+    def has_same_names(kind: str) -> bool:
         return list_of(plan, kind) is list_of(stored, kind) or targets[kind] == stored_targets[kind]
 
-    def kinds(name: str) -> frozenset[str]:
-        nested = part_of(Plan, name)
-        return referenced_lists(nested[0]) if nested is not None else frozenset()
-
-    return frozenset(
-        field.name
-        for field in fields(Plan)
-        if getattr(plan, field.name) is getattr(stored, field.name)
-        and all(map(same, kinds(field.name)))
-    )
+    checked_fields = set()
+    for field in fields(Plan):
+        if getattr(plan, field.name) is not getattr(stored, field.name):
+            continue
+        nested = part_of(Plan, field.name)
+        if nested is None or all(map(has_same_names, referenced_lists(nested.part_class))):
+            checked_fields.add(field.name)
+    return frozenset(checked_fields)
 
 
 WORDS = {
@@ -181,27 +182,40 @@ def reference_faults(plan: Plan, stored: Plan | None = None) -> tuple[ReferenceF
 def _faults(
     part: Any, place: Position, targets: Targets, skip: Set[str] = frozenset()
 ) -> Iterator[ReferenceFault]:
+    """Yield the faults of the object at ``place``, and of the objects nested in it."""
     refs, nested_fields = references_in(type(part))
-    if hasattr(part, "interfaces"):
-        targets = targets.beside(part)
+    if isinstance(part, Node):
+        targets = targets.with_nics_of(part)
     for name, ref in refs:
         value = getattr(part, name)
-        if value and not (isinstance(value, str) and value.casefold() in targets[ref.to[0]]):
-            yield from _dangling(value, ref, (*place, name), targets)
-    for name in filterfalse(skip.__contains__, nested_fields):
+        # Shortcut for the usual case, which large plans have thousands of times.
+        is_in_first_list = isinstance(value, str) and value.casefold() in targets[ref.to[0]]
+        if value and not is_in_first_list:
+            yield from _dangling_faults(value, ref, (*place, name), targets)
+    for name in nested_fields:
+        if name in skip:
+            continue
         value = getattr(part, name)
         if is_dataclass(value):
             yield from _faults(value, (*place, name), targets)
-        elif isinstance(value, tuple) and value and is_dataclass(value[0]):
-            yield from _duplicate_name_faults(name, value, (*place, name))
-            for index, item in enumerate(value if any(references_in(type(value[0]))) else ()):
-                yield from _faults(item, (*place, name, index), targets)
+        elif is_part_list(value):
+            yield from _list_faults(name, value, (*place, name), targets)
 
 
-def _dangling(
+def _list_faults(
+    list_name: str, items: tuple[Any, ...], place: Position, targets: Targets
+) -> Iterator[ReferenceFault]:
+    yield from _duplicate_name_faults(list_name, items, place)
+    refs, nested_fields = references_in(type(items[0]))
+    if refs or nested_fields:
+        for index, item in enumerate(items):
+            yield from _faults(item, (*place, index), targets)
+
+
+def _dangling_faults(
     value: str | tuple[str, ...] | None, ref: Ref, place: Position, targets: Targets
 ) -> Iterator[ReferenceFault]:
-    for position, name in _each(value or (), place):
+    for position, name in _names_with_positions(value or (), place):
         if not any(name.casefold() in targets[kind] for kind in ref.to):
             *others, last = (WORDS[kind] for kind in ref.to)
             kinds = f"{', '.join(others)} or {last}" if others else last
@@ -209,7 +223,9 @@ def _dangling(
             yield ReferenceFault(position, message, names=name, kinds=ref.to)
 
 
-def _each(value: str | tuple[str, ...], place: Position) -> Iterator[tuple[Position, str]]:
+def _names_with_positions(
+    value: str | tuple[str, ...], place: Position
+) -> Iterator[tuple[Position, str]]:
     if isinstance(value, str):
         yield place, value
     else:
@@ -219,7 +235,7 @@ def _each(value: str | tuple[str, ...], place: Position) -> Iterator[tuple[Posit
 def _duplicate_name_faults(
     list_name: str, items: tuple[Any, ...], place: Position
 ) -> Iterator[ReferenceFault]:
-    keys = KEYS.get(list_name, ("name",))
+    keys = key_fields(list_name)
     index_by_key: dict[tuple[str, ...], int] = {}
     for index, item in enumerate(items):
         key = tuple(getattr(item, field).casefold() for field in keys)

@@ -23,20 +23,17 @@ def with_own_evidence(
     cleared. As an exception, it keeps ``evidence`` if ``met`` is None, because that text then
     describes proof that is still to be provided.
     """
-    own_by_name = {requirement.name.casefold(): requirement for requirement in own}
-    unsaid = Requirement(name="")
-    pairs = (
-        (
-            requirement,
-            own_by_name.get(
-                requirement.name.casefold(), requirement if requirement.met is None else unsaid
-            ),
-        )
-        for requirement in demanded
-    )
-    return tuple(
-        replace(requirement, met=its.met, evidence=its.evidence) for requirement, its in pairs
-    )
+    copy_by_name = {requirement.name.casefold(): requirement for requirement in own}
+    requirements = []
+    for requirement in demanded:
+        copy = copy_by_name.get(requirement.name.casefold())
+        if copy is not None:
+            requirements.append(replace(requirement, met=copy.met, evidence=copy.evidence))
+        elif requirement.met is None:
+            requirements.append(requirement)
+        else:
+            requirements.append(replace(requirement, met=None, evidence=None))
+    return tuple(requirements)
 
 
 def follow_requirements(
@@ -49,19 +46,20 @@ def follow_requirements(
     ``plan`` had earlier, so that a restored requirement gets its ``met`` and ``evidence`` values
     back.
     """
-    place, moves = ("requirements",), moved_paths(old, new)
-    names = {
-        requirement.name: names_in(follow_path(path(*place, requirement.name), moves))[-1]
-        for requirement in old.requirements
-    }
-    plan = apply_renames(plan, place, "", names)
+    moves = moved_paths(old, new)
+    new_names = {}
+    for requirement in old.requirements:
+        new_path = follow_path(path("requirements", requirement.name), moves)
+        new_names[requirement.name] = names_in(new_path)[-1]
+    plan = apply_renames(plan, ("requirements",), "", new_names)
+
     shared = with_own_evidence(new.requirements, (*before, *plan.requirements))
     shared_names = {
         requirement.name.casefold() for requirement in (*old.requirements, *new.requirements)
     }
-    others = (
+    unshared = (
         requirement
         for requirement in plan.requirements
         if requirement.name.casefold() not in shared_names
     )
-    return replace(plan, requirements=(*shared, *others))
+    return replace(plan, requirements=(*shared, *unshared))
