@@ -22,17 +22,21 @@ NOT_WHOLE = "must be a whole number, such as 12"
 # Spaces used only between thousands; a plain space may also separate two values.
 NARROW = "\u00a0\u2007\u2009\u202f"
 APOSTROPHES = "'\u2019\u02bc`\u00b4"
+# Thousands that are set apart by anything but a point or comma: 1 234,5 or 1'234.5
 _GROUPS = re.compile(rf"([1-9][0-9]{{0,2}}(?:[ _{NARROW}{APOSTROPHES}][0-9]{{3}})+)([.,][0-9]+)?")
 _LAKHS = re.compile(r"([1-9][0-9]?(?:,[0-9]{2})+,[0-9]{3})(\.[0-9]+)?")  # 12,34,567 in India
-_THOUSANDS = re.compile(
+_THOUSANDS = re.compile(  # 1,234,567.8 or 1.234.567,8
     r"([1-9][0-9]{0,2}(?P<sign>[.,])[0-9]{3}(?:(?P=sign)[0-9]{3})*)((?!(?P=sign))[.,][0-9]+)?"
 )
 _DECIMAL = re.compile(r"([0-9]{0,18})(?:[.,]([0-9]{1,40}))?(e[+-]?[0-9]{1,2})?", re.IGNORECASE)
-_MISTAKABLE = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")
+_MISTAKABLE = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")  # 1,500
 
 _FIGURES = rf"[0-9.,](?:[0-9.,_{NARROW}{APOSTROPHES} ]*[0-9])?(?:[eE][+-]?[0-9]{{1,2}})?"
 _UNIT = r"[^\W\d_]+(?:\s?/\s?[^\W\d_]+)?|%"
-_AMOUNT = re.compile(rf"({_FIGURES})\s*({_UNIT})?(?:(?:[\s(\[]|[,.](?!\w))[^0-9]*)?")
+# A number, its optional unit, and an optional remark without digits: 8 GB (shared)
+_AMOUNT = re.compile(
+    rf"(?P<figures>{_FIGURES})\s*(?P<unit>{_UNIT})?(?:(?:[\s(\[]|[,.](?!\w))[^0-9]*)?"
+)
 _TIMES = r"\s*[x\u00d7*]\s*"
 _REPEATED = re.compile(  # 2 x 100 GB, 100 GB x 2
     rf"([1-9][0-9]?){_TIMES}([0-9].*)|([0-9].*?){_TIMES}([1-9][0-9]?)", re.IGNORECASE
@@ -43,7 +47,9 @@ _LABEL = re.compile(  # labels such as C: 60, D 100, Disk 2: 80, Data 200; never
     r"(?:(?:\s?[0-9]{1,2})?\s?[:=]|\s?[0-9](?=\s[0-9]{2})|(?=\s[0-9])))\)?\s*=?\s*(?=[0-9])",
     re.IGNORECASE,
 )
-_BETWEEN = re.compile(  # a comma too, unless it is between two digits
+# What separates the amounts in a cell: punctuation (but no comma between two digits), a word such
+# as "and", a space after a unit or bracket, or a space before a repetition such as 2 x 100.
+_AMOUNT_SEPARATOR = re.compile(
     r"\s*(?:(?:[;|&\r\n\t]|(?<![0-9]e)\+)+|/(?!\s?s\b)|,(?![0-9])|(?<![0-9]),"
     r"|\b(?:and|und|et|plus)\b)\s*"
     r"|(?:(?<=[^\W\d_])(?<![0-9]x)(?<!\Wx)|(?<=[)\]])) +(?=[0-9])"
@@ -51,7 +57,7 @@ _BETWEEN = re.compile(  # a comma too, unless it is between two digits
     re.IGNORECASE,
 )
 
-_WITH_SIGN = re.compile(r"(?<![0-9.,])[0-9]+[.,](?:[0-9.,]*[0-9])")
+_WITH_SEPARATOR = re.compile(r"(?<![0-9.,])[0-9]+[.,](?:[0-9.,]*[0-9])")
 
 _FULL_WIDTH = {0xFEE0 + code: code for code in range(0x21, 0x7F)}  # East Asian keyboards
 TWO_VALUES = re.compile(r"[1-9][0-9]+(?:,[1-9][0-9]+)+")
@@ -120,33 +126,31 @@ class AmountReader:
         reader = replace(self, said=said or self.said, decimal=decimal)
         if self.unit not in SMALLER or reader.said:
             return reader
-        parts = chain.from_iterable(map(_parts, cells)) if several else map(str.strip, cells)
-        amounts = [match for match in map(_AMOUNT.fullmatch, parts) if match and not match[2]]
-        single = [amount for amount in amounts if not (several and TWO_VALUES.fullmatch(amount[1]))]
-        readings = [possible_values(amount[1], decimal) for amount in single or amounts]
-        sizes = [reading[0] for reading in readings if reading and reading[0]]
-        if sizes:
-            for unit in (self.unit, *SMALLER[self.unit]):
-                factor = conversion_factor(unit, self.unit) or 1
-                smallest, largest = min(sizes) * factor, max(sizes) * factor
-                if (
-                    min(1, self.usual[0]) <= smallest <= self.usual[1] / 4
-                    and largest <= self.usual[1]
-                ):
-                    return replace(reader, said=unit)
-        return reader
+        sizes = _sizes_without_unit(cells, decimal, several=several)
+        return replace(reader, said=self._plausible_unit(sizes)) if sizes else reader
+
+    def _plausible_unit(self, sizes: list[float]) -> str:
+        """Return the largest unit in which a column's sizes are plausible, or "" if none is."""
+        usual_min, usual_max = self.usual
+        for unit in (self.unit, *SMALLER[self.unit]):
+            factor = conversion_factor(unit, self.unit) or 1
+            smallest = min(sizes) * factor
+            largest = max(sizes) * factor
+            if min(1, usual_min) <= smallest <= usual_max / 4 and largest <= usual_max:
+                return unit
+        return ""
 
     def unit_in(self, text: str) -> str:
         """Return the unit written in ``text``, falling back to the unit of the column."""
         match = self._match(text)
-        return (match and match[2]) or self.said or self.unit
+        return (match and match["unit"]) or self.said or self.unit
 
     def one(self, text: str) -> float:
         """Parse a single amount, such as ``8``, ``8 GB`` or ``8,192 MiB``."""
-        amount = self._resolve_readings([self._readings(text, several=False)])[0]
-        return (
-            int(amount) if self.rounds_down and self._vendor_factor(self.unit_in(text)) else amount
-        )
+        (amount,) = self._resolve_readings([self._readings(text, several=False)])
+        if self.rounds_down and self._vendor_factor(self.unit_in(text)):
+            return int(amount)
+        return amount
 
     def several(self, text: str) -> Values:
         """Parse a cell that may hold several amounts. ``2 x 100`` gives two amounts of 100.
@@ -156,11 +160,13 @@ class AmountReader:
         """
         readings: list[Readings] = []
         factors = set()
-        for amount in _parts(text.translate(_FULL_WIDTH)):
+        for amount in _split_cell(text.translate(_FULL_WIDTH)):
             readings.append(self._readings(amount, several=True))
             unit_match = re.search(rf"[0-9]\s*({_UNIT})", amount)
             factors.add(conversion_factor(unit_match[1], self.unit) if unit_match else None)
-        if None in factors and not self.said and factors - {None, 1}:
+        lacks_unit = None in factors and not self.said
+        has_other_unit = bool(factors - {None, 1})
+        if lacks_unit and has_other_unit:
             raise ValueError("includes a unit for only some values. Add a unit to each value")
         return self._resolve_readings(readings)
 
@@ -174,24 +180,26 @@ class AmountReader:
     def _vendor_factor(self, unit: str) -> float | None:
         return vendor_factor(unit, self.unit) if self.vendor_units else None
 
-    def _resolve_readings(self, parts: Sequence[Readings]) -> Values:
+    def _resolve_readings(self, amounts: Sequence[Readings]) -> Values:
         """Return a cell's values, given the possible interpretations of each amount in it.
 
         Raise ``AmbiguousError`` if an amount has more than one interpretation.
         """
-        max_readings = max(map(len, parts), default=1)
+        max_readings = max(map(len, amounts), default=1)
         if max_readings == 1:
-            return _flatten(next(iter(readings)) for readings in parts)
-        texts = [list(readings.values()) for readings in parts]
-        alternatives = [
-            "; ".join(spellings[min(index, len(spellings) - 1)] for spellings in texts)
-            for index in range(max_readings)
-        ]
-        usual = [[values for values in readings if self._is_usual(values)] for readings in parts]
-        sure = all(len(candidates) == 1 for candidates in usual)
-        raise AmbiguousError(
-            alternatives, _flatten(candidates[0] for candidates in usual) if sure else None
-        )
+            return _flatten(next(iter(readings)) for readings in amounts)
+        alternatives = [_spell_cell(amounts, index) for index in range(max_readings)]
+        raise AmbiguousError(alternatives, self._likely_values(amounts))
+
+    def _likely_values(self, amounts: Sequence[Readings]) -> Values | None:
+        """Return a cell's values if each amount has just one interpretation in the usual range."""
+        likely: list[float] = []
+        for readings in amounts:
+            candidates = [values for values in readings if self._is_usual(values)]
+            if len(candidates) != 1:
+                return None
+            likely += candidates[0]
+        return tuple(likely)
 
     def _readings(self, text: str, *, several: bool) -> Readings:
         """Map each possible interpretation of an amount to an unambiguous way of writing it.
@@ -199,48 +207,72 @@ class AmountReader:
         An interpretation is a tuple of numbers in the reader's unit. With ``several``, text such as
         ``60,80`` may also be read as two numbers.
         """
-        match, no_amount = self._match(text), NOT_WHOLE if self.integer else NO_AMOUNT
+        match = self._match(text)
         if match is None:
-            raise ValueError(no_amount)
-        unit = match[2] or self.said or self.unit
-        factor = self._vendor_factor(unit) or conversion_factor(unit, self.unit)
-        if factor is None:
-            raise ValueError(f"must be in {self.unit}, not {unit}" if self.unit else no_amount)
-        figures = match[1]
-        single: list[Values] = [(value,) for value in possible_values(figures, self.decimal)]
-        if len(single) > 1:
-            possible = single[:1] if factor < 1 else single  # small units have no decimals
-            single = [
-                values for values in possible if self._is_possible(values[0] * factor)
-            ] or possible
+            raise self._not_a_number()
+        figures = match["figures"]
+        factor = self._factor_from(match["unit"] or self.said or self.unit)
+
+        numbers = self._single_numbers(figures, factor)
         lists = self._lists(figures) if several else []
-        if single:
-            lists = [values for values in lists if self._is_usual(_times(values, factor))]
-        if lists and "," in figures and self.decimal == "." and not _THOUSANDS.fullmatch(figures):
-            single = []  # 60,80 where the decimal separator is a point
-        if not (single or lists):
-            raise ValueError(no_amount)
-        if not lists and single[0][0] * factor > self.maximum:
+        if numbers:
+            lists = [values for values in lists if self._is_usual(_scale(values, factor))]
+        if not lists:
+            self._check_numbers(numbers, factor)
+        elif "," in figures and self.decimal == "." and not _THOUSANDS.fullmatch(figures):
+            numbers = []  # 60,80 is a list where the decimal separator is a point.
+
+        candidates: list[Values] = [(number,) for number in numbers]
+        suffix = f" {match['unit']}" if match["unit"] else ""
+        readings = {}
+        for values in candidates + lists:
+            spelling = "; ".join(unambiguous_text(value) + suffix for value in values)
+            readings[_scale(values, factor)] = spelling
+        return readings
+
+    def _factor_from(self, unit: str) -> float:
+        """Return the factor that converts ``unit`` to the reader's unit."""
+        factor = self._vendor_factor(unit) or conversion_factor(unit, self.unit)
+        if factor is not None:
+            return factor
+        if self.unit:
+            raise ValueError(f"must be in {self.unit}, not {unit}")
+        raise self._not_a_number()
+
+    def _single_numbers(self, figures: str, factor: float) -> list[float]:
+        """Return what numeric text can mean as one number, preferring what the field allows."""
+        numbers = list(possible_values(figures, self.decimal))
+        if len(numbers) <= 1 or factor < 1:  # Small units, such as MiB, have no decimals.
+            return numbers[:1]
+        return [number for number in numbers if self._is_possible(number * factor)] or numbers
+
+    def _check_numbers(self, numbers: list[float], factor: float) -> None:
+        if not numbers:
+            raise self._not_a_number()
+        value = numbers[0] * factor
+        if value > self.maximum:
             raise ValueError(f"must not exceed {self.maximum:,.0f} {self.unit}".rstrip())
-        if not lists and self.integer and not self._is_possible(single[0][0] * factor):
+        if self.integer and not self._is_possible(value):
             raise ValueError(NOT_WHOLE)
-        unit = f" {match[2]}" if match[2] else ""
-        return {
-            _times(values, factor): "; ".join(unambiguous_text(value) + unit for value in values)
-            for values in (*single, *lists)
-        }
+
+    def _not_a_number(self) -> ValueError:
+        return ValueError(NOT_WHOLE if self.integer else NO_AMOUNT)
 
     def _lists(self, figures: str) -> list[Values]:
         """Return the ways to split numeric text such as ``60,80`` at spaces or commas.
 
         Each way is a tuple of two or more numbers.
         """
+        if re.search(r"[ ,]0[0-9]", figures):  # 2 000 is one value.
+            return []
+        separators = [" "]
+        ends_in_zero = re.search(",[0-9]{2}0$", figures)  # Nobody writes 100.2 as 100,200.
+        if self.decimal != "," or ends_in_zero:
+            separators.append(",")
         lists = []
-        padded = re.search(",[0-9]{2}0$", figures)  # nobody writes 100.200
-        for sign in " " if self.decimal == "," and not padded else " ,":
-            groups = [possible_values(group, self.decimal) for group in figures.split(sign)]
-            thousands = re.search(r"[ ,]0[0-9]", figures)  # 2 000 is one value
-            if len(groups) > 1 and not thousands and {1} == set(map(len, groups)):
+        for separator in separators:
+            groups = [possible_values(group, self.decimal) for group in figures.split(separator)]
+            if len(groups) > 1 and all(len(values) == 1 for values in groups):
                 lists.append(_flatten(groups))
         return lists
 
@@ -251,20 +283,50 @@ class AmountReader:
         return value <= self.maximum and (not self.integer or value == int(value))
 
 
-def _parts(text: str) -> Iterator[str]:
+def _split_cell(text: str) -> Iterator[str]:
     """Split a cell into the texts of its amounts, and yield them without any drive labels.
 
     A repeated amount such as ``2 x 100`` yields ``100`` twice.
     """
-    for part in filter(None, _BETWEEN.split(_LABEL.sub(";", text).strip())):
+    unlabeled = _LABEL.sub(";", text).strip()
+    for part in filter(None, _AMOUNT_SEPARATOR.split(unlabeled)):
         match = _REPEATED.fullmatch(part)
-        before, size, other, behind = match.groups() if match else ("", part, "", "")
-        if before and re.fullmatch("[0-9]", size):  # 60 x 2
-            before, size = size, before
-        yield from [size or other] * int(before or behind or 1)
+        if match is None:
+            yield part
+            continue
+        count, size, leading_size, trailing_count = match.groups()
+        if trailing_count:  # 100 GB x 2
+            count, size = trailing_count, leading_size
+        elif re.fullmatch("[0-9]", size):  # 60 x 2
+            count, size = size, count
+        yield from [size] * int(count)
 
 
-def _times(values: Values, factor: float) -> Values:
+def _sizes_without_unit(cells: list[str], decimal: str, *, several: bool) -> list[float]:
+    """Return a column's numbers that have no unit and are not zero."""
+    texts = chain.from_iterable(map(_split_cell, cells)) if several else map(str.strip, cells)
+    matches = filter(None, map(_AMOUNT.fullmatch, texts))
+    numbers = [match["figures"] for match in matches if not match["unit"]]
+    if several:  # 60,80 may be two sizes, so it counts only if there is nothing else.
+        numbers = [number for number in numbers if not TWO_VALUES.fullmatch(number)] or numbers
+    sizes = []
+    for number in numbers:
+        values = possible_values(number, decimal)
+        if values and values[0]:
+            sizes.append(values[0])
+    return sizes
+
+
+def _spell_cell(amounts: Sequence[Readings], index: int) -> str:
+    """Write a cell with each amount's interpretation at ``index``, or else with its last one."""
+    texts = []
+    for readings in amounts:
+        spellings = list(readings.values())
+        texts.append(spellings[min(index, len(spellings) - 1)])
+    return "; ".join(texts)
+
+
+def _scale(values: Values, factor: float) -> Values:
     return tuple(value * factor for value in values)
 
 
@@ -278,20 +340,26 @@ def possible_values(figures: str, decimal: str = "") -> Values:
     ``1,500`` gives both 1500 and 1.5, unless the decimal separator is given in ``decimal``.
     """
     figures = figures.translate(_FULL_WIDTH).strip()
-    match = _GROUPS.fullmatch(figures) or _LAKHS.fullmatch(figures)
-    match = match or _THOUSANDS.fullmatch(figures)
-    if match:
-        integer_part, fraction = re.sub(r"[^0-9]", "", match[1]), match.groups()[-1] or ".0"
+    grouped = (
+        _GROUPS.fullmatch(figures) or _LAKHS.fullmatch(figures) or _THOUSANDS.fullmatch(figures)
+    )
+    if grouped:
+        integer_part = re.sub(r"[^0-9]", "", grouped[1])
+        fraction = grouped.groups()[-1] or ".0"
         values = [float(f"{integer_part}.{fraction[1:]}")]
         if _MISTAKABLE.fullmatch(figures):
-            values.append(float(figures.replace(",", ".")))
-            sign = match["sign"]
-            values = values if not decimal else values[1:] if sign == decimal else values[:1]
-    else:
-        match = _DECIMAL.fullmatch(figures)
-        if not match or not (match[1] or match[2]):
+            as_decimal = float(figures.replace(",", "."))
+            if not decimal:
+                values.append(as_decimal)
+            elif grouped["sign"] == decimal:
+                values = [as_decimal]
+    elif plain := _DECIMAL.fullmatch(figures):
+        integer_part, fraction, exponent = plain.groups("")
+        if not integer_part and not fraction:
             return ()
-        values = [float(f"{match[1] or 0}.{match[2] or 0}{match[3] or ''}")]
+        values = [float(f"{integer_part or 0}.{fraction or 0}{exponent}")]
+    else:
+        return ()
     return tuple(value for value in values if value <= LARGEST)
 
 
@@ -301,24 +369,26 @@ def decimal_separator(texts: Iterable[str], *, several: bool = False) -> str:
     Values are inconclusive if they are all ambiguous or contradict each other. If cells can hold
     ``several`` values, ``60,80`` is not evidence of a decimal comma.
     """
-    figures = (match[0] for text in texts for match in _WITH_SIGN.finditer(text))
-    signs = {
-        _sign_in(figure) for figure in figures if not (several and TWO_VALUES.fullmatch(figure))
-    } - {""}
-    return signs.pop() if len(signs) == 1 else ""
+    separators = set()
+    for text in texts:
+        for figures in _WITH_SEPARATOR.findall(text):
+            if not (several and TWO_VALUES.fullmatch(figures)):
+                separators.add(_implied_separator(figures))
+    separators.discard("")
+    return separators.pop() if len(separators) == 1 else ""
 
 
-def _sign_in(figures: str) -> str:
+def _implied_separator(figures: str) -> str:
     """Return the decimal separator that a number implies, or "" if it implies none.
 
     Both ``8,5`` and ``1.234.567`` imply a decimal comma.
     """
-    signs = re.sub(r"[0-9]", "", figures)
-    if len(possible_values(figures)) != 1 or not signs:
+    separators = re.sub(r"[0-9]", "", figures)
+    if len(possible_values(figures)) != 1 or not separators:
         return ""
-    if len(signs) > 1 and signs[0] == signs[-1]:
-        return "." if signs[0] == "," else ","
-    return signs[-1]
+    if len(separators) > 1 and separators[0] == separators[-1]:
+        return "." if separators[0] == "," else ","
+    return separators[-1]
 
 
 # Placeholders that people enter instead of an amount.

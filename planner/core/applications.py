@@ -122,6 +122,7 @@ _IN_NAME = {
     "exchange": rf"{_WORDS['exchange']}"
     r"|^exchange(?: ?(?:mbx|mailbox|edge|cas|dag|node))?(?: ?\d+)?(?: ?[a-z])?$",
 }
+# Every match contains one of these words, which are much faster to search for than the patterns.
 _HINTS = ("exchange", "sql", "sharepoint", "controller", "session")
 
 
@@ -138,7 +139,9 @@ def _detect_applications(raw_text: str, patterns: Mapping[str, str]) -> tuple[st
     if not any(hint in text for hint in _HINTS):
         return ()
     keys = [key for key, pattern in patterns.items() if re.search(pattern, text)]
-    return tuple(key for key in keys if key != "sql_server" or "sql_cluster" not in keys)
+    if "sql_cluster" in keys:
+        keys.remove("sql_server")  # It matches every SQL Server cluster too.
+    return tuple(keys)
 
 
 @once_per_plan
@@ -156,11 +159,9 @@ def vms_by_application(plan: Plan) -> dict[str, list[Vm]]:
     names_have_hints = any(hint in names for hint in _HINTS)
     vms_by_key: dict[str, list[Vm]] = {}
     for vm in plan.vms:
-        keys = (
-            *vm.roles,
-            *keys_by_guest_os.get(vm.guest_os or "", ()),
-            *(_detect_applications(vm.name, _IN_NAME) if names_have_hints else ()),
-        )
+        keys = [*vm.roles, *keys_by_guest_os.get(vm.guest_os or "", ())]
+        if names_have_hints:
+            keys += _detect_applications(vm.name, _IN_NAME)
         for key in dict.fromkeys(keys):
             if key in APPLICATIONS:
                 vms_by_key.setdefault(key, []).append(vm)

@@ -27,7 +27,7 @@ def _without_unique(item: Any) -> Any:
         nested = part_of(type(item), field.name)
         if field.name in unique and field.default is not MISSING:
             changes[field.name] = field.default
-        elif nested and nested[1]:
+        elif nested and nested.is_list:
             changes[field.name] = tuple(map(_without_unique, getattr(item, field.name)))
     return replace(item, **changes)
 

@@ -9,7 +9,7 @@ from typing import Literal, NamedTuple
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.ownership import existing_array, existing_server, is_owned
-from planner.core.paths import path
+from planner.core.paths import field_path, path
 from planner.core.plan import Plan
 from planner.schema import Node, StorageArray, Switch
 
@@ -47,9 +47,7 @@ def guessed_topics(plan: Plan) -> frozenset[Topic]:
 
 def guessed_places(plan: Plan) -> frozenset[str]:
     """Return the paths of the guessed values and lists, such as ``nodes/HV01/memory_gib``."""
-    return frozenset(
-        f"{guess.subject}/{guess.field}".lstrip("/") for guess in guessed_hardware(plan)
-    )
+    return frozenset(field_path(guess.subject, guess.field) for guess in guessed_hardware(plan))
 
 
 def has_guessed_feeds(plan: Plan, device: Node | Switch | StorageArray) -> bool:
@@ -98,33 +96,42 @@ def _guesses(plan: Plan) -> Iterator[Guess]:
 
 def _server_guesses(plan: Plan, node: Node) -> Iterator[Guess]:
     subject = path("nodes", node.name)
-    new = {switch.name for switch in plan.switches if switch.owned is False}
-
-    def is_guess(part: object, *names: str) -> bool:
-        return getattr(part, names[-1]) is not None and is_assumed(plan, "nodes", node.name, *names)
-
     for field in ("cores_per_socket", "sockets"):
-        if is_guess(node.processor, "processor", field):
-            yield Guess("cores", subject, f"processor/{field}")
+        if _is_guess(plan, node, node.processor, "processor", field):
+            yield Guess("cores", subject, path("processor", field))
             break
-    if is_guess(node, "memory_gib"):
+    if _is_guess(plan, node, node, "memory_gib"):
         yield Guess("memory", subject, "memory_gib")
-    if any(is_guess(nic, "nics", nic.name, "card") for nic in node.nics):
+    if any(_is_guess(plan, node, nic, "nics", nic.name, "card") for nic in node.nics):
         yield Guess("cards", subject, "nics")
-    of_hbas = [is_guess(hba, "hbas", hba.name, "kind") for hba in node.hbas]
-    if len(node.hbas) > 1:  # Several ports are redundant only on separate cards and switches.
-        of_hbas += (is_guess(hba, "hbas", hba.name, "card") for hba in node.hbas)
-        of_hbas += (
-            is_assumed(plan, "switches", hba.switch, "kind")
-            for hba in node.hbas
-            if hba.switch and hba.switch not in new
-        )
-    if any(of_hbas):
+    if _has_guessed_hbas(plan, node):
         yield Guess("hbas", subject, "hbas")
-    if any(
-        is_guess(drive, "drives", drive.name, key)
-        for drive in node.drives
-        if is_owned(node, drive)
-        for key in ("count", "size_gib")
-    ):
+    if _has_guessed_drives(plan, node):
         yield Guess("drives", subject, "drives")
+
+
+def _has_guessed_hbas(plan: Plan, node: Node) -> bool:
+    if any(_is_guess(plan, node, hba, "hbas", hba.name, "kind") for hba in node.hbas):
+        return True
+    if len(node.hbas) < 2:
+        return False
+    # Several ports are redundant only on separate cards and switches.
+    if any(_is_guess(plan, node, hba, "hbas", hba.name, "card") for hba in node.hbas):
+        return True
+    new_switches = {switch.name for switch in plan.switches if switch.owned is False}
+    existing_switches = {hba.switch for hba in node.hbas if hba.switch} - new_switches
+    return any(is_assumed(plan, "switches", name, "kind") for name in existing_switches)
+
+
+def _has_guessed_drives(plan: Plan, node: Node) -> bool:
+    owned_drives = [drive for drive in node.drives if is_owned(node, drive)]
+    return any(
+        _is_guess(plan, node, drive, "drives", drive.name, field)
+        for drive in owned_drives
+        for field in ("count", "size_gib")
+    )
+
+
+def _is_guess(plan: Plan, node: Node, part: object, *names: str) -> bool:
+    """Return whether a field of ``part`` is set but assumed. ``names`` lead to it from the node."""
+    return getattr(part, names[-1]) is not None and is_assumed(plan, "nodes", node.name, *names)

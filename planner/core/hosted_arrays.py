@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from planner.core.caching import once_per_plan
 from planner.core.plan import Connection, Plan
 from planner.core.vms import virtual_nics_with_address
-from planner.schema import ArrayPort, Network, Node, StorageArray
+from planner.schema import ArrayPort, Network, Node, StorageArray, Vm
 
 SOFTWARE = re.compile(
     r"starwind|datacore|stormagic|vsan|\bvsa\b|virtual san|software", re.IGNORECASE
@@ -42,11 +42,13 @@ def has_local_storage(plan: Plan, node: Node, storage: str) -> bool:
     A hosted array whose ports are not listed yet is taken to run on every node.
     """
     arrays = plan.arrays_of(storage)
-    return bool(arrays) and all(
-        is_hosted(plan, array)
-        and (not array.ports or any(host_of(plan, array, port) is node for port in array.ports))
-        for array in arrays
-    )
+    return bool(arrays) and all(_runs_on(plan, array, node) for array in arrays)
+
+
+def _runs_on(plan: Plan, array: StorageArray, node: Node) -> bool:
+    if not is_hosted(plan, array):
+        return False
+    return not array.ports or any(host_of(plan, array, port) is node for port in array.ports)
 
 
 def shared_address_ports(plan: Plan) -> set[tuple[str, ...]]:
@@ -56,11 +58,11 @@ def shared_address_ports(plan: Plan) -> set[tuple[str, ...]]:
         vm_addresses = {nic.address for _, nic in virtual_nics_with_address(plan)}
         for port in array.ports:
             connection = _connection_by_address(plan).get(port.address or "")
-            if (
-                connection.node is host_of(plan, array, port)
-                if connection
-                else port.address in vm_addresses
-            ):
+            if connection:
+                is_shared = connection.node is host_of(plan, array, port)
+            else:
+                is_shared = port.address in vm_addresses
+            if is_shared:
                 port_names.add(("storage", "arrays", array.name, "ports", port.name))
     return port_names
 
@@ -71,22 +73,35 @@ def mirror_networks(plan: Plan) -> tuple[Network, ...]:
 
     Such a network joins nodes that run an array, and no array has a port on it.
     """
-    hosts = {node.name for ports in _hosts(plan).values() for node in ports.values()}
-    if not hosts or not all(array.ports for array in plan.arrays_of("iscsi")):
+    hosts = {node.name for node_by_port in _hosts(plan).values() for node in node_by_port.values()}
+    if not hosts:
         return ()
-    port_networks = set()
-    for port in (port for array in plan.arrays_of("iscsi") for port in array.ports):
-        connection = _connection_by_address(plan).get(port.address or "")
-        name = port.network or (connection.network.name if connection else None)
-        if name is None:
-            return ()
-        port_networks.add(name.casefold())
-    return tuple(
-        network
-        for network in plan.networks_for("iscsi")
-        if (key := network.name.casefold()) not in port_networks
-        and len(hosts & {end.node.name for end in plan.connections_by_network[key]}) > 1
-    )
+    port_networks = _iscsi_port_networks(plan)
+    if port_networks is None:
+        return ()
+    mirrors = []
+    for network in plan.networks_for("iscsi"):
+        key = network.name.casefold()
+        nodes = {connection.node.name for connection in plan.connections_by_network[key]}
+        if key not in port_networks and len(hosts & nodes) > 1:
+            mirrors.append(network)
+    return tuple(mirrors)
+
+
+def _iscsi_port_networks(plan: Plan) -> set[str] | None:
+    """Return the case-folded networks of all iSCSI array ports, or None if one is unknown."""
+    names = set()
+    for array in plan.arrays_of("iscsi"):
+        if not array.ports:
+            return None
+        for port in array.ports:
+            if port.network:
+                names.add(port.network.casefold())
+            elif connection := _connection_by_address(plan).get(port.address or ""):
+                names.add(connection.network.name.casefold())
+            else:
+                return None
+    return names
 
 
 @once_per_plan
@@ -95,11 +110,12 @@ def _hosts(plan: Plan) -> Mapping[str, Mapping[str, Node]]:
     return {
         array.name.casefold(): _locate_ports(plan, array)
         for array in plan.storage.arrays
-        if array.runs_on_nodes or (array.runs_on_nodes is None and _is_evident(plan, array))
+        if array.runs_on_nodes
+        or (array.runs_on_nodes is None and _is_evidently_hosted(plan, array))
     }
 
 
-def _is_evident(plan: Plan, array: StorageArray) -> bool:
+def _is_evidently_hosted(plan: Plan, array: StorageArray) -> bool:
     """Return whether all ports of an array are interfaces of the nodes, on at least two nodes.
 
     A port with a switch port of its own, or a controller whose addresses belong to different nodes,
@@ -165,27 +181,32 @@ def storage_vms(plan: Plan) -> frozenset[str]:
     switch that is dedicated to mirroring.
     """
     ports = [port for array in hosted_arrays(plan) for port in array.ports]
-    names = {(port.controller or "").casefold() for port in ports}
+    if not ports:
+        return frozenset()
+    controllers = {(port.controller or "").casefold() for port in ports}
     addresses = {port.address for port in ports if port.address}
-    mirrors = {
-        connection.interface.via.casefold()
-        for network in mirror_networks(plan)
-        for connection in plan.connections_by_network[network.name.casefold()]
-    } - {
-        connection.interface.via.casefold()
-        for connection in (plan.connections if ports else ())
-        if "iscsi" not in connection.network.purposes
-    }
-    return frozenset(
-        vm.name
-        for vm in (plan.vms if ports else ())
-        if not vm.highly_available
-        and (
-            vm.name.casefold() in names
+    mirror_switches = _mirror_adapters(plan)
+
+    def runs_array(vm: Vm) -> bool:
+        return (
+            vm.name.casefold() in controllers
             or any(nic.address in addresses for nic in vm.nics)
-            or any((nic.virtual_switch or "").casefold() in mirrors for nic in vm.nics)
+            or any((nic.virtual_switch or "").casefold() in mirror_switches for nic in vm.nics)
         )
-    )
+
+    return frozenset(vm.name for vm in plan.vms if not vm.highly_available and runs_array(vm))
+
+
+def _mirror_adapters(plan: Plan) -> set[str]:
+    """Return the case-folded adapters that carry a mirror network, and nothing but iSCSI."""
+    adapters = set()
+    for network in mirror_networks(plan):
+        for connection in plan.connections_by_network[network.name.casefold()]:
+            adapters.add(connection.interface.via.casefold())
+    for connection in plan.connections:
+        if "iscsi" not in connection.network.purposes:
+            adapters.discard(connection.interface.via.casefold())
+    return adapters
 
 
 @once_per_plan

@@ -22,17 +22,22 @@ def added_cards(node: Node) -> list[list[Nic | Hba]]:
 
     One new port makes its whole card new, and a port without a card counts as a card of its own.
     """
+    if not node.owned:
+        return []
     cards = by_key((port.card.casefold() if port.card else port, port) for port in ports(node))
-    return [
-        card for card in cards.values() if node.owned and any(port.owned is False for port in card)
-    ]
+    return [card for card in cards.values() if any(port.owned is False for port in card)]
 
 
 def added_controllers(array: StorageArray) -> list[str]:
     """Return the names of the controllers to buy for an array that the client owns."""
-    owners = by_key((port.controller, port.owned) for port in array.ports if port.controller)
-    is_hardware = array.owned and not array.runs_on_nodes
-    return [name for name, owned in owners.items() if is_hardware and set(owned) == {False}]
+    if not array.owned or array.runs_on_nodes:
+        return []
+    controllers = by_key((port.controller, port) for port in array.ports if port.controller)
+    return [
+        name
+        for name, controller_ports in controllers.items()
+        if all(port.owned is False for port in controller_ports)
+    ]
 
 
 def added_memory_gib(node: Node) -> float:
@@ -72,47 +77,45 @@ def _increase(existing: float | None, planned: float | None) -> float:
 
 def with_purchases_marked(before: Plan, after: Plan) -> Plan:
     """Return ``after`` with everything that it adds to the client's hardware marked as new."""
-    nodes = (
-        _upgraded(old, node) if (old := before.node_by_name.get(node.name.casefold())) else node
-        for node in _with_new(before.nodes, after.nodes)
-    )
-    arrays = (
-        _expanded(old_array, array)
-        if (old_array := before.array_by_name.get(array.name.casefold()))
-        else array
-        for array in _with_new(before.storage.arrays, after.storage.arrays)
-    )
+    nodes = []
+    for node in _mark_new_parts(before.nodes, after.nodes):
+        old_node = before.node_by_name.get(node.name.casefold())
+        nodes.append(_mark_node_upgrades(old_node, node) if old_node else node)
+    arrays = []
+    for array in _mark_new_parts(before.storage.arrays, after.storage.arrays):
+        old_array = before.array_by_name.get(array.name.casefold())
+        arrays.append(_mark_array_expansion(old_array, array) if old_array else array)
     return replace(
         after,
         nodes=tuple(nodes),
-        switches=_with_new(before.switches, after.switches),
+        switches=_mark_new_parts(before.switches, after.switches),
         storage=replace(after.storage, arrays=tuple(arrays)),
     )
 
 
-def _with_new(before: Iterable[Part], after: Iterable[Part]) -> tuple[Part, ...]:
+def _mark_new_parts(before: Iterable[Part], after: Iterable[Part]) -> tuple[Part, ...]:
     old_names = {part.name.casefold() for part in before}
     return tuple(
         part if part.name.casefold() in old_names else replace(part, owned=False) for part in after
     )
 
 
-def _upgraded(old: Node, node: Node) -> Node:
+def _mark_node_upgrades(old: Node, node: Node) -> Node:
     if not node.owned:
         return node
     if node.owned_memory_gib is None and _increase(old.memory_gib, node.memory_gib):
         node = replace(node, owned_memory_gib=old.memory_gib)
     return replace(
         node,
-        nics=_with_new(old.nics, node.nics),
-        hbas=_with_new(old.hbas, node.hbas),
-        drives=_with_new(old.drives, node.drives),
+        nics=_mark_new_parts(old.nics, node.nics),
+        hbas=_mark_new_parts(old.hbas, node.hbas),
+        drives=_mark_new_parts(old.drives, node.drives),
     )
 
 
-def _expanded(old: StorageArray, array: StorageArray) -> StorageArray:
+def _mark_array_expansion(old: StorageArray, array: StorageArray) -> StorageArray:
     if not array.owned:
         return array
     if array.owned_usable_gib is None and _increase(old.usable_gib, array.usable_gib):
         array = replace(array, owned_usable_gib=old.usable_gib)
-    return replace(array, ports=_with_new(old.ports, array.ports)) if old.ports else array
+    return replace(array, ports=_mark_new_parts(old.ports, array.ports)) if old.ports else array

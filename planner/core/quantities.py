@@ -54,9 +54,11 @@ class Quantity:
     @property
     def range(self) -> str:
         """Return the limits in the unit that people type, such as "0.1 to 800 Gbit/s"."""
-        minimum, maximum = (number(limit / self.amounts.one("1")) for limit in self.limits)
+        typed_unit_size = self.amounts.one("1")
+        minimum, maximum = (number(limit / typed_unit_size) for limit in self.limits)
         unit = self.amounts.said or self.amounts.unit
-        return f"{minimum} to {maximum}{unit if unit in ('', '%') else f' {unit}'}"
+        suffix = unit if unit in ("", "%") else f" {unit}"
+        return f"{minimum} to {maximum}{suffix}"
 
     @property
     def advice(self) -> str:
@@ -88,12 +90,15 @@ class Quantity:
         return allowed[0]
 
     def _suggests_thousands(self, text: str) -> bool:
-        """Nobody writes 20 as 20,000, or GiB with three decimals. That value may be too large."""
+        """Return whether the separator probably marks thousands, even if that is out of range.
+
+        Nobody writes 20 as 20,000, or a size in GiB with three decimals.
+        """
         return "000" in text or self.amounts.unit_in(text).lower().startswith("g")
 
 
 class Percentage(Quantity):
-    """Spreadsheets store 15% as 0.15, so a fraction needs its percent sign."""
+    """A percentage. Below 1, it needs the percent sign, because spreadsheets store 15% as 0.15."""
 
     def _read(self, text: str) -> float:
         value = self.amounts.one(text)
@@ -116,7 +121,7 @@ class YearlyRate(Percentage):
 
 
 class DiskSize(Quantity):
-    """People often list all of a VM's disks where the size of one is expected."""
+    """The size of one disk. It recognizes a list of sizes, which people often enter instead."""
 
     def read_all(self, text: str) -> tuple[float, ...]:
         """Return each size in a text. 60,80 could be two disks, but 1,5 TB is one."""
@@ -133,11 +138,11 @@ class DiskSize(Quantity):
 
 
 class DiskTotal(Quantity):
-    """Summaries show a workload's disks in decimal TB, so 6 TB must come back as 6 TB."""
+    """The total size of all disks. TB and PB are decimal here, as they are in summaries."""
 
     def _read(self, text: str) -> float:
-        is_large = self.amounts.unit_in(text)[0] in "TtPp"
-        return replace(self.amounts, vendor_units=is_large).one(text)
+        is_tb_or_pb = self.amounts.unit_in(text)[0] in "TtPp"
+        return replace(self.amounts, vendor_units=is_tb_or_pb).one(text)
 
 
 class VlanId(Quantity):

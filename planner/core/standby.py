@@ -32,7 +32,7 @@ def dormant_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
     return tuple(
         port
         for port in standby_ports(array)
-        if any(_inherits(port, active_port) for active_port in active)
+        if any(_inherits_address(port, active_port) for active_port in active)
     )
 
 
@@ -42,8 +42,8 @@ def with_expected_standby(array: StorageArray) -> StorageArray:
     Unlike ``standby_ports``, this does not go by the addresses, so it can be used to suggest them.
     """
     controllers = sorted(_ports_by_controller(array))
-    is_open = array.standby_controller is None and not standby_ports(array)
-    if is_open and len(controllers) == 2 and is_equallogic_or_nimble(array):
+    is_undecided = array.standby_controller is None and not standby_ports(array)
+    if is_undecided and len(controllers) == 2 and is_equallogic_or_nimble(array):
         return replace(array, standby_controller=controllers[1])
     return array
 
@@ -52,14 +52,20 @@ def twin_ports(array: StorageArray) -> dict[ArrayPort, ArrayPort]:
     """Map each standby port to the active port that it replaces after a link loss, if it does."""
     if not has_port_failover(array):
         return {}
-    return dict(zip(_by_name(standby_ports(array)), _by_name(active_ports(array)), strict=False))
+    return dict(
+        zip(
+            _sorted_by_name(standby_ports(array)),
+            _sorted_by_name(active_ports(array)),
+            strict=False,
+        )
+    )
 
 
-def _by_name(ports: tuple[ArrayPort, ...]) -> list[ArrayPort]:
+def _sorted_by_name(ports: tuple[ArrayPort, ...]) -> list[ArrayPort]:
     return sorted(ports, key=lambda port: port.name.casefold())
 
 
-def _inherits(standby: ArrayPort, active: ArrayPort) -> bool:
+def _inherits_address(standby: ArrayPort, active: ArrayPort) -> bool:
     if standby.network and active.network:
         is_same_network = standby.network.casefold() == active.network.casefold()
         return is_same_network and standby.address in (None, active.address)

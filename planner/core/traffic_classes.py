@@ -55,7 +55,8 @@ def traffic_classes(plan: Plan, node: Node) -> TrafficClasses:
     """
     host = plan.host
     speeds = [nic.speed_gbps for nic in roce_nics(node) if nic.speed_gbps]
-    usual = HEARTBEAT_PERCENTS[min(speeds, default=HEARTBEAT_GBPS) > HEARTBEAT_GBPS]
+    slow_percent, fast_percent = HEARTBEAT_PERCENTS
+    usual = fast_percent if speeds and min(speeds) > HEARTBEAT_GBPS else slow_percent
     return TrafficClasses(
         TrafficClass(
             _value_or_default(host.smb_priority, SMB_PRIORITY),
@@ -73,12 +74,16 @@ def traffic_classes_text(plan: Plan) -> str:
     nodes = [node for node in plan.nodes if roce_nics(node)]
     if not nodes:
         return ""
-    of_nodes = [(traffic_classes(plan, node), node.name) for node in nodes]
-    smb, heartbeat = of_nodes[0][0].smb, of_nodes[0][0].heartbeat
-    shares = by_key((classes.heartbeat.percent, name) for classes, name in of_nodes)
+    classes = traffic_classes(plan, nodes[0])  # Only the heartbeat's share differs between nodes.
+    smb, heartbeat = classes.smb, classes.heartbeat
+    nodes_by_percent = by_key(
+        (traffic_classes(plan, node).heartbeat.percent, node.name) for node in nodes
+    )
     share = " or ".join(
-        f"{percent}%" if len(shares) == 1 else f"{percent}% ({', '.join(name_ranges(names))})"
-        for percent, names in shares.items()
+        f"{percent}%"
+        if len(nodes_by_percent) == 1
+        else f"{percent}% ({', '.join(name_ranges(names))})"
+        for percent, names in nodes_by_percent.items()
     )
     return (
         f"SMB uses priority {smb.priority} with {smb.percent}% of the bandwidth, and the cluster "

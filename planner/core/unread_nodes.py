@@ -8,7 +8,9 @@ from planner.schema import Node
 @once_per_plan
 def unread_nodes(plan: Plan) -> tuple[str, ...]:
     """Return the names of the nodes that have no data, such as those that were down when read."""
-    names = tuple(node.name for node in plan.nodes if plan.is_existing and _is_blank(node))
+    if not plan.is_existing:
+        return ()
+    names = tuple(node.name for node in plan.nodes if _is_blank(node))
     return names if len(names) < len(plan.nodes) else ()  # otherwise, no report was read at all
 
 
@@ -21,5 +23,6 @@ def nodes_with_unknown_drives(plan: Plan) -> tuple[str, ...]:
     """Return the names of the nodes whose share of an existing storage pool is not known."""
     if not plan.is_existing or not any(node.drives for node in plan.nodes):
         return ()
-    is_pooled = plan.has_storage("storage_spaces_direct")
-    return tuple(node.name for node in plan.nodes if is_pooled and not node.drives)
+    if not plan.has_storage("storage_spaces_direct"):
+        return ()
+    return tuple(node.name for node in plan.nodes if not node.drives)

@@ -57,8 +57,7 @@ def changes(old: Any, new: Any, names: Names = (), prefix: str = "") -> Iterator
             new_value = None if after == () else after
             yield ValueChange(prefix + field, (*names, field), old_value, new_value)
             continue
-        _, is_list = nested
-        if not is_list:
+        if not nested.is_list:
             yield from changes(before, after, (*names, field), f"{prefix}{field}/")
             continue
         old_items, new_items = _by_name(field, before or ()), _by_name(field, after or ())
