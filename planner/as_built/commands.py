@@ -1,12 +1,45 @@
-"""Writes the PowerShell commands that bring a VM back into line with its plan."""
+"""Finds the build script or writes the PowerShell command that restores a planned value."""
 
+from planner.as_built.classification import (
+    ENFORCED,
+    TRAFFIC_CLASSES,
+)
 from planner.comparison.change_lines import item_name
 from planner.comparison.changes import Change
 from planner.schema import Vm
 
+# The build script that sets a planned value again, by field, part or list.
+SCRIPTS = {
+    "Witness": "Set-quorum.ps1",
+    "Quorum": "Set-quorum.ps1",
+    "Vm.anti_affinity": "Set-VM-placement.ps1",
+    "Vm.depends_on": "Set-VM-placement.ps1",
+    "Network.cluster_use": "Set-cluster-networks.ps1",
+    "LiveMigration.networks": "Set-cluster-networks.ps1",
+    ENFORCED: "Set-VM-placement.ps1",
+    "ClusterProperties": "Set-cluster-networks.ps1",
+    "Network.vlan": "Create-virtual-switches.ps1",
+    "Network.bandwidth_weight": "Create-virtual-switches.ps1",
+    "VirtualSwitch": "Create-virtual-switches.ps1",
+    "Network": "Set-IP-addresses.ps1",
+    "Interface": "Set-IP-addresses.ps1",
+    "Nic.rdma": "Configure-RDMA.ps1",
+    "Mpio": "Claim-disks.ps1",
+    "StorageArray": "Connect-iSCSI.ps1",
+    "LiveMigration": "Set-Hyper-V-host.ps1",
+    "Host.vm_path": "Set-Hyper-V-host.ps1",
+    **dict.fromkeys(TRAFFIC_CLASSES, "Configure-RDMA.ps1"),
+    "Host": "Set-host-settings.ps1",
+}
+
 
 def quote_powershell(text: str) -> str:
     return "'" + text.replace("'", "''") + "'"
+
+
+def restoring_script(part: type, field: str) -> str:
+    """Return the name of the build script that sets a field of a plan class, or "" if none does."""
+    return SCRIPTS.get(f"{part.__name__}.{field}") or SCRIPTS.get(part.__name__, "")
 
 
 def restoring_command(change: Change) -> str:
@@ -17,7 +50,8 @@ def restoring_command(change: Change) -> str:
         or not change.field
     ):
         return ""
-    vm, value = quote_powershell(change.location.items[0].name), change.before
+    vm = quote_powershell(change.location.items[0].name)
+    value = change.before
     match f"{change.part.__name__}.{change.field}":
         case "Vm.vcpus":
             return f"Set-VMProcessor -VMName {vm} -Count {value}"

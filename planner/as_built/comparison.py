@@ -7,23 +7,21 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from planner import schema
-from planner.as_built.copied_values import copy_values
-from planner.as_built.deviations import (
+from planner.as_built.classification import (
     CHANGED,
     RESIZED,
     UNEVEN,
     UPDATES,
-    Draft,
-    draft_of_remark,
-    draft_of_uneven,
-    drafts_of_changes,
     is_deviation,
-    name_of,
+    qualified_field,
 )
+from planner.as_built.copied_values import copy_values
+from planner.as_built.deviations import Draft, draft_of_remark, draft_of_uneven, drafts_of_changes
 from planner.as_built.results import AsBuilt, ChangedValue, Deviation, Note
 from planner.comparison import Change, changes, compare_findings, new_names
 from planner.comparison.change_lines import section_of_change
 from planner.comparison.changes import ORDER
+from planner.comparison.findings import FindingsComparison
 from planner.core.formatting import join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
@@ -34,15 +32,15 @@ from planner.importers.cluster_report import (
     lay_over,
     without_dangling,
 )
+from planner.importers.cluster_report.as_read import ClusterAsRead
 from planner.importers.cluster_report.hardware import hardware_register
-from planner.importers.cluster_report.reading import Remark
 from planner.rules import Finding, Level, Report, check
 
 MAX_CHECKS = 50  # rule checks per comparison, one for each deviation that may cause a finding
 MAX_CHECKS_OF_MANY = 6  # for plans with many VMs, where a check is slow
 MANY_VMS = 1000
 OPPORTUNITIES = ("atc.fits",)  # rules whose finding goes away when the cluster gets worse
-OF_PLAN = ("windows_server", "edition", "installation")
+INHERITED_FROM_PLAN = ("windows_server", "edition", "installation")
 GENERAL = (CHANGED, UNEVEN, RESIZED)  # generic consequences; a finding's is more specific
 
 
@@ -53,77 +51,37 @@ class OtherClusterError(ValueError):
 def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") -> AsBuilt:
     """Return the configuration drift between a plan and a report from the running cluster.
 
-    Raise ``OtherClusterError`` if the report is about different servers.
+    The report's values are laid over the plan, which gives a second plan that describes the
+    cluster. The differences between the two are the deviations, and the rules say how serious each
+    one is. Raise ``OtherClusterError`` if the report is about different servers.
     """
     doubts = _doubts(plan, report)
     overlay = lay_over(report, plan)
-    plan = overlay.planned
-    all_changes = list(changes(plan, overlay.plan))
-    differing = [
-        _effective(change, plan, overlay.plan) for change in all_changes if is_deviation(change)
-    ]
-    # A node that was not read keeps its planned value as an override if the other nodes differ.
-    differing = [
-        change for change in differing if not change.field or change.before != change.after
-    ]
-    normal = [remark for remark in overlay.remarks if remark.kind is RemarkKind.NORMAL]
-    updated = _equal_updates(differing)
-    differing = [change for change in differing if id(change) not in updated]
-    drafts = list(drafts_of_changes(differing))
-    uneven_groups = by_key(
-        ((uneven_value.part, uneven_value.field, uneven_value.found), uneven_value)
-        for uneven_value in overlay.uneven
+    planned, as_read = overlay.planned, overlay.plan
+
+    all_changes = list(changes(planned, as_read))
+    contradictions = _contradictions(all_changes, planned, as_read)
+    updates = _uniform_updates(contradictions)
+    drift = [change for change in contradictions if id(change) not in updates]
+    drafts = _drafts(drift, overlay)
+
+    findings = compare_findings(
+        check(planned, today=today), check(as_read, today=today), new_names(all_changes)
     )
-    drafts += [
-        draft_of_uneven(group, getattr(schema, group[0].part)) for group in uneven_groups.values()
-    ]
-    faults = [
-        remark
-        for remark in overlay.remarks
-        if remark.kind in (RemarkKind.FAULT, RemarkKind.RENAMED)
-    ]
-    drafts += map(draft_of_remark, faults)
-    before, after = check(plan, today=today), check(overlay.plan, today=today)
-    lines = compare_findings(before, after, new_names(all_changes))
-    new_findings = [
-        finding
-        for line in lines.came
-        for finding in line.findings
-        if line.level is not Level.UNKNOWN
-    ]
-    went = [
-        line
-        for line in lines.went
-        if line.level is not Level.UNKNOWN and line.rule.id not in OPPORTUNITIES
-    ]
-    causes = _causes(drafts, new_findings, plan, overlay.plan, today)
+    new_findings = _new_findings(findings)
+    causes = _causes(drafts, new_findings, planned, as_read, today)
     deviations = [_deviation(draft, causes.get(index, [])) for index, draft in enumerate(drafts)]
-    caused = {id(finding) for findings in causes.values() for finding in findings}
-    changed = Counter(section_of_change(change) for change in differing)
+
     return AsBuilt(
         cluster=report.name,
         read_at=report.read_at.isoformat(timespec="seconds").replace("+00:00", "Z"),
         deviations=tuple(sorted(deviations, key=lambda deviation: deviation.level.rank)),
-        found=tuple(
-            Note(f"{finding.rule.id}:{finding.subject}", finding.message, finding.rule.remedy)
-            for finding in new_findings
-            if id(finding) not in caused
-        ),
-        better=tuple(Note(line.rule.id, line.title, line.where) for line in went),
-        normal=(*map(_note, normal), *_update_notes(updated.values())),
-        not_read=tuple(
-            _note(remark) for remark in overlay.remarks if remark.kind is RemarkKind.UNREAD
-        ),
-        equal={
-            TITLES[section]: max(0, count - changed[section])
-            for section, count in overlay.counts.items()
-            if count
-        },
-        new_values=sum(
-            change.before in (None, ()) and not is_deviation(change)
-            for change in all_changes
-            if change.field and change.field != ORDER
-        ),
+        found=_unexplained_notes(new_findings, causes),
+        better=_improvement_notes(findings),
+        normal=(*_remark_notes(overlay, RemarkKind.NORMAL), *_update_notes(updates.values())),
+        not_read=_remark_notes(overlay, RemarkKind.UNREAD),
+        equal=_count_equal_values(overlay, drift),
+        new_values=sum(map(_fills_unset_value, all_changes)),
         doubts=doubts,
         hardware=hardware_register(report),
     )
@@ -143,20 +101,62 @@ def take_over(
     return without_dangling(copy_values(overlay.planned, overlay.plan, values))
 
 
-def _effective(change: Change, plan: Plan, as_read: Plan) -> Change:
+def _contradictions(all_changes: Iterable[Change], plan: Plan, as_read: Plan) -> list[Change]:
+    """Return the changes in which the cluster contradicts what was planned."""
+    contradictions = []
+    for change in filter(is_deviation, all_changes):
+        effective = _with_inherited_values(change, plan, as_read)
+        # A node that was not read keeps its planned value as an override if the others differ.
+        if not effective.field or effective.before != effective.after:
+            contradictions.append(effective)
+    return contradictions
+
+
+def _with_inherited_values(change: Change, plan: Plan, as_read: Plan) -> Change:
     """Return a change to a node setting, with unset values replaced by plan-wide defaults.
 
     This applies to the Windows Server version, edition and installation option. The old value's
     default comes from ``plan``, and the new value's from ``as_read``, the plan that describes the
     running cluster.
     """
-    if change.part is not schema.Node or change.field not in OF_PLAN:
+    if change.part is not schema.Node or change.field not in INHERITED_FROM_PLAN:
         return change
-    before, after = (
-        getattr(source_plan, change.field) if value is None else value
-        for source_plan, value in ((plan, change.before), (as_read, change.after))
+    return replace(
+        change,
+        before=change.before or getattr(plan, change.field),
+        after=change.after or getattr(as_read, change.field),
     )
-    return replace(change, before=before, after=after)
+
+
+def _fills_unset_value(change: Change) -> bool:
+    return change.field != ORDER and not is_deviation(change)
+
+
+def _drafts(drift: Sequence[Change], overlay: ClusterAsRead) -> list[Draft]:
+    """Draft the deviations for changed values, values that vary between nodes, and faults."""
+    drafts = list(drafts_of_changes(drift))
+    uneven = by_key(((value.part, value.field, value.found), value) for value in overlay.uneven)
+    for (class_name, _, _), values in uneven.items():
+        drafts.append(draft_of_uneven(values, getattr(schema, class_name)))
+    for remark in overlay.remarks:
+        if remark.kind in (RemarkKind.FAULT, RemarkKind.RENAMED):
+            drafts.append(draft_of_remark(remark))
+    return drafts
+
+
+def _new_findings(findings: FindingsComparison) -> list[Finding]:
+    lines = [line for line in findings.came if line.level is not Level.UNKNOWN]
+    return [finding for line in lines for finding in line.findings]
+
+
+def _count_equal_values(overlay: ClusterAsRead, drift: Sequence[Change]) -> dict[str, int]:
+    """Count the reported values that match the plan, by section title."""
+    drift_counts = Counter(map(section_of_change, drift))
+    return {
+        TITLES[section]: max(0, count - drift_counts[section])
+        for section, count in overlay.counts.items()
+        if count
+    }
 
 
 def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
@@ -185,45 +185,69 @@ def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
     return ()
 
 
-def _equal_updates(differing: Sequence[Change]) -> dict[int, Change]:
+def _uniform_updates(contradictions: Sequence[Change]) -> dict[int, Change]:
     """Find the Windows update, driver and firmware changes that were applied uniformly.
 
     A change qualifies if all affected components of the same model went from the same old value to
     the same new value. The result is keyed by ``id(change)``.
     """
-    groups: dict[tuple[str, ...], list[Change]] = {}
-    for change in differing:
-        if name_of(change) in UPDATES:
-            model = getattr(change.location.items[-1], "model", None) or ""
-            groups.setdefault((name_of(change), model), []).append(change)
-    return {
-        id(change): change
-        for group in groups.values()
-        if len({change.after for change in group}) == 1
-        and len({change.before for change in group}) == 1
-        for change in group
-    }
+    groups = by_key(
+        ((qualified_field(change), _model_of(change)), change)
+        for change in contradictions
+        if qualified_field(change) in UPDATES
+    )
+    updates = {}
+    for group in groups.values():
+        transitions = {(change.before, change.after) for change in group}
+        if len(transitions) == 1:
+            updates.update({id(change): change for change in group})
+    return updates
 
 
-def _update_notes(updated: Iterable[Change]) -> list[Note]:
+def _model_of(change: Change) -> str:
+    """Return the model of the node, NIC or HBA that was updated, or "" if it is not set."""
+    return change.location.items[-1].model or ""
+
+
+def _update_notes(updates: Iterable[Change]) -> list[Note]:
     labels = {"Node.update_level": "update level", "Node.firmware": "firmware"}
-    texts: dict[str, None] = {}
-    for change in updated:
-        component = labels.get(
-            name_of(change),
-            f"{getattr(change.location.items[-1], 'model', None) or 'adapter'} driver",
+    texts = []
+    for change in updates:
+        label = labels.get(qualified_field(change), f"{_model_of(change) or 'adapter'} driver")
+        texts.append(
+            f"All nodes have the same {label} ({change.after}), but the plan specifies "
+            f"{change.before}."
         )
-        texts[
-            (
-                f"All nodes have the same {component} ({change.after}), but the plan specifies "
-                f"{change.before}."
-            )
-        ] = None
-    return [Note("updates", text) for text in texts]
+    return [Note("updates", text) for text in dict.fromkeys(texts)]
 
 
-def _note(remark: Remark) -> Note:
-    return Note(f"{remark.subject}:{remark.topic}".casefold(), remark.text, remark.advice)
+def _remark_notes(overlay: ClusterAsRead, kind: RemarkKind) -> tuple[Note, ...]:
+    return tuple(
+        Note(f"{remark.subject}:{remark.topic}".casefold(), remark.text, remark.advice)
+        for remark in overlay.remarks
+        if remark.kind is kind
+    )
+
+
+def _unexplained_notes(
+    new_findings: Sequence[Finding], causes: dict[int, list[Finding]]
+) -> tuple[Note, ...]:
+    """Return a note for each new finding that no deviation causes."""
+    explained = {id(finding) for findings in causes.values() for finding in findings}
+    return tuple(
+        Note(f"{finding.rule.id}:{finding.subject}", finding.message, finding.rule.remedy)
+        for finding in new_findings
+        if id(finding) not in explained
+    )
+
+
+def _improvement_notes(findings: FindingsComparison) -> tuple[Note, ...]:
+    """Return a note for each of the plan's problems that the cluster does not have."""
+    return tuple(
+        Note(line.rule.id, line.title, line.where)
+        for line in findings.went
+        if line.level is not Level.UNKNOWN and line.rule.id not in OPPORTUNITIES
+    )
 
 
 def _causes(
@@ -242,7 +266,7 @@ def _causes(
         for index, draft in enumerate(drafts)
         if draft.values and not any(value.new_name for value in draft.values)
     ]
-    candidates.sort(key=lambda index: not _is_near(drafts[index], new_findings))
+    candidates.sort(key=lambda index: not _is_likely_cause(drafts[index], new_findings))
     max_checks = MAX_CHECKS_OF_MANY if len(plan.vms) > MANY_VMS else MAX_CHECKS
     for index in candidates[:max_checks]:
         if not unexplained:
@@ -256,7 +280,7 @@ def _causes(
     return causes
 
 
-def _is_near(draft: Draft, new_findings: Iterable[Finding]) -> bool:
+def _is_likely_cause(draft: Draft, new_findings: Iterable[Finding]) -> bool:
     """Return whether a finding in ``new_findings`` concerns an object that the deviation changes.
 
     Such a deviation is a likely cause of the finding.
@@ -281,8 +305,8 @@ def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
     worst = min(findings, key=lambda finding: finding.level.rank, default=None)
     level, consequence = draft.level, draft.consequence
     if worst is not None:
-        says_more = worst.level is level and consequence in GENERAL
-        if worst.level.rank < level.rank or says_more:
+        is_more_specific = worst.level is level and consequence in GENERAL
+        if worst.level.rank < level.rank or is_more_specific:
             level, consequence = worst.level, worst.rule.why
     return Deviation(
         key=draft.key,

@@ -14,36 +14,34 @@ def with_history(result: AsBuilt, before: AsBuilt | None) -> AsBuilt:
     under ``not_read`` instead.
     """
     if before is None:
-        first = tuple(replace(deviation, since=result.read_at) for deviation in result.deviations)
-        return replace(result, deviations=first)
+        return replace(result, deviations=_dated_deviations(result, {}))
     first_seen = {
         deviation.key: deviation.since or before.read_at for deviation in before.deviations
     }
     current_keys = {deviation.key for deviation in result.deviations}
-    disappeared = [
-        deviation for deviation in before.deviations if deviation.key not in current_keys
-    ]
-    unread = _unread_nodes(result)
-    unverified = [deviation for deviation in disappeared if _is_about(deviation, unread)]
+    unread_nodes = _unread_nodes(result)
+    solved = []
+    not_read = list(result.not_read)
+    for deviation in before.deviations:
+        if deviation.key in current_keys:
+            continue
+        if _is_about(deviation, unread_nodes):
+            not_read.append(Note(deviation.key, f"Could not be rechecked: {deviation.text}"))
+        else:
+            solved.append(Note(deviation.key, deviation.text))
     return replace(
         result,
         previous=before.read_at,
-        deviations=tuple(
-            replace(deviation, since=first_seen.get(deviation.key, result.read_at))
-            for deviation in result.deviations
-        ),
-        solved=tuple(
-            Note(deviation.key, deviation.text)
-            for deviation in disappeared
-            if deviation not in unverified
-        ),
-        not_read=(
-            *result.not_read,
-            *(
-                Note(deviation.key, f"Could not be rechecked: {deviation.text}")
-                for deviation in unverified
-            ),
-        ),
+        deviations=_dated_deviations(result, first_seen),
+        solved=tuple(solved),
+        not_read=tuple(not_read),
+    )
+
+
+def _dated_deviations(result: AsBuilt, first_seen: dict[str, str]) -> tuple[Deviation, ...]:
+    return tuple(
+        replace(deviation, since=first_seen.get(deviation.key, result.read_at))
+        for deviation in result.deviations
     )
 
 

@@ -28,7 +28,7 @@ def compare(plan: Plan, data: bytes, *, before: AsBuilt | None = None, today: st
     ``before`` is the result of the previous comparison, used to identify new and resolved
     deviations. Raise ``RefusedReportError`` if the report cannot be used.
     """
-    request = {"today": today, "before": before and plan_json.document(before)}
+    request = {"today": today, "before": plan_json.document(before) if before else None}
     return plan_json.part_from_text(AsBuilt, _run_in_sandbox("compare", data, plan, request))
 
 
@@ -67,7 +67,8 @@ def answer(request: bytes) -> bytes:
     """
     header, _, body = request.partition(b"\n")
     options = json.loads(header)
-    text, data = body[: options["plan"]], body[options["plan"] :]
+    plan_length = options["plan"]
+    text, data = body[:plan_length], body[plan_length:]
     plan = plan_json.part_from_text(Plan, text) if text else None
     try:
         report = read_cluster_report(data)
@@ -75,12 +76,13 @@ def answer(request: bytes) -> bytes:
             return plan_json.dumps(new_plan(report)).encode()
         if options["work"] != "compare":
             values = options.get("values")
-            selection = values and plan_json.part_from_document(tuple[ChangedValue, ...], values)
-            return plan_json.dumps(take_over(plan, report, selection)).encode()
+            if values is not None:
+                values = plan_json.part_from_document(tuple[ChangedValue, ...], values)
+            return plan_json.dumps(take_over(plan, report, values)).encode()
         result = compare_with_cluster(plan, report, today=options["today"])
     except (NotAClusterReportError, OtherClusterError) as error:
         raise sandbox.Refusal(str(error)) from None
-    before = options["before"] and plan_json.part_from_document(AsBuilt, options["before"])
+    before = plan_json.part_from_document(AsBuilt, options["before"]) if options["before"] else None
     return json.dumps(plan_json.document(with_history(result, before))).encode()
 
 

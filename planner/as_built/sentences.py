@@ -157,23 +157,18 @@ PLANNED = {
     "Volume.bitlocker": ("encrypted", "not encrypted"),
 }
 # Singular and plural forms: {have} is "has" after "HV01" and "have" after "HV01 and HV02".
-VERBS = {
-    "have": ("has", "have"),
-    "be": ("is", "are"),
-    "run": ("runs", "run"),
-    "use": ("uses", "use"),
-    "start": ("starts", "start"),
-}
-NAMES = 4
+SINGULAR_VERBS = {"have": "has", "be": "is", "run": "runs", "use": "uses", "start": "starts"}
+PLURAL_VERBS = {"have": "have", "be": "are", "run": "run", "use": "use", "start": "start"}
+MAX_NAMES = 4
 
 
-def place_text(tops: list[str], component: object | None) -> str:
+def place_text(owners: list[str], component: object | None) -> str:
     """Format object names for a sentence, such as ``HV01 and HV02`` or ``SET-1 on HV01``.
 
-    ``tops`` names top-level objects, such as nodes. ``component`` is the affected object inside
+    ``owners`` names top-level objects, such as nodes. ``component`` is the affected object inside
     them, such as a NIC, if there is one.
     """
-    owner_names = join_names(tops, NAMES)
+    owner_names = join_names(owners, MAX_NAMES)
     if component is None:
         return owner_names
     if isinstance(component, Interface):  # avoids "Management on SET-1 on HV01"
@@ -182,51 +177,54 @@ def place_text(tops: list[str], component: object | None) -> str:
 
 
 def value_sentence(
-    part: type, field: str, value: Any, tops: list[str], component: object | None = None
+    part: type, field: str, value: Any, owners: list[str], component: object | None = None
 ) -> str:
     """Return a sentence that states which value a setting has on the running cluster.
 
-    The setting is ``field`` of the plan class ``part``. ``tops`` and ``component`` are the affected
-    objects, as in ``place_text``.
+    The setting is ``field`` of the plan class ``part``. ``owners`` and ``component`` are the
+    affected objects, as in ``place_text``.
     """
-    place, text = place_text(tops, component), value_text(part, field, value)
-    if field == "name" and tops:
+    place = place_text(owners, component)
+    if field == "name" and owners:
         return f"{place} has been renamed to {value}."
-    forms = SENTENCES.get(f"{part.__name__}.{field}", {})
-    if isinstance(value, bool):
-        key = "on" if value else "off"
-    elif value in (None, (), "none"):
-        key = "none"
-    else:
-        key = value if isinstance(value, str) and value in forms else ""
-    form = forms.get(key)
-    if form is None:
-        return _by_label(part, field, value, text, place)
-    several = len(tops) > 1 and not component
-    verbs = {name: verb[several] for name, verb in VERBS.items()}
-    return form.format(
+    template = _template(part, field, value)
+    if template is None:
+        return _generic_sentence(part, field, value, place)
+    has_several_owners = len(owners) > 1
+    has_several_values = isinstance(value, tuple) and len(value) > 1
+    verbs = PLURAL_VERBS if has_several_owners and not component else SINGULAR_VERBS
+    return template.format(
         where=place,
-        value=text,
+        value=value_text(part, field, value),
         s="" if value == 1 else "s",
-        owner=join_names(tops, NAMES),
-        owner_have=VERBS["have"][len(tops) > 1],
-        value_have=VERBS["have"][isinstance(value, tuple) and len(value) > 1],
+        owner=join_names(owners, MAX_NAMES),
+        owner_have="have" if has_several_owners else "has",
+        value_have="have" if has_several_values else "has",
         drives=lower_first(item_name(component)) if component else "",
         **verbs,
     )
 
 
-def _by_label(part: type, field: str, value: Any, text: str, where: str) -> str:
-    name = label(part.__name__, field)
+def _template(part: type, field: str, value: Any) -> str | None:
+    templates = SENTENCES.get(f"{part.__name__}.{field}", {})
     if isinstance(value, bool):
-        state = "on" if value else "off"
-        return f"“{name}” is turned {state}{f' for {where}' if where else ''}."
-    suffix = f" for {where}" if where else ""
-    return (
-        f"“{name}” is not set{suffix}."
-        if value in (None, ())
-        else f"“{name}” is set to {text}{suffix}."
-    )
+        return templates.get("on" if value else "off")
+    if value in (None, (), "none"):
+        return templates.get("none")
+    if isinstance(value, str) and value in templates:
+        return templates[value]
+    return templates.get("")
+
+
+def _generic_sentence(part: type, field: str, value: Any, place: str) -> str:
+    if isinstance(value, bool):
+        state = "turned on" if value else "turned off"
+    elif value in (None, ()):
+        state = "not set"
+    else:
+        state = f"set to {value_text(part, field, value)}"
+    suffix = f" for {place}" if place else ""
+    return f"“{label(part.__name__, field)}” is {state}{suffix}."
 
 
 def planned_text(part: type, field: str, value: Any) -> str:

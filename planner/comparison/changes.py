@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from planner.core.grouping import by_key
-from planner.core.paths import part_at, path
+from planner.core.paths import interleaved_path, part_at
 from planner.core.plan import Plan
 from planner.core.rename_detection import LISTS, apply_renames
-from planner.core.structure import KEYS, field_annotations, part_of
+from planner.core.structure import field_annotations, key_fields, part_of
 
 ORDER = "order"  # used in place of a field name when a list was reordered
 Key = tuple[str, ...]
@@ -47,10 +47,12 @@ class Change:
 
     @property
     def came(self) -> bool:
+        """Return whether a list item was added."""
         return not self.field and self.before is None
 
     @property
     def went(self) -> bool:
+        """Return whether a list item was removed."""
         return not self.field and self.after is None
 
 
@@ -85,31 +87,14 @@ def new_names(all_changes: Iterable[Change]) -> Mapping[str, str]:
 
     If an item's parent was also renamed, the path contains the parent's new name.
     """
-    return {
-        _subject(change.location, change.before).casefold(): path(change.after)
-        for change in all_changes
-        if change.field == "name" and change.location.items
-    }
-
-
-def _subject(location: ChangeLocation, name: str) -> str:
-    """Return the plan path of a changed list item, such as ``nodes/HV01``, ending in ``name``.
-
-    ``name`` replaces the item's current name, so that the path from before a rename can be built.
-    """
-    items = iter(location.items[:-1])
-    steps: list[str] = []
-    kind: type = Plan
-    for key in location.keys:
-        nested = part_of(kind, key)
-        if nested is None:
-            raise LookupError(f"{kind.__name__} has no parts called {key}")
-        kind = nested[0]
-        steps.append(key)
-        if nested[1]:
-            holder = next(items, None)
-            steps.append(name if holder is None else holder.name)
-    return path(*steps)
+    names = {}
+    for change in all_changes:
+        location = change.location
+        if change.field == "name" and location.items:
+            parent_names = [parent.name for parent in location.items[:-1]]
+            old_path = interleaved_path(Plan, location.keys, [*parent_names, change.before])
+            names[old_path.casefold()] = change.after
+    return names
 
 
 def renamed_items(
@@ -126,11 +111,10 @@ def renamed_items(
         return []
     removed = _group_by_predecessor(old, keys, {_key(item, keys) for item in new})
     added = _group_by_predecessor(new, keys, {_key(item, keys) for item in old})
-    return [
-        pair
-        for predecessor, items in removed.items()
-        for pair in _pairs(items, added.get(predecessor, []), keys)
-    ]
+    pairs: list[tuple[Any, Any]] = []
+    for predecessor, removed_items in removed.items():
+        pairs += _pair_items(removed_items, added.get(predecessor, []), keys)
+    return pairs
 
 
 def _group_by_predecessor(
@@ -152,23 +136,19 @@ def _group_by_predecessor(
     return groups
 
 
-def _pairs(
+def _pair_items(
     removed: list[Any], added: list[Any], keys: tuple[str, ...]
 ) -> Iterator[tuple[Any, Any]]:
     if len(removed) == len(added):
-        pairs = zip(removed, added, strict=True)
-        yield from (
-            (old_item, new_item)
-            for old_item, new_item in pairs
-            if _is_similar(old_item, new_item, keys)
-        )
+        for old_item, new_item in zip(removed, added, strict=True):
+            if _is_similar(old_item, new_item, keys):
+                yield old_item, new_item
         return
-    added_by_values = by_key(
-        (_values_except(new_item, keys), new_item) for new_item in reversed(added)
-    )
+    # In reverse, so that ``pop`` takes identical items in their list order.
+    added_by_values = by_key((_values_except(item, keys), item) for item in reversed(added))
     for old_item in removed:
-        if twins := added_by_values.get(_values_except(old_item, keys)):
-            yield old_item, twins.pop()
+        if identical_items := added_by_values.get(_values_except(old_item, keys)):
+            yield old_item, identical_items.pop()
 
 
 def _values_except(item: Any, keys: tuple[str, ...]) -> tuple[Any, ...]:
@@ -224,8 +204,8 @@ def _compare_objects(before: Any, after: Any, location: ChangeLocation) -> Itera
         if old is new or old == new:
             continue
         nested = part_of(kind, name)
-        if nested is not None and nested[1]:
-            yield from _compare_lists(name, nested[0], old, new, location.under(name))
+        if nested is not None and nested.is_list:
+            yield from _compare_lists(name, nested.part_class, old, new, location.under(name))
         elif nested is not None and old is not None and new is not None:
             yield from _compare_objects(old, new, location.under(name))
         else:
@@ -235,14 +215,14 @@ def _compare_objects(before: Any, after: Any, location: ChangeLocation) -> Itera
 def _compare_lists(
     name: str, kind: type, old: tuple[Any, ...], new: tuple[Any, ...], location: ChangeLocation
 ) -> Iterator[Change]:
-    keys = KEYS.get(name, ("name",))
+    keys = key_fields(name)
     old, new = without_common_ends(old, new)
     before = {_key(item, keys): item for item in old}
     after = {_key(item, keys): item for item in new}
     renamed = renamed_items(old, new, keys)
-    twins = {id(new_item): old_item for old_item, new_item in renamed}
+    old_item_by_new_id = {id(new_item): old_item for old_item, new_item in renamed}
     for key, item in after.items():
-        old_item = before.get(key) or twins.get(id(item))
+        old_item = before.get(key) or old_item_by_new_id.get(id(item))
         if old_item is None:
             yield Change(location.item(item), kind, "", None, item)
         elif old_item is not item:
@@ -251,5 +231,7 @@ def _compare_lists(
     for key, item in before.items():
         if key not in after and id(item) not in renamed_ids:
             yield Change(location.item(item), kind, "", item, None)
-    if [key for key in before if key in after] != [key for key in after if key in before]:
+    old_order = [key for key in before if key in after]
+    new_order = [key for key in after if key in before]
+    if old_order != new_order:
         yield Change(location, kind, ORDER, old, new)

@@ -8,10 +8,11 @@ from planner.schema import Vm
 
 
 def describe_workload(before: Plan, after: Plan) -> Iterator[str]:
-    """Yield a phrase for each change of the workload, whatever it changed in the design."""
+    """Yield a phrase for each change of the VMs and of their growth rate."""
     yield from describe_vms(before.vms, after.vms)
-    old_rate, new_rate = (plan.capacity.growth_percent_per_year for plan in (before, after))
-    if old_rate != new_rate and None not in (old_rate, new_rate):
+    old_rate = before.capacity.growth_percent_per_year
+    new_rate = after.capacity.growth_percent_per_year
+    if old_rate is not None and new_rate is not None and old_rate != new_rate:
         yield describe_growth(old_rate, new_rate)
 
 
@@ -20,7 +21,8 @@ def describe_vms(before: Sequence[Vm], after: Sequence[Vm]) -> Iterator[str]:
     if difference := sum(vm.count for vm in after) - sum(vm.count for vm in before):
         yield pluralize(abs(difference), f"{'more' if difference > 0 else 'fewer'} VM")
     sizes = {vm.name: _size(vm) for vm in before}
-    if resized := [vm.name for vm in after if sizes.get(vm.name, _size(vm)) != _size(vm)]:
+    resized = [vm.name for vm in after if vm.name in sizes and sizes[vm.name] != _size(vm)]
+    if resized:
         yield f"new sizes for {join_names(resized)}"
 
 
