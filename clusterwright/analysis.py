@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from clusterwright.arguments import require_mapping, require_number, require_plan, wrong_type
 from clusterwright.dates import Date, day_of
-from clusterwright.files import FilePath, content
+from clusterwright.files import FilePath, read_content
 from planner import rules
 from planner.analysis.failures import (
     FailureMatrix,
@@ -130,4 +130,4 @@ def _policy(policy: Policy | None) -> TeamPolicy:
         return policy or NO_POLICY
     if isinstance(policy, Mapping):
         return policy_from_settings(policy)
-    return read_policy(content(policy, "policy"))
+    return read_policy(read_content(policy, "policy"))

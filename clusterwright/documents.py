@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from clusterwright.arguments import require_plan
 from clusterwright.dates import Date, day_of
-from clusterwright.files import FilePath, written
+from clusterwright.files import FilePath, write_if_requested
 from planner.core.paper import DEFAULT_PAPER
 from planner.core.plan import Plan
 
@@ -31,7 +31,7 @@ def pdf(
     """Generate the build plan as a PDF, with ``date`` (default: today) on its cover."""
     from planner.documents.pdf.process import render
 
-    return written(render(require_plan(plan), _info(date, paper), part=part), file)
+    return write_if_requested(render(require_plan(plan), _info(date, paper), part=part), file)
 
 
 def word(
@@ -45,14 +45,16 @@ def word(
     """Generate the build plan as a Word document (.docx)."""
     from planner.documents.pdf.process import render
 
-    return written(render(require_plan(plan), _info(date, paper), form="docx", part=part), file)
+    return write_if_requested(
+        render(require_plan(plan), _info(date, paper), form="docx", part=part), file
+    )
 
 
 def registers(plan: Plan, file: FilePath | None = None, *, date: Date | None = None) -> bytes:
     """Generate the build workbook (.xlsx): nodes, cables, addresses, volumes, VMs and tests."""
     from planner.documents.registers import register_workbook
 
-    return written(register_workbook(require_plan(plan), day_of(date)), file)
+    return write_if_requested(register_workbook(require_plan(plan), day_of(date)), file)
 
 
 def build_kit(
@@ -70,7 +72,7 @@ def build_kit(
     """
     from planner.documents.build_zip import build_zip
 
-    return written(build_zip(require_plan(plan), _info(date, paper), annex=annex), file)
+    return write_if_requested(build_zip(require_plan(plan), _info(date, paper), annex=annex), file)
 
 
 def _info(date: Date | None, paper: str) -> DocumentInfo:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from clusterwright.arguments import require_mapping, require_number, require_plan
-from clusterwright.files import FilePath, content, path_of, written
+from clusterwright.files import FilePath, path_of, read_content, write_if_requested
 from planner import plan_json, sizing
 from planner.core.faults import ArgumentError
 from planner.core.plan import Plan
@@ -38,7 +38,7 @@ def read(file: FilePath | bytes) -> Plan:
     from planner.importers.plan_pdf import plan_from_pdf  # imported only when needed
     from planner.services.plans.wrong_file import wrong_file_message
 
-    data = content(file)
+    data = read_content(file)
     if message := wrong_file_message(data):
         raise plan_json.InvalidPlanError([plan_json.PlanError("", message)])
     return plan_json.loads(plan_from_pdf(data) if data.startswith(b"%PDF-") else data)
@@ -47,7 +47,7 @@ def read(file: FilePath | bytes) -> Plan:
 def write(plan: Plan, file: FilePath | None = None) -> str:
     """Serialize a plan as deterministic JSON, and also write it to ``file`` if given."""
     text = plan_json.dumps(require_plan(plan))
-    written(text.encode(), file)
+    write_if_requested(text.encode(), file)
     return text
 
 
@@ -72,8 +72,8 @@ def size(
     require_number("failures", failures, whole=True)
     require_number("vcpus_per_core", vcpus_per_core)
     return sizing.size(
-        content(export, "export"),
-        content(servers, "servers"),
+        read_content(export, "export"),
+        read_content(servers, "servers"),
         growth=growth,
         failures=failures,
         vcpus_per_core=vcpus_per_core,

@@ -40,11 +40,8 @@ SECRET_KEY = env_secret("SECRET_KEY", VAR_DIR / "secret_key")
 SECRET_KEY_FALLBACKS = env_text("SECRET_KEY_FALLBACKS").split()  # until manage.py reencrypt has run
 SIGNING_KEY = env_secret("SIGNING_KEY", VAR_DIR / "signing_key")  # signs released documents
 SIGNING_KEY_FALLBACKS = env_text("SIGNING_KEY_FALLBACKS").split()  # old keys, still accepted
-ALLOWED_HOSTS = [host for host in [urlsplit(PUBLIC_URL).hostname] if host] or [
-    "127.0.0.1",
-    "localhost",
-    "[::1]",
-]
+_public_host = urlsplit(PUBLIC_URL).hostname
+ALLOWED_HOSTS = [_public_host] if _public_host else ["127.0.0.1", "localhost", "[::1]"]
 
 INSTALLED_APPS = [
     "django.contrib.auth",
@@ -139,7 +136,7 @@ EMAIL_HOST_USER, EMAIL_HOST_PASSWORD = _mail.user, _mail.password
 EMAIL_USE_TLS, EMAIL_USE_SSL = _mail.starts_tls, _mail.tls
 EMAIL_TIMEOUT = 15
 DEFAULT_FROM_EMAIL = env_text(
-    "MAIL_FROM", f"Clusterwright <clusterwright@{urlsplit(PUBLIC_URL).hostname or 'localhost'}>"
+    "MAIL_FROM", f"Clusterwright <clusterwright@{_public_host or 'localhost'}>"
 )
 
 ACCOUNT_ADAPTER = "planner.web.accounts.adapters.AccountAdapter"
@@ -166,9 +163,8 @@ MFA_ALLOW_UNVERIFIED_EMAIL = not MAIL_LEAVES
 MFA_SUPPORTED_TYPES = ["totp", "webauthn", "recovery_codes"]
 MFA_PASSKEY_LOGIN_ENABLED = True
 MFA_TOTP_ISSUER = "Clusterwright"
-MFA_TOTP_TOLERANCE = (
-    1  # phone clocks drift; planner/web/accounts/forms.py accepts each code only once
-)
+# Phone clocks drift. planner/web/accounts/forms.py accepts each code only once.
+MFA_TOTP_TOLERANCE = 1
 MFA_ADAPTER = "planner.web.accounts.adapters.SecondFactorAdapter"
 SECOND_FACTOR_FOR = env_teams("SECOND_FACTOR_FOR")  # teams that must use a second factor
 PASSWORD_RESET_TIMEOUT = 3 * 3600

@@ -14,7 +14,7 @@ import clusterwright
 from planner.cli import server
 from planner.cli.files import UnusableError, is_stored, read_bytes, read_plan
 from planner.cli.findings_text import NOUNS, finding_lines, read_finding
-from planner.cli.output import OK, UNUSABLE
+from planner.cli.output import OK, UNUSABLE, print_error, print_json, print_lines
 from planner.cli.sarif import CheckedFile, sarif_log
 from planner.core.faults import ClusterwrightError
 from planner.core.formatting import VERDICT_WORDS, and_list, pluralize
@@ -49,43 +49,50 @@ def run_check(options: argparse.Namespace) -> int:
     """
     policy = policy_in(options)
     exit_code = OK
-    checked: list[CheckedFile] = []
+    checked_files = []
     for file in options.files:
-        data = b""
-        try:
-            if is_stored(file):
-                plan, report = _fetch_stored_report(file, options)
-                headlines = _headlines(file, plan, report)
-            else:
-                data = read_bytes(file)
-                plan = clusterwright.read(data)
-                local = clusterwright.check(
-                    plan, stage=options.stage, date=options.date, policy=policy
-                )
-                report, headlines = local.as_json(), _file_headlines(file, local, options.fail_on)
-        except ClusterwrightError as error:
-            exit_code = UNUSABLE
-            checked.append(CheckedFile(file, data, faults=error.faults))
-            if options.format == "json":
-                _write({"file": file, "error": str(error)})
-            else:
-                sys.stderr.write(f"{file}: {error}\n")
-            continue
-        findings = [
-            finding
-            for finding in report["findings"]
-            if not (options.omit_accepted and _is_waived(finding))
-        ]
-        checked.append(CheckedFile(file, data, findings))
-        if options.format == "json":
-            _write({"file": file, **report})
-        elif options.format == "text":
-            lines = finding_lines(plan, [*map(read_finding, report["findings"])])
-            sys.stdout.write("\n".join([*headlines, *lines, ""]))
-        exit_code = max(exit_code, NOT_ACCEPTABLE if _fails(report, options.fail_on) else OK)
+        file_exit_code, checked_file = _check_file(file, policy, options)
+        exit_code = max(exit_code, file_exit_code)
+        checked_files.append(checked_file)
     if options.format == "sarif":
-        sys.stdout.write(json.dumps(sarif_log(checked), indent=2, ensure_ascii=False) + "\n")
+        print_json(sarif_log(checked_files))
     return exit_code
+
+
+def _check_file(
+    file: str, policy: TeamPolicy | None, options: argparse.Namespace
+) -> tuple[int, CheckedFile]:
+    """Check one plan and print its text or JSON. Return its exit code and its input for SARIF."""
+    data = b""
+    try:
+        if is_stored(file):
+            plan, report = _fetch_stored_report(file, options)
+            headlines = _headlines(file, plan, report)
+        else:
+            data = read_bytes(file)
+            plan = clusterwright.read(data)
+            local_report = clusterwright.check(
+                plan, stage=options.stage, date=options.date, policy=policy
+            )
+            report = local_report.as_json()
+            headlines = _file_headlines(file, local_report, options.fail_on)
+    except ClusterwrightError as error:
+        if options.format == "json":
+            _print_json_line({"file": file, "error": str(error)})
+        else:
+            print_error(f"{file}: {error}")
+        return UNUSABLE, CheckedFile(file, data, faults=error.faults)
+
+    findings = report["findings"]
+    if options.format == "json":
+        _print_json_line({"file": file, **report})
+    elif options.format == "text":
+        lines = finding_lines(plan, [read_finding(finding) for finding in findings])
+        print_lines([*headlines, *lines])
+    if options.omit_accepted:
+        findings = [finding for finding in findings if not _is_waived(finding)]
+    exit_code = NOT_ACCEPTABLE if _fails(report, options.fail_on) else OK
+    return exit_code, CheckedFile(file, data, findings)
 
 
 def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[Plan, dict[str, Any]]:
@@ -187,7 +194,7 @@ def add_policy_option(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def _write(content: Mapping[str, Any]) -> None:
+def _print_json_line(content: Mapping[str, Any]) -> None:
     """Print ``content`` as a single line of JSON."""
     sys.stdout.write(json.dumps(content, ensure_ascii=False) + "\n")
 
@@ -217,10 +224,11 @@ def _file_headlines(file: str, checked: Report, fail_on: str | None) -> list[str
 
 def _headlines(file: str, plan: Plan, report: dict[str, Any], verdict: str = "") -> list[str]:
     """Return the lines that say whether the verdict is acceptable for the plan's environment."""
-    has_risks = report["verdict"] == "supported" and report["counts"][Level.RISK]
-    verdict = (verdict or (WITH_RISKS if has_risks else VERDICT_WORDS[report["verdict"]])).lower()
+    if not verdict:
+        has_risks = report["verdict"] == "supported" and report["counts"][Level.RISK]
+        verdict = WITH_RISKS if has_risks else VERDICT_WORDS[report["verdict"]]
     fits = "acceptable" if report["acceptable"] else "not acceptable"
-    lines = [f"{file}: {verdict}, {fits} for {plan.environment} ({_counts(plan, report)})"]
+    lines = [f"{file}: {verdict.lower()}, {fits} for {plan.environment} ({_counts(plan, report)})"]
     if report.get("later"):
         count = pluralize(report["later"], "question")
         lines.append(f"  {count} can wait until after the {report['stage']} stage.")
@@ -230,10 +238,7 @@ def _headlines(file: str, plan: Plan, report: dict[str, Any], verdict: str = "")
 def _counts(plan: Plan, report: dict[str, Any]) -> str:
     """Count as the pages do: once for each problem, and once for each open question."""
     groups = group_by_cause(plan, map(read_finding, report["findings"])).values()
-    numbers = {**Counter(group[0].level for group in groups), Level.UNKNOWN: report["questions"]}
-    counts = (
-        pluralize(number, *nouns)
-        for level, nouns in NOUNS.items()
-        if (number := numbers.get(level))
-    )
-    return ", ".join(counts) or "no findings"
+    counts = Counter(group[0].level for group in groups)
+    counts[Level.UNKNOWN] = report["questions"]
+    texts = [pluralize(counts[level], *nouns) for level, nouns in NOUNS.items() if counts[level]]
+    return ", ".join(texts) or "no findings"

@@ -6,7 +6,7 @@
 import argparse
 import json
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 
 from clusterwright.dates import day_of
 from planner import plan_json
@@ -33,8 +33,8 @@ from planner.schema.fields import normalize_date
 from planner.validation.draft_plan import MISSING, plan_from_validation_report
 from planner.validation.report_files.reader import NotAReportError, may_be_report
 
-AS_PLANNED, LEFT_ITS_PLAN = 0, 1
-TOO_LITTLE = (
+AS_PLANNED, DRIFT_FOUND = 0, 1
+NEEDS_CLUSTER_REPORT = (
     "A Test-Cluster validation report can only be used to create a new plan. To create one, run "
     "the read command without --plan. To compare a cluster with an existing plan, run "
     "Get-ClusterReport.ps1 on a node and use the .json file that it creates."
@@ -46,9 +46,9 @@ def _read_file(options: argparse.Namespace) -> bytes:
     return read_bytes(options.report, MAX_BYTES)
 
 
-def _report_in(data: bytes) -> ClusterReport:
+def _parse_report(data: bytes) -> ClusterReport:
     if may_be_report(data):
-        raise UnusableError(TOO_LITTLE)
+        raise UnusableError(NEEDS_CLUSTER_REPORT)
     try:
         return read_cluster_report(data)
     except NotAClusterReportError as error:
@@ -69,11 +69,11 @@ def run_read(options: argparse.Namespace) -> int:
     data = _read_file(options)
     try:
         if options.plan:
-            report = _report_in(data)
+            report = _parse_report(data)
             options.file = options.plan
             plan = lay_over(report, read_plan(options.plan)).plan
         else:
-            plan = _draft_from(data) if may_be_report(data) else new_plan(_report_in(data))
+            plan = _draft_from(data) if may_be_report(data) else new_plan(_parse_report(data))
     except NotAClusterReportError as error:
         raise UnusableError(str(error)) from None
     write_output(options.output, plan_json.dumps(plan))
@@ -85,7 +85,7 @@ def run_drift(options: argparse.Namespace) -> int:
 
     Exits with code 1 if drift is found.
     """
-    report = _report_in(_read_file(options))
+    report = _parse_report(_read_file(options))
     options.file = options.plan
     try:
         result = compare_with_cluster(read_plan(options.plan), report, today=options.date)
@@ -96,7 +96,7 @@ def run_drift(options: argparse.Namespace) -> int:
     else:
         text = "\n".join(_lines(result))
     sys.stdout.write(f"{text}\n")
-    return LEFT_ITS_PLAN if result.deviations else AS_PLANNED
+    return DRIFT_FOUND if result.deviations else AS_PLANNED
 
 
 def _lines(result: AsBuilt) -> Iterator[str]:
@@ -114,11 +114,11 @@ def _lines(result: AsBuilt) -> Iterator[str]:
     yield NOT_VISIBLE
 
 
-def _notes(title: str, notes: Iterable[Note]) -> Iterator[str]:
-    for index, note in enumerate(notes):
-        if not index:
-            yield f"{title}:"
-        yield f"  {note.text}{f' {note.advice}' if note.advice else ''}"
+def _notes(title: str, notes: Sequence[Note]) -> Iterator[str]:
+    if notes:
+        yield f"{title}:"
+    for note in notes:
+        yield f"  {note.text} {note.advice}" if note.advice else f"  {note.text}"
 
 
 def add_options(

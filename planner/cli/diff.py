@@ -3,7 +3,7 @@
 import argparse
 import json
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 
 import clusterwright
 from planner.cli.check import add_policy_option, policy_in
@@ -17,7 +17,8 @@ from planner.core.plan import Plan
 def run_diff(options: argparse.Namespace) -> int:
     """Compare two plans and show the changes in values, findings and verdict."""
     policy = policy_in(options)
-    before, after = (_read(file, options) for file in (options.before, options.after))
+    before = _read(options.before, options)
+    after = _read(options.after, options)
     comparison = clusterwright.diff(before, after, policy=policy)
     if options.format == "json":
         text = json.dumps(comparison.as_json(), indent=2, ensure_ascii=False)
@@ -35,7 +36,8 @@ def _read(file: str, options: argparse.Namespace) -> Plan:
 def _lines(comparison: PlanComparison) -> Iterator[str]:
     """Yield the comparison of two plans as lines of terminal output."""
     reports = comparison.finding_changes
-    before, after = (VERDICT_WORDS[report.verdict] for report in (reports.before, reports.after))
+    before = VERDICT_WORDS[reports.before.verdict]
+    after = VERDICT_WORDS[reports.after.verdict]
     yield f"Verdict: {before}" if before == after else f"Verdict: {before} → {after}"
     if not comparison.lines:
         yield "No values changed."
@@ -52,12 +54,13 @@ def _lines(comparison: PlanComparison) -> Iterator[str]:
     yield from _findings("Resolved findings", reports.went)
 
 
-def _findings(title: str, lines: Iterable[FindingLine]) -> Iterator[str]:
-    for index, line in enumerate(lines):
-        if not index:
-            yield title
+def _findings(title: str, lines: Sequence[FindingLine]) -> Iterator[str]:
+    if lines:
+        yield title
+    for line in lines:
+        level, _plural = NOUNS[line.level]
         suffix = f" ({line.where})" if line.where else ""
-        yield f"  {NOUNS[line.level][0]}: {line.title}{suffix} [{line.rule.id}]"
+        yield f"  {level}: {line.title}{suffix} [{line.rule.id}]"
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:

@@ -5,6 +5,7 @@ from typing import Any
 
 from planner.core.grouping import by_key
 from planner.core.name_ranges import abbreviate_names
+from planner.core.paths import names_in
 from planner.core.plan import Plan
 from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import question_key, subjects_label
@@ -59,8 +60,11 @@ def finding_lines(plan: Plan, findings: Sequence[Finding]) -> Iterator[str]:
     )
     for group in questions.values():
         question = question_sentence(group[0].subject, group[0].missing or "")
-        places = subjects_label(finding.subject for finding in group if "/" in finding.subject)
-        yield f"  {_level(group)}: {question}{f' ({places})' if places else ''}"
+        # A subject of one step, such as "cluster", would add nothing to the question.
+        subjects = [finding.subject for finding in group if len(names_in(finding.subject)) > 1]
+        if subjects:
+            question += f" ({subjects_label(subjects)})"
+        yield f"  {_level(group)}: {question}"
         yield f"    {_rule_ids(group)}"
 
 
@@ -79,11 +83,14 @@ def _problem_lines(problem: Problem) -> Iterator[str]:
 
 
 def _level(findings: Sequence[Finding]) -> str:
-    accepted = " (accepted)" if all(finding.accepted for finding in findings) else ""
-    policies = (
-        text for key, text in POLICY.items() if any(finding.policy == key for finding in findings)
-    )
-    return f"{NOUNS[findings[0].level][0]}{accepted}{next(policies, '')}"
+    """Return the level of a group of findings, noting any acceptance and team policy."""
+    text, _plural = NOUNS[findings[0].level]
+    if all(finding.accepted for finding in findings):
+        text += " (accepted)"
+    for policy, note in POLICY.items():
+        if any(finding.policy == policy for finding in findings):
+            return text + note
+    return text
 
 
 def _rule_ids(findings: Sequence[Finding]) -> str:

@@ -7,6 +7,7 @@ import re
 from bisect import bisect
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from typing import NamedTuple
 
 TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[^\s"\[\]{},:]+|[\[\]{}]')
 NAMED_BY = ("name", "network")  # keys that identify a list item
@@ -40,26 +41,38 @@ class Located:
         return isinstance(own_name, str) and own_name.casefold() == name.casefold()
 
 
+class _Token(NamedTuple):
+    """A string, a bracket or a bare value such as a number. Commas and colons are skipped."""
+
+    line: int
+    text: str
+
+
 def locate(document: str) -> Located:
     """Parse a valid JSON document into a tree that records the line of every value."""
-    breaks = [match.start() for match in re.finditer("\n", document)]
-    tokens = ((bisect(breaks, match.start()) + 1, match[0]) for match in TOKEN.finditer(document))
-    return _value(*next(tokens), tokens)
+    line_breaks = [match.start() for match in re.finditer("\n", document)]
+    tokens = (
+        _Token(line=bisect(line_breaks, match.start()) + 1, text=match[0])
+        for match in TOKEN.finditer(document)
+    )
+    return _parse_value(next(tokens), tokens)
 
 
-def _value(line: int, text: str, tokens: Iterator[tuple[int, str]]) -> Located:
-    if text == "[":
-        members = []
-        while (following := next(tokens))[1] != "]":
-            members.append(_value(*following, tokens))
-        return Located(line, members)
-    if text == "{":
-        entries = {}
-        while (key := next(tokens))[1] != "}":
-            entry = _value(*next(tokens), tokens)
-            entries[json.loads(key[1])] = Located(key[0], entry.value)
-        return Located(line, entries)
-    return Located(line, json.loads(text) if text.startswith('"') else text)
+def _parse_value(first: _Token, tokens: Iterator[_Token]) -> Located:
+    """Parse the value that starts with ``first``, consuming the rest of it from ``tokens``."""
+    if first.text == "[":
+        items = []
+        while (token := next(tokens)).text != "]":
+            items.append(_parse_value(token, tokens))
+        return Located(first.line, items)
+    if first.text == "{":
+        members = {}
+        while (key := next(tokens)).text != "}":
+            member = _parse_value(next(tokens), tokens)
+            members[json.loads(key.text)] = Located(key.line, member.value)
+        return Located(first.line, members)
+    is_string = first.text.startswith('"')
+    return Located(first.line, json.loads(first.text) if is_string else first.text)
 
 
 def line_of(document: Located, steps: Iterable[str | int]) -> int:

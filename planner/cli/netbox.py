@@ -9,8 +9,10 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from planner.cli.files import UnusableError, read_plan, write_output
+from planner.core.plan import Plan
 
 if TYPE_CHECKING:
+    from planner.documents.netbox.rest import NetBox
     from planner.documents.netbox.result import ObjectChange, Result
 
 TOKEN = "NETBOX_TOKEN"  # noqa: S105 - its name in the environment
@@ -84,15 +86,8 @@ def run_netbox(options: argparse.Namespace) -> int:
 
 
 def _write_to_netbox(options: argparse.Namespace) -> int:
-    """Preview the changes to NetBox and write them if the user confirms.
-
-    Return exit code 1 if anything cannot be written.
-    """
-    from planner.documents.netbox.mapping import netbox_objects
-    from planner.documents.netbox.removal import remove
-    from planner.documents.netbox.renaming import rename
+    """Update NetBox over its REST API. Return exit code 1 if anything cannot be written."""
     from planner.documents.netbox.rest import NetBox, NetBoxError
-    from planner.documents.netbox.sync import Sync
 
     token = os.environ.get(TOKEN, "")
     if not token:
@@ -100,39 +95,46 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
             f"no NetBox API token was provided. Set the {TOKEN} environment variable."
         )
     plan = read_plan(options.file)
-    former = replace(plan, title=options.former_title) if options.former_title else plan
-    objects_of = partial(netbox_objects, base_unit=options.base_unit)
     try:
-        netbox = NetBox(options.url, token)
-        _print_status(f"NetBox {netbox.version()}, tag {objects_of(plan).tag}")
-        result = Sync(netbox, objects_of(former)).run()
-        _print(_lines(result, deletes=options.delete))
-        deletes = options.delete and any(result.obsolete.values())
-        is_new = result.created or result.changed or result.shared
-        if not (is_new or deletes or former is not plan):
-            _print(["There are no changes to apply."])
-            return int(bool(result.refused))
-        if not options.apply and not _is_confirmed():
-            _print(
-                ["No changes were made. To apply the changes, run the command again with --apply."]
-            )
-            return int(bool(result.refused))
-        if former is not plan:
-            rename(netbox, objects_of(former), objects_of(plan))
-
-        def write() -> Sync:
-            return Sync(netbox, objects_of(plan), writes=True, on_progress=_print_status)
-
-        writing = write()
-        result = writing.run()
-        if deletes:
-            undeleted = remove(netbox, writing.tag, result.obsolete)
-            result = write().run() if result.refused else result
-            result.refused += [f"not deleted: {reason}" for reason in undeleted]
+        result = _preview_and_apply(NetBox(options.url, token), plan, options)
     except NetBoxError as error:
         raise UnusableError(str(error)) from None
+    return 1 if result.refused else 0
+
+
+def _preview_and_apply(netbox: "NetBox", plan: Plan, options: argparse.Namespace) -> "Result":
+    """Print the changes to NetBox, and write them if the user confirms."""
+    from planner.documents.netbox.mapping import netbox_objects
+    from planner.documents.netbox.removal import remove
+    from planner.documents.netbox.renaming import rename
+    from planner.documents.netbox.sync import Sync
+
+    former_plan = replace(plan, title=options.former_title) if options.former_title else plan
+    objects_of = partial(netbox_objects, base_unit=options.base_unit)
+    _print_status(f"NetBox {netbox.version()}, tag {objects_of(plan).tag}")
+    preview = Sync(netbox, objects_of(former_plan)).run()
+    _print(_lines(preview, deletes=options.delete))
+
+    has_deletions = options.delete and any(preview.obsolete.values())
+    has_updates = preview.created or preview.changed or preview.shared
+    if not (has_updates or has_deletions or options.former_title):
+        _print(["There are no changes to apply."])
+        return preview
+    if not options.apply and not _is_confirmed():
+        _print(["No changes were made. To apply the changes, run the command again with --apply."])
+        return preview
+
+    if options.former_title:
+        rename(netbox, objects_of(former_plan), objects_of(plan))
+    sync = Sync(netbox, objects_of(plan), writes=True, on_progress=_print_status)
+    result = sync.run()
+    if has_deletions:
+        undeleted = remove(netbox, sync.tag, result.obsolete)
+        if result.refused:  # The deleted objects may have been in the way.
+            result = Sync(netbox, objects_of(plan), writes=True, on_progress=_print_status).run()
+        result.refused += [f"not deleted: {reason}" for reason in undeleted]
     _print(["Changes applied.", *_section("Not applied", result.refused)])
-    return int(bool(result.refused))
+    return result
 
 
 def _is_confirmed() -> bool:

@@ -21,7 +21,7 @@ class ClusterOfGroup:
     choice: ServerChoice | None
 
 
-def clusters_apart(sizing: ExportSizing, by: SplitBy) -> tuple[ClusterOfGroup, ...]:
+def size_separate_clusters(sizing: ExportSizing, by: SplitBy) -> tuple[ClusterOfGroup, ...]:
     """Split the exported VMs into groups, and choose servers for one cluster per group.
 
     ``by`` is the grouping selected with ``--by``. The group with the most VMs comes first.
@@ -52,7 +52,8 @@ def clusters_text(clusters: Sequence[ClusterOfGroup]) -> Iterator[str]:
         yield f"  {cluster.name}, {pluralize(cluster.vms, 'VM')}: {servers}"
     choices = [cluster.choice for cluster in clusters if cluster.choice]
     if len(choices) == len(clusters):
-        nodes, total = sum(pick.nodes for pick in choices), sum(pick.total for pick in choices)
+        nodes = sum(choice.nodes for choice in choices)
+        total = sum(choice.total for choice in choices)
         yield f"  Total: {pluralize(nodes, 'node')} at a cost of {total:,}"
 
 

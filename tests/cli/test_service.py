@@ -17,11 +17,11 @@ from tests.support.commands import ROOT
 
 @pytest.fixture
 def settings_file(tmp_path, monkeypatch):
-    for name in (*service.LOCATE_DATA, service.NAMES_FILE, "MAIL_FROM"):
+    for name in (*service.DATA_VARIABLES, service.FILE_VARIABLE, "MAIL_FROM"):
         monkeypatch.delenv(name, raising=False)
     file = tmp_path / "clusterwright.env"
     file.write_text(f'# ours\n\nVAR_DIR={tmp_path}/var\nMAIL_FROM="Plans <a@b.example>"\n')
-    monkeypatch.setattr(service, "USUAL_FILE", str(file))
+    monkeypatch.setattr(service, "DEFAULT_FILE", str(file))
     with monkeypatch.context() as patch:
         patch.setattr(os, "environ", os.environ.copy())
         yield file

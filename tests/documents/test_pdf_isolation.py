@@ -94,7 +94,7 @@ def run(command, plan, folder):
         input=plan,
         capture_output=True,
         cwd=ROOT,
-        env={**os.environ, **sandbox.OWN, "TMPDIR": str(folder / "tmp")},
+        env={**os.environ, **sandbox.FIXED_VARIABLES, "TMPDIR": str(folder / "tmp")},
         check=False,
     )
     assert (done.returncode, done.stderr.decode()) == (0, "")

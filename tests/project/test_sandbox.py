@@ -188,7 +188,7 @@ def test_exit_message_distinguishes_killed_from_crashed(status, said):
 
 def test_sandbox_refuses_request_when_all_slots_are_busy(run, monkeypatch):
     monkeypatch.setattr(sandbox, "WAIT_S", 0.01)
-    with sandbox.AT_A_TIME, sandbox.AT_A_TIME, pytest.raises(sandbox.RefusedError) as error:
+    with sandbox.CHILD_SLOTS, sandbox.CHILD_SLOTS, pytest.raises(sandbox.RefusedError) as error:
         run("echo", b"x")
 
     assert str(error.value) == sandbox.BUSY
