@@ -67,7 +67,9 @@ class Meter:
     @property
     def widths(self) -> tuple[str, str]:
         """Return the lengths of the two bars, as SVG percentages of the available amount."""
-        today, grown = (min(1, (e or 0) / (self.available or 1)) for e in (self.today, self.grown))
+        today, grown = (
+            min(1, (demand or 0) / (self.available or 1)) for demand in (self.today, self.grown)
+        )
         return f"{today:.1%}", f"{grown:.1%}"
 
     @property
@@ -96,7 +98,10 @@ class CapacityAnswer:
 def capacity_answer(plan: Plan) -> CapacityAnswer:
     """Say whether the VMs fit after the node failures that the plan must tolerate."""
     tolerated = plan.capacity.node_failures_to_tolerate
-    state = next((each for each in capacity_by_nodes_down(plan) if each.down == tolerated), None)
+    state = next(
+        (nodes_down for nodes_down in capacity_by_nodes_down(plan) if nodes_down.down == tolerated),
+        None,
+    )
     scenario = f"With {pluralize(tolerated, 'node')} down" if tolerated else "With all nodes up"
     if state is None:
         reason = (
@@ -165,10 +170,12 @@ def _processors(state: NodesDown) -> Meter:
 
 def _storage(plan: Plan) -> Meter:
     """Measure the fullest volume, because a VM cannot use the free space of another one."""
-    spaces = [each for each in (*volume_spaces(plan), *unplaced_spaces(plan)[1:]) if each.taken_gib]
-    known = [each for each in spaces if each.room_gib and not each.undecided]
-    fullest = max(known, key=_fullness, default=None)
-    if fullest is None or (len(known) < len(spaces) and _fullness(fullest) <= 1):
+    spaces = [
+        space for space in (*volume_spaces(plan), *unplaced_spaces(plan)[1:]) if space.taken_gib
+    ]
+    known_spaces = [space for space in spaces if space.room_gib and not space.undecided]
+    fullest = max(known_spaces, key=_fullness, default=None)
+    if fullest is None or (len(known_spaces) < len(spaces) and _fullness(fullest) <= 1):
         return Meter("Storage", None, None, None)
     in_both_units = partial(storage_size, with_gib=True)
     note = f"available on {fullest.volume.name}" + " (the fullest volume)" * (len(spaces) > 1)
@@ -187,10 +194,10 @@ def _fullness(space: VolumeSpace) -> float:
 
 
 def _is_overallocated(plan: Plan) -> bool:
-    spares = [each.spare_gib for each in array_spaces(plan)]
+    spares = [space.spare_gib for space in array_spaces(plan)]
     if plan.has_storage("storage_spaces_direct") and (pool := pool_space(plan)):
         spares.append(None if pool.undecided else pool.spare_gib)
-    return any((each or 0) < 0 for each in spares)
+    return any((spare or 0) < 0 for spare in spares)
 
 
 def _unplaced(plan: Plan, state: NodesDown) -> str:
@@ -201,7 +208,7 @@ def _unplaced(plan: Plan, state: NodesDown) -> str:
     if not tolerance.placement.not_placed:
         return ""
     vms = pluralize(len(tolerance.placement.not_placed), "VM")
-    found = "There is no suitable node" if tolerance.placement.proven else "No node was found"
+    opening = "There is no suitable node" if tolerance.placement.proven else "No node was found"
     limit = LIMITS.get(tolerance.limiting or "", "capacity")
     grown = " after the planned growth" if any(plan.capacity.growth) else ""
-    return f"{found} for {vms}{grown} because of insufficient {limit}."
+    return f"{opening} for {vms}{grown} because of insufficient {limit}."

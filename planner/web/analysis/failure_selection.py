@@ -51,7 +51,7 @@ class Selection:
 
     def toggle_component(self, part: Component) -> "Selection":
         """Return a copy of the selection with the component added, or removed if present."""
-        others = tuple(each for each in self.parts if each != part)
+        others = tuple(component for component in self.parts if component != part)
         return Selection(others if part in self.parts else (*others, part), self.how)
 
 
@@ -74,38 +74,38 @@ class PartLinks:
         return f"?{Selection(() if self.selection.parts == (part,) else (part,), DRAIN).query}"
 
 
-def read_selection(plan: Plan, sent: QueryDict) -> Selection:
+def read_selection(plan: Plan, query: QueryDict) -> Selection:
     """Parse the repeatable ``lose`` query parameter and ``how`` into a ``Selection``.
 
     URLs from earlier versions are also accepted. They use ``node`` for a drain, and ``past`` and
     ``then`` for the quorum simulator.
     """
-    how = sent.get("how", AT_ONCE)
-    texts = sent.getlist("lose")
-    if "node" in sent:
-        how, texts = DRAIN, [f"node:{name}" for name in sent.getlist("node") if name]
-    elif "past" in sent or "then" in sent:
-        texts, how = _parse_legacy_events(plan, sent)
+    how = query.get("how", AT_ONCE)
+    texts = query.getlist("lose")
+    if "node" in query:
+        how, texts = DRAIN, [f"node:{name}" for name in query.getlist("node") if name]
+    elif "past" in query or "then" in query:
+        texts, how = _parse_legacy_events(plan, query)
     parts: dict[Component, None] = {}
-    wrong: dict[str, str] = {}
+    errors: dict[str, str] = {}
     for text in texts[:MAX_SELECTED]:
         text = text[:LONGEST].replace("\0", "").strip(", ")
         try:
             parts |= dict.fromkeys(_resolve_components(plan, text) if text else ())
         except UnknownComponentError as error:
-            wrong[text] = str(error)
+            errors[text] = str(error)
     if how == DRAIN:
         parts = {part: None for part in parts if part.kind == "node"}
     if len(parts) > MAX_SELECTED or len(texts) > MAX_SELECTED:
-        wrong[""] = f"You can select up to {MAX_SELECTED} components."
+        errors[""] = f"You can select up to {MAX_SELECTED} components."
     return Selection(
         tuple(parts)[:MAX_SELECTED],
         how if how in MODES else AT_ONCE,
-        " ".join(wrong.values()),
+        " ".join(errors.values()),
     )
 
 
-def _parse_legacy_events(plan: Plan, sent: QueryDict) -> tuple[list[str], str]:
+def _parse_legacy_events(plan: Plan, query: QueryDict) -> tuple[list[str], str]:
     """Convert an old quorum simulator URL's parameters to a ``(lose, how)`` pair.
 
     ``lose`` lists the failed components, and ``how`` says whether they fail in order or all at
@@ -117,7 +117,7 @@ def _parse_legacy_events(plan: Plan, sent: QueryDict) -> tuple[list[str], str]:
         f"l{index}": f"link:{line.name}" for index, line in enumerate(site_topology(plan).lines, 1)
     }
     codes["w"] = "witness"
-    events = [*sent.get("past", "").split("."), "-".join(sent.getlist("then"))]
+    events = [*query.get("past", "").split("."), "-".join(query.getlist("then"))]
     down: dict[str, int] = {}
     for index, event in enumerate(events):
         for code in event.split("-"):
@@ -147,13 +147,20 @@ def component_choices(plan: Plan, selection: Selection) -> list[tuple[str, list[
 
     They include the components that the drawing does not show, such as racks and power feeds.
     """
-    left = [
+    selectable_parts = [
         part
         for part in components_of(plan)
         if part not in selection.parts and (selection.how != DRAIN or part.kind == "node")
     ]
     groups = (
-        (title, [(str(part), components_title(part)) for part in left if part.kind in kinds])
+        (
+            title,
+            [
+                (str(part), components_title(part))
+                for part in selectable_parts
+                if part.kind in kinds
+            ],
+        )
         for title, kinds in GROUPS.items()
     )
     return [(title, choices) for title, choices in groups if choices]

@@ -36,14 +36,14 @@ class SplitForm(forms.Form):
     group.
     """
 
-    def __init__(self, sent: QueryDict | None, *, overview: MoveOverview) -> None:
+    def __init__(self, data: QueryDict | None, *, overview: MoveOverview) -> None:
         self.split = overview.split
-        super().__init__(sent, initial={"by": self.split.by})
+        super().__init__(data, initial={"by": self.split.by})
         self.fields["by"] = forms.ChoiceField(
-            label="Split by", choices=[(each, SPLITS[each]) for each in overview.splits]
+            label="Split by", choices=[(split_by, SPLITS[split_by]) for split_by in overview.splits]
         )
         groups = [(group, vms, part.name) for part in overview.parts for group, vms in part.groups]
-        self.groups = {f"name_{index}": each[0] for index, each in enumerate(groups[:MAX_GROUPS])}
+        self.groups = {f"name_{index}": group[0] for index, group in enumerate(groups[:MAX_GROUPS])}
         for (group, vms, name), field in zip(groups, self.groups, strict=False):
             self.fields[field] = forms.CharField(
                 label=f"{group} ({pluralize(vms, 'VM')})",
@@ -61,7 +61,7 @@ class SplitForm(forms.Form):
         values = self.cleaned_data
         entered = {group: values[field] for field, group in self.groups.items()}
         names = {group: name for group, name in entered.items() if name and name != group}
-        others = {each: name for each, name in self.split.names.items() if each not in entered}
+        others = {group: name for group, name in self.split.names.items() if group not in entered}
         return ClusterSplit(by=values["by"], names={**others, **names})
 
 
@@ -75,13 +75,20 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     form = SplitForm(request.POST if is_posted else take_input(request), overview=overview)
     if is_posted and form.is_valid():
         split = form.get_split()
-        change_settings(opened.row, lambda now: replace(now, clusters=split))
+        change_settings(opened.row, lambda settings: replace(settings, clusters=split))
         return redirect(request.path)
     context = {
         **page_context(opened, overview),
         "form": form,
         "currency": overview.settings.costs.currency,
-        "databases": next((e for e in overview.clusters.apart if DATABASES in e.groups), None),
+        "databases": next(
+            (
+                sized_cluster
+                for sized_cluster in overview.clusters.apart
+                if DATABASES in sized_cluster.groups
+            ),
+            None,
+        ),
         "can_create": opened.editable and 1 < len(overview.parts) <= MAX_CLUSTERS,
     }
     return render(request, "design/clusters.html", context)

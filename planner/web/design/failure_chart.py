@@ -26,7 +26,7 @@ class Drawing:
         self.parts.append(format_html('<path d="{}" class="{}"/>', d, css))
 
     def box(self, place: tuple[float, float, float, float], css: str) -> None:
-        x, y, width, height = (f"{each:.1f}" for each in place)
+        x, y, width, height = (f"{length:.1f}" for length in place)
         self.parts.append(
             format_html(
                 '<rect x="{}" y="{}" width="{}" height="{}" class="{}"/>', x, y, width, height, css
@@ -45,7 +45,7 @@ class Drawing:
         return format_html(
             '<svg class="{}" viewBox="0 0 {} {}" role="img" aria-label="{}">{}</svg>',
             css,
-            *(f"{each:g}" for each in self.size),
+            *(f"{length:g}" for length in self.size),
             self.label,
             format_html_join("", "{}", ([part] for part in self.parts)),
         )
@@ -64,16 +64,16 @@ def failure_chart(outcome: Restarts, plan: Plan) -> SafeString:
     The bars show the use today and with the planned growth. The result contains a wide and a narrow
     version of the chart, and a caption.
     """
-    rooms = {node.name: node_memory(plan, node).usable_gib or 0 for node in plan.nodes}
+    usable_gib = {node.name: node_memory(plan, node).usable_gib or 0 for node in plan.nodes}
     growth_percent = plan.capacity.growth.memory
     label = (
         f"A failure of {' and '.join(outcome.down)} causes "
         f"{pluralize(len(outcome.restarted), 'VM')} to restart on the remaining nodes. The most "
         f"heavily loaded node has {format_rounded(outcome.min_free_gib)} GiB free."
     )
-    wide = _draw_bars(outcome, rooms, growth_percent, Drawing(1006, 240, label))
-    narrow = _draw_bars(outcome, rooms, growth_percent, Drawing(326, 240, label))
-    caption = _compare_measures(outcome, rooms, plan)
+    wide = _draw_bars(outcome, usable_gib, growth_percent, Drawing(1006, 240, label))
+    narrow = _draw_bars(outcome, usable_gib, growth_percent, Drawing(326, 240, label))
+    caption = _compare_measures(outcome, usable_gib, plan)
     return format_html(
         '{}{}<figcaption class="muted">{}</figcaption>',
         wide.svg("wide"),
@@ -82,19 +82,23 @@ def failure_chart(outcome: Restarts, plan: Plan) -> SafeString:
     )
 
 
-def _fullest(outcome: Restarts, rooms: Mapping[str, float]) -> str:
+def _fullest(outcome: Restarts, usable_gib: Mapping[str, float]) -> str:
     """Return the utilization of the fullest node that is left."""
-    shares = (outcome.used_gib.get(name, 0) / room for name, room in rooms.items() if room)
+    shares = (
+        outcome.used_gib.get(name, 0) / size_gib
+        for name, size_gib in usable_gib.items()
+        if size_gib
+    )
     share = 100 * min(1, max(shares, default=0))
     return percent(math.floor(10 * share) / 10 if share > ALMOST_FULL else round(share))
 
 
-def _compare_measures(outcome: Restarts, rooms: Mapping[str, float], plan: Plan) -> str:
+def _compare_measures(outcome: Restarts, usable_gib: Mapping[str, float], plan: Plan) -> str:
     """Set the fullest node beside the total, which is the measure of the Capacity page."""
     growth, total = plan.capacity.growth.memory, memory_after_failures(plan)
     when = f"After {percent(growth)} growth" if growth else "After the failure"
     text = f"The bars are labeled with today's memory use. {when}, the fullest node is "
-    text += f"{_fullest(outcome, rooms)} full"
+    text += f"{_fullest(outcome, usable_gib)} full"
     if not (total.demand_gib and total.supply_left_gib):
         return f"{text}."
     share = utilization(total.demand_gib, total.supply_left_gib)
@@ -102,23 +106,27 @@ def _compare_measures(outcome: Restarts, rooms: Mapping[str, float], plan: Plan)
 
 
 def _draw_bars(
-    outcome: Restarts, rooms: Mapping[str, float], growth_percent: float, chart: Drawing
+    outcome: Restarts, usable_gib: Mapping[str, float], growth_percent: float, chart: Drawing
 ) -> Drawing:
-    names = list(rooms)
+    names = list(usable_gib)
     is_wide = chart.size[0] > 500
-    left, right_margin = (LEFT, RIGHT) if is_wide else (0.0, 0.0)
-    pitch = (chart.size[0] - left - right_margin) / len(names)
+    left_margin, right_margin = (LEFT, RIGHT) if is_wide else (0.0, 0.0)
+    pitch = (chart.size[0] - left_margin - right_margin) / len(names)
     has_names = len(names) <= (MAX_NAMED if is_wide else MAX_NARROW)
     labels = fitting_names(names, pitch)
     bottom = TOP + HEIGHT
     for index, name in enumerate(names):
-        x, width = left + index * pitch + pitch * 0.1, pitch * 0.8
+        x, width = left_margin + index * pitch + pitch * 0.1, pitch * 0.8
         if name in outcome.down:
             chart.box((x, TOP, width, HEIGHT), "gone")
             if has_names:
                 chart.text(x + width / 2, TOP + HEIGHT / 2, "fails", "mid name bad")
         else:
-            share = min(1.0, outcome.used_gib.get(name, 0) / rooms[name]) if rooms[name] else 0
+            share = (
+                min(1.0, outcome.used_gib.get(name, 0) / usable_gib[name])
+                if usable_gib[name]
+                else 0
+            )
             today = share / (1 + growth_percent / 100)
             chart.box((x, TOP + HEIGHT * (1 - share), width, HEIGHT * share), "more")
             chart.box((x, TOP + HEIGHT * (1 - today), width, HEIGHT * today), "full")
@@ -126,13 +134,13 @@ def _draw_bars(
                 chart.text(x + width / 2, bottom - 8, f"{today:.0%}", "mid on")
         if has_names:
             chart.text(x + width / 2, bottom + 20, labels[index], "mid note")
-    chart.line(f"M{left} {TOP}H{chart.size[0] - right_margin}", "limit")
+    chart.line(f"M{left_margin} {TOP}H{chart.size[0] - right_margin}", "limit")
     if is_wide:
-        sizes = {f"{each:,.0f} GiB" for each in rooms.values()}
-        chart.text(left - 8, TOP + 4, sizes.pop() if len(sizes) == 1 else "100%", "end name")
-        chart.text(left - 8, TOP + 20, "for VMs", "end note")
+        sizes = {f"{size_gib:,.0f} GiB" for size_gib in usable_gib.values()}
+        chart.text(left_margin - 8, TOP + 4, sizes.pop() if len(sizes) == 1 else "100%", "end name")
+        chart.text(left_margin - 8, TOP + 20, "for VMs", "end note")
         x = chart.size[0] - right_margin + 10
-        chart.text(x, TOP + 14, f"{_fullest(outcome, rooms)} full", "name")
+        chart.text(x, TOP + 14, f"{_fullest(outcome, usable_gib)} full", "name")
         chart.text(x, TOP + 30, "on the fullest node", "note")
         if growth_percent:
             chart.text(x, TOP + 46, f"with {format_rounded(growth_percent)}% growth", "note")
@@ -141,12 +149,12 @@ def _draw_bars(
     caption = (
         f"{down}: {vms} restarted on the remaining nodes" if is_wide else f"{down}: {vms} restarted"
     )
-    chart.text(left, 18, caption, "name")
+    chart.text(left_margin, 18, caption, "name")
     return chart
 
 
-def fitting_names(names: Sequence[str], room: float) -> Sequence[str]:
-    """Return a chart label for each node name, each narrower than the width ``room``.
+def fitting_names(names: Sequence[str], max_width: float) -> Sequence[str]:
+    """Return a chart label for each node name, each narrower than the width ``max_width``.
 
     The common prefix of the names is dropped if necessary. If the shortened names still do not fit,
     the labels are empty.
@@ -154,6 +162,6 @@ def fitting_names(names: Sequence[str], room: float) -> Sequence[str]:
     shared = commonprefix(names).rstrip("0123456789")  # noqa: RUF071 - names, not paths
     short = [name.removeprefix(shared) for name in names]
     for labels in (names, short):
-        if max(width_of(label, NOTE) for label in labels) < room:
+        if max(width_of(label, NOTE) for label in labels) < max_width:
             return labels
     return [""] * len(names)

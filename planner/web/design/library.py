@@ -59,9 +59,9 @@ class HardwareLine:
     @property
     def where(self) -> str:
         owners = list(dict.fromkeys(self.like.owners))
-        more = len(owners) - OWNERS_NAMED
-        names = ", ".join(owners if more <= 1 else owners[:OWNERS_NAMED])
-        names += f" and {more} more" if more > 1 else ""
+        unnamed_count = len(owners) - OWNERS_NAMED
+        names = ", ".join(owners if unnamed_count <= 1 else owners[:OWNERS_NAMED])
+        names += f" and {unnamed_count} more" if unnamed_count > 1 else ""
         return f"{self.like.port} on {names}" if self.like.port else names
 
 
@@ -163,8 +163,8 @@ def add_template(request: PageRequest, code: UUID) -> HttpResponse:
     if isinstance(part, Plan):
         plan = apply_network_template(plan, part)
     else:
-        taken = reserved_names(type(part), (plan, *other_clusters(opened.row, request.user)))
-        plan = add_items(plan, numbered_copies(part, form.cleaned_data["count"], taken))
+        used_names = reserved_names(type(part), (plan, *other_clusters(opened.row, request.user)))
+        plan = add_items(plan, numbered_copies(part, form.cleaned_data["count"], used_names))
     row = save_from_button(
         request, opened, plan, f"{entry.get_kind_display()} added from the library"
     )
@@ -183,48 +183,54 @@ def _lines(
     submitted choice of library entry for each line.
     """
     groups = group_by_model(opened.plan, only)
-    wanted = [
+    requests = [
         Wanted(SLUGS[like.group[0]], like.group[2], (sent or {}).get(f"take-{number}", ""))
         for number, like in enumerate(groups)
     ]
-    offers, size = library.offer_hardware(opened.row.team, wanted, search)
+    offers, size = library.offer_hardware(opened.row.team, requests, search)
     lines = []
     for number, (like, items) in enumerate(zip(groups, offers, strict=True)):
-        there = next((e for e in items if e.entry.name.casefold() == like.group[2]), None)
-        is_kept = there is not None and not library.adds_to_library(
-            there.model, model_of(like.first)
+        same_model = next(
+            (item for item in items if item.entry.name.casefold() == like.group[2]), None
         )
-        known = [(each, _certification_text(each, opened.plan.windows_server)) for each in items]
-        lines.append(HardwareLine(number, like, known, is_kept))
+        is_kept = same_model is not None and not library.adds_to_library(
+            same_model.model, model_of(like.first)
+        )
+        labeled_items = [
+            (item, _certification_text(item, opened.plan.windows_server)) for item in items
+        ]
+        lines.append(HardwareLine(number, like, labeled_items, is_kept))
     return lines, size
 
 
-def _certification_text(kept: LibraryItem, version: str | None) -> str:
+def _certification_text(library_item: LibraryItem, version: str | None) -> str:
     """Describe a library model's certification status for a Windows Server version."""
-    certification = kept.model.get_certification(version)
+    certification = library_item.model.get_certification(version)
     if certification is None or certification.status is None:
         return "certification not checked"
     status = choices("Certification", "status")[certification.status].lower()
-    return f"{status}, recheck due" if version in kept.stale else status
+    return f"{status}, recheck due" if version in library_item.stale else status
 
 
 def _save_to_library(request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine]) -> None:
-    chosen = [line for line in lines if str(line.number) == request.POST["keep"] and line.name]
-    models = [model_of(line.like.first).without_notes() for line in chosen]
+    selected_lines = [
+        line for line in lines if str(line.number) == request.POST["keep"] and line.name
+    ]
+    models = [model_of(line.like.first).without_notes() for line in selected_lines]
     if not models:
         raise Http404
     library.save_hardware_models(team=opened.row.team, models=models, by=request.user)
-    messages.success(request, f"{chosen[0].name} was saved to the team library.")
+    messages.success(request, f"{selected_lines[0].name} was saved to the team library.")
 
 
 def _apply_from_library(
     request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine], only: str
 ) -> None:
-    chosen = _selected_entries(request.POST, lines)
-    if not chosen:
+    selections = _selected_entries(request.POST, lines)
+    if not selections:
         messages.error(request, "Select hardware from the library first.")
         return
-    models = {line.like.group: kept.model for line, kept, _ in chosen}
+    models = {line.like.group: library_item.model for line, library_item, _ in selections}
     row = save_from_button(
         request,
         opened,
@@ -233,11 +239,13 @@ def _apply_from_library(
     )
     if row is None:
         return
-    for name, known in {kept.entry.name: known for _, kept, known in chosen}.items():
-        if known != "certified":
-            messages.warning(request, f"{name}: {known}.")
+    for name, certification in {
+        library_item.entry.name: certification for _, library_item, certification in selections
+    }.items():
+        if certification != "certified":
+            messages.warning(request, f"{name}: {certification}.")
     message_done(
-        request, row, f"Library hardware was applied to {len(chosen)} of {len(lines)} rows."
+        request, row, f"Library hardware was applied to {len(selections)} of {len(lines)} rows."
     )
 
 
@@ -245,8 +253,8 @@ def _selected_entries(
     sent: Mapping[str, Any], lines: list[HardwareLine]
 ) -> list[tuple[HardwareLine, LibraryItem, str]]:
     return [
-        (line, kept, known)
+        (line, library_item, certification)
         for line in lines
-        for kept, known in line.offers
-        if sent.get(f"take-{line.number}") == str(kept.entry.pk)
+        for library_item, certification in line.offers
+        if sent.get(f"take-{line.number}") == str(library_item.entry.pk)
     ]

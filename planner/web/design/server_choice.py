@@ -87,13 +87,13 @@ class ShownChoice:
     @property
     def outcome(self) -> tuple[str, str]:
         """Return the status icon and summary text for the worst simulated failure."""
-        outcomes = [each.found for each in self.failures]
+        outcomes = [failure.found for failure in self.failures]
         if not outcomes:
             return "undecided", "Exceeds failure tolerance"
-        if off := max(len(each.left_off) for each in outcomes):
-            return "fail", f"{pluralize(off, 'VM')} cannot restart"
-        if moved := max(len(each.moved) for each in outcomes):
-            return "warn", f"{pluralize(moved, 'VM')} must be live migrated first"
+        if offline_count := max(len(restarts.left_off) for restarts in outcomes):
+            return "fail", f"{pluralize(offline_count, 'VM')} cannot restart"
+        if moved_count := max(len(restarts.moved) for restarts in outcomes):
+            return "warn", f"{pluralize(moved_count, 'VM')} must be live migrated first"
         return "pass", "All VMs restart"
 
 
@@ -103,32 +103,32 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     """Show the three cheapest server choices. POST saves candidate servers or sizing inputs."""
     opened = open_plan(request, code)
     overview, stored = overview_of(opened)
-    posted = request.method == "POST"
-    sent = request.POST if posted else take_input(request)
-    sizes = sent if sent is not None and "growth" in sent else None
-    listed = sent if sent is not None and "growth" not in sent else None
+    is_posted = request.method == "POST"
+    data = request.POST if is_posted else take_input(request)
+    sizing_data = data if data is not None and "growth" in data else None
+    server_data = data if data is not None and "growth" not in data else None
     if Action.EDIT not in opened.team_may:
-        listed = None  # only team members may change prices
+        server_data = None  # only team members may change prices
     sizing = SizingForm(
-        sizes,
+        sizing_data,
         plan=opened.plan,
         pools=stored.settings.pools,
         vms=overview.existing.counted,
     )
     servers = ServersForm(
-        listed,
-        posted_files(request) if posted else None,
+        server_data,
+        posted_files(request) if is_posted else None,
         settings=stored.settings,
         currency=overview.settings.costs.currency,
         is_optional=len(overview.servers) > len(stored.settings.servers),
     )
-    if posted and sizes is not None and sizing.is_valid():
+    if is_posted and sizing_data is not None and sizing.is_valid():
         return _save_sizing(request, opened, sizing)
-    if posted and listed is not None and servers.is_valid():
+    if is_posted and server_data is not None and servers.is_valid():
         if servers.report and not is_confirmed(request):
             return render_preview(request, _price_list_preview(servers, request.path), opened.row)
         today = timezone.localdate()
-        change_settings(opened.row, lambda now: servers.settings(now, today))
+        change_settings(opened.row, lambda settings: servers.settings(settings, today))
         return redirect(request.path)
     context = {
         **page_context(opened, overview),
@@ -157,8 +157,8 @@ def _price_list_preview(form: ServersForm, back: str) -> ListPreview:
         headers=headers,
         figures=headers[1:],
         rows=[
-            (each.name, number(each.cores), number(each.memory_gib), f"{each.price:,.2f}")
-            for each in form.servers
+            (server.name, number(server.cores), number(server.memory_gib), f"{server.price:,.2f}")
+            for server in form.servers
         ],
     )
 
@@ -177,7 +177,9 @@ def _answer(overview: MoveOverview) -> dict[str, Any]:
         "by_use": overview.by_use,
         "failures": overview.plan.capacity.node_failures_to_tolerate,
         "currency": overview.settings.costs.currency,
-        "open_editions": [e for e in EDITIONS if overview.license_prices.of(e) is None],
+        "open_editions": [
+            edition for edition in EDITIONS if overview.license_prices.of(edition) is None
+        ],
     }
 
 
@@ -187,11 +189,15 @@ def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
         plan = with_servers(overview.to_size, choice, overview.to_size.vms)
         with_names = rank == RANKS[0] and len(plan.vms) <= MAX_NAMED
         chart = failure_chart(failures[0], plan) if failures else SafeString("")
-        outcomes = tuple(_failure(each, with_names=with_names) for each in failures)
-        shown = ShownChoice(rank, choice, outcomes, chart)
+        outcomes = tuple(_failure(restarts, with_names=with_names) for restarts in failures)
+        shown_choice = ShownChoice(rank, choice, outcomes, chart)
         has_pool = overview.to_size.storage.type == "storage_spaces_direct"
         has_drives = has_pool and is_bare(overview.plan)
-        yield replace(shown, drives=(drives_for(plan, choice.nodes),)) if has_drives else shown
+        yield (
+            replace(shown_choice, drives=(drives_for(plan, choice.nodes),))
+            if has_drives
+            else shown_choice
+        )
 
 
 def _failure(outcome: Restarts, *, with_names: bool) -> ShownFailure:
@@ -213,7 +219,7 @@ def _save_sizing(request: PageRequest, opened: OpenedPlan, form: SizingForm) -> 
         if row is not None:
             message_done(request, row, "The assumptions were saved to the plan.")
     pools = replace(form.pools(), given=after.capacity.vcpus_per_core_limit)
-    change_settings(opened.row, lambda now: replace(now, pools=pools))
+    change_settings(opened.row, lambda settings: replace(settings, pools=pools))
     return redirect(request.path)
 
 
@@ -231,7 +237,7 @@ def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
     overview, _ = overview_of(opened)
     name = one_line(request.POST.get("server", ""))  # earlier releases stored line breaks
     choices = overview.found.choices if overview.found else ()
-    choice = next((each for each in choices if one_line(each.server.name) == name), None)
+    choice = next((choice for choice in choices if one_line(choice.server.name) == name), None)
     if choice is None:
         messages.error(
             request,

@@ -43,8 +43,12 @@ class ChangePreview:
 
         For the open question level, the counts are numbers of questions rather than findings.
         """
-        was, would = self.before.points, self.after.points
-        return [(str(each), was[each], would[each]) for each in Level if was[each] or would[each]]
+        old_counts, new_counts = self.before.points, self.after.points
+        return [
+            (str(level), old_counts[level], new_counts[level])
+            for level in Level
+            if old_counts[level] or new_counts[level]
+        ]
 
     @property
     def silent(self) -> bool:
@@ -73,15 +77,22 @@ def preview_changes(before: Report, after: Report, code: UUID) -> ChangePreview:
 
 
 def _without_open_questions(findings: Iterable[Finding]) -> list[Finding]:
-    return [each for each in findings if each.level is not Level.UNKNOWN]
+    return [finding for finding in findings if finding.level is not Level.UNKNOWN]
 
 
 def _count_level_changes(pairs: Sequence[tuple[Finding, Finding]]) -> list[LevelChange]:
     rules = {new.rule.id: new.rule for _, new in pairs}
     counts = Counter((new.rule.id, old.level, new.level) for old, new in pairs)
-    return [LevelChange(rules[key], was, now, n) for (key, was, now), n in counts.items()]
+    return [
+        LevelChange(rules[rule_id], old_level, new_level, count)
+        for (rule_id, old_level, new_level), count in counts.items()
+    ]
 
 
 def _only_in(questions: list[Question], others: list[Question]) -> list[Question]:
-    known = {(each.section.slug, each.label) for each in others}
-    return [each for each in questions if (each.section.slug, each.label) not in known]
+    other_keys = {(question.section.slug, question.label) for question in others}
+    return [
+        question
+        for question in questions
+        if (question.section.slug, question.label) not in other_keys
+    ]

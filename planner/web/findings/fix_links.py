@@ -68,8 +68,8 @@ class PlanLinks:
         """
         if finding.subject != "nodes" or not finding.rule.id.startswith(_OF_THE_PLATFORM):
             return False
-        own = ("windows_server", "edition", "installation", "update_level")
-        return not any(getattr(node, name) for node in self.plan.nodes for name in own)
+        platform_fields = ("windows_server", "edition", "installation", "update_level")
+        return not any(getattr(node, name) for node in self.plan.nodes for name in platform_fields)
 
     def url_of(self, subject: str, missing: str | None) -> str:
         """Return the URL where the plan object at the path ``subject`` is edited.
@@ -77,9 +77,9 @@ class PlanLinks:
         ``subject`` looks like ``nodes/HV01``. If ``missing`` names a field of the object, the URL
         leads to that field.
         """
-        local = self._here(subject, missing) if self._here else None
-        if local:
-            return f"#{local}"
+        local_id = self._here(subject, missing) if self._here else None
+        if local_id:
+            return f"#{local_id}"
         names = names_in(subject)
         if "*" in names and subject in self._first_assumed:
             return self._url_of_kind(subject)
@@ -109,14 +109,16 @@ class PlanLinks:
         lists = [key for key in keys[:end] if key != "*"]
         section = section_of(subject, field)
         for spec in section.grids:
-            inner = [spec.inner] if spec.inner else []
-            fitted = spec.fit_to_plan(self.plan) if [*spec.place, *inner] == lists else None
+            nested_steps = [spec.inner] if spec.inner else []
+            fitted = spec.fit_to_plan(self.plan) if [*spec.place, *nested_steps] == lists else None
             key = _key(spec.kind, field.split("/"))
             if fitted is not None and any(column.key == key for column in fitted.columns):
                 tab = section.list_tab(spec)
                 if spec.matrix:  # has a row for each node, not for each item
                     return section.url(self.code, tab)
-                subjects = [spec.subject(of, item.name) for of, item in spec.entries(self.plan)]
+                subjects = [
+                    spec.subject(owner, item.name) for owner, item in spec.entries(self.plan)
+                ]
                 if key in (column.key for column in common_columns(fitted, self.plan)):
                     cell = f"#div_id_all-{spec.name}-{key}"
                 else:
@@ -142,12 +144,12 @@ class PlanLinks:
         return reverse("plan", args=[self.code])
 
     def _item_anchor(self, spec: ListSpec, index: int, names: list[str], field: list[str]) -> str:
-        rows = [inner.name for inner in spec.rows]
+        rows = [nested_spec.name for nested_spec in spec.rows]
         if names and names[0] in rows and len(names) > 1:
             members = getattr(spec.items(self.plan)[index], names[0])
             for member_index, member in enumerate(members):
-                named = member_name(member)
-                if named.casefold() == names[1].casefold():
+                name = member_name(member)
+                if name.casefold() == names[1].casefold():
                     if field:
                         key = _key(spec.kind, [names[0], *field])
                         return f"#div_id_{names[0]}-{member_index}-{key}"
@@ -178,34 +180,34 @@ def _place_on_page(code: UUID, section: PlanSection, names: list[str], field: li
     ``names`` holds the segments of the object's path, and ``field`` those of the field's path. If
     no tab matches, return the section's URL.
     """
-    wanted = [name for name in (*names, *field) if name]
+    steps = [name for name in (*names, *field) if name]
     for spec in section.grids:
         place = [*spec.place, *filter(None, [spec.inner])]
-        if place == wanted[: len(place)]:
+        if place == steps[: len(place)]:
             return section.list_url(code, spec)
     for tab in section.tabs:
-        anchor = next(filter(None, (_anchor(block, wanted) for block in tab.blocks)), "")
+        anchor = next(filter(None, (_anchor(block, steps) for block in tab.blocks)), "")
         if anchor:
             return f"{section.url(code, tab)}{anchor}"
     return section.url(code)
 
 
-def _anchor(block: Block, wanted: list[str]) -> str:
-    if block.place and list(block.place) == wanted:
+def _anchor(block: Block, steps: list[str]) -> str:
+    if block.place and list(block.place) == steps:
         return f"#block-{block.prefix}"
-    if not _contains_path(block, wanted):
+    if not _contains_path(block, steps):
         return ""
-    inner = wanted[len(block.place) :]
-    if any(spec.name == inner[0] for spec in block.rows):
-        return f"#rows-{inner[0]}"
-    return f"#div_id_{block.prefix}-{_key(block.kind, inner)}"
+    field_steps = steps[len(block.place) :]
+    if any(spec.name == field_steps[0] for spec in block.rows):
+        return f"#rows-{field_steps[0]}"
+    return f"#div_id_{block.prefix}-{_key(block.kind, field_steps)}"
 
 
-def _contains_path(block: Block, wanted: list[str]) -> bool:
+def _contains_path(block: Block, steps: list[str]) -> bool:
     depth = len(block.place)
-    if list(block.place) != wanted[:depth]:
+    if list(block.place) != steps[:depth]:
         return False
-    return bool(block.place) or (bool(wanted) and wanted[0] in block.only)
+    return bool(block.place) or (bool(steps) and steps[0] in block.only)
 
 
 def _key(kind: type, field: list[str]) -> str:
@@ -215,15 +217,15 @@ def _key(kind: type, field: list[str]) -> str:
     the name of its status field.
     """
     part: type = kind
-    kept: list[str] = []
+    key_steps: list[str] = []
     for name in field:
-        inner = part_of(part, name)
-        if inner is not None and inner[1]:
-            kept = []
+        nested = part_of(part, name)
+        if nested is not None and nested[1]:
+            key_steps = []
         else:
-            kept.append(name)
-        if inner is not None:
-            part = inner[0]
+            key_steps.append(name)
+        if nested is not None:
+            part = nested[0]
     if field and field[-1] == "certification":
-        kept.append("status")
-    return "_".join(kept)
+        key_steps.append("status")
+    return "_".join(key_steps)

@@ -73,9 +73,9 @@ class Question:
         """Summarize the objects that lack the value, such as ``16 NICs of HV01 to HV04``."""
         plan = self.first.links.plan
         subjects = [
-            each
+            subject
             for place in self.places
-            for each in like_subjects(plan, place.subject, place.missing or "")
+            for subject in like_subjects(plan, place.subject, place.missing or "")
         ]
         return subjects_label(filter(None, subjects)) or WHOLE_PLAN
 
@@ -91,7 +91,7 @@ def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[Question
     separate questions, even if they have the same label.
     """
     questions: dict[Key, Question] = {}
-    known: set[tuple[Key, str]] = set()
+    listed_places: set[tuple[Key, str]] = set()
     for finding in findings:
         if finding.missing is None:
             continue
@@ -102,11 +102,11 @@ def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[Question
         question = questions[key]
         question.grave = question.grave or finding.rule.worst in GRAVE
         question.findings.append(finding)
-        if (key, finding.subject) not in known:
-            known.add((key, finding.subject))
+        if (key, finding.subject) not in listed_places:
+            listed_places.add((key, finding.subject))
             place = QuestionPlace(finding_place(finding), finding.subject, finding.missing, links)
             question.places.append(place)
-    return sorted(questions.values(), key=lambda each: (not each.grave, each.rank))
+    return sorted(questions.values(), key=lambda question: (not question.grave, question.rank))
 
 
 def _rank(section: PlanSection, subject: str, part: str, name: str) -> tuple[int, ...]:

@@ -57,7 +57,7 @@ class OpenQuestion:
 
     @property
     def rules(self) -> list[Rule]:
-        return list({each.rule.id: each.rule for each in self.findings}.values())
+        return list({finding.rule.id: finding.rule for finding in self.findings}.values())
 
     @property
     def about(self) -> str:
@@ -65,7 +65,7 @@ class OpenQuestion:
 
         Return "" if the question's values belong to different objects.
         """
-        places = {place_text(each.places) for each in self.values}
+        places = {place_text(value.places) for value in self.values}
         return places.pop() if len(places) == 1 else ""
 
     @property
@@ -84,7 +84,7 @@ class OpenQuestion:
 
     @property
     def is_answered(self) -> bool:
-        return all(each.answered_at for each in self.values)
+        return all(value.answered_at for value in self.values)
 
     @property
     def editions(self) -> str:
@@ -92,7 +92,7 @@ class OpenQuestion:
 
         It prevents applying an answer that changed after the user saw it.
         """
-        return " ".join(f"{each.pk}-{each.edition}" for each in self.values if each.pk)
+        return " ".join(f"{value.pk}-{value.edition}" for value in self.values if value.pk)
 
     @property
     def stage(self) -> Stage:
@@ -101,7 +101,7 @@ class OpenQuestion:
         if self.hardware and self.hardware.first.certification is None:
             missing.append("certification")
         stages: list[Stage] = [
-            "handover" if each in self.for_handover else stage_of(each) for each in missing
+            "handover" if field in self.for_handover else stage_of(field) for field in missing
         ]
         return min(stages, key=STAGES.index, default="order")
 
@@ -129,29 +129,39 @@ def open_questions(
     other people come before those for the plan's author. A value is omitted if ``answers`` already
     holds an answer for it that awaits review.
     """
-    answered = {(place, each.field) for each in answers for place in each.places}
+    answered = {(place, answer.field) for answer in answers for place in answer.places}
     values: dict[tuple[str, str], list[str]] = {}
     lists: dict[str, list[tuple[str, QuestionPlace]]] = {}
     models: dict[str, list[Finding]] = {}  # by the path of the device
     reasons: dict[str, list[Finding]] = {}  # by the slug of the question
     needed = questions_of(findings, links)
-    at = by_key(((e.subject, e.missing), e) for each in needed for e in each.findings)
-    for name, place in ((each.label, place) for each in needed for place in each.places):
-        *inner, field = (place.missing or "").split("/")
-        subject = "/".join(filter(None, (place.subject, *inner)))
+    findings_by_place = by_key(
+        ((finding.subject, finding.missing), finding)
+        for question in needed
+        for finding in question.findings
+    )
+    for name, place in (
+        (question.label, place) for question in needed for place in question.places
+    ):
+        *nested_steps, field = (place.missing or "").split("/")
+        subject = "/".join(filter(None, (place.subject, *nested_steps)))
         text = question_text(*field_at(subject, field))
-        if text.slug in HARDWARE.values() or "certification" in (*inner, field):
-            models.setdefault(place.subject, []).extend(at[place.subject, place.missing])
+        if text.slug in HARDWARE.values() or "certification" in (*nested_steps, field):
+            models.setdefault(place.subject, []).extend(
+                findings_by_place[place.subject, place.missing]
+            )
             continue
-        reasons.setdefault(text.slug, []).extend(at[place.subject, place.missing])
+        reasons.setdefault(text.slug, []).extend(findings_by_place[place.subject, place.missing])
         if (field,) not in (leaf.path for leaf in leaves(class_at(subject, field))):
             lists.setdefault(text.slug, []).append((name, place))
         else:
             is_own = field in OWN or names_in(subject)[0] != "nodes"
             key = subject if is_own else path(*names_in(subject)[2:])
             # If no node has an update level, the rules report only the first node.
-            same = like_subjects(plan, subject, field) if field == "update_level" else (subject,)
-            values.setdefault((key, field), []).extend(same)
+            subjects = (
+                like_subjects(plan, subject, field) if field == "update_level" else (subject,)
+            )
+            values.setdefault((key, field), []).extend(subjects)
     can_wait = () if any(field == "rack" for _, field in values) else ("rack",)
     for node in plan.nodes:
         for field in ("serial", "rack", "rack_unit"):
@@ -159,28 +169,36 @@ def open_questions(
                 values.setdefault((path("nodes", node.name), field), [path("nodes", node.name)])
     missing = (
         Question(places=places, field=field)
-        for (_, field), found in values.items()
-        if (places := [e for e in dict.fromkeys(found) if (e, field) not in answered])
+        for (_, field), paths in values.items()
+        if (places := [place for place in dict.fromkeys(paths) if (place, field) not in answered])
     )
     questions = [
-        replace(e, lists=tuple(lists.pop(e.slug, ())), for_handover=can_wait)
-        for e in group_into_questions(missing)
+        replace(question, lists=tuple(lists.pop(question.slug, ())), for_handover=can_wait)
+        for question in group_into_questions(missing)
     ]
-    questions += [OpenQuestion(each, TEXTS[each], lists=tuple(lists[each])) for each in lists]
-    questions = [replace(each, findings=tuple(reasons.get(each.slug, ()))) for each in questions]
+    questions += [OpenQuestion(slug, TEXTS[slug], lists=tuple(lists[slug])) for slug in lists]
+    questions = [
+        replace(question, findings=tuple(reasons.get(question.slug, ()))) for question in questions
+    ]
     questions += _about_models(plan, models)
     order = {slug: index for index, slug in enumerate(TEXTS)}
     return sorted(
         questions,
-        key=lambda e: (STAGES.index(e.stage), e.text.owner is None, order[e.text.slug]),
+        key=lambda open_question: (
+            STAGES.index(open_question.stage),
+            open_question.text.owner is None,
+            order[open_question.text.slug],
+        ),
     )
 
 
 def _about_models(plan: Plan, findings: dict[str, list[Finding]]) -> Iterator[OpenQuestion]:
     """Yield the question about each hardware model for whose devices there are ``findings``."""
     for question in hardware_questions(plan):
-        if own := [each for place in question.values[0].places for each in findings.get(place, ())]:
-            yield replace(question, findings=tuple(own))
+        if model_findings := [
+            finding for place in question.values[0].places for finding in findings.get(place, ())
+        ]:
+            yield replace(question, findings=tuple(model_findings))
 
 
 def group_into_questions(values: Iterable[Question]) -> list[OpenQuestion]:
@@ -195,7 +213,7 @@ def group_into_questions(values: Iterable[Question]) -> list[OpenQuestion]:
         if value.places:
             text = question_text(*field_at(value.places[0], value.field))
         groups.setdefault(text, []).append(value)
-    return [OpenQuestion(e.slug, e, tuple(groups[e][:MAX_VALUES])) for e in groups]
+    return [OpenQuestion(text.slug, text, tuple(groups[text][:MAX_VALUES])) for text in groups]
 
 
 def hardware_questions(plan: Plan) -> Iterator[OpenQuestion]:
@@ -207,10 +225,12 @@ def hardware_questions(plan: Plan) -> Iterator[OpenQuestion]:
         text = TEXTS[HARDWARE[like.kind]]
         counts[text.slug] += 1
         values = []
-        for part, field in (each.split(".") for each in text.fields.split()):
-            places = [f"{each}/processor" if part == "Processor" else each for each in like.paths]
-            known = {getattr(find_part(plan, each), field) for each in places}
-            common = known.pop() if len(known) == 1 else None
+        for part, field in (name.split(".") for name in text.fields.split()):
+            places = [
+                f"{device}/processor" if part == "Processor" else device for device in like.paths
+            ]
+            distinct_values = {getattr(find_part(plan, place), field) for place in places}
+            common = distinct_values.pop() if len(distinct_values) == 1 else None
             values.append(Question(places=places, field=field, value=common))
         number = f"-{counts[text.slug]}" if counts[text.slug] > 1 else ""
         yield OpenQuestion(f"{text.slug}{number}", text, tuple(values), hardware=like)

@@ -23,14 +23,14 @@ def drop_unsuitable_choices(bound: forms.BoundField, leaf: Leaf, owner: Any, pla
     if names := _unsuitable_names(leaf, owner, plan):
         for value in (bound.initial, bound.data):
             names -= set(value) if isinstance(value, list | tuple) else {value}
-        field.choices = [each for each in field.choices if each[0] not in names]
+        field.choices = [choice for choice in field.choices if choice[0] not in names]
 
 
 def _unsuitable_names(leaf: Leaf, owner: Any, plan: Plan) -> set[str]:
     if (leaf.part, leaf.name) in PEER_FIELDS and owner is not None:
         return {owner.name}
     if (leaf.part, leaf.name) in VM_VOLUME_FIELDS:
-        return {each.name for each in plan.storage.volumes if _is_for_the_cluster(each)}
+        return {volume.name for volume in plan.storage.volumes if _is_for_the_cluster(volume)}
     return set()
 
 

@@ -28,27 +28,31 @@ from planner.web.grid.shown_grid import ShownGrid, ShownRow
 Places = Mapping[str, Assumption]
 
 
-def places_on_page(plan: Plan, section: PlanSection, below: str) -> dict[str, Assumption]:
+def places_on_page(plan: Plan, section: PlanSection, subject: str) -> dict[str, Assumption]:
     """Return a section's assumed (unconfirmed) values as a dict of plan path to ``Assumption``.
 
-    If the path ``below`` is not empty, only values at or under it are included.
+    If the path ``subject`` is not empty, only values at or under it are included.
     """
     if not plan.assumed:
         return {}
-    kinds = {each.field for each in plan.assumed if section_of(each.field, None) is section}
+    kinds = {
+        assumption.field
+        for assumption in plan.assumed
+        if section_of(assumption.field, None) is section
+    }
     return {
-        place: each
-        for place, each in assumed_places(plan).items()
-        if each.field in kinds and _lies_below(place, below)
+        place: assumption
+        for place, assumption in assumed_places(plan).items()
+        if assumption.field in kinds and _lies_below(place, subject)
     }
 
 
-def _lies_below(place: str, wanted: str) -> bool:
-    """Return whether ``place`` is at or under the path ``wanted``, where ``*`` is any name."""
-    if "*" not in wanted:
-        return not wanted or f"{place}/".startswith(f"{wanted}/")
-    pairs = list(zip_longest(place.split("/"), wanted.split("/")))
-    return all(there in (None, "*", here) for here, there in pairs)
+def _lies_below(place: str, pattern: str) -> bool:
+    """Return whether ``place`` is at or under the path ``pattern``, where ``*`` is any name."""
+    if "*" not in pattern:
+        return not pattern or f"{place}/".startswith(f"{pattern}/")
+    pairs = list(zip_longest(place.split("/"), pattern.split("/")))
+    return all(pattern_name in (None, "*", name) for name, pattern_name in pairs)
 
 
 def mark_assumed(
@@ -58,41 +62,44 @@ def mark_assumed(
 
     Return whether anything was marked. Values that have been edited but not yet saved are not.
     """
-    below = form.subject(plan)
-    places = places_on_page(plan, section, below)
+    subject = form.subject(plan)
+    places = places_on_page(plan, section, subject)
     if not places:
         return False
-    stored = {each.field: each for each in places.values()}
-    current = {key: replace(e, reason=current_reason(plan, e)) for key, e in stored.items()}
-    places = {place: current[each.field] for place, each in places.items()}
-    _mark_fields(form, below, places)
+    stored = {assumption.field: assumption for assumption in places.values()}
+    current = {
+        key: replace(assumption, reason=current_reason(plan, assumption))
+        for key, assumption in stored.items()
+    }
+    places = {place: current[assumption.field] for place, assumption in places.items()}
+    _mark_fields(form, subject, places)
     if form.matrix:
         _mark_matrix(form.matrix, places)
         return any(cell.assumed for _, cells in form.matrix for cell in cells)
-    for shown in grids:
-        for common in shown.page.common.forms():
-            _mark_common(common, shown.spec, places)
-        for line in shown.rows:
+    for grid in grids:
+        for common in grid.page.common.forms():
+            _mark_common(common, grid.spec, places)
+        for line in grid.rows:
             if line.row.original is not None:
-                _mark_cells(shown, line, places)
-    in_cells = any(cell.assumed for shown in grids for line in shown.rows for cell in line.cells)
-    return in_cells or any(each.assumed for each in form.forms())
+                _mark_cells(grid, line, places)
+    in_cells = any(cell.assumed for grid in grids for line in grid.rows for cell in line.cells)
+    return in_cells or any(part_form.assumed for part_form in form.forms())
 
 
-def _mark_fields(form: PageForm, below: str, places: Places) -> None:
+def _mark_fields(form: PageForm, subject: str, places: Places) -> None:
     for block in form.blocks:
-        start = below or path(*map(str, block.spec.place))
-        _mark_form(block.form, start, places)
+        part_path = subject or path(*map(str, block.spec.place))
+        _mark_form(block.form, part_path, places)
         for rows in block.rows:
             for row in rows:
                 if row.form.original is not None:
-                    inner = path(rows.spec.name, member_name(row.form.original))
-                    _mark_form(row.form, f"{start}/{inner}", places)
+                    row_path = path(rows.spec.name, member_name(row.form.original))
+                    _mark_form(row.form, f"{part_path}/{row_path}", places)
 
 
-def _mark_form(form: PartForm, start: str, places: Places) -> None:
+def _mark_form(form: PartForm, part_path: str, places: Places) -> None:
     for key, leaf in form.leaves.items():
-        place = "/".join(filter(None, (start, *leaf.path)))
+        place = "/".join(filter(None, (part_path, *leaf.path)))
         assumption = places.get(place)
         if assumption is None or _is_edited(form, key):
             continue
@@ -121,34 +128,37 @@ def _mark_common(form: PartForm, spec: ListSpec, places: Places) -> None:
     """
     for key, leaf in form.leaves.items():
         pattern = "/".join((spec.pattern, *leaf.path))
-        assumption = next((a for place, a in places.items() if _lies_below(place, pattern)), None)
+        assumption = next(
+            (assumption for place, assumption in places.items() if _lies_below(place, pattern)),
+            None,
+        )
         if assumption is not None and not _is_edited(form, key):
             _mark_field(form, key, assumption)
 
 
-def _mark_cells(shown: ShownGrid, line: ShownRow, places: Places) -> None:
-    spec, row = shown.spec, line.row
-    start = spec.subject(row.of, row.was)
-    for column, cell in zip(shown.columns, line.cells, strict=True):
+def _mark_cells(grid: ShownGrid, line: ShownRow, places: Places) -> None:
+    spec, row = grid.spec, line.row
+    part_path = spec.subject(row.of, row.was)
+    for column, cell in zip(grid.columns, line.cells, strict=True):
         if cell.kind != "fixed":
-            cell.assumed = _note_for_cell(row, column, start, places)
+            cell.assumed = _note_for_cell(row, column, part_path, places)
 
 
-def _note_for_cell(row: GridRow, column: Column, start: str, places: Places) -> str:
+def _note_for_cell(row: GridRow, column: Column, part_path: str, places: Places) -> str:
     """Return the "Assumed" note for a grid cell.
 
-    ``start`` is the path of the row's item, and ``places`` maps the paths of assumed values to
+    ``part_path`` is the path of the row's item, and ``places`` maps the paths of assumed values to
     their assumptions. Return "" if the cell's value is not assumed or has been edited.
     """
     name, dot, key = column.key.partition(".")
     form, key = (row.children[name], key) if dot else (row.form, column.key)
-    starts = [start]
+    starts = [part_path]
     if dot:
         members = getattr(row.original, name)
-        starts = [f"{start}/{path(name, member_name(member))}" for member in members]
-    inner = "/".join(form.leaves[key].path)
-    for each in starts:
-        assumption = places.get(f"{each}/{inner}")
+        starts = [f"{part_path}/{path(name, member_name(member))}" for member in members]
+    field_path = "/".join(form.leaves[key].path)
+    for item_path in starts:
+        assumption = places.get(f"{item_path}/{field_path}")
         if assumption is not None and not _is_edited(form, key):
             return _note(assumption)
     return ""
@@ -159,12 +169,14 @@ def _mark_matrix(matrix: NetworkMatrix, places: Places) -> None:
         for cell in cells:
             if cell.was is None:
                 continue
-            start = cell.subject
+            part_path = cell.subject
             edited = {
                 "via": cell.via != cell.was.via,
                 "address": cell.address != (cell.was.address or ""),
             }
-            cell.assumed = {key for key in edited if f"{start}/{key}" in places and not edited[key]}
+            cell.assumed = {
+                key for key in edited if f"{part_path}/{key}" in places and not edited[key]
+            }
 
 
 def _is_edited(form: PartForm, key: str) -> bool:

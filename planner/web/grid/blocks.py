@@ -70,7 +70,7 @@ class Block:
             return self.only
         part = part_at(plan, self.place)
         empty = [name for name in self.rare if getattr(part, name) is None]
-        names = self.only or tuple(each.name for each in fields(self.kind))
+        names = self.only or tuple(field.name for field in fields(self.kind))
         return tuple(name for name in names if name not in empty)
 
 
@@ -103,17 +103,17 @@ class BoundBlock:
         self.rows = [
             Grid(
                 data,
-                spec=each,
+                spec=list_spec,
                 plan=plan,
-                form=partial(card, common=each.usual_keys(plan)),
-                members=getattr(self.original, each.name, ()),
+                form=partial(card, common=list_spec.usual_keys(plan)),
+                members=getattr(self.original, list_spec.name, ()),
             )
-            for each in spec.rows
+            for list_spec in spec.rows
         ]
         for row in (row for rows in self.rows for row in rows):
             row.form.show_errors = not row.blank
-        self.form.elsewhere = [key for each in spec.rows for key in each.owner_keys]
-        self._unneeded = [each for each in self.rows if self._is_unneeded(each, plan)]
+        self.form.elsewhere = [key for list_spec in spec.rows for key in list_spec.owner_keys]
+        self._unneeded = [grid for grid in self.rows if self._is_unneeded(grid, plan)]
 
     def _is_unneeded(self, rows: Grid, plan: Plan) -> bool:
         """Return whether the plan's storage does not call for a list, and nothing uses it."""
@@ -125,7 +125,7 @@ class BoundBlock:
     @property
     def lists(self) -> Iterator[tuple[Grid, FormHelper | None, bool]]:
         """Yield each nested list, the layout of its related fields, and whether it is unneeded."""
-        for rows in sorted(self.rows, key=lambda each: each in self._unneeded):
+        for rows in sorted(self.rows, key=lambda grid: grid in self._unneeded):
             keys = rows.spec.owner_keys
             helper = self.form.helper_for(keys, rows.spec.title) if keys else None
             yield rows, helper, rows in self._unneeded
@@ -141,8 +141,10 @@ class BoundBlock:
             rows.check_names()
         place = self.spec.place
         if place and isinstance(place[-1], int) and "name" in self.form.fields:
-            others = (each for each in part_at(plan, place[:-1]) if each is not self.original)
-            self.form.claim_name({each.name.casefold() for each in others})
+            others = (
+                sibling for sibling in part_at(plan, place[:-1]) if sibling is not self.original
+            )
+            self.form.claim_name({other.name.casefold() for other in others})
 
     def apply_to_plan(self, plan: Plan, ref_kind: str) -> Plan:
         """Return the plan with this block's posted values applied.
@@ -161,11 +163,14 @@ class BoundBlock:
         plan = replace_at(plan, place, replace(new, **lists) if lists else new)
         if ref_kind and old is not None and old.name != new.name:
             plan = rename_references(plan, ref_kind, old.name, new.name)
-            before, after = (path(*map(str, place[:-1]), each.name) for each in (old, new))
+            before, after = (path(*map(str, place[:-1]), part.name) for part in (old, new))
             plan = move_accepted(plan, [(before, after)])
         for rows in self.rows:
             if rows.spec.name == "nics" and isinstance(new, Node):
-                plan = rename_nics(plan, ((new.name, was, now) for _, was, now in rows.renames()))
+                plan = rename_nics(
+                    plan,
+                    ((new.name, old_name, new_name) for _, old_name, new_name in rows.renames()),
+                )
         return plan
 
     def complain(self, place: Position, message: str) -> bool:
@@ -173,12 +178,12 @@ class BoundBlock:
 
         Return whether this block contains that field.
         """
-        own = self.spec.place
-        if place[: len(own)] != own:
+        block_position = self.spec.place
+        if place[: len(block_position)] != block_position:
             return False
         if any(rows.complain(place, message) for rows in self.rows):
             return True
-        keys = [step for step in place[len(own) :] if isinstance(step, str)]
+        keys = [step for step in place[len(block_position) :] if isinstance(step, str)]
         return self.form.complain("_".join(keys) or "name", message)
 
 
@@ -204,24 +209,24 @@ def with_new_row(data: QueryDict, specs: Sequence[ListSpec]) -> QueryDict | None
     return None
 
 
-def _with_row(data: QueryDict, spec: ListSpec, model: str | None) -> QueryDict:
+def _with_row(data: QueryDict, spec: ListSpec, copied_index: str | None) -> QueryDict:
     """Return the POST data with a row appended to the list that ``spec`` describes.
 
-    ``model`` is the index of the row to copy, or None for an empty row.
+    ``copied_index`` is the index of the row to copy, or None for an empty row.
     """
-    new, name = data.copy(), spec.name
+    new_data, name = data.copy(), spec.name
     total = row_count(data, name, MAX_ROWS)
     if total == MAX_ROWS:
-        return new
-    new[f"{name}-total"] = str(total + 1)
-    start = f"{name}-{model}-"
+        return new_data
+    new_data[f"{name}-total"] = str(total + 1)
+    copied_prefix = f"{name}-{copied_index}-"
     unique_fields = fields_with(spec.kind, "unique")
     unique = {leaf.key for leaf in leaves(spec.kind) if leaf.path[0] in unique_fields}
-    for key in [key for key in data if key.startswith(start)]:
-        field = key.removeprefix(start)
+    for key in [key for key in data if key.startswith(copied_prefix)]:
+        field = key.removeprefix(copied_prefix)
         if field not in ("was", "gone", *unique):
-            new.setlist(f"{name}-{total}-{field}", data.getlist(key))
-    if named := data.get(f"{start}name"):
-        taken = [data.get(f"{name}-{index}-name", "") for index in range(total)]
-        new[f"{name}-{total}-name"] = next_name(named, taken)
-    return new
+            new_data.setlist(f"{name}-{total}-{field}", data.getlist(key))
+    if copied_name := data.get(f"{copied_prefix}name"):
+        used_names = [data.get(f"{name}-{index}-name", "") for index in range(total)]
+        new_data[f"{name}-{total}-name"] = next_name(copied_name, used_names)
+    return new_data

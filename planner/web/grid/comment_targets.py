@@ -40,13 +40,13 @@ class CommentTarget:
     @property
     def token(self) -> str:
         """Return the target encoded as a query string, for use in forms and URLs."""
-        named = {
+        parameters = {
             "on": self.section,
             "subject": self.subject,
             "field": self.field,
             "rule": self.rule,
         }
-        return urlencode({key: value for key, value in named.items() if value})
+        return urlencode({key: value for key, value in parameters.items() if value})
 
     @property
     def label(self) -> str:
@@ -64,22 +64,22 @@ class CommentTarget:
     @property
     def step(self) -> str:
         """Return the title of the target's plan section, or "" if the target is a section."""
-        inner = self.subject or self.field or self.rule
-        return BY_SLUG[self.section].title if inner and self.section in BY_SLUG else ""
+        is_within_section = self.subject or self.field or self.rule
+        return BY_SLUG[self.section].title if is_within_section and self.section in BY_SLUG else ""
 
     def explain_if_missing(self, plan: Plan, report: Report) -> str:
         """Return a message if the target no longer exists, or else ""."""
         if self.subject and find_value(plan, names_in(self.subject)) is None:
             return "This item is no longer in the plan."
         if self.rule and not any(
-            self._is(each.rule.id, each.subject) for each in report.all_findings
+            self._is(finding.rule.id, finding.subject) for finding in report.all_findings
         ):
             return "This finding no longer applies."
         return ""
 
     def _is(self, rule: str, subject: str) -> bool:
-        same = not self.subject or self.subject.casefold() == subject.casefold()
-        return rule == self.rule and same
+        is_same_subject = not self.subject or self.subject.casefold() == subject.casefold()
+        return rule == self.rule and is_same_subject
 
     def url(self, links: PlanLinks) -> str:
         if self.subject or self.field:
@@ -87,30 +87,32 @@ class CommentTarget:
         return links.url_of_section(self.section)
 
 
-def parse_comment_target(sent: QueryDict, plan: Plan, report: Report) -> CommentTarget | None:
-    """Return what a comment refers to, read from the query string or form data ``sent``.
+def parse_comment_target(query: QueryDict, plan: Plan, report: Report) -> CommentTarget | None:
+    """Return what a comment refers to, read from the query string or form data ``query``.
 
     Return None if that section, object, field or finding does not exist in the plan or its check
     ``report``.
     """
-    topic = _read_target(sent, plan)
-    if (topic.section and topic.section not in BY_SLUG) or topic.explain_if_missing(plan, report):
+    target = _read_target(query, plan)
+    if (target.section and target.section not in BY_SLUG) or target.explain_if_missing(
+        plan, report
+    ):
         return None
-    if topic.rule and not topic.subject:
-        finding = next(each for each in report.all_findings if each.rule.id == topic.rule)
-        return replace(topic, section=section_of(finding.subject, finding.missing).slug)
-    if topic.field and not topic.rule and not _has_field(plan, topic.subject, topic.field):
+    if target.rule and not target.subject:
+        finding = next(finding for finding in report.all_findings if finding.rule.id == target.rule)
+        return replace(target, section=section_of(finding.subject, finding.missing).slug)
+    if target.field and not target.rule and not _has_field(plan, target.subject, target.field):
         return None
-    return topic
+    return target
 
 
-def _read_target(sent: QueryDict, plan: Plan) -> CommentTarget:
+def _read_target(query: QueryDict, plan: Plan) -> CommentTarget:
     section, subject, field, rule = (
-        sent.get(key, "").replace("\r\n", "\n") for key in ("on", "subject", "field", "rule")
+        query.get(key, "").replace("\r\n", "\n") for key in ("on", "subject", "field", "rule")
     )
-    step = BY_SLUG.get(section)
-    if step is not None and "at" in sent:
-        subject, field = _locate_focused_input(step, plan, subject, sent)
+    plan_section = BY_SLUG.get(section)
+    if plan_section is not None and "at" in query:
+        subject, field = _locate_focused_input(plan_section, plan, subject, query)
     if subject or field:
         section = section_of(subject, field or None).slug
     return CommentTarget(section, subject, field, rule)
@@ -122,31 +124,33 @@ def _has_field(plan: Plan, subject: str, field: str) -> bool:
     for name in field.split("/"):
         if not hasattr(kind, "__dataclass_fields__") or name not in field_annotations(kind):
             return False
-        inner = part_of(kind, name)
-        kind = inner[0] if inner else kind
+        nested = part_of(kind, name)
+        kind = nested[0] if nested else kind
     return True
 
 
 def _locate_focused_input(
-    step: PlanSection, plan: Plan, subject: str, sent: QueryDict
+    section: PlanSection, plan: Plan, subject: str, query: QueryDict
 ) -> tuple[str, str]:
     """Return (plan object path, field name) for the form input that had keyboard focus.
 
-    Both are derived from the input's name, which is submitted in ``sent``. Either is "" if it
-    cannot be determined. ``step`` is the plan section being edited, and ``subject`` is the item's
-    path if the page edits a single item.
+    Both are derived from the input's name, which is submitted in ``query``. Either is "" if it
+    cannot be determined. ``section`` is the plan section being edited, and ``subject`` is the
+    item's path if the page edits a single item.
     """
-    input_name, was, of = (sent.get(key, "").replace("\r\n", "\n") for key in ("at", "was", "of"))
+    input_name, saved_name, owner_name = (
+        query.get(key, "").replace("\r\n", "\n") for key in ("at", "was", "of")
+    )
     if subject:
         return subject, _field(
             type(find_value(plan, names_in(subject))), input_name.partition("-")[2]
         )
-    for spec in step.grids:
+    for spec in section.grids:
         key = re.fullmatch(rf"{spec.name}-\d+-(.+)", input_name)
-        if key and was:
-            owner = (of, spec.inner) if spec.inner else ()
-            return path(*spec.place, *owner, was), _field(spec.kind, key[1])
-    for block in step.blocks:
+        if key and saved_name:
+            owner = (owner_name, spec.inner) if spec.inner else ()
+            return path(*spec.place, *owner, saved_name), _field(spec.kind, key[1])
+    for block in section.blocks:
         field = _field(block.kind, input_name.removeprefix(f"{block.prefix}-"))
         if field and input_name.startswith(f"{block.prefix}-"):
             return path(*map(str, block.place)) if block.place else "", field
@@ -156,44 +160,44 @@ def _locate_focused_input(
 def _field(kind: type, key: str) -> str:
     if not hasattr(kind, "__dataclass_fields__"):
         return ""
-    return next(("/".join(each.path) for each in leaves(kind) if each.key == key), "")
+    return next(("/".join(leaf.path) for leaf in leaves(kind) if leaf.key == key), "")
 
 
-def comment_target_choices(topic: CommentTarget, plan: Plan) -> list[CommentTarget]:
-    """Return the choices for what a new comment is about, starting with the target ``topic``.
+def comment_target_choices(target: CommentTarget, plan: Plan) -> list[CommentTarget]:
+    """Return the choices for what a new comment is about, starting with the target ``target``.
 
     Then come the wider targets that contain it, up to the whole plan, and the narrower targets
     inside it.
     """
-    wider = [topic]
-    if topic.subject and (topic.field or topic.rule):
-        wider.append(CommentTarget(topic.section, topic.subject))
-    wider += [CommentTarget(topic.section)] if topic.section else []
-    narrower = () if topic.field or topic.rule else _inside(topic, plan)
+    wider = [target]
+    if target.subject and (target.field or target.rule):
+        wider.append(CommentTarget(target.section, target.subject))
+    wider += [CommentTarget(target.section)] if target.section else []
+    narrower = () if target.field or target.rule else _inside(target, plan)
     return list(dict.fromkeys([*wider, CommentTarget(), *narrower]))
 
 
-def _inside(topic: CommentTarget, plan: Plan) -> Iterator[CommentTarget]:
-    step = BY_SLUG.get(topic.section)
-    if step is None:
+def _inside(target: CommentTarget, plan: Plan) -> Iterator[CommentTarget]:
+    section = BY_SLUG.get(target.section)
+    if section is None:
         return
-    if topic.subject:
-        for leaf in _questions(step, type(find_value(plan, names_in(topic.subject)))):
-            yield CommentTarget(topic.section, topic.subject, "/".join(leaf.path))
+    if target.subject:
+        for leaf in _questions(section, type(find_value(plan, names_in(target.subject)))):
+            yield CommentTarget(target.section, target.subject, "/".join(leaf.path))
         return
-    for block in step.blocks:
+    for block in section.blocks:
         subject = path(*map(str, block.place)) if block.place else ""
         for leaf in leaves(block.kind):
             if block.asks and (not block.only or leaf.path[0] in block.only):
-                yield CommentTarget(topic.section, subject, "/".join(leaf.path))
-    for spec in step.lists:
+                yield CommentTarget(target.section, subject, "/".join(leaf.path))
+    for spec in section.lists:
         if spec.grows:
             for item in spec.items(plan)[:THINGS_OFFERED]:
-                yield CommentTarget(topic.section, path(*spec.place, item.name))
+                yield CommentTarget(target.section, path(*spec.place, item.name))
 
 
-def _questions(step: PlanSection, kind: type) -> Iterator[Leaf]:
-    spec = next((each for each in step.lists if each.kind is kind), None)
+def _questions(section: PlanSection, kind: type) -> Iterator[Leaf]:
+    spec = next((spec for spec in section.lists if spec.kind is kind), None)
     if spec is not None:
         fields = spec.fields
-        yield from (each for each in leaves(kind) if not fields or each.path[0] in fields)
+        yield from (leaf for leaf in leaves(kind) if not fields or leaf.path[0] in fields)

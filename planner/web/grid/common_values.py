@@ -25,7 +25,9 @@ def common_columns(spec: ListSpec, plan: Plan) -> tuple[Column, ...]:
         return ()
     columns = ((column, spec.leaf(column)) for column in spec.columns if column.alike)
     return tuple(
-        column for column, leaf in columns if all(leaf.of(e) == leaf.of(items[0]) for e in items)
+        column
+        for column, leaf in columns
+        if all(leaf.of(item) == leaf.of(items[0]) for item in items)
     )
 
 
@@ -87,8 +89,12 @@ class CommonValues:
                 keys=keys,
                 typed=typed,
             )
-            values = (spec.value(e, item) for e in self.columns if not e.more and not e.pinned)
-            self.values = [each for each in values if each.decided]
+            values = (
+                spec.value(column, item)
+                for column in self.columns
+                if not column.more and not column.pinned
+            )
+            self.values = [value for value in values if value.decided]
 
     def forms(self) -> Iterator[PartForm]:
         if self.form is not None:
@@ -105,15 +111,21 @@ class CommonValues:
         model = self.form.part()
         changed, every = self.form.changed_data, list(self.form.fields)
         if self.spec.kind is Node:  # The designer supplies these, so that they stay assumed.
-            fields = {key: "/".join(("nodes/*", *e.path)) for key, e in self.form.leaves.items()}
-            every = [e for e in every if e in changed or fields.get(e) not in assumed_fields(plan)]
+            fields = {
+                key: "/".join(("nodes/*", *leaf.path)) for key, leaf in self.form.leaves.items()
+            }
+            every = [
+                key
+                for key in every
+                if key in changed or fields.get(key) not in assumed_fields(plan)
+            ]
         new = {row.key for row in rows if row.original is None}
         if not changed and not new:
             return plan
         entered = {row.key: row.form.changed_data for row in rows}
 
         def keys_of(item: tuple[str, str]) -> list[str]:
-            own = entered.get(item, [])
-            return [key for key in (every if item in new else changed) if key not in own]
+            entered_keys = entered.get(item, [])
+            return [key for key in (every if item in new else changed) if key not in entered_keys]
 
         return with_values_of(plan, self.spec, model, keys_of)

@@ -38,9 +38,9 @@ def find_fill_action(data: QueryDict, spec: ListSpec, others: Sequence[Plan]) ->
     ``others`` are the plans of the project's other clusters.
     """
     if data.get("like") == spec.name and spec.like:
-        of = data.get(f"like-{spec.name}-of", "").replace("\r\n", "\n")
+        source_name = data.get(f"like-{spec.name}-of", "").replace("\r\n", "\n")
         count = data.get(f"like-{spec.name}-count", "").strip()
-        return _add_copies_action(spec, of, count, others)
+        return _add_copies_action(spec, source_name, count, others)
     cell = re.fullmatch(r"(([a-z_]+)-[0-9]+)-(.+)", data.get("fill", ""), re.ASCII)
     if cell is not None and cell[2] == spec.name:
         owner = data.get(f"{cell[1]}-of") or data.get(f"{cell[1]}-owner", "")
@@ -51,59 +51,65 @@ def find_fill_action(data: QueryDict, spec: ListSpec, others: Sequence[Plan]) ->
     return None
 
 
-def _add_copies_action(spec: ListSpec, of: str, text: str, others: Sequence[Plan]) -> FillAction:
+def _add_copies_action(
+    spec: ListSpec, source_name: str, count_text: str, others: Sequence[Plan]
+) -> FillAction:
     def act(plan: Plan) -> Plan:
-        number = read_integer(text)
+        number = read_integer(count_text)
         if not 1 <= number <= MAX_AT_ONCE:
             raise ExtraActionError(f"Enter the number of copies to add, from 1 to {MAX_AT_ONCE}.")
         names = [item.name for item in spec.items(plan)]
-        if of not in names:
+        if source_name not in names:
             raise ExtraActionError(
-                f"The {spec.one} “{of}” cannot be copied because it no longer exists."
+                f"The {spec.one} “{source_name}” cannot be copied because it no longer exists."
             )
-        new = with_copies(plan, spec, names.index(of), number, others)
+        new = with_copies(plan, spec, names.index(source_name), number, others)
         added = [item.name for item in spec.items(new)[len(names) :]]
         span = abbreviate_names(added, MAX_AT_ONCE)
-        order.message = (
-            f"{span} {'was added as a copy' if number == 1 else 'were added as copies'} of {of}."
+        action.message = (
+            f"{span} {'was added as a copy' if number == 1 else 'were added as copies'} of "
+            f"{source_name}."
         )
         return new
 
-    order = FillAction(act)
-    return order
+    action = FillAction(act)
+    return action
 
 
 def _fill_down_action(spec: ListSpec, owner: str, name: str, key: str) -> FillAction:
     def act(plan: Plan) -> Plan:
-        column = next((each for each in spec.columns if each.key == key != "name"), None)
-        names = [(of.casefold(), item.name.casefold()) for of, item in spec.entries(plan)]
-        here = (owner.casefold(), name.casefold())
-        if column is None or here not in names:
+        column = next((column for column in spec.columns if column.key == key != "name"), None)
+        names = [
+            (owner_name.casefold(), item.name.casefold()) for owner_name, item in spec.entries(plan)
+        ]
+        source_row = (owner.casefold(), name.casefold())
+        if column is None or source_row not in names:
             raise ExtraActionError(
                 f"The value cannot be filled down because the {spec.one} “{name}” no longer exists."
             )
-        index = names.index(here)
-        order.message = (
+        index = names.index(source_row)
+        action.message = (
             f"The “{spec.column_header(column)}” value for {name} was copied to all rows below it."
         )
         return fill_down(plan, spec, index, key)
 
-    order = FillAction(act)
-    return order
+    action = FillAction(act)
+    return action
 
 
-def _copy_layout_action(of: str) -> FillAction:
+def _copy_layout_action(source_name: str) -> FillAction:
     def act(plan: Plan) -> Plan:
         names = [node.name for node in plan.nodes]
-        if of not in names:
+        if source_name not in names:
             raise ExtraActionError(
-                f"The network layout cannot be copied because the node “{of}” no longer exists."
+                f"The network layout cannot be copied because the node “{source_name}” no "
+                "longer exists."
             )
-        order.message = (
-            f"The network layout of {of} was copied to all nodes. Any remaining differences are "
-            "highlighted."
+        action.message = (
+            f"The network layout of {source_name} was copied to all nodes. Any remaining "
+            "differences are highlighted."
         )
-        return copy_network_layout(plan, names.index(of))
+        return copy_network_layout(plan, names.index(source_name))
 
-    order = FillAction(act)
-    return order
+    action = FillAction(act)
+    return action

@@ -45,8 +45,8 @@ class GridRow:
     @property
     def name(self) -> str:
         """Return the item's name in the plan, or the entered name if the row is new."""
-        typed = self.form["name"].value() if "name" in self.form.fields else ""
-        return self.was or str(typed or "").strip()
+        entered_name = self.form["name"].value() if "name" in self.form.fields else ""
+        return self.was or str(entered_name or "").strip()
 
     @property
     def key(self) -> tuple[str, str]:
@@ -94,7 +94,9 @@ class GridRow:
             before = getattr(part, name)
             if len(before) > 1:
                 answers = {key: form.cleaned_data[key] for key in form.fields}
-                part = replace(part, **{name: tuple(replace(each, **answers) for each in before)})
+                part = replace(
+                    part, **{name: tuple(replace(member, **answers) for member in before)}
+                )
             elif before or form.has_changed():
                 part = replace(part, **{name: _expand_amounts(form.part(*before))})
         return part
@@ -106,14 +108,14 @@ def _expand_amounts(member: Any) -> tuple[Any, ...]:
     For example, two sizes in a VM's disk cell become two disks. Any other item is returned alone in
     a tuple.
     """
-    for each in fields(member):
-        values = getattr(member, each.name)
+    for member_field in fields(member):
+        values = getattr(member, member_field.name)
         if isinstance(values, SeveralAmounts):
             names = [member.name]
             while len(names) < len(values):
                 names.append(next_name("Disk 1", names))
             return tuple(
-                replace(member, **{"name": name, each.name: value})
+                replace(member, **{"name": name, member_field.name: value})
                 for name, value in zip(names, values, strict=True)
             )
     return (member,)
@@ -143,11 +145,13 @@ class Grid:
         self.plan = plan
         cells = partial(PartForm, plan=plan, typed=typed, compact=True, keys=spec.keys)
         self._form = form or cells
-        entries = spec.entries(plan) if members is None else [("", each) for each in members]
+        entries = spec.entries(plan) if members is None else [("", member) for member in members]
         self.total = len(entries)
-        shown = spec.page_size if members is None else len(members)
-        self.page = range(shown) if page is None else page
-        self._known = {(of, identity(spec.name, item)): item for of, item in entries}
+        page_size = spec.page_size if members is None else len(members)
+        self.page = range(page_size) if page is None else page
+        self._known = {
+            (saved_owner, identity(spec.name, item)): item for saved_owner, item in entries
+        }
         self._taken: set[tuple[str, str]] = set()
         self._rows_by_position: dict[tuple[int | str, ...], GridRow] = {}
         self.rows = list(
@@ -158,31 +162,37 @@ class Grid:
             row.unnamed = f"new {spec.one} {number}"
 
     def _build_initial_rows(self, entries: list[tuple[str, Any]]) -> Iterator[GridRow]:
-        shown = [entries[index] for index in self.page if index < len(entries)]
-        for index, (of, item) in enumerate(shown):
-            yield self._row(None, index, of, identity(self.spec.name, item))
+        page_entries = [entries[index] for index in self.page if index < len(entries)]
+        for index, (saved_owner, item) in enumerate(page_entries):
+            yield self._row(None, index, saved_owner, identity(self.spec.name, item))
         if not entries and self.spec.grows:
             yield from (self._row(None, index, "", "") for index in range(self.spec.spare))
 
     def _build_posted_rows(self, data: QueryDict) -> Iterator[GridRow]:
         name = self.spec.name
         for index in range(row_count(data, name, MAX_ROWS)):
-            of, was = (data.get(f"{name}-{index}-{key}", "") for key in ("of", "was"))
-            row = self._row(data, index, of.replace("\r\n", "\n"), was.replace("\r\n", "\n"))
+            saved_owner, saved_name = (
+                data.get(f"{name}-{index}-{key}", "") for key in ("of", "was")
+            )
+            row = self._row(
+                data, index, saved_owner.replace("\r\n", "\n"), saved_name.replace("\r\n", "\n")
+            )
             if self.spec.grows or row.original is not None:
                 yield row
 
-    def member(self, of: str, was: str) -> GridRow:
+    def member(self, of: str, saved_name: str) -> GridRow:
         """Return an unbound row for a list item that is not on the current page.
 
-        ``was`` is the item's saved name. In a nested list, ``of`` names the node or array that it
-        belongs to.
+        ``saved_name`` is the item's saved name. In a nested list, ``of`` names the node or array
+        that it belongs to.
         """
-        return self._row(None, 0, of, was)
+        return self._row(None, 0, of, saved_name)
 
-    def _row(self, data: QueryDict | None, index: int | str, of: str, was: str) -> GridRow:
-        key = (of, was)
-        original = self._known.get(key) if was and key not in self._taken else None
+    def _row(
+        self, data: QueryDict | None, index: int | str, saved_owner: str, saved_name: str
+    ) -> GridRow:
+        key = (saved_owner, saved_name)
+        original = self._known.get(key) if saved_name and key not in self._taken else None
         if original is not None:
             self._taken.add(key)
         prefix = f"{self.spec.name}-{index}"
@@ -191,21 +201,21 @@ class Grid:
         children = {}
         for name in self.spec.child_keys():
             members = getattr(original, name) if original is not None else ()
-            inner = part_of(kind, name)
+            nested = part_of(kind, name)
             keys = self.spec.common_keys(name, members)
-            if inner is None or not keys:
+            if nested is None or not keys:
                 continue
             member = members[0] if members else None
             children[name] = self._form(
-                data, kind=inner[0], original=member, prefix=f"{prefix}-{name}", keys=keys
+                data, kind=nested[0], original=member, prefix=f"{prefix}-{name}", keys=keys
             )
             children[name].starter = dict(self.spec.starters).get(name, name)
-        known = original is not None
+        is_saved = original is not None
         return GridRow(
             index,
-            was if known else "",
-            of if known else "",
-            of if known or data is None else data.get(f"{prefix}-owner", "").strip(),
+            saved_name if is_saved else "",
+            saved_owner if is_saved else "",
+            saved_owner if is_saved or data is None else data.get(f"{prefix}-owner", "").strip(),
             original,
             form,
             children,
@@ -230,13 +240,13 @@ class Grid:
 
     def check_names(self) -> None:
         """Report each new name that another item has, including items on other pages."""
-        named = [row for row in self.kept if "name" in row.form.changed_data]
-        freed = {(row.of, row.was) for row in (*named, *self.removed)}
-        taken = defaultdict[str, set[str]](set)
+        newly_named_rows = [row for row in self.kept if "name" in row.form.changed_data]
+        freed = {(row.of, row.was) for row in (*newly_named_rows, *self.removed)}
+        used_names = defaultdict[str, set[str]](set)
         for owner, name in self._known.keys() - freed:
-            taken[owner.casefold()].add(name.casefold())
-        for row in named:
-            row.form.claim_name(taken[row.owner.casefold()])
+            used_names[owner.casefold()].add(name.casefold())
+        for row in newly_named_rows:
+            row.form.claim_name(used_names[row.owner.casefold()])
 
     def find_orphan_rows(self, plan: Plan) -> list[GridRow]:
         """Return the new rows that belong to a node or array that is not in the plan.
@@ -260,14 +270,14 @@ class Grid:
         return self.spec.with_items(plan, new)
 
     def _merge_into_owners(self, holders: tuple[Any, ...]) -> tuple[Any, ...]:
-        inner = self.spec.inner
+        list_name = self.spec.inner
         by_owner = by_key((row.owner.casefold(), row) for row in self.rows)
         new = []
         for index, holder in enumerate(holders):
             rows = by_owner.get(holder.name.casefold())
             if rows:
-                members = self.merge_rows(getattr(holder, inner), (index,), rows)
-                holder = replace(holder, **{inner: members})
+                members = self.merge_rows(getattr(holder, list_name), (index,), rows)
+                holder = replace(holder, **{list_name: members})
             new.append(holder)
         return tuple(new)
 
@@ -316,21 +326,21 @@ class Grid:
         spec, depth = self.spec, len(self.spec.place)
         if place[:depth] != spec.place:
             return False
-        rest = list(place[depth:])
+        steps = list(place[depth:])
         if spec.inner:
-            if len(rest) < 3 or rest[1] != spec.inner:
+            if len(steps) < 3 or steps[1] != spec.inner:
                 return False
-            index: tuple[Any, ...] = (rest[0], rest[2])
-            rest = rest[3:]
+            index: tuple[Any, ...] = (steps[0], steps[2])
+            steps = steps[3:]
         else:
-            index, rest = tuple(rest[:1]), rest[1:]
+            index, steps = tuple(steps[:1]), steps[1:]
         row = self._rows_by_position.get(index)
         if row is None:
             return False
-        if len(rest) > 1 and rest[0] in row.children and isinstance(rest[1], int):
-            return row.children[str(rest[0])].complain(_key(rest[2:]), message)
-        own = "name" if "name" in row.form.fields else "network"
-        return row.form.complain(_key(rest) or own, message)
+        if len(steps) > 1 and steps[0] in row.children and isinstance(steps[1], int):
+            return row.children[str(steps[0])].complain(_key(steps[2:]), message)
+        title_key = "name" if "name" in row.form.fields else "network"
+        return row.form.complain(_key(steps) or title_key, message)
 
     @cached_property
     def anchors(self) -> dict[str, GridRow]:
@@ -356,5 +366,5 @@ class Grid:
         return row
 
 
-def _key(rest: Sequence[Any]) -> str:
-    return "_".join(step for step in rest if isinstance(step, str))
+def _key(steps: Sequence[Any]) -> str:
+    return "_".join(step for step in steps if isinstance(step, str))

@@ -96,15 +96,15 @@ class GridCell:
         notes = _attributes(("aria-description", self.remarks))
         if self.errors and self.kind != "picks":
             notes = _attributes(("aria-invalid", "true"), ("aria-describedby", f"{self.id}-e"))
-        made = format_html(_INPUTS[self._input], **self._texts, notes=notes)
+        html = format_html(_INPUTS[self._input], **self._texts, notes=notes)
         if self.errors:
-            made += render_to_string("grid/_cell_errors.html", {"cell": self})
-        return made
+            html += render_to_string("grid/_cell_errors.html", {"cell": self})
+        return html
 
     @property
     def _input(self) -> str:
-        several = self.kind == "text" and (self.long or "\n" in self.value)
-        return "lines" if several else self.kind
+        is_multiline = self.kind == "text" and (self.long or "\n" in self.value)
+        return "lines" if is_multiline else self.kind
 
     @property
     def _texts(self) -> dict[str, str]:
@@ -113,8 +113,8 @@ class GridCell:
         if self.kind == "text":
             names = f"names-{'-'.join(self.names)}" if self.names else ""
             css = f"cell{' mono' if self.mono else ''}{' num' if self.mode else ''}"
-            named = (("inputmode", self.mode), ("placeholder", self.hint), ("list", names))
-            texts["more"] = _attributes(("class", css), *named)
+            attributes = (("inputmode", self.mode), ("placeholder", self.hint), ("list", names))
+            texts["more"] = _attributes(("class", css), *attributes)
             texts["entered"] = _attributes(("value", self.value))
         elif self.kind == "check":
             texts["more"] = _attributes(("checked", bool(self.value)))
@@ -122,7 +122,10 @@ class GridCell:
             texts["options"] = _options(tuple(self.options))
         else:
             box = '<label><input type="checkbox" name="{}" value="{}"{}> {}</label>'
-            boxes = [(self.name, v, _attributes(("checked", on)), t) for v, t, on in self.options]
+            boxes = [
+                (self.name, value, _attributes(("checked", is_checked)), text)
+                for value, text, is_checked in self.options
+            ]
             texts["options"] = format_html_join("", box, boxes)
             texts["picked"] = self.picked or UNDECIDED
         return texts
@@ -143,49 +146,53 @@ _INPUTS = {
 
 
 @lru_cache(maxsize=1024)
-def _attributes(*named: tuple[str, str | bool]) -> SafeString:
+def _attributes(*attributes: tuple[str, str | bool]) -> SafeString:
     """Render HTML attributes, omitting those whose value is empty or False."""
-    return flatatt({name: value for name, value in named if value})
+    return flatatt({name: value for name, value in attributes if value})
 
 
 @lru_cache(maxsize=1024)
 def _options(options: tuple[tuple[str, str, bool], ...]) -> SafeString:
-    shown = [(value, _attributes(("selected", picked)), text) for value, text, picked in options]
-    return format_html_join("", '<option value="{}"{}>{}</option>', shown)
+    rows = [(value, _attributes(("selected", picked)), text) for value, text, picked in options]
+    return format_html_join("", '<option value="{}"{}>{}</option>', rows)
 
 
 def grid_cell(form: PartForm, key: str, label: str, width: str) -> GridCell:
     bound = form[key]
     form_field = form.fields[key]
     value = bound.value()
-    made = GridCell("text", label, width, name=bound.html_name)
-    made.changed = form.is_bound and key in form.changed_data
+    cell = GridCell("text", label, width, name=bound.html_name)
+    cell.changed = form.is_bound and key in form.changed_data
     if form.is_bound and form.show_errors:
-        made.errors = [str(error) for error in form.errors.get(key, ())]
-        made.offers = offers_of_field(form, key)
+        cell.errors = [str(error) for error in form.errors.get(key, ())]
+        cell.offers = offers_of_field(form, key)
     if isinstance(form_field, NameList):
-        ticked = {str(each) for each in value or ()}
-        made.kind = "picks"
-        made.options = [
-            (v, t, v in ticked) for v, t in _flat(cast(Iterable[Any], form_field.choices))
+        ticked = {str(name) for name in value or ()}
+        cell.kind = "picks"
+        cell.options = [
+            (option, text, option in ticked)
+            for option, text in _flat(cast(Iterable[Any], form_field.choices))
         ]
     elif isinstance(form_field, forms.ChoiceField):
-        made.kind = "select"
-        now = "" if value is None else str(value)
-        made.options = [(v, t, v == now) for v, t in _flat(cast(Iterable[Any], form_field.choices))]
-        if now not in {v for v, _, _ in made.options}:
-            made.options.append((now, now, True))
+        cell.kind = "select"
+        selected_value = "" if value is None else str(value)
+        cell.options = [
+            (option, text, option == selected_value)
+            for option, text in _flat(cast(Iterable[Any], form_field.choices))
+        ]
+        if selected_value not in {option for option, _, _ in cell.options}:
+            cell.options.append((selected_value, selected_value, True))
     elif isinstance(form_field, forms.BooleanField):
-        made.kind = "check"
-        made.value = "on" if value else ""
+        cell.kind = "check"
+        cell.value = "on" if value else ""
     else:
-        made.value = "" if value is None else str(value)
+        cell.value = "" if value is None else str(value)
         attrs = form_field.widget.attrs
-        made.mono = "mono" in attrs.get("class", "")
-        made.mode = attrs.get("inputmode", "")
-        made.hint = form.hint(key)
-        made.names = form.names_of(key)
-    return made
+        cell.mono = "mono" in attrs.get("class", "")
+        cell.mode = attrs.get("inputmode", "")
+        cell.hint = form.hint(key)
+        cell.names = form.names_of(key)
+    return cell
 
 
 def _flat(choices: Iterable[Any]) -> Iterable[tuple[str, str]]:
@@ -228,10 +235,10 @@ def _row_cell(row: GridRow, column: Column, label: str, usual: UsualValues) -> G
     form, key = (row.children[name], key) if dot else (row.form, column.key)
     if key not in form.fields:
         return GridCell.read_only(label, row.was, column.width)
-    made = grid_cell(form, key, label, column.width)
+    cell = grid_cell(form, key, label, column.width)
     if row.original is not None:
-        made.differs = usual.of(row.original, column.key)
-    return made
+        cell.differs = usual.of(row.original, column.key)
+    return cell
 
 
 class UsualValues:
@@ -242,9 +249,9 @@ class UsualValues:
 
     def __init__(self, spec: ListSpec, items: Sequence[Any]) -> None:
         self.inner = bool(spec.inner)
-        wanted = [column for column in spec.columns if column.alike]
-        self._leaves = {column.key: spec.leaf(column) for column in wanted}
-        groups = by_key((self._group(item), item) for item in (items if wanted else ()))
+        alike_columns = [column for column in spec.columns if column.alike]
+        self._leaves = {column.key: spec.leaf(column) for column in alike_columns}
+        groups = by_key((self._group(item), item) for item in (items if alike_columns else ()))
         self._usual = {
             (group, key): find_usual_value(leaf.of(member) for member in members)
             for group, members in groups.items()
@@ -263,10 +270,10 @@ class UsualValues:
         if usual_value is None:
             return ""
         leaf = self._leaves[key]
-        mine = leaf.of(item)
+        value = leaf.of(item)
         return (
             ""
-            if mine is None or mine == usual_value
+            if value is None or value == usual_value
             else f"Most common value: {_format_value(leaf, usual_value)}"
         )
 

@@ -29,16 +29,16 @@ from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_versi
 def copy_item(request: PageRequest, code: UUID, page: str, kind: str, number: int) -> HttpResponse:
     """Append a copy of an item to its list and redirect to the copy's page."""
     opened = open_plan(request, code)
-    current, spec = growing_list_or_404(page, kind)
+    section, spec = growing_list_or_404(page, kind)
     items = spec.items(opened.plan)
     index = item_position(request.POST, items, number - 1)
     plan = with_copies(opened.plan, spec, index, others=other_clusters(opened.row, request.user))
     row = save_from_button(request, opened, plan)
     if row is None:
-        return redirect(current.list_url(code, spec))
+        return redirect(section.list_url(code, spec))
     name = spec.items(plan)[-1].name
     message_done(request, row, f"{name} was added as a copy of {items[index].name}.")
-    return redirect("plan-item", code, current.page, spec.slug, len(items) + 1)
+    return redirect("plan-item", code, section.page, spec.slug, len(items) + 1)
 
 
 @plan_page
@@ -51,21 +51,21 @@ def remove_item(
     The confirmation page lists the references and offers to remove them too.
     """
     opened = open_plan(request, code)
-    current, spec = growing_list_or_404(page, kind)
+    section, spec = growing_list_or_404(page, kind)
     if not opened.editable:
         raise Http404
     items = spec.items(opened.plan)
     index = item_position(request.POST or None, items, number - 1)
     places = references_from_elsewhere(opened.plan, spec, index)
-    agreed = not places or "references" in request.POST
-    if request.method == "POST" and agreed:
+    is_confirmed = not places or "references" in request.POST
+    if request.method == "POST" and is_confirmed:
         row = save_from_button(request, opened, without_item(opened.plan, spec, index))
         if row is not None:
             message_done(request, row, f"{items[index].name} was removed.")
-        return redirect(current.list_url(code, spec))
+        return redirect(section.list_url(code, spec))
     context = {
         "row": opened.row,
-        "list_url": current.list_url(code, spec),
+        "list_url": section.list_url(code, spec),
         "spec": spec,
         "item": items[index],
         "number": index + 1,
@@ -80,10 +80,10 @@ def growing_list_or_404(page: str, kind: str) -> tuple[PlanSection, ListSpec]:
 
     Raise 404 if there is no such list, or if it does not allow adding and removing items.
     """
-    current, spec = list_or_404(page, kind)
+    section, spec = list_or_404(page, kind)
     if not spec.grows:
         raise Http404
-    return current, spec
+    return section, spec
 
 
 def save_from_button(
@@ -102,11 +102,11 @@ def save_from_button(
     try:
         return save(row=opened.row, plan=plan, version=version, by=request.user, summary=summary)
     except StaleSaveError as error:
-        who = error.by or "someone"
+        other_author = error.by or "someone"
         messages.error(
             request,
-            f"Your change was not saved because {who} edited the same item in the meantime. Try "
-            "again.",
+            f"Your change was not saved because {other_author} edited the same item in the "
+            "meantime. Try again.",
         )
     except InvalidPlanError:
         messages.error(

@@ -36,7 +36,7 @@ def with_copies(
     item = spec.items(plan)[index]
     for _ in range(count):
         items = spec.items(plan)
-        name = next_name(item.name, reserved | {listed.name for listed in items})
+        name = next_name(item.name, reserved | {sibling.name for sibling in items})
         item = copy_as(item, name)
         plan = spec.with_items(plan, (*items, item))
     return plan
@@ -50,8 +50,8 @@ def fill_down(plan: Plan, spec: ListSpec, index: int, key: str) -> Plan:
     """
     entries = [item for _, item in spec.entries(plan)]
     shared = any(column.key == key and column.shared for column in spec.columns)
-    filled = _copy_column_value(entries[index], entries[index + 1 :], key, shared=shared)
-    return _with_members(plan, spec, [*entries[: index + 1], *filled])
+    filled_items = _copy_column_value(entries[index], entries[index + 1 :], key, shared=shared)
+    return _with_members(plan, spec, [*entries[: index + 1], *filled_items])
 
 
 def with_values_of(
@@ -79,9 +79,12 @@ def _with_members(plan: Plan, spec: ListSpec, members: Iterable[Any]) -> Plan:
     """
     if not spec.inner:
         return spec.with_items(plan, tuple(members))
-    rest = iter(members)
+    remaining_members = iter(members)
     holders = (
-        replace(holder, **{spec.inner: tuple(islice(rest, len(getattr(holder, spec.inner))))})
+        replace(
+            holder,
+            **{spec.inner: tuple(islice(remaining_members, len(getattr(holder, spec.inner))))},
+        )
         for holder in spec.items(plan)
     )
     return spec.with_items(plan, tuple(holders))
@@ -90,17 +93,17 @@ def _with_members(plan: Plan, spec: ListSpec, members: Iterable[Any]) -> Plan:
 def _copy_column_value(
     model: Any, members: Sequence[Any], key: str, *, shared: bool
 ) -> Iterator[Any]:
-    name, dot, inner = key.partition(".")
+    name, dot, child_key = key.partition(".")
     if not dot:
         kind: type = type(model)
-        leaf = next(each for each in leaves(kind) if each.key == key)
-        yield from (_replace_nested(each, leaf.path, leaf.of(model)) for each in members)
+        leaf = next(leaf for leaf in leaves(kind) if leaf.key == key)
+        yield from (_replace_nested(member, leaf.path, leaf.of(model)) for member in members)
         return
     first = next(iter(getattr(model, name)), None)
     for member in members:
         parts = getattr(member, name)
         if first is not None and (len(parts) == 1 or shared):
-            parts = tuple(replace(part, **{inner: getattr(first, inner)}) for part in parts)
+            parts = tuple(replace(part, **{child_key: getattr(first, child_key)}) for part in parts)
         yield replace(member, **{name: parts})
 
 
@@ -109,13 +112,13 @@ def _replace_nested(part: Any, steps: Sequence[str], value: Any) -> Any:
 
     Nested objects along the path are created if they do not exist yet.
     """
-    first, *rest = steps
-    if rest:
-        inner = getattr(part, first)
+    first, *later_steps = steps
+    if later_steps:
+        child = getattr(part, first)
         kind_there = part_of(type(part), first)
-        if inner is None and kind_there is not None:
-            inner = kind_there[0]()
-        value = _replace_nested(inner, rest, value)
+        if child is None and kind_there is not None:
+            child = kind_there[0]()
+        value = _replace_nested(child, later_steps, value)
         may_be_missing = type(None) in get_args(field_annotations(type(part))[first])
         if may_be_missing and value == type(value)() and not isinstance(value, DynamicMemory):
             value = None
@@ -149,7 +152,8 @@ def _with_adapters_of(node: Node, model: Node) -> Node:
         nics=tuple(_keep_unique_values(nic, nics.get(nic.name.casefold())) for nic in model.nics),
         hbas=tuple(_keep_unique_values(hba, hbas.get(hba.name.casefold())) for hba in model.hbas),
         interfaces=tuple(
-            replace(each, address=addresses.get(_interface_key(each))) for each in model.interfaces
+            replace(interface, address=addresses.get(_interface_key(interface)))
+            for interface in model.interfaces
         ),
     )
 
@@ -161,19 +165,23 @@ def _match_addresses(node: Node, model: Node) -> dict[tuple[str, str], str]:
     not use for that network, it is reassigned to the first of ``model``'s interfaces on that
     network for which the node has no address.
     """
-    addresses = {_interface_key(each): each.address for each in node.interfaces if each.address}
-    wanted = [_interface_key(each) for each in model.interfaces]
-    left = [key for key in addresses if key not in wanted]
-    for key in wanted:
-        other = next((each for each in left if each[0] == key[0]), None)
+    addresses = {
+        _interface_key(interface): interface.address
+        for interface in node.interfaces
+        if interface.address
+    }
+    layout_keys = [_interface_key(interface) for interface in model.interfaces]
+    unmatched_keys = [key for key in addresses if key not in layout_keys]
+    for key in layout_keys:
+        other = next((old_key for old_key in unmatched_keys if old_key[0] == key[0]), None)
         if key not in addresses and other is not None:
-            left.remove(other)
+            unmatched_keys.remove(other)
             addresses[key] = addresses[other]
     return addresses
 
 
-def _interface_key(each: Interface) -> tuple[str, str]:
-    return each.network.casefold(), each.via.casefold()
+def _interface_key(interface: Interface) -> tuple[str, str]:
+    return interface.network.casefold(), interface.via.casefold()
 
 
 def _keep_unique_values(port: Port, before: Port | None) -> Port:
@@ -193,10 +201,10 @@ def references_from_elsewhere(plan: Plan, spec: ListSpec, index: int) -> tuple[P
     """
     if not spec.ref_kind:
         return ()
-    own = (*spec.place, index)
+    item_position = (*spec.place, index)
     name = spec.items(plan)[index].name
     places = references_to(plan, spec.ref_kind, name)
-    return tuple(place for place in places if place[: len(own)] != own)
+    return tuple(place for place in places if place[: len(item_position)] != item_position)
 
 
 def without_item(plan: Plan, spec: ListSpec, index: int) -> Plan:

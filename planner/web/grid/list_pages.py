@@ -64,8 +64,8 @@ def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
         return _pager(spec, query, range(len(plan.nodes)), size, "nodes")
     entries = spec.entries(plan)
     find = query.get(f"find-{spec.name}", "").strip()[:200]
-    fitting = _find_matching_indexes(entries, find)
-    pager = _pager(spec, query, fitting, spec.page_size, spec.many)
+    matching_indexes = _find_matching_indexes(entries, find)
+    pager = _pager(spec, query, matching_indexes, spec.page_size, spec.many)
     return replace(pager, find=find, finds=len(entries) > spec.page_size)
 
 
@@ -89,8 +89,8 @@ def _pager(spec: ListSpec, query: QueryDict, rows: Sequence[int], size: int, wha
     pages = max(1, -(-len(rows) // size))
     page_number = min(read_integer(query.get(f"page-{spec.name}", "")) or 1, pages)
     start = (page_number - 1) * size
-    shown = rows[start : start + size]
-    return Pager(spec.name, page_number, pages, start + 1, shown, len(rows), what)
+    page_rows = rows[start : start + size]
+    return Pager(spec.name, page_number, pages, start + 1, page_rows, len(rows), what)
 
 
 def cell_address(spec: ListSpec, index: int, key: str) -> str:

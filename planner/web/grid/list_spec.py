@@ -41,7 +41,9 @@ def has(key_path: str, *values: str) -> When:
         for key in key_path.split("/"):
             values_there = (getattr(part, key) for part in parts)
             parts = [
-                each for one in values_there for each in (one if isinstance(one, tuple) else (one,))
+                part
+                for value in values_there
+                for part in (value if isinstance(value, tuple) else (value,))
             ]
         return any(part in values if values else part for part in parts)
 
@@ -176,8 +178,8 @@ class ListSpec:
     @property
     def pattern(self) -> str:
         """Return the wildcard path that matches every item, such as ``nodes/*/nics/*``."""
-        inner = ("*", self.inner) if self.inner else ()
-        return path(*self.place, *inner, "*")
+        nested_steps = ("*", self.inner) if self.inner else ()
+        return path(*self.place, *nested_steps, "*")
 
     @property
     def ref_kind(self) -> str:
@@ -230,20 +232,22 @@ class ListSpec:
         items = self.items(plan)
         if not self.inner:
             return [("", item) for item in items]
-        return [(item.name, each) for item in items for each in getattr(item, self.inner)]
+        return [(item.name, member) for item in items for member in getattr(item, self.inner)]
 
     def subject(self, owner: str, name: str) -> str:
         """Return the plan path of the item called ``name``, such as ``nodes/HV01/nics/NIC1``.
 
         ``owner`` names the parent object, here HV01, and is ignored unless the list is nested.
         """
-        inner = (owner, self.inner) if self.inner else ()
-        return path(*self.place, *inner, name)
+        nested_steps = (owner, self.inner) if self.inner else ()
+        return path(*self.place, *nested_steps, name)
 
     def fit_to_plan(self, plan: Plan) -> ListSpec | None:
         """Return this spec with only the columns the plan needs, or None to hide the list."""
         items = [item for _, item in self.entries(plan)]
-        columns = tuple(each for each in self.columns if self._is_column_needed(each, plan, items))
+        columns = tuple(
+            column for column in self.columns if self._is_column_needed(column, plan, items)
+        )
         if self.when is not None and not self.when(plan) and not self._has_values(columns, items):
             return None
         if not columns or (not self.grows and len(columns) == 1):  # only the name column is left
@@ -259,14 +263,14 @@ class ListSpec:
 
     def leaf(self, column: Column) -> Leaf:
         name, dot, key = column.key.rpartition(".")
-        inner = part_of(self.kind, name) if dot else None
-        kind = inner[0] if inner else self.kind
-        return next(each for each in leaves(kind) if each.key == key)
+        nested = part_of(self.kind, name) if dot else None
+        kind = nested[0] if nested else self.kind
+        return next(leaf for leaf in leaves(kind) if leaf.key == key)
 
     @property
     def keys(self) -> tuple[str, ...]:
-        own = tuple(column.key for column in self.columns if "." not in column.key)
-        return own if self.grows else tuple(key for key in own if key != "name")
+        direct_keys = tuple(column.key for column in self.columns if "." not in column.key)
+        return direct_keys if self.grows else tuple(key for key in direct_keys if key != "name")
 
     def usual_keys(self, plan: Plan) -> tuple[str, ...]:
         """Return the fields that an item's page shows first, or () to show all fields."""
@@ -296,7 +300,7 @@ class ListSpec:
         return tuple(
             key
             for key in keys
-            if f"{name}.{key}" in shared and len({getattr(each, key) for each in members}) == 1
+            if f"{name}.{key}" in shared and len({getattr(member, key) for member in members}) == 1
         )
 
     def label(self, column: Column) -> str:
@@ -324,6 +328,6 @@ class ListSpec:
         """
         name, dot, _ = column.key.partition(".")
         leaf = self.leaf(column)
-        values = [leaf_value(leaf, each) for each in (getattr(item, name) if dot else (item,))]
-        text = ", ".join(dict.fromkeys(each.text for each in values)) or "None"
-        return LabelledValue(self.label(column), text, any(each.decided for each in values))
+        values = [leaf_value(leaf, part) for part in (getattr(item, name) if dot else (item,))]
+        text = ", ".join(dict.fromkeys(value.text for value in values)) or "None"
+        return LabelledValue(self.label(column), text, any(value.decided for value in values))

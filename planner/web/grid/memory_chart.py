@@ -54,18 +54,18 @@ def _missing(memory: MemorySum, links: PlanLinks) -> Iterator[QuestionPlace]:
     for subject, field in memory.undecided:
         field_label = label(*field_at(subject, field))
         field_label = field_label[:1].lower() + field_label[1:]
-        where = f"{field_label} for {subject_label(subject)}" if subject else field_label
-        yield QuestionPlace(where, subject, field, links)
+        place_label = f"{field_label} for {subject_label(subject)}" if subject else field_label
+        yield QuestionPlace(place_label, subject, field, links)
 
 
 def _bars(memory: MemorySum) -> Iterator[MemoryBar]:
     demand, vms = memory.demand_gib or 0.0, memory.vms_gib or 0.0
-    everything, left = memory.supply_all_gib or 0.0, memory.supply_left_gib or 0.0
-    maximum = max(everything, demand) or 1.0
-    yield _bar("All nodes up", everything, vms, demand, maximum)
+    full_supply, remaining_supply = memory.supply_all_gib or 0.0, memory.supply_left_gib or 0.0
+    maximum = max(full_supply, demand) or 1.0
+    yield _bar("All nodes up", full_supply, vms, demand, maximum)
     if memory.failures_to_tolerate:
         down = pluralize(memory.failures_to_tolerate, "node")
-        yield _bar(f"{down} down", left, vms, demand, maximum)
+        yield _bar(f"{down} down", remaining_supply, vms, demand, maximum)
 
 
 def _bar(bar_label: str, supply: float, vms: float, demand: float, maximum: float) -> MemoryBar:

@@ -44,7 +44,7 @@ class ConflictForm:
     @property
     def missing(self) -> bool:
         """Return whether the form was submitted with a conflict left unresolved."""
-        return any(each.missing for each in self.questions)
+        return any(question.missing for question in self.questions)
 
 
 def read_conflict_choices(data: QueryDict) -> ConflictChoices:
@@ -78,35 +78,35 @@ def conflict_form(error: StaleSaveError, choices: ConflictChoices, user: User) -
     when = f"{saved_at:%H:%M}"
     if saved_at.date() != timezone.localdate():
         when = f"{formats.date_format(saved_at, 'j F Y')}, {when}"
-    own = error.by is not None and error.by.pk == user.pk
-    who = "You" if own else str(error.by or "Someone")
-    whose = "Value from your other window" if own else f"{who}'s value"
-    elsewhere = " in another window" if own else ""
-    undecided = {each.key for each in error.open}
+    is_own_change = error.by is not None and error.by.pk == user.pk
+    author = "You" if is_own_change else str(error.by or "Someone")
+    value_label = "Value from your other window" if is_own_change else f"{author}'s value"
+    elsewhere = " in another window" if is_own_change else ""
+    undecided = {conflict.key for conflict in error.open}
     questions = tuple(
         ConflictQuestion(
-            name=f"{PREFIX}{clash.key}",
-            legend=clash.description,
-            mine=conflict_value_text(clash, clash.mine),
-            theirs=conflict_value_text(clash, clash.theirs),
-            before=conflict_value_text(clash, clash.base) if clash.field else "",
-            chosen=choices.sides.get(clash.key),
-            missing=bool(choices.seen) and clash.key in undecided,
+            name=f"{PREFIX}{conflict.key}",
+            legend=conflict.description,
+            mine=conflict_value_text(conflict, conflict.mine),
+            theirs=conflict_value_text(conflict, conflict.theirs),
+            before=conflict_value_text(conflict, conflict.base) if conflict.field else "",
+            chosen=choices.sides.get(conflict.key),
+            missing=bool(choices.seen) and conflict.key in undecided,
         )
-        for clash in error.clashes
+        for conflict in error.clashes
     )
     return ConflictForm(
-        heading=f"{who} changed this plan{elsewhere} while you were editing",
-        whose=f"{whose} ({when})",
+        heading=f"{author} changed this plan{elsewhere} while you were editing",
+        whose=f"{value_label} ({when})",
         version=error.version,
         questions=questions,
     )
 
 
-def conflict_value_text(clash: Conflict, value: Any) -> str:
-    if not clash.field:
-        return "Removed" if value is None else _summarize_changes(clash.base, value)
-    return value_text(clash.part, clash.field, value)
+def conflict_value_text(conflict: Conflict, value: Any) -> str:
+    if not conflict.field:
+        return "Removed" if value is None else _summarize_changes(conflict.base, value)
+    return value_text(conflict.part, conflict.field, value)
 
 
 def _summarize_changes(base: Any, item: Any) -> str:
@@ -117,11 +117,11 @@ def _summarize_changes(base: Any, item: Any) -> str:
 def _describe_changed_fields(base: Any, item: Any) -> Iterator[str]:
     before = {leaf.key: cell for leaf, cell in labelled_values(base)}
     for leaf, cell in labelled_values(item):
-        was = before.get(leaf.key)
-        if was is None or was.text != cell.text:
-            old = was.text if was and was.text != NOT_DECIDED else UNDECIDED
+        old_cell = before.get(leaf.key)
+        if old_cell is None or old_cell.text != cell.text:
+            old = old_cell.text if old_cell and old_cell.text != NOT_DECIDED else UNDECIDED
             yield f"{cell.label} changed from {old} to {cell.text}"
     for name in field_annotations(type(item)):
-        inner = part_of(type(item), name)
-        if inner and inner[1] and getattr(base, name) != getattr(item, name):
+        nested = part_of(type(item), name)
+        if nested and nested[1] and getattr(base, name) != getattr(item, name):
             yield f"{label(type(item).__name__, name)} changed"

@@ -93,14 +93,14 @@ class NetworkMatrix(PageTable):
             data, self.remarks = paste_into_matrix(data)
         self.networks = self._columns(data)
         nodes = {node.name: node for node in plan.nodes}
-        shown = (
+        node_names = (
             self._read_node_names(data)
             if data is not None
             else [name for index, name in enumerate(nodes) if rows is None or index in rows]
         )
         self.rows: list[tuple[Node, list[MatrixCell]]] = []
-        for name in dict.fromkeys(each for each in shown if each in nodes):
-            index = shown.index(name)
+        for name in dict.fromkeys(name for name in node_names if name in nodes):
+            index = node_names.index(name)
             cells = [
                 self._cell(data, nodes[name], network, f"{NAME}-{index}-{column}")
                 for column, network in enumerate(self.networks)
@@ -108,29 +108,37 @@ class NetworkMatrix(PageTable):
             self.rows.append((nodes[name], cells))
 
     def _columns(self, data: QueryDict | None) -> list[str]:
-        known = [network.name for network in self.plan.networks]
+        plan_names = [network.name for network in self.plan.networks]
         if data is None:
-            return known
+            return plan_names
         count = row_count(data, f"{NAME}-networks", MAX_COLUMNS)
-        sent = [
+        posted_names = [
             data.get(f"{NAME}-network-{index}", "").replace("\r\n", "\n") for index in range(count)
         ]
-        return [name for name in sent if name in known] if set(sent) <= set(known) else known
+        return (
+            [name for name in posted_names if name in plan_names]
+            if set(posted_names) <= set(plan_names)
+            else plan_names
+        )
 
     def _read_node_names(self, data: QueryDict) -> list[str]:
         count = row_count(data, NAME, len(self.plan.nodes) + 64)
         return [data.get(f"{NAME}-{index}-was", "").replace("\r\n", "\n") for index in range(count)]
 
     def _cell(self, data: QueryDict | None, node: Node, network: str, name: str) -> MatrixCell:
-        mine = [e for e in node.interfaces if e.network.casefold() == network.casefold()]
-        cell = MatrixCell(name, node.name, network, was=mine[0] if mine else None)
-        if len(mine) > 1:
-            cell.several = len(mine)
+        interfaces = [
+            interface
+            for interface in node.interfaces
+            if interface.network.casefold() == network.casefold()
+        ]
+        cell = MatrixCell(name, node.name, network, was=interfaces[0] if interfaces else None)
+        if len(interfaces) > 1:
+            cell.several = len(interfaces)
         elif data is not None:
             cell.via = data.get(f"{name}-via", "").replace("\r\n", "\n")
             cell.address = data.get(f"{name}-address", "")
-        elif mine:
-            cell.via, cell.address = mine[0].via, mine[0].address or ""
+        elif interfaces:
+            cell.via, cell.address = interfaces[0].via, interfaces[0].address or ""
         return cell
 
     def __iter__(self) -> Iterator[tuple[Node, list[MatrixCell]]]:
@@ -154,14 +162,14 @@ class NetworkMatrix(PageTable):
         """Parse every cell, attach any errors to it, and return whether all cells are valid."""
         shared = list(self._shared)
         shared += [name for names in self.typed.values() for name in names]
-        good = True
+        is_valid = True
         for node, cells in self.rows:
-            via = read_name([*(nic.name for nic in node.nics), *shared])
+            read_adapter = read_name([*(nic.name for nic in node.nics), *shared])
             for cell in cells:
                 if not cell.several and not cell.blank:
-                    _parse_cell(self.plan, cell, via)
-                    good = good and not cell.errors
-        return good
+                    _parse_cell(self.plan, cell, read_adapter)
+                    is_valid = is_valid and not cell.errors
+        return is_valid
 
     def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with the entered connections. Call ``is_valid()`` first."""
@@ -180,11 +188,14 @@ class NetworkMatrix(PageTable):
         if len(place) < 4 or place[0] != "nodes" or place[2] != "interfaces":
             return False
         node = plan.nodes[int(place[1])]
-        meets = node.interfaces[int(place[3])]
+        interface = node.interfaces[int(place[3])]
         key = "address" if place[-1] == "address" else "via"
-        for shown, cells in self.rows:
+        for row_node, cells in self.rows:
             for cell in cells:
-                if (shown.name, cell.network) == (node.name, meets.network) and not cell.several:
+                if (row_node.name, cell.network) == (
+                    node.name,
+                    interface.network,
+                ) and not cell.several:
                     cell.errors.setdefault(key, sentence(message))
                     return True
         return False
@@ -244,15 +255,15 @@ def _parse_cell(plan: Plan, cell: MatrixCell, via: Callable[[str], str]) -> None
 
 def _apply_cells_to_node(node: Node, cells: list[MatrixCell]) -> Node:
     by_network = {cell.network.casefold(): cell for cell in cells if not cell.several}
-    kept = []
-    for each in node.interfaces:
-        cell = by_network.pop(each.network.casefold(), None)
+    interfaces = []
+    for interface in node.interfaces:
+        cell = by_network.pop(interface.network.casefold(), None)
         if cell is None:
-            kept.append(each)
+            interfaces.append(interface)
         elif cell.read is not None:
-            kept.append(replace(each, via=cell.read.via, address=cell.read.address))
-    kept += [cell.read for cell in by_network.values() if cell.read is not None]
-    return replace(node, interfaces=tuple(kept))
+            interfaces.append(replace(interface, via=cell.read.via, address=cell.read.address))
+    interfaces += [cell.read for cell in by_network.values() if cell.read is not None]
+    return replace(node, interfaces=tuple(interfaces))
 
 
 def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
@@ -281,7 +292,7 @@ def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
     with_names = any(row[0].casefold() in nodes for row in rows)
     if with_names and columns[0] is not None:
         columns = [None, *columns]
-    taken, skipped = 0, []
+    pasted_count, skipped = 0, []
     for row_index, row in enumerate(rows, first):
         node = nodes.get(row[0].casefold()) if with_names else row_index
         start = int(with_names and node is not None)  # a known node name is not a value
@@ -289,11 +300,12 @@ def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
             name = f"meets-{node}-{number}-{part}"
             if name in data:
                 new[name] = re.sub(r"\s*\n\s*", " ", cell)
-                taken += 1
+                pasted_count += 1
             elif cell:
                 skipped.append(quote_row([cell]))
     messages = [
-        f"{pluralize(taken, 'cell was', 'cells were')} pasted. Review the changes, then save."
+        f"{pluralize(pasted_count, 'cell was', 'cells were')} pasted. Review the changes, "
+        "then save."
     ]
     if skipped:
         messages.append(

@@ -85,15 +85,15 @@ def read_new_names(data: QueryDict) -> tuple[QueryDict, dict[str, list[str]]]:
             new_names.setdefault(kind, []).append(name)
     new = data
     for key in data:
-        typed = re.fullmatch(r"(.+)-(new|also)-([a-z_]+)", key)
+        match = re.fullmatch(r"(.+)-(new|also)-([a-z_]+)", key)
         name = data.get(key, "").strip()
-        if typed is None or typed[3] not in WORDS:
+        if match is None or match[3] not in WORDS:
             continue
         new = data.copy() if new is data else new
         del new[key]
         if 0 < len(name) <= LONGEST_NAME:
-            new_names.setdefault(typed[3], []).append(name)
-            _choose(new, typed[1], name, several=typed[2] == "also")
+            new_names.setdefault(match[3], []).append(name)
+            _choose(new, match[1], name, several=match[2] == "also")
     return new, {kind: list(dict.fromkeys(names)) for kind, names in new_names.items()}
 
 
@@ -113,9 +113,11 @@ def tokens(names: Mapping[str, Sequence[str]]) -> list[str]:
 
     ``names`` maps each plan list (the kind), such as "networks", to the new names for that list.
     """
-    return [CreateOffer(kind, name).token for kind, each in names.items() for name in each]
+    return [
+        CreateOffer(kind, name).token for kind, new_names in names.items() for name in new_names
+    ]
 
 
 def format_created_message(created: Sequence[tuple[str, str]]) -> str:
-    named = and_list(f"{OBJECTS[kind]} “{name}”" for kind, name in created)
-    return f"Created {named}."
+    objects = and_list(f"{OBJECTS[kind]} “{name}”" for kind, name in created)
+    return f"Created {objects}."

@@ -75,27 +75,29 @@ class PageForm:
         if data is not None:
             data, self.new_names = read_new_names(data)
         self.tables: list[PageGrid | NetworkMatrix] = [
-            NetworkMatrix(data, plan=plan, rows=each.pager.rows, typed=self.new_names)
-            if each.spec.matrix
+            NetworkMatrix(data, plan=plan, rows=list_page.pager.rows, typed=self.new_names)
+            if list_page.spec.matrix
             else PageGrid(
                 data,
                 plan=plan,
-                spec=each.spec,
+                spec=list_page.spec,
                 siblings=[other.spec for other in lists],
-                rows=each.pager.rows,
+                rows=list_page.pager.rows,
                 new_names=self.new_names,
-                all_columns=each.all_columns,
+                all_columns=list_page.all_columns,
             )
-            for each in lists
+            for list_page in lists
         ]
-        self.grids = [each for each in self.tables if isinstance(each, PageGrid)]
-        self.matrix = next((each for each in self.tables if isinstance(each, NetworkMatrix)), None)
+        self.grids = [table for table in self.tables if isinstance(table, PageGrid)]
+        self.matrix = next(
+            (table for table in self.tables if isinstance(table, NetworkMatrix)), None
+        )
         self.remarks = [text for table in self.tables for text in table.remarks]
         self.ref_kind = ref_kind
         self.page_errors: list[PageError] = []
         self.offers: list[CreateOffer] = []  # for names that have no field on this page
-        inner = [spec for block in blocks for spec in block.rows]
-        changed = with_new_row(data, inner) if data and inner else None
+        nested_lists = [spec for block in blocks for spec in block.rows]
+        changed = with_new_row(data, nested_lists) if data and nested_lists else None
         self.data = changed or data
         self.is_bound = data is not None
         # True if the clicked button only updates the page and does not save.
@@ -134,32 +136,32 @@ class PageForm:
         for table in self.grids:
             table.grid.check_names()
         # Validate every form, so that each one shows its errors.
-        answers = [form.is_valid() for form in self.forms()]
-        answers += [table.is_valid() for table in self.tables]
-        return all(answers)
+        validity = [form.is_valid() for form in self.forms()]
+        validity += [table.is_valid() for table in self.tables]
+        return all(validity)
 
     @cached_property
     def _faults(self) -> tuple[ReferenceFault, ...]:
         try:
-            put = self._updated_plan
+            new_plan = self._updated_plan
         except ExtraActionError as error:
             self.add_error(str(error))
             return (ReferenceFault((), str(error)),)
-        if beyond := limit_fault(self.plan, put):
-            self.add_error(beyond)
-            return (ReferenceFault((), beyond),)
+        if exceeded_limit := limit_fault(self.plan, new_plan):
+            self.add_error(exceeded_limit)
+            return (ReferenceFault((), exceeded_limit),)
         if any(table.in_the_way for table in self.tables):
-            what = (
+            message = (
                 "The items that you are removing are referenced elsewhere in the plan. Confirm "
                 "below that you also want to remove the references."
             )
-            self.page_errors.append(PageError("in-the-way", what))
-            return (ReferenceFault((), what),)
-        faults = reference_faults(put, self.plan)
+            self.page_errors.append(PageError("in-the-way", message))
+            return (ReferenceFault((), message),)
+        faults = reference_faults(new_plan, self.plan)
         for fault in faults:
-            self.offers += create_offers(put, fault.names or "", fault.kinds)
+            self.offers += create_offers(new_plan, fault.names or "", fault.kinds)
             if not self._attach_to_field(fault):
-                self.add_error(f"{position_text(put, fault.place)} {fault.message}")
+                self.add_error(f"{position_text(new_plan, fault.place)} {fault.message}")
         return faults
 
     @cached_property
@@ -175,7 +177,10 @@ class PageForm:
         for grid in self.grids:
             plan = grid.follow_removals(plan)
         plan, created = create_referenced(plan, self.new_names, self.plan)
-        self.created = [*(each for table in self.tables for each in table.created), *created]
+        self.created = [
+            *(kind_and_name for table in self.tables for kind_and_name in table.created),
+            *created,
+        ]
         for action in self.actions:
             plan = action(plan)
         return plan

@@ -49,10 +49,10 @@ class PageGrid(PageTable):
             data = self._handle_grid_buttons(data)
         self.hidden: set[str] = set()  # columns that the page does not show
         self.takes_references = data is not None and TAKE in data
-        typed = _collect_pending_names(data, siblings, new_names)
-        self.grid = Grid(data, spec=spec, plan=plan, page=rows, typed=typed)
+        pending_names = _collect_pending_names(data, siblings, new_names)
+        self.grid = Grid(data, spec=spec, plan=plan, page=rows, typed=pending_names)
         self.common = CommonValues(
-            data, spec=spec, plan=plan, typed=typed, is_shown=not all_columns
+            data, spec=spec, plan=plan, typed=pending_names, is_shown=not all_columns
         )
 
     def _handle_grid_buttons(self, data: QueryDict) -> QueryDict:
@@ -82,15 +82,17 @@ class PageGrid(PageTable):
 
     def is_valid(self) -> bool:
         plan, _ = self._with_new_owners(self.plan)
-        strays = self.grid.find_orphan_rows(plan)
-        what = self.spec.owner.lower()
-        for row in strays:
-            missing = f"There is no {what} named “{row.owner}” in this plan."
+        orphan_rows = self.grid.find_orphan_rows(plan)
+        owner_noun = self.spec.owner.lower()
+        for row in orphan_rows:
+            missing = f"There is no {owner_noun} named “{row.owner}” in this plan."
             row.owner_error = (
-                missing if row.owner else f"Enter the {what} that this {self.spec.one} belongs to."
+                missing
+                if row.owner
+                else f"Enter the {owner_noun} that this {self.spec.one} belongs to."
             )
             row.owner_offers = create_offers(plan, row.owner, self.spec.place[-1:])
-        return not strays
+        return not orphan_rows
 
     def apply_to(self, plan: Plan) -> Plan:
         """Return the plan with all rows applied."""
@@ -150,9 +152,11 @@ class PageGrid(PageTable):
         """
         if not self.grid.removed:
             return plan
-        gone = {row.was.casefold() for row in self.grid.removed}
+        removed_names = {row.was.casefold() for row in self.grid.removed}
         faults = reference_faults(plan, self.plan)
-        places = tuple(each.place for each in faults if (each.names or "").casefold() in gone)
+        places = tuple(
+            fault.place for fault in faults if (fault.names or "").casefold() in removed_names
+        )
         if self.takes_references:
             return remove_references(plan, places)
         self.in_the_way, self.plan_in_the_way = places, plan
@@ -172,13 +176,13 @@ class PageGrid(PageTable):
             yield from errors_of_form(form)
         for row in self.grid.kept:
             prefix = f"{self.spec.name}-{row.index}"
-            where = row.title if row.name else capfirst(row.title)
+            row_label = row.title if row.name else capfirst(row.title)
             if row.owner_error:
-                yield PageError(f"id_{prefix}-owner", f"{where}: {row.owner_error}")
+                yield PageError(f"id_{prefix}-owner", f"{row_label}: {row.owner_error}")
             for form in row.forms():
                 for key, messages in form.errors.items():
                     anchor = f"id_{form.add_prefix(key)}"
-                    yield from (PageError(anchor, f"{where}: {text}") for text in messages)
+                    yield from (PageError(anchor, f"{row_label}: {text}") for text in messages)
 
     def anchor(self, subject: str, missing: str | None) -> str | None:
         """Return the HTML ID of the grid row for the plan object at the path ``subject``.
@@ -210,11 +214,11 @@ def _collect_pending_names(
     These are the names that the user agreed to create (``new_names``) plus the names entered in the
     grids.
     """
-    typed = {kind: list(names) for kind, names in new_names.items()}
+    pending_names = {kind: list(names) for kind, names in new_names.items()}
     for spec in specs:
         kind = "nics" if spec.inner == "nics" else spec.ref_kind
         if data is not None and kind:
             count = row_count(data, spec.name, MAX_ROWS)
             names = [data.get(f"{spec.name}-{index}-name", "").strip() for index in range(count)]
-            typed[kind] = [*typed.get(kind, ()), *filter(None, names)]
-    return typed
+            pending_names[kind] = [*pending_names.get(kind, ()), *filter(None, names)]
+    return pending_names

@@ -43,7 +43,7 @@ def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryD
     by_name = pasted.named and (pasted.has_headers or place is None)
     if not by_name and place is None:
         new[f"{spec.name}-text"] = data.get(f"{spec.name}-text", "")
-        name = next(spec.column_header(each) for each in spec.columns if each.key == "name")
+        name = next(spec.column_header(column) for column in spec.columns if column.key == "name")
         return new, [
             f"Nothing was pasted because the header row has no “{name}” column.",
             *report_lines(pasted.report()),
@@ -67,25 +67,25 @@ class _Page:
         self.data = data
         self.spec = spec
         self.unbound_grid = Grid(None, spec=spec, plan=plan, page=())
-        sent = Grid(data, spec=spec, plan=plan)
-        self.total = len(sent.rows)
-        self.free = [int(row.index) for row in sent.rows if row.blank]
+        posted_grid = Grid(data, spec=spec, plan=plan)
+        self.total = len(posted_grid.rows)
+        self.free = [int(row.index) for row in posted_grid.rows if row.blank]
         self.index_by_key = {
             (row.owner.casefold(), self._name(row).casefold()): int(row.index)
-            for row in sent.rows
+            for row in posted_grid.rows
             if not row.blank
         }
         entries = spec.entries(plan)
         self.known = {
-            (of.casefold(), item.name.casefold()): (of, item.name) for of, item in entries
+            (owner.casefold(), item.name.casefold()): (owner, item.name) for owner, item in entries
         }
-        shown = {(row.of, row.was) for row in sent.rows if row.was}
-        last = (sent.rows[-1].of, sent.rows[-1].was) if sent.rows else ("", "")
-        names = [(of, item.name) for of, item in entries]
+        names_on_page = {(row.of, row.was) for row in posted_grid.rows if row.was}
+        last = (posted_grid.rows[-1].of, posted_grid.rows[-1].was) if posted_grid.rows else ("", "")
+        names = [(owner, item.name) for owner, item in entries]
         after = names[names.index(last) + 1 :] if last in names else []
-        self.goes_on = any(each not in shown for each in after)  # the list has a next page
+        self.goes_on = any(name not in names_on_page for name in after)  # the list has a next page
         self.model = self.unbound_grid.model
-        self.asked = {row.index: row for row in sent.rows}
+        self.asked = {row.index: row for row in posted_grid.rows}
         self.several: list[str] = []
         self.strange: list[str] = []
         self.pasted: set[int] = set()
@@ -112,14 +112,16 @@ class _Page:
         key = (values.get(OWNER, "").casefold(), values.get("name", "").casefold())
         index = self.index_by_key.get(key) if key[1] else None
         if index is None:
-            known = self.known.get(key)
+            saved_names = self.known.get(key)
             if self.free and self.spec.grows:
                 index = self.free.pop(0)
-            elif self.total < MAX_ROWS and (self.spec.grows or known):
+            elif self.total < MAX_ROWS and (self.spec.grows or saved_names):
                 index = self._append_row()
             else:
                 return False
-            self._initialize_row(index, self.unbound_grid.member(*known) if known else self.model)
+            self._initialize_row(
+                index, self.unbound_grid.member(*saved_names) if saved_names else self.model
+            )
             self.index_by_key[key] = index
         if index in self.pasted:
             name = " ".join(filter(None, (values.get(OWNER), values["name"])))
@@ -163,9 +165,10 @@ class _Page:
                 )
             ]
         elif count < rows:
-            more = rows - count
+            skipped_count = rows - count
             messages.append(
-                f"{more} row{' was' if more == 1 else 's were'} skipped because this page has no "
+                f"{skipped_count} row{' was' if skipped_count == 1 else 's were'} skipped "
+                "because this page has no "
                 "more rows. To update rows on other pages, include the column headers and the "
                 "name column when you paste."
             )
@@ -198,7 +201,10 @@ class _Page:
                     if value:
                         self.data[name] = "on"
                     continue
-                self.data.setlist(name, ["" if v is None else str(v) for v in values])
+                self.data.setlist(
+                    name,
+                    ["" if posted_value is None else str(posted_value) for posted_value in values],
+                )
 
     def _set_cells(self, index: int, values: dict[str, str]) -> None:
         for column, text in values.items():
@@ -227,11 +233,13 @@ class _Page:
         else:
             self.data.setlist(field, values)
         if isinstance(form_field, forms.ChoiceField):
-            known = {str(value) for value, _ in cast(Iterable[Any], form_field.choices)} | {""}
+            valid_values = {str(value) for value, _ in cast(Iterable[Any], form_field.choices)} | {
+                ""
+            }
             self.strange += [
-                f"“{each}” is not a valid choice for “{form_field.label}”."
-                for each in values
-                if each not in known
+                f"“{value}” is not a valid choice for “{form_field.label}”."
+                for value in values
+                if value not in valid_values
             ]
 
 
@@ -248,13 +256,13 @@ def _rebase_prefix(form: PartForm, prefix: str) -> str:
 def _as_posted(form_field: forms.Field, text: str) -> list[str]:
     """Convert the text of a pasted cell to the values a browser would post for the field."""
     if isinstance(form_field, NameList):
-        return [_value(form_field, each) for each in re.split(r"[,;\n]\s*", text) if each.strip()]
+        return [_value(form_field, name) for name in re.split(r"[,;\n]\s*", text) if name.strip()]
     if isinstance(form_field, forms.ChoiceField):
         return [_value(form_field, text)]
     if isinstance(form_field, forms.BooleanField):
         return ["on" if text.casefold() in YES else ""]
-    between = ", " if isinstance(form_field, ParsedField) and form_field.empty == () else " "
-    return [re.sub(r"\s*\n\s*", between, text)]
+    separator = ", " if isinstance(form_field, ParsedField) and form_field.empty == () else " "
+    return [re.sub(r"\s*\n\s*", separator, text)]
 
 
 def _value(form_field: forms.ChoiceField, text: str) -> str:

@@ -66,8 +66,11 @@ class PastedRows:
     def report(self, more: Sequence[str] = ()) -> ImportReport:
         """Return the report on the pasted text, with ``more`` remarks added."""
         remarks = [*dict.fromkeys([*self.said, *more]), *self.invalid[:MAX_INVALID]]
-        if (rest := len(self.invalid) - MAX_INVALID) > 0:
-            remarks.append(f"{rest} similar message{' is' if rest == 1 else 's are'} not shown.")
+        if (hidden_count := len(self.invalid) - MAX_INVALID) > 0:
+            remarks.append(
+                f"{hidden_count} similar message{' is' if hidden_count == 1 else 's are'} not "
+                "shown."
+            )
         return replace(self.columns, remarks=tuple(map(ImportRemark, remarks)))
 
     @property
@@ -105,10 +108,16 @@ def read_pasted(
     )
     if pasted.has_headers:
         cells = cells[1:]
-        combined = {i for i, each in enumerate(headers) if original[i].text and not each.text}
+        combined = {
+            index
+            for index, header in enumerate(headers)
+            if original[index].text and not header.text
+        }
         headers = _validate_headers(headers, field_of, pasted.said)
         meanings = {
-            i: labels.get(each.key, each.text) for i, each in enumerate(headers) if each.key
+            index: labels.get(header.key, header.text)
+            for index, header in enumerate(headers)
+            if header.key
         }
         meanings |= dict.fromkeys(combined, "Sockets")
         pasted.columns = column_report([first, *cells], meanings)
@@ -218,9 +227,11 @@ def _with_vcpus(
     for row in rows if sockets else ():
         unread: Texts = []
         row[vcpus[0]] = str(columns.vcpus(row, unread) or row[vcpus[0]])
-        remarks += (f"{columns.text(row, 'name') or quote_row(row)}: {each}." for each in unread)
+        remarks += (
+            f"{columns.text(row, 'name') or quote_row(row)}: {problem}." for problem in unread
+        )
     remarks += columns.notes_about("vcpus")
-    headers = [replace(each, key="") if each.key == "vcpus" else each for each in headers]
+    headers = [replace(header, key="") if header.key == "vcpus" else header for header in headers]
     headers[vcpus[0]] = replace(headers[vcpus[0]], key="vcpus")
     for index in sockets:
         headers[index] = ColumnHeader("")
@@ -233,11 +244,11 @@ def _is_header_row(headers: Sequence[ColumnHeader], below: Sequence[Texts], spec
     It does if enough of its cells are known headers, or if it has text above a numeric column.
     """
     texts = [header.text for header in headers if header.text]
-    known = sum(bool(header.key) for header in headers)
+    known_count = sum(bool(header.key) for header in headers)
     name = next((header.text for header in headers if header.key == "name"), "")
-    if known == 1 and name[-1:].isdigit():  # "Server1" and "Requirement 1" are values
+    if known_count == 1 and name[-1:].isdigit():  # "Server1" and "Requirement 1" are values
         return False
-    if known >= ENOUGH_HEADS or known * 2 > len(texts) or looks_like_headers(headers):
+    if known_count >= ENOUGH_HEADS or known_count * 2 > len(texts) or looks_like_headers(headers):
         return True
     if name and spec.kind is Requirement:  # no requirement consists of a word such as "Description"
         return True
@@ -264,34 +275,36 @@ def _validate_headers(
     cannot be converted. Messages about units are appended to ``remarks``. ``field_of``
     returns the form field for a column key.
     """
-    taken: list[ColumnHeader] = []
+    checked_headers: list[ColumnHeader] = []
     for header in headers:
-        known = header.key == OWNER or field_of(header.key) is not None
-        again = header.key != SIZES and any(header.key == each.key for each in taken)
+        is_known = header.key == OWNER or field_of(header.key) is not None
+        is_repeated = header.key != SIZES and any(
+            header.key == column_header.key for column_header in checked_headers
+        )
         reader = getattr(field_of(header.key), "amounts", None)
-        if not known or again:
-            taken.append(ColumnHeader(header.text))
+        if not is_known or is_repeated:
+            checked_headers.append(ColumnHeader(header.text))
         elif header.unit and reader and conversion_factor(header.unit, reader.unit) is None:
             remarks.append(
                 f"The “{header.text}” column was skipped because its unit is {header.unit} "
                 f"instead of {reader.unit}."
             )
-            taken.append(ColumnHeader(header.text))
+            checked_headers.append(ColumnHeader(header.text))
         else:
-            taken.append(header)
-    return taken
+            checked_headers.append(header)
+    return checked_headers
 
 
 def _convert_column(
-    cells: Texts, header: ColumnHeader, question: Any, pasted: PastedRows
+    cells: Texts, header: ColumnHeader, form_field: Any, pasted: PastedRows
 ) -> Iterator[str]:
     """Yield the input text for each cell of a pasted column, converting units if needed.
 
-    ``question`` is the column's form field, which determines the target unit. Messages about
+    ``form_field`` is the column's form field, which determines the target unit. Messages about
     guessed or unreadable values are added to ``pasted``.
     """
     remarks = pasted.said
-    reader: AmountReader | None = getattr(question, "amounts", None)
+    reader: AmountReader | None = getattr(form_field, "amounts", None)
     remarks += (
         f"“{cell}” in the “{header.text}” column is not a number, so the value was not set."
         for cell in cells
@@ -302,7 +315,7 @@ def _convert_column(
     if header.key.endswith("vlan"):
         tags = ((cell, platform_values.single_vlan(cell)) for cell in cells)
         cells = [cell if tag is None else str(tag) for cell, tag in tags]
-    if getattr(getattr(question, "widget", None), "input_type", "") == "date":
+    if getattr(getattr(form_field, "widget", None), "input_type", "") == "date":
         cells = list(_convert_dates(cells, header, remarks))
     if reader is None:
         yield from cells

@@ -34,7 +34,9 @@ def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> FillActio
         links = PlanLinks(plan, code)
         report = rules.check(plan, *terms)
         findings = (
-            each for each in report.all_findings if links.section(each).page == section.page
+            finding
+            for finding in report.all_findings
+            if links.section(finding).page == section.page
         )
         questions = questions_of(findings, links)
         fixed = apply_fixes(
@@ -45,7 +47,7 @@ def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> FillActio
                 for place in question.places
             ],
         )
-        titles = join_names(each.fix.title for each in fixed.done)
+        titles = join_names(chosen_fix.fix.title for chosen_fix in fixed.done)
         action.message = (
             f"Applied the recommended values: {titles}."
             if titles

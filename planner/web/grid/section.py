@@ -69,7 +69,7 @@ def tab_page(
     opened = open_plan(request, code)
     section, tab = location = tab_or_404(page, slug)
     accepted = opened.plan.accepted
-    sent = submission(request, opened)
+    submitted = submission(request, opened)
     lists = [
         ListPage(
             spec, page_of_list(opened.plan, spec, request.GET), shows_all_columns(request, spec)
@@ -77,9 +77,9 @@ def tab_page(
         for spec in tab.grids_for(opened.plan, request.GET.get("list", ""))
     ]
     form = PageForm(
-        sent.data,
+        submitted.data,
         plan=opened.plan,
-        blocks=posted_blocks(tab, opened.plan, sent.data),
+        blocks=posted_blocks(tab, opened.plan, submitted.data),
         readonly=not opened.editable,
         lists=lists if opened.editable else (),
     )
@@ -95,10 +95,10 @@ def tab_page(
         others = other_clusters(opened.row, request.user)
         actions = (find_fill_action(request.POST, grid.spec, others) for grid in lists)
         form.actions += filter(None, actions)
-    if request.method == "POST" and save_section(request, opened, form, sent):
+    if request.method == "POST" and save_section(request, opened, form, submitted):
         return redirect_after_tab_save(request, code, form)
     extra = facts(opened.plan)
-    return render_tab(request, opened, location, form, sent, template, lists, extra)
+    return render_tab(request, opened, location, form, submitted, template, lists, extra)
 
 
 def posted_blocks(tab: Tab, plan: Plan, data: QueryDict | None) -> tuple[Block, ...]:
@@ -106,7 +106,9 @@ def posted_blocks(tab: Tab, plan: Plan, data: QueryDict | None) -> tuple[Block, 
     blocks = tab.blocks_for(plan)
     if data is None or not tab.grids:
         return blocks
-    return tuple(each for each in blocks if any(key.startswith(f"{each.prefix}-") for key in data))
+    return tuple(
+        block for block in blocks if any(key.startswith(f"{block.prefix}-") for key in data)
+    )
 
 
 def announce_changes(request: PageRequest, form: PageForm) -> None:
@@ -163,14 +165,14 @@ def item(
     section, spec = list_or_404(page, kind)
     location = (section, section.list_tab(spec))
     accepted = opened.plan.accepted
-    sent = submission(request, opened)
+    submitted = submission(request, opened)
     items = spec.items(opened.plan)
-    fresh = number is None
-    index = len(items) if fresh else item_position(sent.data, items, (number or 0) - 1)
-    if fresh and not (spec.grows and opened.editable):
+    is_new = number is None
+    index = len(items) if is_new else item_position(submitted.data, items, (number or 0) - 1)
+    if is_new and not (spec.grows and opened.editable):
         raise Http404
     form = PageForm(
-        sent.data,
+        submitted.data,
         plan=opened.plan,
         blocks=[Block.of_item(spec, index, opened.plan)],
         ref_kind=spec.ref_kind,
@@ -180,19 +182,19 @@ def item(
         return findings_response(request, opened, location, form, accepted)
     if FILL in request.POST:
         form.actions.append(fill_empty_addresses(form, other_clusters(opened.row, request.user)))
-    if request.method == "POST" and save_section(request, opened, form, sent):
+    if request.method == "POST" and save_section(request, opened, form, submitted):
         announce_changes(request, form)
         name = spec.items(form.apply_changes())[index].name
-        total = len(spec.items(sent.saved.plan)) if sent.saved else 0
-        saved_index = item_position_now(sent, spec, name)
+        total = len(spec.items(submitted.saved.plan)) if submitted.saved else 0
+        saved_index = item_position_now(submitted, spec, name)
         return redirect_after_item_save(request, code, (section, spec), saved_index, total)
     original = items[index] if index < len(items) else None
     extra = {
         "spec": spec,
         "was": original.name if original else "",
         "number": index + 1,
-        "is_new": fresh,
-        "action": reverse("plan-item-new", args=[code, page, kind]) if fresh else request.path,
+        "is_new": is_new,
+        "action": reverse("plan-item-new", args=[code, page, kind]) if is_new else request.path,
         "heading": original.name if original else f"New {spec.one}",
         "previous": index if index else None,
         "following": index + 2 if index + 1 < len(items) else None,
@@ -200,13 +202,13 @@ def item(
         "list_url": section.list_url(code, spec),
         "tabs": tab_links(opened.plan, code, page, section.list_tab(spec)),
     }
-    return render_item(request, opened, location, form, sent, extra)
+    return render_item(request, opened, location, form, submitted, extra)
 
 
 def tab_or_404(page: str, slug: str | None) -> tuple[PlanSection, Tab]:
     """Return the section and tab for ``slug``, or raise 404. None selects the first tab."""
     tabs = [(section, tab) for section in sections_of_page(page) for tab in section.tabs]
-    match = next((each for each in tabs if slug in (None, each[1].slug)), None)
+    match = next((tab for tab in tabs if slug in (None, tab[1].slug)), None)
     if match is None:
         raise Http404
     return match
@@ -225,9 +227,11 @@ def item_position(data: QueryDict | None, items: tuple[Any, ...], index: int) ->
     The posted name takes precedence over ``index``, because another user may have removed earlier
     items in the meantime.
     """
-    was = read_original_name(data)
-    if was and not (index < len(items) and items[index].name == was):
-        index = next((position for position, each in enumerate(items) if each.name == was), -1)
+    original_name = read_original_name(data)
+    if original_name and not (index < len(items) and items[index].name == original_name):
+        index = next(
+            (position for position, item in enumerate(items) if item.name == original_name), -1
+        )
     if not 0 <= index < len(items):
         raise Http404
     return index
@@ -238,13 +242,13 @@ def read_original_name(data: QueryDict | None) -> str:
     return data.get("was", "").replace("\r\n", "\n") if data else ""
 
 
-def item_position_now(sent: Submission, spec: ListSpec, name: str) -> int | None:
-    """Return the index of the list item called ``name`` in the plan that ``sent`` has saved.
+def item_position_now(submitted: Submission, spec: ListSpec, name: str) -> int | None:
+    """Return the index of the list item called ``name`` in the plan that ``submitted`` has saved.
 
     Return None if the item was renamed or removed, or if nothing was saved.
     """
-    items = spec.items(sent.saved.plan) if sent.saved else ()
-    return next((index for index, each in enumerate(items) if same_name(each.name, name)), None)
+    items = spec.items(submitted.saved.plan) if submitted.saved else ()
+    return next((index for index, item in enumerate(items) if same_name(item.name, name)), None)
 
 
 def to_fixes(request: PageRequest, code: UUID) -> HttpResponse:

@@ -62,14 +62,20 @@ def findings_panel(
     and only findings about that item are included. A page that ``is_metered`` charts the memory, so
     it also lists a shortfall, whichever page that belongs to.
     """
-    of_page = [each for each in report.findings if links.section(each).page == section.page]
-    own = [finding for finding in of_page if is_about(finding.subject, subject)]
-    questions = questions_of(own, links)
-    later = (each for each in report.later if links.section(each).page == section.page)
-    charted = [
-        e for e in report.findings if is_metered and e.rule.id in MEMORY_RULES and e not in own
+    page_findings = [
+        finding for finding in report.findings if links.section(finding).page == section.page
     ]
-    findings = [finding for finding in (*charted, *own) if finding.level is not Level.UNKNOWN]
+    subject_findings = [finding for finding in page_findings if is_about(finding.subject, subject)]
+    questions = questions_of(subject_findings, links)
+    later = (finding for finding in report.later if links.section(finding).page == section.page)
+    charted = [
+        finding
+        for finding in report.findings
+        if is_metered and finding.rule.id in MEMORY_RULES and finding not in subject_findings
+    ]
+    findings = [
+        finding for finding in (*charted, *subject_findings) if finding.level is not Level.UNKNOWN
+    ]
     return {
         "report": report,
         "section": section,
@@ -78,19 +84,21 @@ def findings_panel(
         "folds": fold_findings(findings, links),
         "questions": questions[:QUESTIONS_SHOWN],
         "more_questions": questions[QUESTIONS_SHOWN:],
-        "later": questions_of((e for e in later if is_about(e.subject, subject)), links),
-        "elsewhere": len(of_page) - len(own),
+        "later": questions_of(
+            (finding for finding in later if is_about(finding.subject, subject)), links
+        ),
+        "elsewhere": len(page_findings) - len(subject_findings),
         "section_url": section.url(links.code),
         "judged": plan,
     }
 
 
-def is_about(subject: str, wanted: str) -> bool:
-    """Return whether the plan path ``subject`` equals the path ``wanted`` or lies below it.
+def is_about(subject: str, parent_path: str) -> bool:
+    """Return whether the plan path ``subject`` equals the path ``parent_path`` or lies below it.
 
-    If ``wanted`` is empty, every path matches.
+    If ``parent_path`` is empty, every path matches.
     """
-    return not wanted or f"{subject}/".casefold().startswith(f"{wanted}/".casefold())
+    return not parent_path or f"{subject}/".casefold().startswith(f"{parent_path}/".casefold())
 
 
 def render_tab(
@@ -98,7 +106,7 @@ def render_tab(
     opened: OpenedPlan,
     location: tuple[PlanSection, Tab],
     form: PageForm,
-    sent: Submission,
+    submitted: Submission,
     template: str,
     lists: Sequence[ListPage],
     extra: dict[str, Any],
@@ -107,11 +115,11 @@ def render_tab(
     section, tab = location
     code = opened.row.code
     others = other_clusters(opened.row, request.user)
-    context = _context(request, opened, location, form, sent) | extra
+    context = _context(request, opened, location, form, submitted) | extra
     context["heading"], context["lead"] = INTRODUCTIONS[tab.slug]
     grids = [
-        show_grid(code, section, table, each.pager, all_columns=each.all_columns)
-        for table, each in zip(form.grids, lists, strict=False)
+        show_grid(code, section, table, list_page.pager, all_columns=list_page.all_columns)
+        for table, list_page in zip(form.grids, lists, strict=False)
     ]
     for grid in grids:
         _propose_cables(grid, opened.row.team)
@@ -119,13 +127,14 @@ def render_tab(
         context |= {"matrix": form.matrix, "pager": lists[0].pager}
     elif not opened.editable:
         context["tables"] = [
-            show_table(code, section, each.spec, opened.plan, request.GET) for each in lists
+            show_table(code, section, list_page.spec, opened.plan, request.GET)
+            for list_page in lists
         ]
     context |= {
         "tab": tab,
         "tabs": tab_links(opened.plan, code, section.page, tab),
         "grids": [
-            (each, LIST_NOTES.get(each.spec.name), EXAMPLES.get(each.spec.name)) for each in grids
+            (grid, LIST_NOTES.get(grid.spec.name), EXAMPLES.get(grid.spec.name)) for grid in grids
         ],
         "has_parts": len(tab.grids) + len(tab.blocks) > 1,
         "suggested_names": {kinds: names for grid in grids for kinds, names in grid.names},
@@ -141,12 +150,12 @@ def render_item(
     opened: OpenedPlan,
     location: tuple[PlanSection, Tab],
     form: PageForm,
-    sent: Submission,
+    submitted: Submission,
     extra: dict[str, Any],
 ) -> HttpResponse:
     section, _ = location
     others = other_clusters(opened.row, request.user)
-    context = _context(request, opened, location, form, sent)
+    context = _context(request, opened, location, form, submitted)
     context["has_assumed"] = mark_assumed(opened.plan, section, form)
     context["free_addresses"] = show_free_addresses(form, (), others) if opened.editable else 0
     return render(request, "grid/item.html", {**context, **extra})
@@ -157,30 +166,32 @@ def _context(
     opened: OpenedPlan,
     location: tuple[PlanSection, Tab],
     form: PageForm,
-    sent: Submission,
+    submitted: Submission,
 ) -> dict[str, Any]:
     section, tab = location
-    stored = sent.version == opened.row.version
-    both = sent.conflict.plan if sent.conflict else None  # both users' changes, merged
-    plan = both or opened.plan
-    report = opened.report if stored else rules.check(plan, *opened.terms)
+    is_latest_revision = submitted.version == opened.row.version
+    merged_plan = (
+        submitted.conflict.plan if submitted.conflict else None
+    )  # both users' changes, merged
+    plan = merged_plan or opened.plan
+    report = opened.report if is_latest_revision else rules.check(plan, *opened.terms)
     findings = findings_of(request, opened, location, plan, report, form)
     questions = (*findings["questions"], *findings["more_questions"], *findings["later"])
     context = {
         **findings,
         "plan": opened.plan,
         "form": form,
-        "sent": sent,
+        "sent": submitted,
         "wizard_step": tab.step,
-        "decided": choice_fields(sent.choices),
-        "errors": form.errors if not sent.restored else [],
+        "decided": choice_fields(submitted.choices),
+        "errors": form.errors if not submitted.restored else [],
         "to": _comments(opened, section, form),
         "said": opened.row.open_comments.get(section.slug, 0),
     }
     if opened.editable and not findings["of_item"]:
         context["recommended"] = with_recommendation(questions)
-    if sent.conflict:
-        context["chooser"] = conflict_form(sent.conflict, sent.choices, request.user)
+    if submitted.conflict:
+        context["chooser"] = conflict_form(submitted.conflict, submitted.choices, request.user)
     return context
 
 
@@ -202,13 +213,13 @@ def findings_response(
     ``accepted`` holds the currently accepted findings. They replace those in the form's plan,
     because the form may predate a finding that was just accepted in the panel.
     """
-    readable = form.is_valid()
-    edited = as_entered(opened.plan, form.apply_changes()) if readable else opened.plan
+    is_valid = form.is_valid()
+    edited = as_entered(opened.plan, form.apply_changes()) if is_valid else opened.plan
     edited, _ = with_what_follows(opened.row, opened.plan, edited, request.user)
     plan = replace(edited, accepted=accepted)
     context = findings_of(request, opened, location, plan, rules.check(plan, *opened.terms), form)
     still_named = len(form.in_the_way)
-    context |= {"unreadable": not readable, "still_named": still_named, "answered": True}
+    context |= {"unreadable": not is_valid, "still_named": still_named, "answered": True}
     context |= {"create_offers": form.create_offers, "create_all": form.create_all}
     context["outlook"] = preview_changes(opened.report, context["report"], opened.row.code)
     return render(request, "grid/_live_outcome.html", context)
@@ -245,15 +256,19 @@ def _propose_cables(grid: ShownGrid, team: Team) -> None:
     leaves = [(index, leaf) for index, leaf in leaves if leaf.part == "Cable"]
     if not leaves:
         return
-    found = cables(grid.page.plan, cable_pattern(team))
-    for shown in grid.rows:
-        cable = found.get(spec.subject(shown.row.of, shown.row.was))
+    cable_by_port = cables(grid.page.plan, cable_pattern(team))
+    for line in grid.rows:
+        cable = cable_by_port.get(spec.subject(line.row.of, line.row.was))
         for index, leaf in leaves:
-            cell, value = shown.cells[index], getattr(cable, leaf.name, None)
+            cell, value = line.cells[index], getattr(cable, leaf.name, None)
             if value is None:
                 continue
             if cell.kind == "select":
-                _, _, chosen = cell.options[0]
-                cell.options[0] = "", f"{choices('Cable', leaf.name)[value]} (suggested)", chosen
+                _, _, is_selected = cell.options[0]
+                cell.options[0] = (
+                    "",
+                    f"{choices('Cable', leaf.name)[value]} (suggested)",
+                    is_selected,
+                )
             else:
                 cell.hint = show_number(value) if isinstance(value, int | float) else value

@@ -40,36 +40,38 @@ def submission(request: PageRequest, opened: OpenedPlan) -> Submission:
     compared with what the user saw. Later revisions are merged on save.
     """
     is_posted = request.method == "POST"
-    kept = take_input(request) if opened.editable and not is_posted else None
-    version = version_seen(request, opened.row, kept.get("version", "") if kept else "")
+    recovered_input = take_input(request) if opened.editable and not is_posted else None
+    version = version_seen(
+        request, opened.row, recovered_input.get("version", "") if recovered_input else ""
+    )
     opened.plan = plan_as_of(opened.row, version, opened.plan)
     if not is_posted:
-        return Submission(kept, version, restored=kept is not None)
+        return Submission(recovered_input, version, restored=recovered_input is not None)
     choices = read_conflict_choices(request.POST) if "seen" in request.POST else ConflictChoices()
     return Submission(request.POST, version, choices=choices)
 
 
 def save_section(
-    request: PageRequest, opened: OpenedPlan, form: PageForm, sent: Submission
+    request: PageRequest, opened: OpenedPlan, form: PageForm, submitted: Submission
 ) -> bool:
     """Save the form's values to the plan and return whether that succeeded.
 
-    Errors are added to the form. ``sent`` records any merge conflict.
+    Errors are added to the form. ``submitted`` records any merge conflict.
     """
     if not form.is_valid():
         return False
     try:
-        sent.saved = save_with_others(
+        submitted.saved = save_with_others(
             row=opened.row,
             plan=form.apply_changes(),
-            version=sent.version,
+            version=submitted.version,
             by=request.user,
-            choices=sent.choices,
+            choices=submitted.choices,
             designs=True,
             is_checked=True,
         )
     except StaleSaveError as error:
-        sent.conflict = error
+        submitted.conflict = error
         return False
     except SharedChangeError as error:
         form.add_error(str(error))
@@ -78,5 +80,5 @@ def save_section(
         for fault in error.references:
             form.add_error(f"{position_text(error.plan, fault.place)} {fault.message}")
         return False
-    message_saved(request, sent.saved)
+    message_saved(request, submitted.saved)
     return True

@@ -87,8 +87,8 @@ class PlanSection:
 
     def list_tab(self, spec: ListSpec) -> Tab:
         """Return the tab that shows a list or, if none does, a list nested in its items."""
-        shown = spec if spec.columns else spec.rows[0]
-        return next(tab for tab in self.tabs if shown in tab.grids)
+        grid_spec = spec if spec.columns else spec.rows[0]
+        return next(tab for tab in self.tabs if grid_spec in tab.grids)
 
     def list_url(self, code: UUID, spec: ListSpec) -> str:
         return self.url(code, self.list_tab(spec))
@@ -273,4 +273,4 @@ def list_on_page(page: str, slug: str) -> tuple[PlanSection, ListSpec] | None:
     Both arguments are segments of an item's URL. Return None if there is no such list.
     """
     lists = ((section, spec) for section in sections_of_page(page) for spec in section.lists)
-    return next((each for each in lists if each[1].slug == slug), None)
+    return next((location for location in lists if location[1].slug == slug), None)

@@ -77,7 +77,7 @@ class ShownGrid:
     @property
     def patterns(self) -> list[str]:
         """Return the names of the saved items on this page, which the user can add copies of."""
-        return [shown.row.was for shown in self.rows if shown.row.was]
+        return [line.row.was for line in self.rows if line.row.was]
 
 
 def item_url(code: UUID, section: PlanSection, spec: ListSpec, index: int, card: int) -> str:
@@ -106,11 +106,11 @@ def show_grid(
     all_columns: bool,
 ) -> ShownGrid:
     spec, grid, plan = page.spec, page.grid, page.plan
-    index = {item.name: position for position, item in enumerate(spec.items(plan))}
+    position_by_name = {item.name: position for position, item in enumerate(spec.items(plan))}
     usual = UsualValues(spec, [item for _, item in spec.entries(plan)])
     rows = []
     for row in grid.rows:
-        position = index.get(row.of if spec.inner else row.was)
+        position = position_by_name.get(row.of if spec.inner else row.was)
         card = _card(spec, plan, position, row.original)
         url = "" if position is None else item_url(code, section, spec, position, card)
         rows.append(ShownRow(spec, row, row_cells(spec, row, usual), url, row.index))
@@ -119,11 +119,11 @@ def show_grid(
     page.hidden = {
         column.key for position, column in enumerate(spec.columns) if position not in columns
     }
-    for shown in (*rows, model):
-        shown.cells = [shown.cells[position] for position in columns]
-    used = {cell.names for shown in (*rows, model) for cell in shown.cells if cell.names}
+    for line in (*rows, model):
+        line.cells = [line.cells[position] for position in columns]
+    referenced_kinds = {cell.names for line in (*rows, model) for cell in line.cells if cell.names}
     if spec.inner:
-        used.add(spec.place[-1:])  # the owners of the rows
+        referenced_kinds.add(spec.place[-1:])  # the owners of the rows
     return ShownGrid(
         page,
         [spec.columns[position] for position in columns],
@@ -132,7 +132,7 @@ def show_grid(
         pager,
         bool(page.hidden - {column.key for column in page.common.columns}),
         all_columns,
-        [("-".join(kinds), _names(plan, kinds)) for kinds in sorted(used)],
+        [("-".join(kinds), _names(plan, kinds)) for kinds in sorted(referenced_kinds)],
     )
 
 
@@ -151,19 +151,29 @@ def _columns(
     other rows. Up to the column limit, the standard columns are added next, and then the optional
     ones. ``model`` is the blank template row, and ``all_columns`` lifts the limit.
     """
-    wanted = [i for i, column in enumerate(spec.columns) if column.pinned or column not in common]
+    candidates = [
+        index for index, column in enumerate(spec.columns) if column.pinned or column not in common
+    ]
     if all_columns:
-        return wanted
-    cells = {index: [row.cells[index] for row in rows] for index in wanted}
+        return candidates
+    cells = {index: [row.cells[index] for row in rows] for index in candidates}
     # Browsers do not post unchecked boxes, so checkbox columns must always be on the page.
     urgent = {
-        index for index in wanted if index == 0 or model.cells[index].kind in ("check", "picks")
+        index for index in candidates if index == 0 or model.cells[index].kind in ("check", "picks")
     }
     urgent |= {
-        index for index in wanted if any(e.errors or e.differs or e.changed for e in cells[index])
+        index
+        for index in candidates
+        if any(
+            grid_cell.errors or grid_cell.differs or grid_cell.changed for grid_cell in cells[index]
+        )
     }
     max_columns = max(MAX_COLUMNS - bool(spec.inner), len(urgent))
-    usual = [i for i in wanted if i in urgent or _deserves_room(spec.columns[i], cells[i])]
+    usual = [
+        index
+        for index in candidates
+        if index in urgent or _deserves_room(spec.columns[index], cells[index])
+    ]
     return sorted(
         sorted(usual, key=lambda index: (index not in urgent, spec.columns[index].more))[
             :max_columns
@@ -196,16 +206,28 @@ def show_table(
 ) -> ShownTable:
     """Build the read-only table for one page of a list, leaving out the optional columns."""
     spec = spec.fit_to_plan(plan) or spec
-    shared = [each for each in common_columns(spec, plan) if not each.pinned]
-    columns = [each for each in spec.columns if not each.more and each not in shared]
+    shared = [column for column in common_columns(spec, plan) if not column.pinned]
+    columns = [column for column in spec.columns if not column.more and column not in shared]
     columns = columns if spec.inner else columns[1:]  # the link shows the name
-    index = {item.name: position for position, item in enumerate(spec.items(plan))}
-    shown = Paginator(spec.entries(plan), ITEMS_PER_PAGE).get_page(query.get(f"page-{spec.name}"))
+    position_by_name = {item.name: position for position, item in enumerate(spec.items(plan))}
+    page = Paginator(spec.entries(plan), ITEMS_PER_PAGE).get_page(query.get(f"page-{spec.name}"))
     rows = []
-    for owner, item in shown:
+    for owner, item in page:
         name = owner or item.name
-        url = item_url(code, section, spec, index[name], _card(spec, plan, index[name], item))
+        url = item_url(
+            code,
+            section,
+            spec,
+            position_by_name[name],
+            _card(spec, plan, position_by_name[name], item),
+        )
         rows.append((name, url, [spec.value(column, item) for column in columns]))
     headers = [spec.owner if spec.inner else "Name", *map(spec.label, columns)]
-    common = [spec.value(column, shown[0][1]) for column in shared if not column.more]
-    return ShownTable(spec, shown, headers, rows, [each for each in common if each.decided])
+    common = [spec.value(column, page[0][1]) for column in shared if not column.more]
+    return ShownTable(
+        spec,
+        page,
+        headers,
+        rows,
+        [labelled_value for labelled_value in common if labelled_value.decided],
+    )

@@ -87,11 +87,13 @@ def message_done(
     if followed := describe_followed(before, plan):
         message = f"{message.removesuffix('.')}. {followed}"
     message_with_undo(request, row, with_changed_options(request, row, message), undo or "Undo")
-    for each in (row, *saved_together(row, request.user)) if is_edit else ():
-        _offer_held_back(request, each)
+    for saved_row in (row, *saved_together(row, request.user)) if is_edit else ():
+        _offer_held_back(request, saved_row)
     if renames := offered_renames(row, row.version, request.user):
-        options = and_list(each.row.part for each in renames)
-        names = join_names(dict.fromkeys(name for each in renames for name in each.former_names))
+        options = and_list(rename.row.part for rename in renames)
+        names = join_names(
+            dict.fromkeys(name for rename in renames for name in rename.former_names)
+        )
         verb = "uses" if len(renames) == 1 else "use"
         text = f"{capfirst(options)} still {verb} {names}."
         messages.info(request, text, extra_tags=f"rename {row.code} {row.version} Rename")
@@ -111,7 +113,7 @@ def message_with_undo(request: PageRequest, row: PlanRow, text: str, undo: str =
 def with_changed_options(request: PageRequest, row: PlanRow, message: str) -> str:
     """Return a save's message, followed by the project's other plans that the save changed."""
     rows = saved_together(row, request.user)
-    others = and_list(each.part for each in rows)
+    others = and_list(plan.part for plan in rows)
     if rows and all(map(changed_only_details, rows)):
         others = f"the project details of {others}"
     return f"{message.removesuffix('.')}. This also changed {others}." if others else message
@@ -120,8 +122,11 @@ def with_changed_options(request: PageRequest, row: PlanRow, message: str) -> st
 def _describe_merged_changes(saved: Saved, user: User) -> str:
     if saved.others is None or not saved.others.titles:
         return ""
-    who = ["your own" if by == user else f"{by or 'someone else'}'s" for by in saved.others.by]
-    return f" and merged with {' and '.join(who)} changes to {', '.join(saved.others.titles)}"
+    authors = [
+        "your own" if author == user else f"{author or 'someone else'}'s"
+        for author in saved.others.by
+    ]
+    return f" and merged with {' and '.join(authors)} changes to {', '.join(saved.others.titles)}"
 
 
 @plan_page
@@ -137,18 +142,23 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
     except (CannotUndoError, SharedChangeError) as error:
         messages.error(request, f"The change could not be undone. {error}")
     except StaleSaveError as error:
-        who = "you" if error.by == request.user else error.by or "someone"
-        same = _join_reasons([clash.description for clash in error.open])
+        author = "you" if error.by == request.user else error.by or "someone"
+        conflicts = _join_reasons([clash.description for clash in error.open])
         messages.error(
             request,
-            f"The change could not be undone because {who} later edited the same values: {same}.",
+            f"The change could not be undone because {author} later edited the same values: "
+            f"{conflicts}.",
         )
     except FaultyPlanError as error:
-        wrong = _join_reasons(
-            [f"{position_text(error.plan, e.place)} {e.message}" for e in error.references]
+        dependencies = _join_reasons(
+            [
+                f"{position_text(error.plan, reference.place)} {reference.message}"
+                for reference in error.references
+            ]
         )
         messages.error(
-            request, f"The change could not be undone because later changes depend on it: {wrong}."
+            request,
+            f"The change could not be undone because later changes depend on it: {dependencies}.",
         )
     else:
         row, back = undone.row, request.POST.get("back")
@@ -159,8 +169,10 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _join_reasons(reasons: Sequence[str]) -> str:
-    rest = len(reasons) - NAMED
-    return "; ".join(reasons[:NAMED]) + (f" and {rest:,} more" if rest > 0 else "")
+    unlisted_count = len(reasons) - NAMED
+    return "; ".join(reasons[:NAMED]) + (
+        f" and {unlisted_count:,} more" if unlisted_count > 0 else ""
+    )
 
 
 def go_back(request: PageRequest, row: PlanRow) -> HttpResponse:
@@ -169,18 +181,18 @@ def go_back(request: PageRequest, row: PlanRow) -> HttpResponse:
         match = resolve(request.POST.get("back", ""))
     except Resolver404:
         return redirect(row)
-    where = match.kwargs
+    url_kwargs = match.kwargs
     rows = PlanRow.objects.visible_to(request.user).of_project(row)
-    shown = rows.filter(code=where["code"]).first() if "code" in where else None
+    target_row = rows.filter(code=url_kwargs["code"]).first() if "code" in url_kwargs else None
     is_proposal_tab = (match.url_name or "").startswith("plan-proposal-edit-")
-    if shown is None or not (match.url_name in PAGES or is_proposal_tab):
-        return redirect(shown or row)
-    code, plan = shown.code, load_stored_plan(shown)
+    if target_row is None or not (match.url_name in PAGES or is_proposal_tab):
+        return redirect(target_row or row)
+    code, plan = target_row.code, load_stored_plan(target_row)
     if match.url_name == "plan-item":
-        place = list_on_page(where["page"], where["kind"])
+        place = list_on_page(url_kwargs["page"], url_kwargs["kind"])
         if place is None:
-            return redirect(shown)
+            return redirect(target_row)
         section, spec = place
-        if not 1 <= where["number"] <= len(spec.items(plan)):
+        if not 1 <= url_kwargs["number"] <= len(spec.items(plan)):
             return redirect(section.list_url(code, spec))
-    return HttpResponseRedirect(reverse(match.url_name, kwargs=where))
+    return HttpResponseRedirect(reverse(match.url_name, kwargs=url_kwargs))

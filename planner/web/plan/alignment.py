@@ -50,7 +50,7 @@ class Variant:
 
     @property
     def names(self) -> str:
-        return and_list(each.part for each in self.rows)
+        return and_list(row.part for row in self.rows)
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,20 +72,28 @@ def option_differences(row: PlanRow, user: User) -> list[Difference]:
         return []
     may = allowed_actions(authorize(user, row.code, Action.READ), for_team=True)
     first, *others = plans = [load_stored_plan(group[0]) for group in workloads]
-    vms = join_names(dict.fromkeys(name for each in others for name in differing_vms(first, each)))
+    vms = join_names(dict.fromkeys(name for plan in others for name in differing_vms(first, plan)))
     loads = list(map(Variant, workloads, map(_describe_workload, plans)))
     differences = (
         Difference("workload", loads, Action.EDIT in may, vms),
-        Difference("title", [Variant(e, f"“{e[0].title}”") for e in titles], Action.EDIT in may),
+        Difference(
+            "title", [Variant(rows, f"“{rows[0].title}”") for rows in titles], Action.EDIT in may
+        ),
     )
-    return [each for each in differences if len(each.variants) > 1 and Action.READ in may]
+    return [
+        difference
+        for difference in differences
+        if len(difference.variants) > 1 and Action.READ in may
+    ]
 
 
-def _has_same_title(one: Plan, other: Plan) -> bool:
+def _has_same_title(first: Plan, other: Plan) -> bool:
     """Return whether the titles are the same, apart from a suffix such as ", option B"."""
-    titles = {OPTION_SUFFIX.sub("", each.title)[:MAX_TITLE_BEFORE_SUFFIX] for each in (one, other)}
-    has_suffix = any(OPTION_SUFFIX.search(each.title) for each in (one, other))
-    return one.title == other.title or (has_suffix and len(titles) == 1)
+    titles = {
+        OPTION_SUFFIX.sub("", plan.title)[:MAX_TITLE_BEFORE_SUFFIX] for plan in (first, other)
+    }
+    has_suffix = any(OPTION_SUFFIX.search(plan.title) for plan in (first, other))
+    return first.title == other.title or (has_suffix and len(titles) == 1)
 
 
 def _describe_workload(plan: Plan) -> str:
@@ -130,6 +138,6 @@ def rename(request: PageRequest, code: UUID) -> HttpResponse:
 
 def _announce(request: PageRequest, changed: list[PlanRow], start: str) -> None:
     if changed:
-        message_with_undo(request, changed[0], f"{start} {and_list(e.part for e in changed)}.")
+        message_with_undo(request, changed[0], f"{start} {and_list(row.part for row in changed)}.")
     else:
         messages.info(request, "There was nothing left to change.")

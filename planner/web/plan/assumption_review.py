@@ -46,9 +46,11 @@ def page(request: PageRequest, code: UUID, clientreply: int) -> HttpResponse:
 
 def _new_findings(before: Plan, after: Plan) -> list[Finding]:
     """Return the first finding of each rule that reports a problem only in ``after``."""
-    known = {each.rule.id for each in check(before).findings if each.missing is None}
+    old_rule_ids = {
+        finding.rule.id for finding in check(before).findings if finding.missing is None
+    }
     new: dict[str, Finding] = {}
-    for each in check(after).findings:
-        if each.missing is None and each.rule.id not in known:
-            new.setdefault(each.rule.id, each)
+    for finding in check(after).findings:
+        if finding.missing is None and finding.rule.id not in old_rule_ids:
+            new.setdefault(finding.rule.id, finding)
     return list(new.values())

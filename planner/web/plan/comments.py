@@ -67,14 +67,14 @@ class Thread:
 
 
 def threads(
-    found: Sequence[Comment], user: User, people: Iterable[User], *, guest: bool = False
+    first_comments: Sequence[Comment], user: User, people: Iterable[User], *, guest: bool = False
 ) -> list[Thread]:
-    """Build a ``Thread`` for each top-level comment in ``found``, as ``user`` sees it.
+    """Build a ``Thread`` for each top-level comment in ``first_comments``, as ``user`` sees it.
 
     ``people`` are the users whose mentions are recognized in the text. If ``guest`` is true,
     comments that are not shared with guests are hidden.
     """
-    rows = {each.plan_id: each.plan for each in found}
+    rows = {comment.plan_id: comment.plan for comment in first_comments}
     plans = {
         pk: (load_stored_plan(row), report_of(row, load_stored_plan(row)))
         for pk, row in rows.items()
@@ -86,32 +86,32 @@ def threads(
     def present_comment(comment: Comment) -> ShownComment:
         if guest and not comment.for_guests:
             return ShownComment(comment, [], mine=False, editable=False, hidden=True)
-        mine = comment.by_id == user.pk and not comment.deleted_at
+        is_mine = comment.by_id == user.pk and not comment.deleted_at
         return ShownComment(
-            comment, text_with_mentions(comment.text, everyone), mine, may_edit(comment, user)
+            comment, text_with_mentions(comment.text, everyone), is_mine, may_edit(comment, user)
         )
 
     answers: dict[int | None, list[ShownComment]] = {}
-    for each in Comment.objects.filter(thread__in=found).select_related("by"):
-        if guest and not each.for_guests:
+    for comment in Comment.objects.filter(thread__in=first_comments).select_related("by"):
+        if guest and not comment.for_guests:
             continue
-        answers.setdefault(each.thread_id, []).append(present_comment(each))
-    shown = []
-    for each in found:
-        topic, (plan, report) = CommentTarget.of(each), plans[each.plan_id]
-        url = topic.url(PlanLinks(plan, each.plan.code))
-        mine, may_comment = tuple(answers.get(each.pk, ())), each.plan_id in commentable
-        shown.append(
+        answers.setdefault(comment.thread_id, []).append(present_comment(comment))
+    shown_threads = []
+    for comment in first_comments:
+        topic, (plan, report) = CommentTarget.of(comment), plans[comment.plan_id]
+        url = topic.url(PlanLinks(plan, comment.plan.code))
+        replies, may_comment = tuple(answers.get(comment.pk, ())), comment.plan_id in commentable
+        shown_threads.append(
             Thread(
-                present_comment(each),
-                mine,
+                present_comment(comment),
+                replies,
                 topic,
                 url,
                 topic.explain_if_missing(plan, report),
                 may_comment,
             )
         )
-    return shown
+    return shown_threads
 
 
 @recoverable_text_page
@@ -126,13 +126,13 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         topic = parse_comment_target(request.GET, opened.plan, opened.report) or CommentTarget()
         return _render_comments(request, opened, topic, CommentForm())
     form = CommentForm(request.POST)
-    about = QueryDict(request.POST.get("about", "")[:2000])
-    topic_now = parse_comment_target(about, opened.plan, opened.report)
+    target_query = QueryDict(request.POST.get("about", "")[:2000])
+    topic_now = parse_comment_target(target_query, opened.plan, opened.report)
     if topic_now is None:
         form.add_error(None, "The topic that you selected has changed. Select a topic again.")
     if topic_now is None or not form.is_valid():
         return _render_comments(request, opened, topic_now or CommentTarget(), form)
-    made = comments.start_thread(
+    comment = comments.start_thread(
         row=opened.row,
         text=form.cleaned_data["text"],
         by=request.user,
@@ -143,17 +143,21 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         for_guests=form.cleaned_data["for_guests"],
     )
     if wants_fragment(request):
-        return _render_comments(request, opened, topic_now, CommentForm(), made.pk)
-    return _redirect_to_thread(code, made)
+        return _render_comments(request, opened, topic_now, CommentForm(), comment.pk)
+    return _redirect_to_thread(code, comment)
 
 
 def _render_comments(
-    request: PageRequest, opened: OpenedPlan, topic: CommentTarget, form: CommentForm, made: int = 0
+    request: PageRequest,
+    opened: OpenedPlan,
+    topic: CommentTarget,
+    form: CommentForm,
+    new_comment_id: int = 0,
 ) -> HttpResponse:
     beside = wants_fragment(request)
     options = list(PlanRow.objects.visible_to(request.user).of_project(opened.row))
     of_project = comments.threads_on(options, for_guest=opened.is_guest)
-    found = (
+    first_comments = (
         of_project.annotate(
             settled=ExpressionWrapper(Q(resolved_at__isnull=False), output_field=BooleanField()),
             mentions_user=mentions.has_unseen_mention(request.user),
@@ -162,12 +166,14 @@ def _render_comments(
         .select_related("by", "resolved_by", "plan__team")
     )
     if beside:
-        found = found.filter(settled=False, section=topic.section, plan=opened.row)
+        first_comments = first_comments.filter(
+            settled=False, section=topic.section, plan=opened.row
+        )
     people = list((comments.known_to_guests if opened.is_guest else plan_readers)(opened.row))
-    shown = Paginator(found, BESIDE_A_STEP if beside else THREADS_PER_PAGE).get_page(
+    thread_page = Paginator(first_comments, BESIDE_A_STEP if beside else THREADS_PER_PAGE).get_page(
         request.GET.get("page")
     )
-    if seen := [each for each in shown if vars(each)["mentions_user"]]:
+    if seen := [comment for comment in thread_page if vars(comment)["mentions_user"]]:
         with if_possible():
             mentions.mark_seen(seen, request.user)
     context: dict[str, Any] = {
@@ -175,15 +181,15 @@ def _render_comments(
         "form": form,
         "topic": topic,
         "offered": comment_target_choices(topic, opened.plan),
-        "shown": shown,
-        "threads": threads(list(shown), request.user, people, guest=opened.is_guest),
+        "shown": thread_page,
+        "threads": threads(list(thread_page), request.user, people, guest=opened.is_guest),
         "has_options": len(options) > 1,
         "has_guests": not opened.is_guest
         and Guest.objects.filter(plan__in=options, former_client="").exists(),
         "open": of_project.filter(resolved_at=None).count(),
-        "people": mention_handles(each for each in people if each != request.user),
+        "people": mention_handles(user for user in people if user != request.user),
         "may_comment": Action.COMMENT in opened.may,
-        "made": made,
+        "made": new_comment_id,
     }
     if beside:
         return render(request, "plan/_comment_panel.html", context)
@@ -200,23 +206,27 @@ def change_thread(request: PageRequest, code: UUID, comment: int) -> HttpRespons
     client).
     """
     opened = open_plan(request, code, Action.COMMENT)
-    able = list(PlanRow.objects.allowed(request.user, Action.COMMENT).of_project(opened.row))
-    seen = comments.comments_on(able, for_guest=opened.is_guest)
-    seen |= comments.threads_on(able, for_guest=opened.is_guest)
-    found = get_object_or_404(seen.select_related("plan__team"), pk=comment)
+    commentable_plans = list(
+        PlanRow.objects.allowed(request.user, Action.COMMENT).of_project(opened.row)
+    )
+    visible_comments = comments.comments_on(commentable_plans, for_guest=opened.is_guest)
+    visible_comments |= comments.threads_on(commentable_plans, for_guest=opened.is_guest)
+    comment_row = get_object_or_404(visible_comments.select_related("plan__team"), pk=comment)
     action = _ACTIONS.get(request.POST.get("do", ""))
-    if action is None or (found.thread_id and action in _OF_THREADS):
+    if action is None or (comment_row.thread_id and action in _OF_THREADS):
         raise Http404
     try:
-        found = action(request, found) or found
+        comment_row = action(request, comment_row) or comment_row
     except comments.CommentError as error:
         messages.error(request, str(error))
-    return _redirect_to_thread(code, found)
+    return _redirect_to_thread(code, comment_row)
 
 
 def _answer(request: PageRequest, comment: Comment) -> Comment:
-    marked = request.POST.get("for_guests") == "on"
-    return comments.reply(thread=comment, text=_text(request), by=request.user, for_guests=marked)
+    for_guests = request.POST.get("for_guests") == "on"
+    return comments.reply(
+        thread=comment, text=_text(request), by=request.user, for_guests=for_guests
+    )
 
 
 def _edit(request: PageRequest, comment: Comment) -> None:

@@ -52,8 +52,8 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     heading = f"Revision {after}" if one_save else f"Changes from revision {before} to {after}"
     saves = visible_revisions(opened.row).filter(number__gt=before, number__lte=after)
     context["saves"] = [
-        (each, without_bookkeeping(change_text(each, first)))
-        for each in saves.select_related("author")[: 0 if one_save else MAX_SAVES]
+        (revision, without_bookkeeping(change_text(revision, first)))
+        for revision in saves.select_related("author")[: 0 if one_save else MAX_SAVES]
     ]
     context |= {"one_save": one_save, "heading": heading, "first": first}
     context["may_duplicate"] = Action.EDIT in opened.team_may
@@ -93,14 +93,16 @@ def comparison_context(
 
     Both are revision numbers. The context holds the findings and one page of the changed values.
     """
-    found = compare_revisions(opened.row, before, after)
-    lines = causes_first(each for each in found.lines if not each.is_bookkeeping)
+    comparison = compare_revisions(opened.row, before, after)
+    lines = causes_first(line for line in comparison.lines if not line.is_bookkeeping)
     page = Paginator(lines, LINES_PER_PAGE).get_page(request.GET.get("page"))
     return {
         **plan_page_context(opened, opened.report),
-        "found": found,
+        "found": comparison,
         "page": page,
         "more": f"?from={before}&to={after}&page=",
         "sections": lines_by_section(page.object_list),
-        "counts": {title: len(each) for title, each in lines_by_section(lines).items()},
+        "counts": {
+            title: len(section_lines) for title, section_lines in lines_by_section(lines).items()
+        },
     }

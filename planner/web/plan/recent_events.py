@@ -39,32 +39,38 @@ def recent_events(opened: OpenedPlan, options: Sequence[PlanRow]) -> list[Event]
     events = [*_revisions(opened), *_comments(opened, options), *_releases(opened)]
     if not opened.is_guest:
         events += [*_proposals(opened), *_replies(opened)]
-    return sorted(events, key=lambda each: each.timestamp, reverse=True)[:SHOWN]
+    return sorted(events, key=lambda event: event.timestamp, reverse=True)[:SHOWN]
 
 
 def _revisions(opened: OpenedPlan) -> Iterator[Event]:
     first = first_revision(opened.row)
     url = reverse("plan-history-comparison", args=[opened.row.code])
     revisions = visible_revisions(opened.row).defer("digests")
-    for each in revisions.select_related("author")[:SHOWN]:
-        title = f"Revision {each.number}"
+    for revision in revisions.select_related("author")[:SHOWN]:
+        title = f"Revision {revision.number}"
         yield Event(
-            each.made_at,
-            each.author,
+            revision.made_at,
+            revision.author,
             title,
-            f"{url}?to={each.number}",
-            without_bookkeeping(change_text(each, first)),
+            f"{url}?to={revision.number}",
+            without_bookkeeping(change_text(revision, first)),
         )
 
 
 def _comments(opened: OpenedPlan, options: Sequence[PlanRow]) -> Iterator[Event]:
     comments = comments_on(options, for_guest=opened.is_guest).filter(deleted_at=None)
     url = reverse("plan-comments", args=[opened.row.code])
-    written = comments.select_related("by", "thread", "plan").order_by("-made_at")
-    for each in written[:SHOWN]:
-        about = CommentTarget.of(each.thread or each).label
-        about += f", {each.plan.part}" if len(options) > 1 else ""
-        yield Event(each.made_at, each.by, f"Comment on {about}", f"{url}#c-{each.pk}", each.text)
+    newest_comments = comments.select_related("by", "thread", "plan").order_by("-made_at")
+    for comment in newest_comments[:SHOWN]:
+        topic = CommentTarget.of(comment.thread or comment).label
+        topic += f", {comment.plan.part}" if len(options) > 1 else ""
+        yield Event(
+            comment.made_at,
+            comment.by,
+            f"Comment on {topic}",
+            f"{url}#c-{comment.pk}",
+            comment.text,
+        )
 
 
 def _releases(opened: OpenedPlan) -> Iterator[Event]:
@@ -72,15 +78,19 @@ def _releases(opened: OpenedPlan) -> Iterator[Event]:
     releases = opened.filter_visible(
         opened.row.releases.without_prices().select_related("issued_by")
     )
-    for each in releases[:SHOWN]:
-        yield Event(each.issued_at, each.issued_by, str(each), url, each.get_status_display())
+    for release in releases[:SHOWN]:
+        yield Event(
+            release.issued_at, release.issued_by, str(release), url, release.get_status_display()
+        )
 
 
 def _proposals(opened: OpenedPlan) -> Iterator[Event]:
     url = reverse("plan-proposal-send", args=[opened.row.code])
-    for each in proposals_of(opened.row.proposal_plan).select_related("issued_by")[:SHOWN]:
-        standing = "" if each.standing == each.Standing.VALID else each.get_standing_display()
-        yield Event(each.issued_at, each.issued_by, each.title, url, standing)
+    for release in proposals_of(opened.row.proposal_plan).select_related("issued_by")[:SHOWN]:
+        standing = (
+            "" if release.standing == release.Standing.VALID else release.get_standing_display()
+        )
+        yield Event(release.issued_at, release.issued_by, release.title, url, standing)
 
 
 def _replies(opened: OpenedPlan) -> Iterator[Event]:
@@ -93,8 +103,8 @@ def _replies(opened: OpenedPlan) -> Iterator[Event]:
     replies = ClientReply.objects.filter(link__plan=row).select_related("release")
     if Action.SHARE in opened.may:
         replies = replies.exclude(read_at=None, kind=ClientReply.Kind.QUESTION)
-    for each in since_client_change(replies.defer("page", *LARGE_OF_RELEASE), row)[:SHOWN]:
-        page = "plan-proposal" if each.release.has_prices else "plan-proposal-send"
-        title = describe_reply(each)
+    for reply in since_client_change(replies.defer("page", *LARGE_OF_RELEASE), row)[:SHOWN]:
+        page = "plan-proposal" if reply.release.has_prices else "plan-proposal-send"
+        title = describe_reply(reply)
         title = title[:1].upper() + title[1:]
-        yield Event(each.at, str(each), title, reverse(page, args=[opened.row.code]), each.text)
+        yield Event(reply.at, str(reply), title, reverse(page, args=[opened.row.code]), reply.text)

@@ -74,37 +74,37 @@ def _render_upload_form(
     return render(request, "plan/restore_document.html", context)
 
 
-def _load_signed_plan(sent: str) -> tuple[str, Plan]:
+def _load_signed_plan(signed_plan: str) -> tuple[str, Plan]:
     """Return the file name and plan from the signed value that the preview form posted."""
     try:
-        name, document = signing.loads(sent, salt=HELD)
+        name, document = signing.loads(signed_plan, salt=HELD)
     except signing.BadSignature:
         raise SuspiciousOperation("the submitted plan does not match the previewed plan") from None
     return name, plan_json.loads(json.dumps(document))
 
 
-def _render_preview(request: PageRequest, opened: OpenedPlan, held: str) -> HttpResponse:
+def _render_preview(request: PageRequest, opened: OpenedPlan, signed_plan: str) -> HttpResponse:
     """Render a preview of the changes that restoring the uploaded plan would make.
 
-    ``held`` is the uploaded plan as a signed value, which the confirmation form posts back.
+    ``signed_plan`` is the uploaded plan as a signed value, which the confirmation form posts back.
     """
-    name, plan = _load_signed_plan(held)
-    taken = without_former_client(plan, opened.plan)
+    name, plan = _load_signed_plan(signed_plan)
+    plan_to_restore = without_former_client(plan, opened.plan)
     context = {
         **plan_page_context(opened, opened.report),
         "name": name,
-        "held": held,
-        "differences": changed_values(opened.plan, taken),
-        "other_client": plan.client.name if taken is not plan else None,
-        "client_differences": changed_values(taken, plan),
+        "held": signed_plan,
+        "differences": changed_values(opened.plan, plan_to_restore),
+        "other_client": plan.client.name if plan_to_restore is not plan else None,
+        "client_differences": changed_values(plan_to_restore, plan),
         "may_change_client": opened.edits_for_team,
     }
     return render(request, "plan/restore_document.html", context)
 
 
 def _restore_uploaded_plan(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
-    held = request.POST["held"]
-    name, plan = _load_signed_plan(held)
+    signed_plan = request.POST["held"]
+    name, plan = _load_signed_plan(signed_plan)
     version = read_version(request, opened.row)
     try:
         row = restore_plan(
@@ -119,6 +119,6 @@ def _restore_uploaded_plan(request: PageRequest, opened: OpenedPlan) -> HttpResp
         messages.error(
             request, f"The plan was not restored. {error} Review the changes and try again."
         )
-        return _render_preview(request, reopen_plan(request, opened), held)
+        return _render_preview(request, reopen_plan(request, opened), signed_plan)
     message_done(request, row, f"The plan was restored from {name} as revision {row.version}.")
     return redirect("plan-history", row.code)

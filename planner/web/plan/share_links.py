@@ -46,14 +46,19 @@ def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     opened = open_plan(request, code, Action.SHARE)
     link_row = _link_or_404(opened, request.user, link)
     address = get_share_link_url(request, link_row)
-    do = request.POST.get("do", "")
-    mail_form = MailLinkForm(request.POST if do == "mail" else None)
-    password_form = NewPasswordForm(request.POST if do == "password" else None)
-    works = address and link_row.state == "open"
-    if works and settings.MAIL_LEAVES and mail_form.is_valid() and may_email(request, mail_form):
-        to = mail_form.cleaned_data["email"]
-        mail_link(link=link_row, to=to, address=address, by=request.user)
-        messages.success(request, f"Link sent to {to}.")
+    action = request.POST.get("do", "")
+    mail_form = MailLinkForm(request.POST if action == "mail" else None)
+    password_form = NewPasswordForm(request.POST if action == "password" else None)
+    is_usable = address and link_row.state == "open"
+    if (
+        is_usable
+        and settings.MAIL_LEAVES
+        and mail_form.is_valid()
+        and may_email(request, mail_form)
+    ):
+        recipient = mail_form.cleaned_data["email"]
+        mail_link(link=link_row, to=recipient, address=address, by=request.user)
+        messages.success(request, f"Link sent to {recipient}.")
         return redirect("plan-access-link", code, link)
     if password_form.is_valid():
         password = password_form.cleaned_data["password"]
@@ -76,8 +81,10 @@ def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResp
     """Mark a client's reply as read, and send the posted answer if there is one."""
     opened = open_plan(request, code, Action.SHARE, for_team=True)
     # Every option's overview shows the replies to the proposal, which belong to the first option.
-    own = unread_replies(opened.row).filter(pk=clientreply).first()
-    reply = own or get_object_or_404(unread_replies(opened.row.proposal_plan), pk=clientreply)
+    option_reply = unread_replies(opened.row).filter(pk=clientreply).first()
+    reply = option_reply or get_object_or_404(
+        unread_replies(opened.row.proposal_plan), pk=clientreply
+    )
     answer = "" if "read" in request.POST else request.POST.get("answer", "").strip()[:LONGEST]
     if reply.kind == reply.Kind.QUESTION and not answer and "read" not in request.POST:
         messages.error(request, "Enter a reply, or mark the question as read.")

@@ -60,8 +60,8 @@ def from_cluster(request: PageRequest) -> HttpResponse:
     teams = Team.objects.filter(
         memberships__user=request.user, memberships__role__in=Membership.WRITERS
     ).order_by("name")
-    sent = (request.POST, request.FILES) if request.method == "POST" else ()
-    form = ClusterForm(*sent, teams=teams)
+    form_args = (request.POST, request.FILES) if request.method == "POST" else ()
+    form = ClusterForm(*form_args, teams=teams)
     if form.is_valid():
         data, team = form.cleaned_data["file"], form.cleaned_data["team"]
         try:

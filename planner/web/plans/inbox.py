@@ -60,25 +60,27 @@ def _client_questions(user: User) -> Iterator[InboxItem]:
     questions = of_present_client(questions, "link__plan").select_related(
         "link__plan__project__accepted"
     )
-    for each in questions.defer("page").order_by("at"):
-        row = each.link.plan
-        shown = row if row.chosen_option.deleted_at else row.chosen_option
-        url = reverse("plan", args=[shown.code], fragment="next")
-        yield InboxItem("Client question", f"{each} asked a question", row, each.text, each.at, url)
+    for question in questions.defer("page").order_by("at"):
+        row = question.link.plan
+        linked_row = row if row.chosen_option.deleted_at else row.chosen_option
+        url = reverse("plan", args=[linked_row.code], fragment="next")
+        yield InboxItem(
+            "Client question", f"{question} asked a question", row, question.text, question.at, url
+        )
 
 
 def _approval_requests(user: User) -> Iterator[InboxItem]:
-    for each in reviews_waiting_for(user):
-        headline = f"{each.asked_by or FORMER_MEMBER} requested your approval"
-        url = reverse("plan-proposal-send", args=[each.plan.code])
+    for review in reviews_waiting_for(user):
+        headline = f"{review.asked_by or FORMER_MEMBER} requested your approval"
+        url = reverse("plan-proposal-send", args=[review.plan.code])
         yield InboxItem(
-            "Approval", headline, each.plan, each.note, each.asked_at, url, each.wanted_by
+            "Approval", headline, review.plan, review.note, review.asked_at, url, review.wanted_by
         )
 
 
 def _mentions(user: User) -> Iterator[InboxItem]:
-    for each in unseen_mentions(user):
-        headline = f"{each.by or FORMER_MEMBER} mentioned you"
-        thread = f"c-{each.thread_id or each.pk}"
-        url = reverse("plan-comments", args=[each.plan.code], fragment=thread)
-        yield InboxItem("Mention", headline, each.plan, each.text, each.made_at, url)
+    for comment in unseen_mentions(user):
+        headline = f"{comment.by or FORMER_MEMBER} mentioned you"
+        thread = f"c-{comment.thread_id or comment.pk}"
+        url = reverse("plan-comments", args=[comment.plan.code], fragment=thread)
+        yield InboxItem("Mention", headline, comment.plan, comment.text, comment.made_at, url)

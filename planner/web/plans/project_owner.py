@@ -18,9 +18,9 @@ from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
 def turn_for(user: User, row: PlanRow, status: ProjectStatus) -> str:
     """Return who has to act next, naming the project owner if that is a colleague of the user."""
-    stored = row.project.owner_id
-    is_colleagues = status.waiting_on == WaitingOn.TEAM and stored != user.pk
-    if is_colleagues and (owner := possible_owners(row.team).filter(pk=stored or 0).first()):
+    owner_id = row.project.owner_id
+    is_colleagues = status.waiting_on == WaitingOn.TEAM and owner_id != user.pk
+    if is_colleagues and (owner := possible_owners(row.team).filter(pk=owner_id or 0).first()):
         return f"Waiting on {owner}"
     return whose_turn(row, status)
 
@@ -28,9 +28,9 @@ def turn_for(user: User, row: PlanRow, status: ProjectStatus) -> str:
 def owner_context(opened: OpenedPlan) -> dict[str, object]:
     """Return the context of ``plans/_project_owner.html``."""
     people = list(possible_owners(opened.row.team))
-    stored = opened.row.project.owner_id
+    owner_id = opened.row.project.owner_id
     return {
-        "project_owner": next((each for each in people if each.pk == stored), None),
+        "project_owner": next((user for user in people if user.pk == owner_id), None),
         "possible_owners": people if Action.EDIT in opened.team_may else [],
     }
 

@@ -33,10 +33,12 @@ def summarize(plan: Plan) -> Summary:
 
 def _figures(plan: Plan) -> Iterator[Figure]:
     yield count_figure(len(plan.networks), "network")
-    fabric = sum(each.kind == "fibre_channel" for each in plan.switches)
-    yield count_figure(len(plan.switches) - fabric, "Ethernet switch", "Ethernet switches")
-    if fabric:
-        yield count_figure(fabric, "Fibre Channel switch", "Fibre Channel switches")
+    fibre_channel_count = sum(switch.kind == "fibre_channel" for switch in plan.switches)
+    yield count_figure(
+        len(plan.switches) - fibre_channel_count, "Ethernet switch", "Ethernet switches"
+    )
+    if fibre_channel_count:
+        yield count_figure(fibre_channel_count, "Fibre Channel switch", "Fibre Channel switches")
     speeds = sorted({nic.speed_gbps or 0 for node in plan.nodes for nic in node.nics})
-    text = and_list(f"{each:g}" for each in speeds)
+    text = and_list(f"{speed:g}" for speed in speeds)
     yield f"{text}\u202fGbit/s" if speeds and all(speeds) else NOT_KNOWN, "NIC speed"

@@ -33,7 +33,7 @@ class Panel:
 
     @property
     def is_long(self) -> bool:
-        return sum(len(each.rows) for each in self.tables) > MAX_OPEN_ROWS
+        return sum(len(table.rows) for table in self.tables) > MAX_OPEN_ROWS
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,5 +54,5 @@ def facts_panel(title: str, tab: str, settings: Iterable[Setting]) -> Panel:
     return Panel(title, tab, facts, note="" if facts else "Nothing has been set yet.")
 
 
-def count_figure(count: int, one: str, many: str = "") -> Figure:
-    return f"{count:,}", one if count == 1 else many or f"{one}s"
+def count_figure(count: int, singular: str, plural: str = "") -> Figure:
+    return f"{count:,}", singular if count == 1 else plural or f"{singular}s"

@@ -37,7 +37,9 @@ def port_rows(plan: Plan, nodes: Sequence[Node] = ()) -> Iterator[PortRow]:
             purposes = _purposes(plan, node, nics[0])
             carries = ", ".join(_traffic_names(purposes)) or "nothing"
             text = f"Team: {carries}" if nics[0].team else carries
-            leads_with_iscsi = next((e for e in TRAFFIC if e in purposes), None) == "iscsi"
+            leads_with_iscsi = (
+                next((purpose for purpose in TRAFFIC if purpose in purposes), None) == "iscsi"
+            )
             yield PortRow(
                 ", ".join(nic.name for nic in nics),
                 traffic_role(frozenset(purposes)),
@@ -52,8 +54,13 @@ def port_rows(plan: Plan, nodes: Sequence[Node] = ()) -> Iterator[PortRow]:
 
 def _purposes(plan: Plan, node: Node, nic: Nic) -> set[str]:
     connections = plan.connections_by_node[node.name.casefold()]
-    purposes: set[str] = {p for e in connections if nic in e.nics for p in e.network.purposes}
-    if any(nic in plan.nics_below(node, each.name)[0] for each in plan.virtual_switches):
+    purposes: set[str] = {
+        purpose
+        for connection in connections
+        if nic in connection.nics
+        for purpose in connection.network.purposes
+    }
+    if any(nic in plan.nics_below(node, switch.name)[0] for switch in plan.virtual_switches):
         purposes.add("vm")
     return purposes
 
@@ -61,7 +68,9 @@ def _purposes(plan: Plan, node: Node, nic: Nic) -> set[str]:
 def _traffic_names(purposes: set[str]) -> list[str]:
     others = sorted(purposes - TRAFFIC.keys())
     names = [name for purpose, name in TRAFFIC.items() if purpose in purposes]
-    return names + [lower_first(choices("Network", "purposes").get(e, e)) for e in others]
+    return names + [
+        lower_first(choices("Network", "purposes").get(purpose, purpose)) for purpose in others
+    ]
 
 
 def _switches(nics: list[Nic]) -> str:

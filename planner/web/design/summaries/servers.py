@@ -16,7 +16,7 @@ def summarize(plan: Plan) -> Summary:
     if not plan.nodes:
         return Summary()
     models = models_of(plan)
-    certified = sum(each.status == "certified" for each in models)
+    certified = sum(model.status == "certified" for model in models)
     return Summary(
         (
             count_figure(len(plan.nodes), "node"),
@@ -29,5 +29,5 @@ def summarize(plan: Plan) -> Summary:
 
 def _total(values: Iterable[float | None], unit: str, label: str) -> Figure:
     """Add up a value of all nodes. The sum is unknown if any node lacks it."""
-    amounts = [each or 0 for each in values]
+    amounts = [value or 0 for value in values]
     return f"{sum(amounts):,.0f}{unit}" if all(amounts) else NOT_KNOWN, label

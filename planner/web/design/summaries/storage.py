@@ -49,16 +49,20 @@ def summarize(plan: Plan) -> Summary:
     storage = plan.storage
     if not (storage.type or storage.arrays or storage.volumes):
         return Summary()
-    spaces = {each.volume.name: each for each in volume_spaces(plan)}
-    rows = [_volume_row(plan, each, spaces.get(each.name)) for each in storage.volumes]
-    paths = iscsi_sessions.expected_paths(plan) if any(e.ports for e in storage.arrays) else None
+    spaces = {space.volume.name: space for space in volume_spaces(plan)}
+    rows = [_volume_row(plan, volume, spaces.get(volume.name)) for volume in storage.volumes]
+    paths = (
+        iscsi_sessions.expected_paths(plan)
+        if any(array.ports for array in storage.arrays)
+        else None
+    )
     space = (*_pool_panels(plan), *_array_panels(plan))
     return Summary(
         tuple(_figures(plan)),
         (
             Panel("Storage paths", "ports", tables=tidy(paths) if paths else ()),
             *space,
-            *(replace(each, tab="volumes") for each in space),
+            *(replace(panel, tab="volumes") for panel in space),
         ),
         {"volumes": rows, "volume_note": _volume_note(plan)},
     )
@@ -66,8 +70,8 @@ def summarize(plan: Plan) -> Summary:
 
 def _total(sizes: Iterable[float | None]) -> float | None:
     """Return the sum, or None if there are no sizes or one is not known."""
-    every = list(sizes)
-    return sum(each or 0 for each in every) if every and None not in every else None
+    all_sizes = list(sizes)
+    return sum(size or 0 for size in all_sizes) if all_sizes and None not in all_sizes else None
 
 
 def _size(size_gib: float | None, otherwise: str = NOT_SET, *, with_gib: bool = False) -> str:
@@ -77,20 +81,20 @@ def _size(size_gib: float | None, otherwise: str = NOT_SET, *, with_gib: bool = 
 def _figures(plan: Plan) -> Iterator[Figure]:
     volumes = plan.storage.volumes
     spaces = [*volume_spaces(plan), *unplaced_spaces(plan)[:1]]
-    used_gib = _total(None if each.undecided else each.taken_gib for each in spaces)
-    for_vms = [e for e in spaces if e.volume.purpose == "csv" or e.taken_gib]
-    room_gib = _total(each.volume.size_gib for each in for_vms)
+    used_gib = _total(None if space.undecided else space.taken_gib for space in spaces)
+    for_vms = [space for space in spaces if space.volume.purpose == "csv" or space.taken_gib]
+    capacity_gib = _total(volume_space.volume.size_gib for volume_space in for_vms)
     yield _size(usable_storage_gib(plan), NOT_KNOWN), "usable"
     yield (
-        _size(_total(each.size_gib for each in volumes), NOT_KNOWN),
+        _size(_total(volume.size_gib for volume in volumes), NOT_KNOWN),
         f"allocated to {pluralize(len(volumes), 'volume')}",
     )
     yield _size(used_gib, NOT_KNOWN), "used by VMs"
-    if room_gib is None or used_gib is None:
+    if capacity_gib is None or used_gib is None:
         yield NOT_KNOWN, "free for VMs"
     else:
-        rest_gib = room_gib - used_gib
-        yield _size(abs(rest_gib)), "shortfall" if rest_gib < 0 else "free for VMs"
+        free_gib = capacity_gib - used_gib
+        yield _size(abs(free_gib)), "shortfall" if free_gib < 0 else "free for VMs"
 
 
 def _volume_row(plan: Plan, volume: Volume, space: VolumeSpace | None) -> VolumeRow:
@@ -100,17 +104,20 @@ def _volume_row(plan: Plan, volume: Volume, space: VolumeSpace | None) -> Volume
         is_pooled and volume.resiliency and choice(volume.resiliency, "Volume.resiliency"),
         len(plan.storage.arrays) + plan.has_storage(POOL) > 1 and array_name(plan, volume),
     )
-    detail, size_gib = ", ".join(e for e in details if e and e != volume.name), volume.size_gib
+    detail, size_gib = (
+        ", ".join(text for text in details if text and text != volume.name),
+        volume.size_gib,
+    )
     size = _size(size_gib, with_gib=True)
     if space is None or not (volume.purpose == "csv" or space.taken_gib or space.undecided):
         return VolumeRow(volume.name, detail, size)
-    used = NOT_KNOWN if space.undecided else _size(space.taken_gib)
+    used_text = NOT_KNOWN if space.undecided else _size(space.taken_gib)
     if not size_gib or space.undecided:
-        return VolumeRow(volume.name, detail, size, used, NOT_KNOWN)
-    rest_gib = size_gib - space.taken_gib
-    free = _size(rest_gib) if rest_gib >= 0 else f"{_size(-rest_gib)} short"
+        return VolumeRow(volume.name, detail, size, used_text, NOT_KNOWN)
+    free_gib = size_gib - space.taken_gib
+    free = _size(free_gib) if free_gib >= 0 else f"{_size(-free_gib)} short"
     percent = min(100, round(100 * space.taken_gib / size_gib))
-    return VolumeRow(volume.name, detail, size, used, free, percent, rest_gib < 0)
+    return VolumeRow(volume.name, detail, size, used_text, free, percent, free_gib < 0)
 
 
 def _volume_note(plan: Plan) -> str:
@@ -120,8 +127,8 @@ def _volume_note(plan: Plan) -> str:
     disks = f" ({_size(disks_gib)})" if disks_gib else ""
     note = f"Used space counts virtual disks at their maximum size{disks}, plus saved-state files."
     for unplaced in unplaced_spaces(plan)[:1]:
-        least = "At least" if unplaced.undecided else "Another"
-        note += f" {least} {_size(unplaced.taken_gib)} is not assigned to any of these volumes."
+        qualifier = "At least" if unplaced.undecided else "Another"
+        note += f" {qualifier} {_size(unplaced.taken_gib)} is not assigned to any of these volumes."
     if len(plan.storage.volumes) > 1:
         note += " Sizes are rounded, so the rows may not add up to the totals."
     return note
@@ -177,9 +184,9 @@ def _array_panels(plan: Plan) -> Iterator[Panel]:
     for space in array_spaces(plan):
         array, spare_gib = space.array, space.spare_gib
         controllers = len({port.controller for port in array.ports} - {None})
-        on = f" on {pluralize(controllers, 'controller')}" if controllers else ""
+        controller_text = f" on {pluralize(controllers, 'controller')}" if controllers else ""
         facts = (
-            ("Ports", f"{len(array.ports)}{on}" if array.ports else None),
+            ("Ports", f"{len(array.ports)}{controller_text}" if array.ports else None),
             ("Usable capacity", _size(array.usable_gib, with_gib=True)),
             ("Volumes", _size(space.volumes_gib or None, "")),
             ("Replicas", _size(space.copies_gib or None, "")),

@@ -61,7 +61,7 @@ def questions_step(row: PlanRow, until: Stage, title: str) -> NextStep | None:
     Only questions that are due by the project stage ``until`` count. The title states no number,
     because the stored counts are those of values, and one question can ask for several values.
     """
-    asks = tuple(each for each in STAGES[: STAGES.index(until) + 1] if row.counts["due"][each])
+    asks = tuple(stage for stage in STAGES[: STAGES.index(until) + 1] if row.counts["due"][stage])
     if not asks:
         return None
     url = reverse("plan-questions", args=[row.code])

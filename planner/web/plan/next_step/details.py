@@ -29,15 +29,15 @@ def with_details(step: NextStep, report: Report, links: PlanLinks) -> NextStep:
     if not step.asks:
         return step
     stages = STAGES[: STAGES.index(step.asks[-1]) + 1]
-    listed = questions_of(report.all_findings, links)
-    due = [each for each in listed if each.stage in stages]
+    questions = questions_of(report.all_findings, links)
+    due = [question for question in questions if question.stage in stages]
     topics = open_questions(report.plan, report.all_findings, links)
     if not (due and topics):
         return step
-    count = f"Of the {len(listed)} open questions, {len(due)} {'is' if len(due) == 1 else 'are'}"
-    if len(listed) == 1:
+    count = f"Of the {len(questions)} open questions, {len(due)} {'is' if len(due) == 1 else 'are'}"
+    if len(questions) == 1:
         count = "The only open question is"
-    elif len(due) == len(listed):
+    elif len(due) == len(questions):
         count = "Both open questions are" if len(due) == 2 else f"All {len(due)} open questions are"
     names = join_names(map(_name_value, due), MAX_NAMED)
     text = f"{count} due by the {step.asks[-1]} stage. Still missing: {names}."
@@ -58,10 +58,14 @@ def _name_value(question: Question) -> str:
 def _describe_findings(report: Report) -> str:
     """State the most serious finding to resolve in full, and list the others by title."""
     title, *others = report.to_resolve
-    first, *alike = (f for f in report.findings if f.rule.title == title and f.missing is None)
+    first, *similar_findings = (
+        finding
+        for finding in report.findings
+        if finding.rule.title == title and finding.missing is None
+    )
     sentences = [first.message]
-    if alike:
-        sentences.append(f"The same applies in {pluralize(len(alike), 'other place')}.")
+    if similar_findings:
+        sentences.append(f"The same applies in {pluralize(len(similar_findings), 'other place')}.")
     if others:
         sentences.append(f"Also to resolve: {join_names(others, 2)}.")
     return " ".join(sentences)

@@ -20,20 +20,22 @@ def approval_step(
     if approval is None or status.stage not in WITH_APPROVAL:
         return None
     is_sold = status.stage not in ("draft", "sent")
-    what = "proposal" if status.offer and not is_sold else "build plan"
+    document = "proposal" if status.offer and not is_sold else "build plan"
     url = reverse("plan-proposal-send", args=[approval.plan])
     if approval.state == "pending":
         if user and reviews_waiting_for(user).filter(plan__in=PlanRow.objects.of_project(row)):
-            text = f"You have been asked to approve the {what}."
-            return NextStep(f"Review the {what}", text, "Review and approve", url)
-        text = f"Approval of the {what} has been requested. The response will appear here."
+            text = f"You have been asked to approve the {document}."
+            return NextStep(f"Review the {document}", text, "Review and approve", url)
+        text = f"Approval of the {document} has been requested. The response will appear here."
         return NextStep(f"Waiting on {approval.who}", text, "View request", url)
     if approval.state == "returned":
-        text = f"Revise the {what}, then request approval again."
+        text = f"Revise the {document}, then request approval again."
         return NextStep(f"Changes requested by {approval.who}", text, "Read the comments", url)
     if is_sold or (value and not value.is_final):
         return None
-    text = f"The {what} was approved by {approval.who}. Any further change needs a new approval."
+    text = (
+        f"The {document} was approved by {approval.who}. Any further change needs a new approval."
+    )
     if status.offer:
         publishes = "proposal" if approval.is_advisory else ""
         title = "Approved: send the proposal"
@@ -55,37 +57,48 @@ def with_approval(step: NextStep, row: PlanRow, user: User) -> NextStep:
 def step_when_designed(row: PlanRow, status: ProjectStatus, value: OfferValue | None) -> NextStep:
     """Return the step after the design, which is a proposal only if there is a client to buy."""
     is_lab = row.environment == "lab"
-    name_client = reverse("plan-wizard", args=[row.code, "project"])
-    state, certify = "The design is complete.", None
+    project_step_url = reverse("plan-wizard", args=[row.code, "project"])
+    state, certification_link = "The design is complete.", None
     if row.counts.get("certification_open"):
         state = "Hardware certification still needs to be checked before you order."
         url = reverse("plan-wizard", args=[row.code, "certification"])
-        certify = Link("Check certification", url)
+        certification_link = Link("Check certification", url)
     if not status.offer and (is_lab or not row.client_name):
         title = "Build the lab" if is_lab else "Review the build plan"
-        alternative = None if is_lab else Link("Add a client for a proposal", name_client)
+        alternative = None if is_lab else Link("Add a client for a proposal", project_step_url)
         step = build_plan(row.code)
         text = f"{state} {step.text}"
-        return replace(step, title=title, text=text, alternative=alternative or certify)
+        return replace(step, title=title, text=text, alternative=alternative or certification_link)
     if not row.client_name:
         text = "The proposal needs a client before you can send it."
-        return NextStep("Enter the client's name", text, "Enter name", name_client)
+        return NextStep("Enter the client's name", text, "Enter name", project_step_url)
     url = reverse("plan-proposal", args=[row.code])
     if value is None:
-        text = f"Add prices and dates. {state}" if certify else f"{state} Add prices and dates."
+        text = (
+            f"Add prices and dates. {state}"
+            if certification_link
+            else f"{state} Add prices and dates."
+        )
         title = f"Create a proposal for {row.client_name}"
-        return NextStep(title, text, "Open proposal", url, certify)
+        return NextStep(title, text, "Open proposal", url, certification_link)
     if value.open_prices:
         title = f"Enter {pluralize(value.open_prices, 'missing price')}"
         text = "The proposal can be sent once every item in it is priced."
-        return NextStep(title, text, "Enter prices", url, certify)
-    send = reverse("plan-proposal-send", args=[row.code])
+        return NextStep(title, text, "Enter prices", url, certification_link)
+    send_url = reverse("plan-proposal-send", args=[row.code])
     if not value.is_final:
         text = "The proposal cannot be sent while it has open items."
-        return NextStep("Finish the proposal", text, "Show open items", send, certify)
-    text = f"Everything is priced. {state if certify else 'Publish it to get the client link.'}"
+        return NextStep(
+            "Finish the proposal", text, "Show open items", send_url, certification_link
+        )
+    text = (
+        "Everything is priced. "
+        f"{state if certification_link else 'Publish it to get the client link.'}"
+    )
     title = f"Send the proposal to {row.client_name}"
-    return NextStep(title, text, "Review and send", send, certify, publishes="proposal")
+    return NextStep(
+        title, text, "Review and send", send_url, certification_link, publishes="proposal"
+    )
 
 
 def _version_name(status: ProjectStatus) -> str:
@@ -109,13 +122,13 @@ def step_when_published(row: PlanRow, status: ProjectStatus) -> NextStep:
 
 def step_when_sent(row: PlanRow, status: ProjectStatus) -> NextStep:
     client, name = row.client_name or "the client", _version_name(status).capitalize()
-    send = reverse("plan-proposal-send", args=[row.code])
+    send_url = reverse("plan-proposal-send", args=[row.code])
     revise = ("Open proposal", reverse("plan-proposal", args=[row.code]))
     if not status.offer:
-        revise = ("Review and publish", send)
+        revise = ("Review and publish", send_url)
     if status.is_declined:
-        what = "proposal" if status.offer else "build plan"
-        return NextStep(f"Revise and resend the {what}", "", *revise)
+        document = "proposal" if status.offer else "build plan"
+        return NextStep(f"Revise and resend the {document}", "", *revise)
     if status.is_over:
         text = f"{name} expired on {date(status.until)}. To extend it, publish a new version."
         return NextStep(f"Follow up with {client}", text, *revise)
@@ -127,6 +140,6 @@ def step_when_sent(row: PlanRow, status: ProjectStatus) -> NextStep:
     if not status.has_link:
         return NextStep(title, f"{name} has been sent. Record the decision when you receive it.")
     if not status.proposal_id:
-        send = reverse("plan-access", args=[row.code], fragment="links")
+        send_url = reverse("plan-access", args=[row.code], fragment="links")
     text = f"{name} has been sent. The client's response will appear here."
-    return NextStep(title, text, "Show client link", send)
+    return NextStep(title, text, "Show client link", send_url)
