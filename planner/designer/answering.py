@@ -1,4 +1,8 @@
-"""Reads the wizard's answers from any plan, and writes them to it as an ordinary edit."""
+"""Reads the wizard's answers from any plan, and writes them to it as an ordinary edit.
+
+An answer is *entered* if a person gave it. Otherwise it is its question's default, which the plan
+marks as *assumed*, or it is *empty* and leaves the choice to the designer's stages.
+"""
 
 from collections.abc import Collection
 from dataclasses import replace
@@ -7,17 +11,21 @@ from typing import Any
 
 from planner.core.assumptions import confirm, follow_assumed, is_assumed
 from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.paths import path, pattern_of
+from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.core.structure import UNSET
 from planner.core.value_changes import changes
-from planner.designer.assumptions import assume, assume_changes, assume_fields, with_current_reasons
+from planner.designer.assumptions import (
+    assume_changes,
+    assume_fields,
+    assume_values,
+    with_current_reasons,
+)
 from planner.designer.design import design_edit
 from planner.designer.edit import Edit
 from planner.designer.node_copies import has_usual_count
-from planner.designer.questions.answers import EMPTY, QUESTIONS, Answers, default_answers
+from planner.designer.questions.answers import QUESTIONS, Answers, default_answers
 from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.questions.question import AnswersError, Question, Turn
 from planner.designer.stages.addresses import lan_of, with_lan
@@ -27,21 +35,24 @@ from planner.schema import Storage
 from planner.schema.fields import normalize_line
 from planner.sizing.node_count import max_cluster_nodes
 
-KEPT = 16  # The wizard needs the default plan again whenever a first answer changes.
+CACHED_PLANS = 16  # The wizard needs the default plan again whenever a first answer changes.
 
 
 @once_per_plan
 def answers_of(plan: Plan) -> Answers:
     """Return the answers that describe a plan.
 
-    Where the plan lacks a value, or only assumes it, the answer counts as a default.
+    Where the plan's value is empty or assumed, the answer counts as a default.
     """
-    values, defaults = {}, {"nodes"} if has_usual_count(plan) else set()
+    values = {}
+    defaults = {"nodes"} if has_usual_count(plan) else set()
     for name, question in QUESTIONS.items():
         value = question.read_from(plan)
-        if question.usual and (value in UNSET or question.is_assumed(plan)):
+        if question.default and value in UNSET:
+            value = question.default(plan)
             defaults.add(name)
-            value = question.usual(plan) if value in UNSET else value
+        elif question.default and question.is_assumed(plan):
+            defaults.add(name)
         if value is not None:
             values[name] = value
     return Answers(**values, defaults=frozenset(defaults))
@@ -50,25 +61,22 @@ def answers_of(plan: Plan) -> Answers:
 def change_answers(plan: Plan, answers: Answers) -> Plan:
     """Return the plan with changed answers and what follows from them, or raise ``AnswersError``.
 
-    ``answers`` starts from ``answers_of(plan)``.
+    ``answers`` is a changed copy of ``answers_of(plan)``.
     """
-    before = answers_of(plan)
-    changed = answers.changed_from(before)
-    entered_names = (
-        name for name in changed & before.defaults if getattr(answers, name) not in (None, "")
-    )
-    answers = replace(answers, defaults=answers.defaults.difference(entered_names))
-    repeated = (
-        name
-        for name, question in QUESTIONS.items()
-        if changed & set(question.repeats_after.split())
-    )
-    return _answered(
-        plan, answers, changed.union(name for name in repeated if _is_given(answers, name))
-    )
+    old_answers = answers_of(plan)
+    changed_names = answers.changed_from(old_answers)
+    changed_defaults = changed_names & old_answers.defaults
+    newly_entered = {name for name in changed_defaults if getattr(answers, name) not in (None, "")}
+    answers = replace(answers, defaults=answers.defaults - newly_entered)
+
+    names_to_write = set(changed_names)
+    for name, question in QUESTIONS.items():
+        if changed_names.intersection(question.rewrite_after) and answers.is_entered(name):
+            names_to_write.add(name)
+    return _apply_answers(plan, answers, names_to_write)
 
 
-@lru_cache(maxsize=KEPT)
+@lru_cache(maxsize=CACHED_PLANS)
 def derive(answers: Answers) -> Plan:
     """Design a new plan for the answers, or raise ``AnswersError``."""
     empty = Plan(
@@ -79,21 +87,22 @@ def derive(answers: Answers) -> Plan:
     )
     empty = assume_fields(empty, "capacity/growth_percent")
     missing = (name for name in default_answers().defaults if getattr(answers, name) is None)
-    return _answered(empty, answers.handed_back(*missing), QUESTIONS, is_first=True)
+    return _apply_answers(empty, answers.handed_back(*missing), QUESTIONS, is_first=True)
 
 
 def default_plan(policy: TeamPolicy) -> Plan:
     """Return the default plan, with the team's capacity requirements wherever they are stricter."""
     plan = derive(default_answers())
-    usual = answers_of(plan)
-    strict = answers_of(replace(plan, capacity=policy.tighten(plan.capacity)))
-    strict = replace(strict, failures=min(strict.failures, max_cluster_nodes(plan) - 1))
-    stricter = {
-        name: getattr(strict, name)
+    standard_answers = answers_of(plan)
+    team_answers = answers_of(replace(plan, capacity=policy.tighten(plan.capacity)))
+    max_failures = max_cluster_nodes(plan) - 1
+    team_answers = replace(team_answers, failures=min(team_answers.failures, max_failures))
+    stricter_values = {
+        name: getattr(team_answers, name)
         for name in QUESTIONS
-        if getattr(strict, name) != getattr(usual, name)
+        if getattr(team_answers, name) != getattr(standard_answers, name)
     }
-    return derive(default_answers(**stricter))
+    return derive(default_answers(**stricter_values))
 
 
 def is_bare(plan: Plan) -> bool:
@@ -103,9 +112,11 @@ def is_bare(plan: Plan) -> bool:
 
 
 def first_design(plan: Plan, answers: Answers) -> Plan:
-    """Design a bare plan around the values that it has. ``answers`` starts from its own."""
+    """Design a bare plan around its values. ``answers`` is a changed ``answers_of(plan)``."""
     names = {*answers.changed_from(answers_of(plan)), *answers.defaults, "storage", "switches"}
-    return _answered(plan, answers, names - ({"vms"} if plan.vms else set()), is_first=True)
+    if plan.vms:
+        names.discard("vms")
+    return _apply_answers(plan, answers, names, is_first=True)
 
 
 def with_design(plan: Plan, others: tuple[Plan, ...] = ()) -> Plan:
@@ -120,80 +131,90 @@ def with_design(plan: Plan, others: tuple[Plan, ...] = ()) -> Plan:
 
 def replaces_entered_values(before: Plan, after: Plan) -> bool:
     """Return whether a change overwrites or removes anything that a user entered."""
-    old_answers, now = answers_of(before), answers_of(after)
-    if any(
-        getattr(old_answers, name) != getattr(now, name)
-        for name in {"nodes", "nics"} - old_answers.defaults
-    ):
-        return True  # Even adding some replaces the number that was entered.
-    if now.node_names and not old_answers.node_names and old_answers.nodes == now.nodes:
+    old, new = answers_of(before), answers_of(after)
+    for name in ("nodes", "nics"):
+        if old.is_entered(name) and getattr(old, name) != getattr(new, name):
+            return True  # Even adding some replaces the number that was entered.
+    if new.node_names and not old.node_names and old.nodes == new.nodes:
+        # Nodes that only get their real names must not look as if they had been removed.
         before = with_renamed_nodes(before, [node.name for node in after.nodes])
-    replaced = (change for change in changes(before, after) if change.old is not None)
-    # The names of the example VMs, their disks and their NICs are not recorded as assumed.
-    replaced_paths = (
-        change.names
-        for change in replaced
-        if (change.names[0], change.names[-1]) != ("vms", "name")
-    )
-    return not all(is_assumed(before, *names) for names in replaced_paths)
+    for change in changes(before, after):
+        # The names of the example VMs, their disks and their NICs are not recorded as assumed.
+        is_name_in_vm = change.names[0] == "vms" and change.names[-1] == "name"
+        if change.old is not None and not is_name_in_vm and not is_assumed(before, *change.names):
+            return True
+    return False
 
 
-def _answered(
+def _apply_answers(
     plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
 ) -> Plan:
-    """Write the answers with these names, and design what follows from them."""
+    """Write the answers with these names turn by turn, and design what follows from them.
+
+    ``is_first`` means that the plan has no design yet.
+    """
     for turn in Turn:
-        due = [name for name in names if QUESTIONS[name].turn is turn]
+        due_names = [name for name in names if QUESTIONS[name].turn is turn]
         if is_first and turn is not Turn.FIRST:
-            due = [name for name in due if _is_given(answers, name)]
-        if due:
-            plan = _designed(plan, answers, due, is_first=is_first and turn is Turn.FIRST)
+            # The first turn has designed everything, so only entered answers can add anything.
+            due_names = [name for name in due_names if answers.is_entered(name)]
+        if due_names:
+            plan = _write_and_design(
+                plan, answers, due_names, is_first=is_first and turn is Turn.FIRST
+            )
     if answers.teaming and "teaming" not in names and QUESTIONS["teaming"].is_assumed(plan):
-        plan = _designed(plan, answers, ["teaming"])  # A new layout has brought new teams.
-    for name, question in QUESTIONS.items():
-        is_checked = name in names and _is_given(answers, name)
-        if message := question.unmet(plan, answers) if question.unmet and is_checked else None:
-            raise AnswersError(name, message)
+        # A new layout has replaced the teams, so the entered kind of team is written again.
+        plan = _write_and_design(plan, answers, ["teaming"])
+    _check_design(plan, answers, names)
     return plan
 
 
-def _is_given(answers: Answers, name: str) -> bool:
-    if QUESTIONS[name].usual:
-        return name not in answers.defaults
-    return bool(getattr(answers, name) != getattr(EMPTY, name))
-
-
-def _designed(
-    plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
+def _write_and_design(
+    before: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
 ) -> Plan:
-    new, requested = plan, set() if plan.nodes else {CORES, MEMORY}
-    for name in (question for question in QUESTIONS if question in names):
-        answers, question = _checked(new, answers, name), QUESTIONS[name]
-        new = _with_lan(new) if question.at.startswith("networks/") else new
-        answered_plan = question.write_to(new, answers, getattr(answers, name))
-        requested.update(
-            question.asks.split() if question.is_designed or answered_plan != new else ()
-        )
-        is_given = _is_given(answers, name)
-        is_pending = question.is_designed and is_given  # Its values are confirmed once they exist.
-        new = answered_plan if is_pending else _marked(answered_plan, question, is_given=is_given)
-    values = {name: getattr(answers, name) for name in names}
+    """Write the answers with these names as one edit, and run the designer's stages on it."""
+    questions = {name: question for name, question in QUESTIONS.items() if name in names}
+    fields_to_design = set() if before.nodes else {CORES, MEMORY}
+    to_confirm_after_design = []
+    plan = before
+    for name, question in questions.items():
+        answers = _clean_answer(plan, answers, name)
+        if question.is_about_lan:
+            plan = _with_lan(plan)
+        with_answer = question.write_to(plan, answers, getattr(answers, name))
+        if question.is_applied_by_stages or with_answer != plan:
+            fields_to_design.update(question.needs_design)
+        plan = with_answer
+
+        if not answers.is_entered(name):
+            plan = _mark_as_assumed(plan, question)
+        elif question.is_applied_by_stages:
+            to_confirm_after_design.append(question)  # Its values do not exist yet.
+        else:
+            plan = _mark_as_entered(plan, question)
+
     edit = Edit(
-        plan,
-        follow_assumed(plan, new),
-        answers.others,
-        is_first,
-        frozenset(requested),
-        answers=values,
+        before=before,
+        after=follow_assumed(before, plan),
+        others=answers.others,
+        is_first=is_first,
+        asked=frozenset(fields_to_design),
+        answers={name: getattr(answers, name) for name in names},
     )
-    new = with_current_reasons(without_broken_references(design_edit(edit), plan))
-    for name in (
-        candidate
-        for candidate in names
-        if QUESTIONS[candidate].is_designed and _is_given(answers, candidate)
-    ):
-        new = _marked(new, QUESTIONS[name], is_given=True)
-    return new
+    plan = without_broken_references(design_edit(edit), before)
+    plan = with_current_reasons(plan)
+    for question in to_confirm_after_design:
+        plan = _mark_as_entered(plan, question)
+    return plan
+
+
+def _check_design(plan: Plan, answers: Answers, names: Collection[str]) -> None:
+    """Raise ``AnswersError`` if the finished design lacks what one of these answers requires."""
+    for name, question in QUESTIONS.items():
+        if question.check_design and name in names and answers.is_entered(name):
+            message = question.check_design(plan, answers)
+            if message:
+                raise AnswersError(name, message)
 
 
 def _with_lan(plan: Plan) -> Plan:
@@ -202,28 +223,31 @@ def _with_lan(plan: Plan) -> Plan:
     return assume_changes(plan, with_lan(plan))
 
 
-def _checked(plan: Plan, answers: Answers, name: str) -> Answers:
-    """Return the answers with one of them ready to write, or raise ``AnswersError``."""
+def _clean_answer(plan: Plan, answers: Answers, name: str) -> Answers:
+    """Fill in one answer's default, normalize it and check it, or raise ``AnswersError``."""
     question = QUESTIONS[name]
-    usual = question.usual if name in answers.defaults else None
-    value: Any = usual(plan) if usual else getattr(answers, name)
+    value: Any = getattr(answers, name)
+    if question.default and name in answers.defaults:
+        value = question.default(plan)
     try:
         value = normalize_line(value) if isinstance(value, str) else value
     except ValueError as error:
         raise AnswersError(name, f"The text {error}.") from None
     answers = replace(answers, **{name: value})
-    if message := question.check and question.check(plan, answers):
+    if question.check and (message := question.check(plan, answers)):
         raise AnswersError(name, message)
     return answers
 
 
-def _marked(plan: Plan, question: Question, *, is_given: bool) -> Plan:
-    """Mark an answer's values as confirmed or assumed. A default subnet leaves the VLAN alone."""
-    only_first = not is_given and question is QUESTIONS["subnet"]
-    values = question.values(plan, only_first=only_first)
-    wrong = [names for names, _ in values if is_assumed(plan, *names) == is_given]
-    if is_given:
-        return (
-            confirm(plan, {path(*names) for names in wrong}, question.at.split()) if wrong else plan
-        )
-    return assume(plan, by_key((pattern_of(Plan, names), path(*names)) for names in wrong))
+def _mark_as_entered(plan: Plan, question: Question) -> Plan:
+    values = question.all_values(plan)
+    assumed_paths = {path(*names) for names, _ in values if is_assumed(plan, *names)}
+    return confirm(plan, assumed_paths, question.patterns) if assumed_paths else plan
+
+
+def _mark_as_assumed(plan: Plan, question: Question) -> Plan:
+    if question is QUESTIONS["subnet"]:
+        values = question.main_values(plan)  # An entered VLAN stays entered with a default subnet.
+    else:
+        values = question.all_values(plan)
+    return assume_values(plan, [names for names, _ in values if not is_assumed(plan, *names)])

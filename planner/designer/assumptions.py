@@ -1,6 +1,10 @@
-"""Records in a plan which values the designer wrote, and why."""
+"""Records in a plan which values the designer wrote, and why.
 
-from collections.abc import Collection, Iterator, Mapping
+``Plan.assumed`` has one ``Assumption`` per field, such as ``nodes/*/memory_gib``. Every value of
+that field is assumed, except for the entered ones, whose paths it lists in ``settled``.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -15,39 +19,58 @@ from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
 from planner.schema import Assumption
 
 
-def _fields(kind: type, start: str = "") -> Iterator[str]:
-    for name, nested in shape_of(kind).items():
+def _value_patterns(part_class: type, prefix: str = "") -> Iterator[str]:
+    """Yield the pattern of every plain value within a class, in the order of the schema."""
+    for name, nested in shape_of(part_class).items():
         if nested:
-            yield from _fields(nested[0], f"{start}{name}/{'*/' * nested[1]}")
+            nested_class, is_list = nested
+            separator = "/*/" if is_list else "/"
+            yield from _value_patterns(nested_class, prefix + name + separator)
         else:
-            yield start + name
+            yield prefix + name
 
 
-ORDER = {field: number for number, field in enumerate(_fields(Plan))}
+SCHEMA_ORDER = {field: number for number, field in enumerate(_value_patterns(Plan))}
 
 
-def assume(plan: Plan, places: Mapping[str, Collection[str]]) -> Plan:
-    """Mark values as assumed. ``places`` maps a field to the paths of those values."""
-    entries = {assumption.field: assumption for assumption in plan.assumed}
-    for field in places.keys() & (REASONS.keys() | entries.keys()):
-        values, new = values_at(plan, field), set(places[field])
-        confirmed = assumed_fields(plan).get(field, values)
-        settled = tuple(value for value in values if value in confirmed and value not in new)
-        entry = entries.pop(field, None)
-        if entry is None or (new and field in DECISIONS):
-            entry = _entry(field, _reason(field, plan), entry)
-        if len(settled) < len(values):
-            entries[field] = replace(entry, settled=settled)
-    if tuple(entries.get(assumption.field) for assumption in plan.assumed) == plan.assumed and len(
-        entries
-    ) == len(plan.assumed):
-        return plan
-    return replace(
-        plan,
-        assumed=tuple(
-            sorted(entries.values(), key=lambda assumption: ORDER.get(assumption.field, 0))
-        ),
+def assume(plan: Plan, paths_by_field: Mapping[str, Collection[str]]) -> Plan:
+    """Mark the values at these paths as assumed. A field without a reason is skipped."""
+    by_field = {assumption.field: assumption for assumption in plan.assumed}
+    for field, paths in paths_by_field.items():
+        if field in REASONS or field in by_field:
+            assumption = _extend_assumption(plan, field, set(paths), by_field.pop(field, None))
+            if assumption:
+                by_field[field] = assumption
+    is_unchanged = len(by_field) == len(plan.assumed) and all(
+        by_field.get(stored.field) == stored for stored in plan.assumed
     )
+    if is_unchanged:
+        return plan
+    fields = sorted(by_field, key=lambda field: SCHEMA_ORDER.get(field, 0))
+    return replace(plan, assumed=tuple(by_field[field] for field in fields))
+
+
+def _extend_assumption(
+    plan: Plan, field: str, new_paths: set[str], assumption: Assumption | None
+) -> Assumption | None:
+    """Make a field's assumption cover ``new_paths`` too. Return None if it covers no value."""
+    all_paths = values_at(plan, field).keys()
+    entered_before = assumed_fields(plan).get(field, all_paths)
+    still_entered = tuple(
+        value_path
+        for value_path in all_paths
+        if value_path in entered_before and value_path not in new_paths
+    )
+    if len(still_entered) == len(all_paths):
+        return None
+    if assumption is None or (new_paths and field in DECISIONS):
+        assumption = _assumption_with_reason(field, _choose_reason(field, plan), assumption)
+    return replace(assumption, settled=still_entered)
+
+
+def assume_values(plan: Plan, values: Iterable[Names]) -> Plan:
+    """Mark values as assumed, each identified by the names that lead to it."""
+    return assume(plan, by_key((pattern_of(Plan, names), path(*names)) for names in values))
 
 
 def assume_fields(plan: Plan, *fields: str) -> Plan:
@@ -60,11 +83,13 @@ def assume_changes(old: Plan, new: Plan) -> Plan:
 
 
 def with_entered(plan: Plan, values: Mapping[Names, Any]) -> Plan:
-    """Write the values at these paths, and mark them as confirmed."""
+    """Write the values at these paths, and mark them as entered."""
+    if not values:
+        return plan
     fields = {pattern_of(Plan, names) for names in values}
     for field in fields:
-        plan = map_parts(plan, field, values.get)
-    return confirm(plan, {path(*names) for names in values}, fields) if values else plan
+        plan = map_parts(plan, field, values.get)  # Every other value defaults to itself.
+    return confirm(plan, {path(*names) for names in values}, fields)
 
 
 def has_reason(plan: Plan, field: str, reason: Reason) -> bool:
@@ -77,7 +102,9 @@ def has_reason(plan: Plan, field: str, reason: Reason) -> bool:
 def with_reason(plan: Plan, field: str, reason: Reason) -> Plan:
     """Return the plan with another reason for a field's assumed values."""
     entries = tuple(
-        _entry(field, reason, assumption) if assumption.field == field else assumption
+        _assumption_with_reason(field, reason, assumption)
+        if assumption.field == field
+        else assumption
         for assumption in plan.assumed
     )
     return plan if entries == plan.assumed else replace(plan, assumed=entries)
@@ -88,7 +115,7 @@ def with_current_reasons(plan: Plan) -> Plan:
     for assumption in plan.assumed:
         is_decision = reason_key(assumption) in DECISION_TEXTS and assumption.field in REASONS
         if is_decision or assumption.field in ("nodes/*/nics/*/card", "networks/*/subnet"):
-            plan = with_reason(plan, assumption.field, _reason(assumption.field, plan))
+            plan = with_reason(plan, assumption.field, _choose_reason(assumption.field, plan))
     return plan
 
 
@@ -97,16 +124,17 @@ def has_example_lan(plan: Plan) -> bool:
     return any(is_assumed(plan, "networks", network.name, "subnet") for network in lans)
 
 
-def _entry(field: str, reason: Reason, stored: Assumption | None) -> Assumption:
-    """Return a field's entry with this reason. An entry that already has its key is kept."""
-    entry = stored or Assumption(field=field, sort=reason.sort)
-    if reason.key and (reason_key(entry), entry.sort) == (reason.key, reason.sort):
-        return entry
-    return replace(entry, reason=reason.text, reason_key=reason.key, sort=reason.sort)
+def _assumption_with_reason(field: str, reason: Reason, stored: Assumption | None) -> Assumption:
+    """Return a field's assumption with this reason. If it has that reason, it keeps its wording."""
+    assumption = stored or Assumption(field=field, sort=reason.sort)
+    if reason.key and reason_key(assumption) == reason.key and assumption.sort == reason.sort:
+        return assumption
+    return replace(assumption, reason=reason.text, reason_key=reason.key, sort=reason.sort)
 
 
-def _reason(field: str, plan: Plan) -> Reason:
+def _choose_reason(field: str, plan: Plan) -> Reason:
     if field == "networks/*/subnet" and has_example_lan(plan):
         return EXAMPLE_SUBNET
-    key = DECISIONS[field](plan) if field in DECISIONS else None
-    return replace(REASONS[field], text=DECISION_TEXTS[key], key=key) if key else REASONS[field]
+    if field in DECISIONS and (key := DECISIONS[field](plan)):
+        return replace(REASONS[field], text=DECISION_TEXTS[key], key=key)
+    return REASONS[field]

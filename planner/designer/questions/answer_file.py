@@ -18,7 +18,7 @@ from planner.sizing.plan_limits import limit_fault
 from planner.sizing.vms import count_powered_off, running_vms
 
 KEYS = {question.key: question.parse for question in QUESTIONS.values() if question.parse}
-SHAPES = {question.key: question.shape for question in QUESTIONS.values() if question.parse}
+SHAPES = {question.key: question.json_type for question in QUESTIONS.values() if question.parse}
 ADDITIVE = {"networks", "warnings"}  # Several keys contribute to these.
 ALTERNATIVES = (("server", "servers"), ("nics", "cards"), ("layout", "ports"))
 ANSWERS = {

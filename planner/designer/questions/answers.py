@@ -1,4 +1,7 @@
-"""The wizard's questions. Answers are written to a plan in the order of their declaration."""
+"""The wizard's questions. Answers are written to a plan in the order of their declaration.
+
+``Question`` explains the options of a declaration.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, replace
@@ -28,11 +31,11 @@ from planner.designer.questions import (
 from planner.designer.questions.cards import Card, cards, with_cards
 from planner.designer.questions.question import Question, Turn, question
 from planner.designer.stages.addresses import DOMAIN, example_subnet
-from planner.designer.stages.cables import ARRAY_PORTS, HBAS, SWITCHES
+from planner.designer.stages.cables import ARRAY_PORTS, HBAS, PORTS
 from planner.designer.stages.ports import WIRING
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.designer.stages.vms import example_vms
-from planner.designer.stages.volumes import DRIVES, USABLE
+from planner.designer.stages.volumes import USABLE
 from planner.designer.teaming import TEAMINGS, teaming_of
 from planner.schema import CapacityPolicy, Vm
 from planner.schema.fields import Environment, Scenario, Version
@@ -42,11 +45,13 @@ from planner.sizing.pool import Resiliency
 StorageType = Literal["iscsi", "fibre_channel", "sas", "smb", "storage_spaces_direct"]
 RESILIENCY = "storage/volumes/*/resiliency"
 WITNESS = "quorum/witness/type"
-UNIT = "cluster/organizational_unit"
+ORGANIZATIONAL_UNIT = "cluster/organizational_unit"
 SOCKETS = "nodes/*/processor/sockets"
+DRIVES = ("nodes/*/drives/*/count", "nodes/*/drives/*/size_gib")
+SWITCHES = tuple(f"{port}/switch" for port in PORTS)
 
 
-def _owned(pattern: str, **declaration: Any) -> Any:
+def _ownership_question(pattern: str, **declaration: Any) -> Any:
     """Declare the question whether the client already owns the hardware at a pattern.
 
     The answer applies to the devices that the plan has at the time. Those added later are new.
@@ -69,29 +74,39 @@ class Answers:
     remove first if their number falls.
     """
 
-    client: str = question("client/name", "", check=checks.client, key="client", parse=texts.client)
-    title: str = question("title", "", write=project.with_title, check=checks.title, key="client")
+    # Project
+    client: str = question(
+        "client/name", empty="", check=checks.client, key="client", parse=texts.client
+    )
+    title: str = question(
+        "title", empty="", write=project.with_title, check=checks.title, key="client"
+    )
     windows_server: Version = question(
         "windows_server",
-        VERSIONS[-1],
-        usual=lambda _: VERSIONS[-1],
+        empty=VERSIONS[-1],
+        default=lambda _: VERSIONS[-1],
         key="windows_server",
         parse=texts.windows_server,
     )
     edition: str | None = question("edition", check=checks.edition, key="windows_server")
     environment: Environment = question(
         "environment",
-        "production",
-        usual=lambda _: "production",
+        empty="production",
+        default=lambda _: "production",
         key="environment",
         parse=texts.one_of("environment", *get_args(Environment)),
     )
 
     scenario: Scenario | None = question("scenario")
+
+    # Workload
     vms: tuple[Vm, ...] = question(
-        "vms/*/memory_gib vms/*/count vms/*/vcpus vms/*/disks/*/size_gib",
-        (),
-        usual=lambda plan: example_vms(plan.windows_server),
+        "vms/*/memory_gib",
+        "vms/*/count",
+        "vms/*/vcpus",
+        "vms/*/disks/*/size_gib",
+        empty=(),
+        default=lambda plan: example_vms(plan.windows_server),
         read=lambda plan: plan.vms,
         write=project.with_vms,
         check=checks.vms,
@@ -101,8 +116,8 @@ class Answers:
     powered_off_vms: int | None = question("powered_off_vms")  # in the export, but not in ``vms``
     growth_percent: float = question(
         "capacity/growth_percent_per_year",
-        10,
-        usual=lambda _: 10,
+        empty=10,
+        default=lambda _: 10,
         read=project.growth,
         write=project.with_growth,
         check=checks.growth,
@@ -111,24 +126,25 @@ class Answers:
     )
     failures: int = question(
         "capacity/node_failures_to_tolerate",
-        1,
-        usual=lambda _: 1,
+        empty=1,
+        default=lambda _: 1,
         check=checks.failures,
         key="failures",
         parse=texts.amount("failures", quantities.FAILURES),
     )
     vcpus_per_core_limit: float | None = question(
         "capacity/vcpus_per_core_limit",
-        usual=lambda _: VCPUS_PER_CORE,
+        default=lambda _: VCPUS_PER_CORE,
         key="vcpus_per_core",
         parse=texts.vcpus_per_core,
     )
     volume_free_percent: float | None = question(
-        "capacity/volume_free_percent", usual=lambda _: CapacityPolicy().volume_free_percent
+        "capacity/volume_free_percent", default=lambda _: CapacityPolicy().volume_free_percent
     )
 
+    # Servers
     nodes: int = question(
-        usual=usual_node_count,
+        default=usual_node_count,
         read=lambda plan: len(plan.nodes) or None,
         write=hardware.with_nodes,
         check=checks.nodes,
@@ -143,9 +159,15 @@ class Answers:
     processor_vendor: str | None = question(
         "nodes/*/processor/vendor", check=checks.processor_vendor, key="server"
     )
-    sockets: int | None = question(SOCKETS, check=checks.server, asks=SOCKETS, key="server")
-    cores_per_socket: int | None = question(CORES, check=checks.server, asks=CORES, key="server")
-    memory_gib: float | None = question(MEMORY, check=checks.server, asks=MEMORY, key="server")
+    sockets: int | None = question(
+        SOCKETS, check=checks.server, needs_design=(SOCKETS,), key="server"
+    )
+    cores_per_socket: int | None = question(
+        CORES, check=checks.server, needs_design=(CORES,), key="server"
+    )
+    memory_gib: float | None = question(
+        MEMORY, check=checks.server, needs_design=(MEMORY,), key="server"
+    )
     x64: bool | None = question("nodes/*/processor/x64")
     hardware_virtualization: bool | None = question("nodes/*/processor/hardware_virtualization")
     dep: bool | None = question("nodes/*/processor/dep")
@@ -155,17 +177,18 @@ class Answers:
         write=hardware.with_servers,
         key="servers",
         parse=texts.servers,
-        shape=list,
+        json_type=list,
     )
-    owns_servers: bool | None = _owned("nodes/*", parse=texts.owned, shape=list)
+    owns_servers: bool | None = _ownership_question("nodes/*", parse=texts.owned, json_type=list)
 
+    # Storage
     storage: StorageType = question(
         "storage/type",
-        "iscsi",
-        usual=lambda _: "iscsi",
+        empty="iscsi",
+        default=lambda _: "iscsi",
         write=shared_storage.with_storage,
         check=checks.storage,
-        asks=f"{WIRING} {USABLE} {DRIVES}",
+        needs_design=(WIRING, USABLE, *DRIVES),
         key="storage",
         parse=storage_texts.storage,
     )
@@ -177,7 +200,7 @@ class Answers:
         USABLE,
         write=shared_storage.with_capacity,
         check=checks.capacity,
-        asks=USABLE,
+        needs_design=(USABLE,),
         key="storage",
     )
     controllers: int | None = question(
@@ -193,17 +216,20 @@ class Answers:
         read=shared_storage.has_standby,
         write=shared_storage.with_standby,
         check=checks.standby,
-        asks=f"{ARRAY_PORTS}/address",
-        repeats_after="storage storage_cabling controllers array_vendor array_model",
+        needs_design=(f"{ARRAY_PORTS}/address",),
+        rewrite_after=("storage", "storage_cabling", "controllers", "array_vendor", "array_model"),
         key="storage",
     )
     single_subnet: bool | None = question(
-        "storage/arrays/*/single_subnet", check=checks.single_subnet, asks=WIRING, key="storage"
+        "storage/arrays/*/single_subnet",
+        check=checks.single_subnet,
+        needs_design=(WIRING,),
+        key="storage",
     )
-    owns_storage: bool | None = _owned("storage/arrays/*")
+    owns_storage: bool | None = _ownership_question("storage/arrays/*")
     hba_ports: int | None = question(
         f"{HBAS}/kind",
-        repeats_after="storage",
+        rewrite_after=("storage",),
         read=shared_storage.hba_ports,
         write=shared_storage.with_hba_ports,
         check=checks.hba_ports,
@@ -214,19 +240,19 @@ class Answers:
         read=shared_storage.hba_cards,
         write=shared_storage.with_hba_cards,
         check=checks.hba_cards,
-        repeats_after="storage hba_ports",
+        rewrite_after=("storage", "hba_ports"),
         key="storage",
     )
     drive_media: str | None = question(
         "nodes/*/drives/*/media", write=pool.with_media, key="storage"
     )
     drives: tuple[int, float] | None = question(  # the number per node, and the GiB of each
-        DRIVES,
+        *DRIVES,
         read=pool.drives,
         write=pool.with_drives,
         check=checks.drives,
-        asks=DRIVES,
-        repeats_after="drive_media",
+        needs_design=DRIVES,
+        rewrite_after=("drive_media",),
         key="storage",
     )
     cache: pool.Cache | None = question(
@@ -236,26 +262,26 @@ class Answers:
         RESILIENCY,
         read=pool.resiliency,
         write=pool.with_resiliency,
-        asks=RESILIENCY,
+        needs_design=(RESILIENCY,),
         turn=Turn.AFTER_DESIGN,
-        repeats_after="nodes vms",
+        rewrite_after=("nodes", "vms"),
         key="storage",
     )
     storage_cabling: str | None = question(
         f"{HBAS}/direct_cable",
         read=switching.storage_cabling,
         write=switching.with_storage_cabling,
-        unmet=switching.unmet_storage_cabling,
-        asks=f"{WIRING} {SWITCHES}",
-        is_designed=True,
-        repeats_after="storage ports cards",
+        check_design=switching.unmet_storage_cabling,
+        needs_design=(WIRING, *SWITCHES),
+        is_applied_by_stages=True,
+        rewrite_after=("storage", "ports", "cards"),
         key="storage_cabling",
         parse=texts.one_of("storage_cabling", "switches", "direct"),
     )
     witness: str | None = question(
         WITNESS,
         write=shared_storage.with_witness,
-        asks=WITNESS,
+        needs_design=(WITNESS,),
         turn=Turn.AFTER_DESIGN,
         key="witness",
         parse=storage_texts.witness,
@@ -264,14 +290,16 @@ class Answers:
         "quorum/witness/path", turn=Turn.AFTER_DESIGN, key="witness"
     )
 
+    # NICs and switches
     nics: tuple[NicKind, ...] = question(  # a new plan's ports, on suggested cards
-        "nodes/*/nics/*/speed_gbps nodes/*/nics/*/rdma",
-        (),
-        usual=usual_nics,
+        "nodes/*/nics/*/speed_gbps",
+        "nodes/*/nics/*/rdma",
+        empty=(),
+        default=usual_nics,
         read=networking.nics,
         write=networking.with_nics,
         check=checks.nics,
-        asks=WIRING,
+        needs_design=(WIRING,),
         key="nics",
         parse=network_texts.nics,
     )
@@ -280,28 +308,29 @@ class Answers:
         read=cards,
         write=with_cards,
         check=checks.cards,
-        asks=WIRING,
+        needs_design=(WIRING,),
         key="cards",
         parse=network_texts.cards,
-        shape=dict,
+        json_type=dict,
     )
     ports: Ports = question(
         WIRING,
-        (),
+        empty=(),
         read=entered_ports,
         check=networking.check_ports,
-        unmet=networking.unmet_ports,
-        asks=WIRING,
-        is_designed=True,
+        check_design=networking.unmet_ports,
+        needs_design=(WIRING,),
+        is_applied_by_stages=True,
         key="ports",
         parse=network_texts.ports,
-        shape=dict,
+        json_type=dict,
     )
     teaming: str | None = question(
-        "teams/*/kind teams/*/mode",
+        "teams/*/kind",
+        "teams/*/mode",
         read=teaming_of,
         write=networking.with_teams,
-        unmet=networking.unmet_teaming,
+        check_design=networking.unmet_teaming,
         turn=Turn.AFTER_DESIGN,
         key="teaming",
         parse=texts.one_of("teaming", *TEAMINGS),
@@ -309,8 +338,8 @@ class Answers:
     switches: int | None = question(
         read=switching.entered_count,
         write=switching.with_switches,
-        unmet=switching.unmet_switches,
-        asks=SWITCHES,
+        check_design=switching.unmet_switches,
+        needs_design=SWITCHES,
         key="switches",
         parse=network_texts.switches,
     )
@@ -321,24 +350,25 @@ class Answers:
         read=lambda plan: switching.entered_count(plan, "fibre_channel"),
         write=switching.with_fabrics,
         check=checks.fabrics,
-        asks=SWITCHES,
+        needs_design=SWITCHES,
         turn=Turn.AFTER_DESIGN,
         key="storage",
     )
-    owns_switches: bool | None = _owned("switches/*", turn=Turn.AFTER_DESIGN)
+    owns_switches: bool | None = _ownership_question("switches/*", turn=Turn.AFTER_DESIGN)
     layout: str | None = question(  # a short way to give ``ports`` for a new plan
         WIRING,
         read=lambda _: None,
-        is_designed=True,
+        is_applied_by_stages=True,
         check=checks.layout,
-        asks=WIRING,
+        needs_design=(WIRING,),
         key="layout",
         parse=texts.one_of("layout", "dedicated", "team"),
     )
 
+    # Names and addresses
     cluster_name: str | None = question(
         "cluster/name",
-        asks="cluster/name",
+        needs_design=("cluster/name",),
         key="cluster_name",
         parse=lambda text: {"cluster_name": text},
     )
@@ -350,25 +380,29 @@ class Answers:
         turn=Turn.LAST,
         key="node_names",
         parse=network_texts.node_names,
-        shape=list,
+        json_type=list,
     )
     vlan: int = question(
         "networks/*/vlan",
-        0,
+        empty=0,
         check=lambda _, answers: checks.vlan_fault(answers.vlan),
         key="lan",
         parse=network_texts.lan,
     )
     subnet: str = question(
-        "networks/*/subnet networks/*/vlan",
-        "",
-        usual=example_subnet,
+        "networks/*/subnet",
+        "networks/*/vlan",
+        empty="",
+        default=example_subnet,
         write=addresses.with_lan_subnet,
         check=checks.subnet,
         key="lan",
     )
     gateway: str | None = question(
-        "networks/*/gateway", write=addresses.with_gateway, asks="networks/*/gateway", key="lan"
+        "networks/*/gateway",
+        write=addresses.with_gateway,
+        needs_design=("networks/*/gateway",),
+        key="lan",
     )
     networks: tuple[addresses.Numbering, ...] = question(
         empty=(),
@@ -377,7 +411,7 @@ class Answers:
         turn=Turn.AFTER_DESIGN,
         key="networks",
         parse=network_texts.networks,
-        shape=dict,
+        json_type=dict,
     )
     vm_vlan: int | None = question(
         read=addresses.vm_vlan,
@@ -388,32 +422,36 @@ class Answers:
     )
     domain: str = question(
         "directory/domain",
-        "",
-        usual=lambda _: DOMAIN,
+        empty="",
+        default=lambda _: DOMAIN,
         check=checks.domain,
         key="domain",
         parse=texts.domain,
     )
     dns_servers: tuple[str, ...] = question(
         "directory/dns_servers",
-        (),
+        empty=(),
         read=addresses.dns_servers,
         write=addresses.with_dns_servers,
         check=checks.dns,
         key="domain",
     )
     domain_controllers: str = question(
-        "directory/domain_controllers_outside_cluster directory/mode",
-        "outside",
-        usual=lambda _: "outside",
+        "directory/domain_controllers_outside_cluster",
+        "directory/mode",
+        empty="outside",
+        default=lambda _: "outside",
         read=identity.domain_controllers,
         write=identity.with_domain_controllers,
-        unmet=identity.unmet_domain_controllers,
+        check_design=identity.unmet_domain_controllers,
         key="domain_controllers",
         parse=texts.one_of("domain_controllers", "outside", "inside", "none"),
     )
     organizational_unit: str | None = question(
-        UNIT, asks=UNIT, key="organizational_unit", parse=lambda text: {"organizational_unit": text}
+        ORGANIZATIONAL_UNIT,
+        needs_design=(ORGANIZATIONAL_UNIT,),
+        key="organizational_unit",
+        parse=lambda text: {"organizational_unit": text},
     )
 
     certifications: tuple[certification.Lookup, ...] = question(
@@ -424,24 +462,32 @@ class Answers:
         parse=texts.certification,
     )
 
+    # Not questions
     defaults: frozenset[str] = frozenset()
     others: tuple[Plan, ...] = ()
     leaving: tuple[str, ...] = ()
     warnings: tuple[FieldFault, ...] = field(default=(), compare=False)  # about an answer file
 
     def given(self, **values: Any) -> "Answers":
-        """Return a copy with these answers given by the user, so that they are not defaults."""
+        """Return a copy with these answers entered, so that they are no longer defaults."""
         return replace(self, **values, defaults=self.defaults.difference(values))
 
     def handed_back(self, *names: str) -> "Answers":
-        """Return a copy in which these questions get their defaults again."""
-        cleared = {name: getattr(EMPTY, name) for name in names if not QUESTIONS[name].usual}
-        return replace(self, **cleared, defaults=self.defaults.union(names).difference(cleared))
+        """Return a copy in which these answers get their defaults again, or else are empty."""
+        empty_values = {name: getattr(EMPTY, name) for name in names if not QUESTIONS[name].default}
+        defaults = self.defaults.union(names).difference(empty_values)
+        return replace(self, **empty_values, defaults=defaults)
 
     def changed_from(self, before: "Answers") -> frozenset[str]:
-        """Return the names of the answers that differ, or that were given or handed back since."""
+        """Return the names of the answers that differ, or were entered or handed back since."""
         differing = {name for name in QUESTIONS if getattr(self, name) != getattr(before, name)}
         return (before.defaults ^ self.defaults) | differing
+
+    def is_entered(self, name: str) -> bool:
+        """Return whether a person gave an answer, so that it is neither a default nor empty."""
+        if QUESTIONS[name].default:
+            return name not in self.defaults
+        return bool(getattr(self, name) != getattr(EMPTY, name))
 
 
 QUESTIONS: Mapping[str, Question] = {
@@ -450,8 +496,7 @@ QUESTIONS: Mapping[str, Question] = {
 EMPTY = Answers()
 
 
-def default_answers(**given: Any) -> Answers:
-    """Return the ``given`` answers. Every other question gets its default when it is written."""
-    return EMPTY.handed_back(
-        *(name for name, declaration in QUESTIONS.items() if declaration.usual)
-    ).given(**given)
+def default_answers(**entered: Any) -> Answers:
+    """Return the ``entered`` answers. Every other question gets its default when it is written."""
+    with_default = [name for name in QUESTIONS if QUESTIONS[name].default]
+    return EMPTY.handed_back(*with_default).given(**entered)

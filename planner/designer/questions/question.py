@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from planner.core.assumptions import is_assumed
 from planner.core.faults import FieldFault, InputError
-from planner.core.paths import Names, map_parts, parts_at
+from planner.core.paths import Names, first_field, map_parts, parts_at
 from planner.core.plan import Plan
 from planner.core.structure import UNSET
 from planner.designer.stages.addresses import lan_of
@@ -45,73 +45,103 @@ class Turn(Enum):
     LAST = auto()  # The answer renames parts, which would hide the other changes to them.
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Question:
-    """How an answer gets into a plan and out of it again. Only ``at`` is needed for a plain value.
+    """How an answer gets into a plan and out of it again. A plain value needs only ``patterns``."""
 
-    ``at`` holds the patterns of the answer's fields, in which ``networks/*`` means only the LAN,
-    and ``drives/*`` only the capacity drives. Without it, ``write`` marks what was entered.
-    """
+    # The fields that the answer marks as entered or assumed. The first, the main field, holds the
+    # answer itself. Here, ``networks/*`` means only the LAN, and ``drives/*`` only the capacity
+    # drives. A question without patterns marks its values in ``write``.
+    patterns: tuple[str, ...] = ()
+    # Returns the answer to assume if none is entered. Without it, the answer is empty.
+    default: Callable[[Plan], Any] | None = None
+    # These replace reading and writing the main field.
+    read: Callable[[Plan], Any] | None = None
+    write: Callable[[Plan, Answers], Plan] | None = None
+    # These return an error message or None. ``check`` runs before the answer is written, and
+    # ``check_design`` verifies that the finished design has what was entered.
+    check: Callable[[Plan, Answers], str | None] | None = None
+    check_design: Callable[[Plan, Answers], str | None] | None = None
 
-    at: str = ""
-    usual: Callable[[Plan], Any] | None = None  # the default, which the plan marks as assumed
-    read: Callable[[Plan], Any] | None = None  # instead of reading the first field
-    write: Callable[[Plan, Answers], Plan] | None = None  # instead of writing the first field
-    check: Callable[[Plan, Answers], str | None] | None = None  # returns what is wrong
-    asks: str = ""  # the fields to design after this answer, even where they are not set
     turn: Turn = Turn.FIRST
-    is_designed: bool = False  # not written, but carried out by the stages
-    is_count: bool = False  # counts distinct values, and stays entered when items repeat them
-    unmet: Callable[[Plan, Answers], str | None] | None = None  # checks the finished design
-    repeats_after: str = ""  # the answers that replace its fields, so that it is written again
-    key: str = ""  # in an answer file
-    parse: Callable[[Any], Mapping[str, Any]] | None = None  # all answers in the key's value
-    shape: type = str  # of that value: a text, a list of texts, or texts by name
+    # The patterns of the fields that the stages fill in after this answer, even if they are empty.
+    needs_design: tuple[str, ...] = ()
+    # The names of the answers that overwrite this one's fields, so that it must be written again.
+    rewrite_after: tuple[str, ...] = ()
+    # Whether the stages, which find the answer in ``Edit.answers``, write its fields.
+    is_applied_by_stages: bool = False
+    # Whether the answer is the number of distinct values in the main field, such as the number of
+    # controllers. It stays entered when the designer adds items that repeat those values.
+    is_count: bool = False
 
-    def values(self, plan: Plan, *, only_first: bool = False) -> list[tuple[Names, Any]]:
-        patterns = self.at.split()[: 1 if only_first else None]
-        matches = (part for pattern in patterns for part in parts_at(plan, pattern))
-        return [
-            (names, value)
-            for names, value in matches
-            if value not in UNSET and _is_asked(plan, names)
-        ]
+    # The key in an answer file. Questions can share a key. One of them then has ``parse``, which
+    # returns all answers in the key's value, and that value's ``json_type``: str, list or dict.
+    key: str = ""
+    parse: Callable[[Any], Mapping[str, Any]] | None = None
+    json_type: type = str
+
+    @property
+    def is_about_lan(self) -> bool:
+        return any(first_field(pattern) == "networks" for pattern in self.patterns)
+
+    def all_values(self, plan: Plan) -> list[tuple[Names, Any]]:
+        return _values_in_scope(plan, self.patterns)
+
+    def main_values(self, plan: Plan) -> list[tuple[Names, Any]]:
+        return _values_in_scope(plan, self.patterns[:1])
 
     def is_assumed(self, plan: Plan) -> bool:
-        values = self.values(plan, only_first=True)
-        if not self.is_count:
-            return any(is_assumed(plan, *names) for names, _ in values)
-        entered = {value for names, value in values if not is_assumed(plan, *names)}
-        return any(value not in entered for _, value in values)
+        """Return whether the plan's answer depends on an assumed value."""
+        values = self.main_values(plan)
+        if self.is_count:
+            entered = {value for names, value in values if not is_assumed(plan, *names)}
+            return any(value not in entered for _, value in values)
+        return any(is_assumed(plan, *names) for names, _ in values)
 
     def read_from(self, plan: Plan) -> Any:
-        """Return the plan's answer. An assumed value is none, unless it is the ``usual`` one."""
-        if not (self.usual or self.is_designed) and self.is_assumed(plan):
+        """Return the plan's answer, or None if it has none."""
+        must_be_entered = not self.default and not self.is_applied_by_stages
+        if must_be_entered and self.is_assumed(plan):
             return None
-        return (
-            self.read(plan)
-            if self.read
-            else next((value for _, value in self.values(plan, only_first=True)), None)
-        )
+        if self.read:
+            return self.read(plan)
+        return next((value for _, value in self.main_values(plan)), None)
 
     def write_to(self, plan: Plan, answers: Answers, value: Any) -> Plan:
-        if self.is_designed and not self.write:
-            return plan
         if self.write:
             return self.write(plan, answers)
-        new = None if value == "" else value
-        return map_parts(
-            plan, self.at.split()[0], lambda at, old: new if _is_asked(plan, at) else old
-        )
+        if self.is_applied_by_stages:
+            return plan
+        new_value = None if value == "" else value
+
+        def write_value(names: Names, old_value: Any) -> Any:
+            return new_value if _is_in_scope(plan, names) else old_value
+
+        return map_parts(plan, self.patterns[0], write_value)
 
 
-def _is_asked(plan: Plan, at: Names) -> bool:
-    if at[2:3] == ("drives",):
-        drives = plan.node_by_name[at[1].casefold()].drives
-        return all(drive.role != "cache" for drive in drives if drive.name == at[3])
-    return at[0] != "networks" or at[1] == getattr(lan_of(plan), "name", None)
+def _values_in_scope(plan: Plan, patterns: tuple[str, ...]) -> list[tuple[Names, Any]]:
+    """Return the values at a question's patterns that are not empty, each with its path."""
+    values = []
+    for pattern in patterns:
+        for names, value in parts_at(plan, pattern):
+            if value not in UNSET and _is_in_scope(plan, names):
+                values.append((names, value))
+    return values
 
 
-def question(at: str = "", empty: Any = None, **declaration: Any) -> Any:
-    """Declare a field of ``Answers``, whose value is ``empty`` until it is given."""
-    return field(default=empty, metadata={"question": Question(at, **declaration)})
+def _is_in_scope(plan: Plan, names: Names) -> bool:
+    """Return False for the values of cache drives, and of networks other than the LAN."""
+    match names:
+        case ("nodes", node_name, "drives", drive_name, *_):
+            drives = plan.node_by_name[node_name.casefold()].drives
+            return all(drive.role != "cache" for drive in drives if drive.name == drive_name)
+        case ("networks", network_name, *_):
+            lan = lan_of(plan)
+            return lan is not None and lan.name == network_name
+    return True
+
+
+def question(*patterns: str, empty: Any = None, **options: Any) -> Any:
+    """Declare a field of ``Answers``, whose value is ``empty`` until it is entered."""
+    return field(default=empty, metadata={"question": Question(patterns=patterns, **options)})
