@@ -57,20 +57,18 @@ def with_whole_plan(
 
 
 def _with_known_facts(site: Site, other: Plan) -> Site:
-    """Return the client's network facts, completed from ``other``, another cluster's plan.
-
-    The domain and the LAN's subnet, gateway and VLAN are copied only if a user entered or confirmed
-    them in that plan.
-    """
-    assumed = assumed_places(other)
-    if not site.domain and "directory/domain" not in assumed:
+    """Complete the client's network facts with those entered in another cluster's plan."""
+    assumed_paths = assumed_places(other)
+    if not site.domain and "directory/domain" not in assumed_paths:
         site = replace(site, domain=other.directory.domain or "")
     for lan in other.networks_for("management"):
-        entered_values = {
-            name: value
-            for name in ("subnet", "gateway", "vlan")
-            if path("networks", lan.name, name) not in assumed and (value := getattr(lan, name))
-        }
-        if lan.subnet == (site.subnet or entered_values.get("subnet", SUBNET)):
+        entered_values = {}
+        for field in ("subnet", "gateway", "vlan"):
+            value = getattr(lan, field)
+            if value and path("networks", lan.name, field) not in assumed_paths:
+                entered_values[field] = value
+        # The gateway and the VLAN apply only if both clusters are in the same subnet.
+        site_subnet = site.subnet or entered_values.get("subnet", SUBNET)
+        if lan.subnet == site_subnet:
             return replace(site, **entered_values)
     return site

@@ -12,17 +12,81 @@ from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.core.assumptions import reason_key
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
-from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, SAN_KEPT, USUAL_NODE_COUNT
+from planner.designer.reasons import (
+    EXAMPLE_SUBNET,
+    REASONS,
+    SAN_KEPT,
+    USUAL_NODE_COUNT,
+    field_pattern,
+)
 from planner.designer.stages.servers import memory_fits, vcpus_fit
-from planner.schema import Assumption
+from planner.schema import Assumption, Node, StorageArray, Switch
 
 # These say where a value came from, which no edit changes.
 ORIGINS = {reason.key: reason.text for reason in (EXAMPLE_SUBNET, USUAL_NODE_COUNT, SAN_KEPT)}
 
 
-def _are_doubled(groups: Iterable[Iterable[str | None]]) -> bool:
-    """Return whether each group holds at least two different names."""
-    return all(len({name.casefold() for name in names if name}) > 1 for names in groups)
+def _is_redundant(names: Iterable[str | None]) -> bool:
+    """Return whether there are at least two different names."""
+    return len({name.casefold() for name in names if name}) > 1
+
+
+def _have_two_power_feeds(devices: Iterable[Node | Switch | StorageArray]) -> bool:
+    return all(_is_redundant(device.power_feeds) for device in devices)
+
+
+def _nics_span_cards(plan: Plan) -> bool:
+    return all(_is_redundant(nic.card for nic in node.nics) for node in plan.nodes)
+
+
+def _nics_span_switches(plan: Plan) -> bool:
+    return all(_is_redundant(nic.switch for nic in node.nics) for node in plan.nodes)
+
+
+def _hbas_span_cards(plan: Plan) -> bool:
+    return all(_is_redundant(hba.card for hba in node.hbas) for node in plan.nodes)
+
+
+def _hbas_span_switches(plan: Plan) -> bool:
+    return all(_is_redundant(hba.switch for hba in node.hbas) for node in plan.nodes)
+
+
+def _arrays_have_two_controllers(plan: Plan) -> bool:
+    arrays = plan.storage.arrays
+    return all(_is_redundant(port.controller for port in array.ports) for array in arrays)
+
+
+def _has_two_fabrics(plan: Plan) -> bool:
+    return _is_redundant(switch.fabric for switch in plan.switches)
+
+
+def _switch_links_are_redundant(plan: Plan) -> bool:
+    links = switch_links(plan)
+    return bool(links) and all(link.cables > 1 for link in links)
+
+
+def _has_one_numa_node_per_socket(plan: Plan) -> bool:
+    return all(node.numa_nodes == node.processor.sockets for node in plan.nodes)
+
+
+def _processors_are_identical(plan: Plan) -> bool:
+    return len({(node.processor.vendor, node.processor.model) for node in plan.nodes}) == 1
+
+
+def _has_voting_witness(plan: Plan) -> bool:
+    return plan.quorum.witness.type not in ("none", "disk_only")
+
+
+def _vms_are_equally_important(plan: Plan) -> bool:
+    return all(vm.highly_available and vm.priority in (None, "medium") for vm in plan.vms)
+
+
+def _volumes_keep_three_copies(plan: Plan) -> bool:
+    return all(volume.resiliency in (None, "three_way_mirror") for volume in plan.storage.volumes)
+
+
+def _volumes_fit(plan: Plan) -> bool:
+    return all(space.taken_gib <= (space.volume.size_gib or 0) for space in volume_spaces(plan))
 
 
 def _pool_fits(plan: Plan) -> bool:
@@ -44,114 +108,50 @@ def _switches_have_uplinks(plan: Plan) -> bool:
     return len(ethernet) > 1 and ethernet <= {uplink.switch for uplink in uplinks(plan)}
 
 
-# Columns: object path, fields, and the condition under which their entry in ``REASONS`` is true.
-ROWS: tuple[tuple[str, str, Callable[[Plan], object]], ...] = (
-    ("", "windows_server", lambda plan: plan.windows_server == VERSIONS[-1]),
-    ("", "edition", lambda plan: plan.edition == "datacenter"),
-    ("storage", "type", lambda plan: plan.storage.type == "iscsi"),
+# Columns: a part's pattern, its fields, and the condition under which their reason is true.
+ROWS: tuple[tuple[str, list[str], Callable[[Plan], object]], ...] = (
+    ("", ["windows_server"], lambda plan: plan.windows_server == VERSIONS[-1]),
+    ("", ["edition"], lambda plan: plan.edition == "datacenter"),
+    ("storage", ["type"], lambda plan: plan.storage.type == "iscsi"),
     (
         "directory",
-        "domain_controllers_outside_cluster",
+        ["domain_controllers_outside_cluster"],
         lambda plan: plan.directory.controller_outside,
     ),
-    (
-        "switches/*",
-        "power_feeds",
-        lambda plan: _are_doubled(switch.power_feeds for switch in plan.switches),
-    ),
-    (
-        "switches/*",
-        "connected_to link_cables",
-        lambda plan: switch_links(plan) and all(link.cables > 1 for link in switch_links(plan)),
-    ),
-    ("switches/*", "uplink_cables", _switches_have_uplinks),
-    (
-        "switches/*",
-        "fabric",
-        lambda plan: _are_doubled([[switch.fabric for switch in plan.switches]]),
-    ),
-    ("nodes/*/processor", "sockets cores_per_socket", vcpus_fit),
-    ("nodes/*", "memory_gib", memory_fits),
-    (
-        "nodes/*",
-        "numa_nodes",
-        lambda plan: all(node.numa_nodes == node.processor.sockets for node in plan.nodes),
-    ),
-    ("nodes/*", "power_feeds", lambda plan: _are_doubled(node.power_feeds for node in plan.nodes)),
-    (
-        "nodes/*/nics/*",
-        "name card",
-        lambda plan: _are_doubled([nic.card for nic in node.nics] for node in plan.nodes),
-    ),
-    (
-        "nodes/*/nics/*",
-        "switch switch_port team",
-        lambda plan: _are_doubled([nic.switch for nic in node.nics] for node in plan.nodes),
-    ),
-    (
-        "nodes/*/hbas/*",
-        "name kind card",
-        lambda plan: _are_doubled([hba.card for hba in node.hbas] for node in plan.nodes),
-    ),
-    (
-        "nodes/*/hbas/*",
-        "switch switch_port",
-        lambda plan: _are_doubled([hba.switch for hba in node.hbas] for node in plan.nodes),
-    ),
-    ("nodes/*/drives/*", "name media bus count size_gib role", _pool_fits),
-    ("storage/arrays/*", "usable_gib", _arrays_fit),
-    (
-        "storage/arrays/*",
-        "power_feeds",
-        lambda plan: _are_doubled(array.power_feeds for array in plan.storage.arrays),
-    ),
+    ("switches/*", ["power_feeds"], lambda plan: _have_two_power_feeds(plan.switches)),
+    ("switches/*", ["connected_to", "link_cables"], _switch_links_are_redundant),
+    ("switches/*", ["uplink_cables"], _switches_have_uplinks),
+    ("switches/*", ["fabric"], _has_two_fabrics),
+    ("nodes/*/processor", ["sockets", "cores_per_socket"], vcpus_fit),
+    ("nodes/*", ["memory_gib"], memory_fits),
+    ("nodes/*", ["numa_nodes"], _has_one_numa_node_per_socket),
+    ("nodes/*", ["power_feeds"], lambda plan: _have_two_power_feeds(plan.nodes)),
+    ("nodes/*/nics/*", ["name", "card"], _nics_span_cards),
+    ("nodes/*/nics/*", ["switch", "switch_port", "team"], _nics_span_switches),
+    ("nodes/*/hbas/*", ["name", "kind", "card"], _hbas_span_cards),
+    ("nodes/*/hbas/*", ["switch", "switch_port"], _hbas_span_switches),
+    ("nodes/*/drives/*", ["name", "media", "bus", "count", "size_gib", "role"], _pool_fits),
+    ("storage/arrays/*", ["usable_gib"], _arrays_fit),
+    ("storage/arrays/*", ["power_feeds"], lambda plan: _have_two_power_feeds(plan.storage.arrays)),
     (
         "storage/arrays/*/ports/*",
-        "name controller switch network address",
-        lambda plan: _are_doubled(
-            [port.controller for port in array.ports] for array in plan.storage.arrays
-        ),
+        ["name", "controller", "switch", "network", "address"],
+        _arrays_have_two_controllers,
     ),
+    ("storage/volumes/*", ["name", "array", "size_gib", "purpose"], _volumes_fit),
+    ("storage/volumes/*", ["resiliency"], _volumes_keep_three_copies),
+    ("quorum/witness", ["type", "volume", "path", "on_cluster", "uses_dfs"], _has_voting_witness),
+    ("live_migration", ["processor_compatibility"], _processors_are_identical),
+    ("vms/*/nics/*", ["virtual_switch", "vlan"], _vms_are_on_lan),
+    ("vms/*", ["priority", "highly_available"], _vms_are_equally_important),
     (
-        "storage/volumes/*",
-        "name array size_gib purpose",
-        lambda plan: all(
-            space.taken_gib <= (space.volume.size_gib or 0) for space in volume_spaces(plan)
-        ),
+        "operations",
+        ["backup_interval_days"],
+        lambda plan: plan.operations.backup_interval_days == 1,
     ),
-    (
-        "storage/volumes/*",
-        "resiliency",
-        lambda plan: (
-            {volume.resiliency for volume in plan.storage.volumes} <= {None, "three_way_mirror"}
-        ),
-    ),
-    (
-        "quorum/witness",
-        "type volume path on_cluster uses_dfs",
-        lambda plan: plan.quorum.witness.type not in ("none", "disk_only"),
-    ),
-    (
-        "live_migration",
-        "processor_compatibility",
-        lambda plan: (
-            len({(node.processor.vendor, node.processor.model) for node in plan.nodes}) == 1
-        ),
-    ),
-    ("vms/*/nics/*", "virtual_switch vlan", _vms_are_on_lan),
-    (
-        "vms/*",
-        "priority highly_available",
-        lambda plan: all(
-            vm.highly_available and vm.priority in (None, "medium") for vm in plan.vms
-        ),
-    ),
-    ("operations", "backup_interval_days", lambda plan: plan.operations.backup_interval_days == 1),
 )
 CONDITIONS = {
-    "/".join(filter(None, (part, field))): condition
-    for part, fields, condition in ROWS
-    for field in fields.split()
+    field_pattern(part, field): condition for part, fields, condition in ROWS for field in fields
 }
 
 
@@ -167,4 +167,6 @@ def current_reason(plan: Plan, assumption: Assumption) -> str:
         return ORIGINS[key]
     if key and field in DECISIONS and key == DECISIONS[field](plan):
         return DECISION_TEXTS[key]
-    return REASONS[field].text if field not in CONDITIONS or CONDITIONS[field](plan) else ""
+    if field in CONDITIONS and not CONDITIONS[field](plan):
+        return ""
+    return REASONS[field].text

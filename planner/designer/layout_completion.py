@@ -20,7 +20,9 @@ def complete_layout(plan: Plan, others: Sequence[Plan] = ()) -> Plan:
     """
     # Earlier assumptions count as entered, because the connected nodes may already be built.
     confirmed = replace(plan, assumed=())
-    edit = Edit(replace(confirmed, nodes=()), confirmed, tuple(others), is_first=True)
+    edit = Edit(
+        before=replace(confirmed, nodes=()), after=confirmed, others=tuple(others), is_first=True
+    )
     wired = ports.wiring.run(addresses.with_lan(with_nics(plan)), edit)
     if not all(node.interfaces for node in wired.nodes):
         # The wiring stage skips irregular plans, such as those whose nodes have different cards.

@@ -8,7 +8,7 @@ from planner.analysis.network_layout.suggestion import suggest_wiring
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.port_layout import FAST_GBPS
-from planner.schema import Interface, Nic
+from planner.schema import Interface, Nic, Node
 
 
 def slow_ports(plan: Plan) -> list[str]:
@@ -17,19 +17,20 @@ def slow_ports(plan: Plan) -> list[str]:
 
 def wired_on_fast_ports(plan: Plan, variant: Variant) -> Plan | None:
     """Suggest a layout that leaves the slow ports spare, or return None if too few are left."""
-    slow = {name.casefold() for name in slow_ports(plan)}
+    slow_names = {name.casefold() for name in slow_ports(plan)}
 
-    def only_fast(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
-        return tuple(nic for nic in nics if nic.name.casefold() not in slow)
+    def remove_slow_nics(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
+        return tuple(nic for nic in nics if nic.name.casefold() not in slow_names)
 
-    def with_slow(names: Names, fast: tuple[Nic, ...]) -> tuple[Nic, ...]:
-        by_name = {nic.name: nic for nic in fast}
-        return tuple(
-            by_name.get(nic.name, nic) for nic in plan.node_by_name[names[1].casefold()].nics
-        )
+    def restore_slow_nics(_: Names, node: Node) -> Node:
+        fast_nics = {nic.name: nic for nic in node.nics}
+        all_nics = plan.node_by_name[node.name.casefold()].nics
+        return replace(node, nics=tuple(fast_nics.get(nic.name, nic) for nic in all_nics))
 
-    wired = suggest_wiring(map_parts(plan, "nodes/*/nics", only_fast), variant)
-    return wired and map_parts(wired, "nodes/*/nics", with_slow)
+    layout = suggest_wiring(map_parts(plan, "nodes/*/nics", remove_slow_nics), variant)
+    if layout is None:
+        return None
+    return map_parts(layout, "nodes/*", restore_slow_nics)
 
 
 def with_heartbeat_on_slow_port(plan: Plan) -> Plan:
@@ -40,7 +41,7 @@ def with_heartbeat_on_slow_port(plan: Plan) -> Plan:
     if not (spare and heartbeats):
         return plan
 
-    def moved(_: Names, interface: Interface) -> Interface:
+    def move_heartbeat(_: Names, interface: Interface) -> Interface:
         return replace(interface, via=spare[0]) if interface.network == heartbeats[0] else interface
 
-    return map_parts(plan, "nodes/*/interfaces/*", moved)
+    return map_parts(plan, "nodes/*/interfaces/*", move_heartbeat)

@@ -33,12 +33,10 @@ def has_like_nics(plan: Plan) -> bool:
 
 def has_like_cards(plan: Plan) -> bool:
     """Return whether all nodes have the same NIC ports, with the same names on the same cards."""
-    return (
-        len(
-            {tuple((nic.name, nic.card, nic_kind(nic)) for nic in node.nics) for node in plan.nodes}
-        )
-        == 1
-    )
+    configurations = set()
+    for node in plan.nodes:
+        configurations.add(tuple((nic.name, nic.card, nic_kind(nic)) for nic in node.nics))
+    return len(configurations) == 1
 
 
 def usual_nics(plan: Plan) -> tuple[NicKind, ...]:
@@ -48,17 +46,18 @@ def usual_nics(plan: Plan) -> tuple[NicKind, ...]:
 
 
 def with_spread_nics(plan: Plan, kinds: Sequence[NicKind]) -> Plan:
-    """Give every node these ports on dual-port cards, reusing its present ports in order."""
+    """Give every node these ports on dual-port cards, reusing its existing ports in order."""
+    cards = cards_for(kinds)
 
-    def spread(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
-        names = extend_names([nic.name for nic in nics] or ["NIC1"], len(kinds))
-        ports = (*nics, *(Nic(name=name) for name in names[len(nics) :]))
-        facts = zip(ports, cards_for(kinds), kinds, strict=False)
-        return tuple(
-            replace(nic, card=card, speed_gbps=gbps, rdma=rdma) for nic, card, (gbps, rdma) in facts
-        )
+    def replace_nics(_: Names, old_nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
+        names = extend_names([nic.name for nic in old_nics] or ["NIC1"], len(kinds))
+        nics = []
+        for index, (speed_gbps, rdma) in enumerate(kinds):
+            nic = old_nics[index] if index < len(old_nics) else Nic(name=names[index])
+            nics.append(replace(nic, card=cards[index], speed_gbps=speed_gbps, rdma=rdma))
+        return tuple(nics)
 
-    return map_parts(plan, "nodes/*/nics", spread)
+    return map_parts(plan, "nodes/*/nics", replace_nics)
 
 
 def cards_for(kinds: Sequence[NicKind]) -> list[str]:
@@ -67,30 +66,29 @@ def cards_for(kinds: Sequence[NicKind]) -> list[str]:
     A pair of ports fills only half of its two cards, so another pair takes the other half if one
     card model can provide both.
     """
-    numbers = count(1)
-    cards: dict[NicKind, list[int]] = {}
-    half_full: list[NicKind] = []
-    for kind, number in Counter(kinds).items():
-        is_pair = number == PORTS_PER_CARD
-        other = next(
-            (candidate for candidate in half_full if is_pair and _fit_one_card(candidate, kind)),
-            None,
-        )
-        if other:
-            half_full.remove(other)
-            cards[kind] = cards[other]
+    card_numbers = count(1)
+    cards_by_kind: dict[NicKind, list[int]] = {}
+    on_half_full_cards: list[NicKind] = []
+    for kind, port_count in Counter(kinds).items():
+        is_pair = port_count == PORTS_PER_CARD
+        partner = next((other for other in on_half_full_cards if _fit_one_card(other, kind)), None)
+        if is_pair and partner:
+            cards_by_kind[kind] = cards_by_kind[partner]
+            on_half_full_cards.remove(partner)
+        elif is_pair:
+            cards_by_kind[kind] = list(islice(card_numbers, 2))
+            on_half_full_cards.append(kind)
         else:
-            needed = max(min(number, 2), ceil(number / PORTS_PER_CARD))
-            cards[kind] = list(islice(numbers, needed))
-            half_full += [kind] if is_pair else []
-    turns = {kind: cycle(card_numbers) for kind, card_numbers in cards.items()}
-    return [f"Card {next(turns[kind])}" for kind in kinds]
+            cards_by_kind[kind] = list(islice(card_numbers, ceil(port_count / PORTS_PER_CARD)))
+    alternating_cards = {kind: cycle(cards) for kind, cards in cards_by_kind.items()}
+    return [f"Card {next(alternating_cards[kind])}" for kind in kinds]
 
 
-def _fit_one_card(kind: NicKind, other: NicKind) -> bool:
-    """Return whether the card for the faster of two ports can also provide the slower one."""
-    speeds, rdma = {kind[0], other[0]}, {kind[1], other[1]} - {"none"}
-    return len(rdma) <= 1 and (len(speeds) == 1 or speeds in SPEEDS_OF_ONE_CARD)
+def _fit_one_card(*kinds: NicKind) -> bool:
+    """Return whether one card model can provide ports of these types."""
+    speeds = {speed for speed, _ in kinds}
+    rdma_types = {rdma for _, rdma in kinds if rdma != "none"}
+    return len(rdma_types) <= 1 and (len(speeds) == 1 or speeds in SPEEDS_OF_ONE_CARD)
 
 
 def has_mixed_cards(nics: Iterable[Nic]) -> bool:

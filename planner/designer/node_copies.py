@@ -1,6 +1,7 @@
 """Adds nodes as copies of existing ones, and removes nodes."""
 
-from collections.abc import Collection, Iterable, Iterator
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.network_layout.cables import is_cabled_directly
@@ -10,7 +11,7 @@ from planner.core.assumptions import confirm, is_assumed
 from planner.core.copies import copy_as
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
-from planner.core.paths import path
+from planner.core.paths import Names, path
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.core.value_changes import changes
@@ -23,13 +24,16 @@ NAMES = "nodes/*/name"  # The number of nodes has no field, so this field's reas
 
 
 def has_usual_count(plan: Plan) -> bool:
-    """Return whether nobody has chosen the number of nodes. A program may have changed it."""
+    """Return whether the number of nodes is assumed.
+
+    REST and imports can change the nodes without updating the reason, so the number is checked too.
+    """
     is_marked = has_reason(plan, NAMES, USUAL_NODE_COUNT)
     return is_marked and (not plan.vms or len(plan.nodes) == usual_node_count(plan))
 
 
 def with_counted_nodes(plan: Plan) -> Plan:
-    """Return the plan with its number of nodes marked as chosen."""
+    """Return the plan with its number of nodes marked as entered."""
     return with_reason(plan, NAMES, REASONS[NAMES])
 
 
@@ -40,36 +44,56 @@ def with_node_count(
 
     The nodes named in ``leaving`` are the first to be removed.
     """
-    nodes, changed = list(plan.nodes), plan
-
-    def in_site(node: Node) -> int:
-        return sum(other.site == node.site for other in nodes)
-
-    def oddness(node: Node) -> tuple[int, int, bool]:
-        is_entered = not is_assumed(plan, "nodes", node.name, "memory_gib")
-        return in_site(node), [other.site for other in nodes].index(node.site), is_entered
-
+    nodes = list(plan.nodes)
+    new_plan = plan
     while len(nodes) > count:
-        nodes.remove(
-            last := max(reversed(nodes), key=lambda node: (node.name in leaving, in_site(node)))
-        )
-        changed = remove_accepted(changed, path("nodes", last.name))
+        removed_node = _node_to_remove(nodes, leaving)
+        nodes.remove(removed_node)
+        new_plan = remove_accepted(new_plan, path("nodes", removed_node.name))
     while len(nodes) < count:
-        like = min(reversed(plan.nodes), key=oddness)
+        original = _node_to_copy(plan, nodes)
         used_names = [*names_in_use((plan, *others)), *(node.name for node in nodes)]
-        series = (
-            node.name
-            for node in reversed(nodes)
-            if node.site == like.site and any(map(str.isdigit, node.name))
-        )
-        copy = copy_as(like, next_name(next(series, f"HV{len(nodes):02}"), used_names))
-        copy = replace(copy, owned=False, owned_memory_gib=None) if like.owned else copy
-        direct = {nic.name for nic in like.nics if is_cabled_directly(nic)}  # nothing to plug into
-        interfaces = tuple(
-            interface for interface in copy.interfaces if interface.via not in direct
-        )
-        nodes.append(replace(copy, interfaces=interfaces))
-    return without_broken_references(replace(changed, nodes=tuple(nodes)), plan)
+        name = next_name(_last_numbered_name(nodes, original.site), used_names)
+        nodes.append(_copy_node(original, name))
+    return without_broken_references(replace(new_plan, nodes=tuple(nodes)), plan)
+
+
+def _node_to_remove(nodes: Sequence[Node], leaving: Collection[str]) -> Node:
+    """Return a node that is leaving, or else the last node of the largest site."""
+    site_sizes = Counter(node.site for node in nodes)
+    return max(reversed(nodes), key=lambda node: (node.name in leaving, site_sizes[node.site]))
+
+
+def _node_to_copy(plan: Plan, nodes: Sequence[Node]) -> Node:
+    """Return the plan's last node in the site with the fewest ``nodes``.
+
+    A node with assumed memory is preferred, because the designer may resize its copy.
+    """
+    sites = [node.site for node in nodes]
+
+    def rank(node: Node) -> tuple[int, int, bool]:
+        has_entered_memory = not is_assumed(plan, "nodes", node.name, "memory_gib")
+        return sites.count(node.site), sites.index(node.site), has_entered_memory
+
+    return min(reversed(plan.nodes), key=rank)
+
+
+def _last_numbered_name(nodes: Sequence[Node], site: str | None) -> str:
+    """Return the name from which the numbering of a site's nodes continues."""
+    for node in reversed(nodes):
+        if node.site == site and any(character.isdigit() for character in node.name):
+            return node.name
+    return f"HV{len(nodes):02}"
+
+
+def _copy_node(original: Node, name: str) -> Node:
+    copy = copy_as(original, name)
+    if original.owned:
+        copy = replace(copy, owned=False, owned_memory_gib=None)
+    # A direct cable has only two ends, so the copy cannot join its network.
+    direct_nics = {nic.name for nic in original.nics if is_cabled_directly(nic)}
+    interfaces = [interface for interface in copy.interfaces if interface.via not in direct_nics]
+    return replace(copy, interfaces=tuple(interfaces))
 
 
 def with_copied_assumptions(before: Plan, after: Plan) -> Plan:
@@ -78,27 +102,42 @@ def with_copied_assumptions(before: Plan, after: Plan) -> Plan:
 
 
 def with_copied_confirmations(before: Plan, after: Plan) -> Plan:
-    """Mark the values of a copied node as confirmed if they are confirmed on the original."""
-    fields = {place: field for field, place in _copied_values(before, after, assumed=False)}
-    return confirm(after, fields, set(fields.values())) if fields else after
+    """Mark the values of a copied node as entered if they are entered on the original."""
+    values = list(_copied_values(before, after, assumed=False))
+    if not values:
+        return after
+    fields = {field for field, _ in values}
+    paths = {value_path for _, value_path in values}
+    return confirm(after, paths, fields)
 
 
 def _copied_values(before: Plan, after: Plan, *, assumed: bool) -> Iterator[tuple[str, str]]:
-    """Yield fields and paths. A new node is a copy of the most similar one with the same NICs."""
+    """Yield the field and the path of the values that new nodes share with their originals.
+
+    ``assumed`` selects either the originals' assumed values or their entered ones.
+    """
     for node in after.nodes[len(before.nodes) :]:
-        candidates = [
-            original
-            for original in before.nodes
-            if [nic.name for nic in original.nics] == [nic.name for nic in node.nics]
-        ]
-        if node.name.casefold() in before.node_by_name or not candidates:
+        is_new = node.name.casefold() not in before.node_by_name
+        original = _find_original(node, before.nodes) if is_new else None
+        if original is None:
             continue
-        differences = {
-            original.name: {change.names for change in changes(original, node)}
-            for original in reversed(candidates)
-        }
-        like = min(differences, key=lambda name: len(differences[name]))
-        for change in changes(None, node, prefix="nodes/*/"):
-            is_copied = change.names not in differences[like] or (assumed and change.field == NAMES)
-            if is_copied and is_assumed(before, "nodes", like, *change.names) == assumed:
-                yield change.field, path("nodes", node.name, *change.names)
+        differences = _differences(original, node)
+        for value in changes(None, node, prefix="nodes/*/"):  # all of the node's values
+            # A copy always has another name, which is assumed if the original's name is.
+            is_copied = value.names not in differences or (assumed and value.field == NAMES)
+            if is_copied and is_assumed(before, "nodes", original.name, *value.names) == assumed:
+                yield value.field, path("nodes", node.name, *value.names)
+
+
+def _find_original(copy: Node, nodes: Sequence[Node]) -> Node | None:
+    """Return the node that is most similar to ``copy``, among those with the same NIC names."""
+    candidates = [node for node in reversed(nodes) if _nic_names(node) == _nic_names(copy)]
+    return min(candidates, key=lambda node: len(_differences(node, copy)), default=None)
+
+
+def _nic_names(node: Node) -> list[str]:
+    return [nic.name for nic in node.nics]
+
+
+def _differences(node: Node, other: Node) -> set[Names]:
+    return {change.names for change in changes(node, other)}

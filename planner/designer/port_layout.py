@@ -1,4 +1,8 @@
-"""Builds the networks, teams and virtual switches for a table of what each port carries."""
+"""Builds the networks, teams and virtual switches for a table of what each port carries.
+
+Ports with the same traffic form a team, which gets a virtual switch if it carries VMs. Storage
+ports without management or VM traffic are not teamed, because each is a path of its own.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -12,12 +16,12 @@ from planner.analysis.network_layout.requirements import storage_kind
 from planner.core.grouping import by_key
 from planner.core.plan import Plan, at_least
 from planner.core.renaming import rename_all_references
-from planner.designer.nic_cards import nic_kind
+from planner.designer.nic_cards import NicKind, nic_kind
 from planner.designer.port_traffic import TRAFFIC, Ports, Traffic, is_storage_path
 from planner.designer.teaming import with_teaming
 from planner.schema import Interface, Network, NicTeam, Node, VirtualSwitch
 
-BETWEEN_NODES = {"cluster": "Heartbeat", "live_migration": "Live-Migration"}
+NETWORK_NAMES = {"cluster": "Heartbeat", "live_migration": "Live-Migration"}
 LAN = frozenset({"management", "vm"})
 FAST_GBPS = 10  # enough for storage and VMs, and for sharing a team with other traffic
 PATHS = 2  # to the storage, and between two nodes of a mesh
@@ -39,162 +43,194 @@ def has_virtual_nics(plan: Plan) -> bool:
 
 def wired(plan: Plan, wiring: Wiring) -> Plan:
     """Lay out a plan that has only the client's networks, and whose NICs are all free."""
-    builder = _Builder(plan, wiring)
-    groups = by_key(
+    builder = _LayoutBuilder(plan, wiring)
+    nics_by_traffic = by_key(
         (traffic, name)
         for name, traffic in wiring.ports
         if traffic and not is_storage_path(traffic)
     )
-    for traffic in sorted(groups, key=lambda traffic: [kind not in traffic for kind in TRAFFIC]):
-        builder.add_group(traffic, groups[traffic])
+    for traffic in sorted(nics_by_traffic, key=_traffic_order):
+        builder.add_group(traffic, nics_by_traffic[traffic])
     builder.add_storage_paths()
-    return with_teaming(builder.result(), wiring.teaming)
+    return with_teaming(builder.build_plan(), wiring.teaming)
 
 
-class _Path(NamedTuple):
-    """An adapter on which a node reaches the storage."""
+def _traffic_order(traffic: Traffic) -> list[bool]:
+    """Return a sort key that follows ``TRAFFIC``: management first, then VMs, and so on."""
+    return [kind not in traffic for kind in TRAFFIC]
+
+
+class _Adapter(NamedTuple):
+    """A host's connection to one network, ``via`` a NIC, a team or a virtual switch."""
 
     via: str
     traffic: Traffic
 
 
-class _Builder:
+class _LayoutBuilder:
+    """Collects the networks, teams, virtual switches and host interfaces of a layout."""
+
     def __init__(self, plan: Plan, wiring: Wiring) -> None:
-        self.plan, self.wiring, self.kind = plan, wiring, storage_kind(plan)
+        self.plan = plan
+        self.wiring = wiring
+        self.storage_kind = storage_kind(plan)
+        self.lan_name = plan.networks_for("management")[0].name
         self.networks = {network.name: network for network in plan.networks}
-        self.lan = plan.networks_for("management")[0].name
-        self.team_of: dict[str, str] = {}
-        self.unbound = [
+        self.team_by_nic: dict[str, str] = {}
+        self.unbound_switches = [
             switch for switch in plan.virtual_switches if switch.type in (None, "external")
         ]
-        self.switches: list[VirtualSwitch] = []
+        self.bound_switches: list[VirtualSwitch] = []
         self.interfaces: dict[str, list[Interface]] = {node.name: [] for node in plan.nodes}
-        self.shared_paths: list[_Path] = []
+        # The storage paths on ports that also carry management or VM traffic
+        self.shared_paths: list[_Adapter] = []
 
     def add_group(self, traffic: Traffic, nics: Sequence[str]) -> None:
         """Add the ports that carry the same traffic, as a team if there are several."""
-        via, for_host = nics[0], traffic - {"vm"}
+        host_traffic = traffic - {"vm"}
+        via = nics[0]
         if len(nics) > 1:
-            via = free_name(_team_name(traffic), self.team_of.values())
-            self.team_of |= dict.fromkeys(nics, via)
+            via = free_name(_team_name(traffic), self.team_by_nic.values())
+            self.team_by_nic |= dict.fromkeys(nics, via)
         if "vm" in traffic:
-            via = self._add_switch(via, is_shared=bool(for_host))
-        if via == nics[0] or not has_virtual_nics(self.plan):
-            self._add_adapter(via, for_host)  # Without virtual NICs, it is all one network.
-            return
-        if "storage" in for_host:
-            shared = for_host - LAN if self.kind == "smb" else frozenset({"storage"})
-            self.shared_paths += [_Path(via, shared)] * len(nics)
-            for_host -= shared
-        for kind in TRAFFIC:
-            self._add_adapter(via, for_host & {kind})
+            via = self._add_switch(via, is_shared_with_host=bool(host_traffic))
 
-    def _add_switch(self, uplink: str, *, is_shared: bool) -> str:
+        is_plain_nic = via == nics[0]
+        if is_plain_nic or not has_virtual_nics(self.plan):
+            self._add_adapter(via, host_traffic)  # Without virtual NICs, it is all one network.
+        else:
+            self._add_virtual_nics(via, host_traffic, port_count=len(nics))
+
+    def _add_switch(self, uplink: str, *, is_shared_with_host: bool) -> str:
         """Bind the plan's next virtual switch, which keeps its settings, or else a new one."""
-        used_names = (
-            virtual_switch.name for virtual_switch in (*self.plan.virtual_switches, *self.switches)
-        )
-        switch = new_switch(self.plan, free_name(SWITCH_NAME, used_names), uplink, is_shared)
-        if self.unbound:
-            existing = self.unbound.pop(0)
+        used_names = [switch.name for switch in (*self.plan.virtual_switches, *self.bound_switches)]
+        name = free_name(SWITCH_NAME, used_names)
+        switch = new_switch(self.plan, name, uplink, is_shared_with_host)
+        if self.unbound_switches:
+            existing = self.unbound_switches.pop(0)
             switch = replace(
                 existing,
                 via=uplink,
                 type=switch.type,
-                allow_management_os=is_shared,
+                allow_management_os=is_shared_with_host,
                 bandwidth_mode=existing.bandwidth_mode or switch.bandwidth_mode,
             )
-        self.switches.append(switch)
+        self.bound_switches.append(switch)
         return switch.name
 
+    def _add_virtual_nics(self, via: str, traffic: Traffic, port_count: int) -> None:
+        """Add one virtual NIC for each type of traffic, but one per port for the storage."""
+        if "storage" in traffic:
+            # SMB networks also carry the heartbeat and live migration.
+            path_traffic = traffic - LAN if self.storage_kind == "smb" else frozenset({"storage"})
+            self.shared_paths += [_Adapter(via, path_traffic)] * port_count
+            traffic -= path_traffic
+        for kind in TRAFFIC:
+            if kind in traffic:
+                self._add_adapter(via, frozenset({kind}))
+
     def _add_adapter(self, via: str, traffic: Traffic) -> None:
+        adapter = _Adapter(via, traffic)
         if "management" in traffic:
-            self._connect(self.lan, _Path(via, traffic), self.plan.nodes)
+            self._connect(self.lan_name, adapter, self.plan.nodes)
         elif "storage" in traffic:
-            self.shared_paths.append(_Path(via, traffic))
+            self.shared_paths.append(adapter)
         elif traffic:
-            name = next(name for kind, name in BETWEEN_NODES.items() if kind in traffic)
-            self._connect(free_name(name, self.networks), _Path(via, traffic), self.plan.nodes)
+            name = next(name for kind, name in NETWORK_NAMES.items() if kind in traffic)
+            self._connect(free_name(name, self.networks), adapter, self.plan.nodes)
 
     def add_storage_paths(self) -> None:
-        nodes, dedicated_paths = (
-            self.plan.nodes,
-            [_Path(*port) for port in self.wiring.ports if is_storage_path(port[1])],
-        )
-        paths = (
-            self.shared_paths if self.wiring.is_direct else [*self.shared_paths, *dedicated_paths]
-        )
-        is_one = self.kind == "iscsi" and (self.wiring.has_one_subnet or len(paths) == 1)
-        only = free_name("iSCSI", self.networks)
-        for index, path in enumerate(dict.fromkeys(paths) if is_one else paths):
-            self._connect(only if is_one else self._path_name(index), path, nodes)
-        if self.wiring.is_direct and self.kind == "iscsi":  # Each cable is a network of its own.
-            for number, node in enumerate(nodes, 1):
-                for index, path in enumerate(dedicated_paths):
-                    self._connect(self._path_name(index, str(number)), path, [node])
-        elif self.wiring.is_direct:
-            for index, cable in enumerate(_mesh(len(nodes), len(dedicated_paths)), len(paths)):
-                name = self._path_name(index)
-                for number, port in cable:
-                    self._connect(name, dedicated_paths[port], [nodes[number]])
+        """Add the storage networks, after all groups have been added."""
+        dedicated_paths = [
+            _Adapter(nic, traffic) for nic, traffic in self.wiring.ports if is_storage_path(traffic)
+        ]
+        if not self.wiring.is_direct:
+            self._add_switched_paths(self.shared_paths + dedicated_paths)
+            return
+        self._add_switched_paths(self.shared_paths)
+        if self.storage_kind == "iscsi":
+            self._add_cables_to_array(dedicated_paths)
+        else:
+            self._add_cables_between_nodes(dedicated_paths)
 
-    def _path_name(self, index: int, node: str = "") -> str:
-        name = (
-            f"iSCSI-{ascii_uppercase[index]}{node}"
-            if self.kind == "iscsi"
-            else f"Storage-{index + 1}"
-        )
-        return free_name(name, self.networks)
+    def _add_switched_paths(self, paths: list[_Adapter]) -> None:
+        has_one_network = self.wiring.has_one_subnet or len(paths) == 1
+        if self.storage_kind == "iscsi" and has_one_network:
+            name = free_name("iSCSI", self.networks)
+            for path in dict.fromkeys(paths):  # A team joins the network only once.
+                self._connect(name, path, self.plan.nodes)
+        else:
+            for index, path in enumerate(paths):
+                self._connect(self._storage_network_name(index), path, self.plan.nodes)
 
-    def _connect(self, name: str, path: _Path, nodes: Sequence[Node]) -> None:
-        network = self.networks.get(name) or Network(name=name)
-        added: Any = (
-            self.kind if kind == "storage" else kind for kind in TRAFFIC if kind in path.traffic
-        )
-        self.networks[name] = replace(
-            network, purposes=tuple(dict.fromkeys((*network.purposes, *added)))
-        )
+    def _add_cables_to_array(self, paths: list[_Adapter]) -> None:
+        """Add a network for each direct iSCSI cable, such as iSCSI-A1 for the first node."""
+        for node_number, node in enumerate(self.plan.nodes, 1):
+            for index, path in enumerate(paths):
+                self._connect(self._storage_network_name(index, str(node_number)), path, [node])
+
+    def _add_cables_between_nodes(self, paths: list[_Adapter]) -> None:
+        """Add a network for each cable of a switchless mesh."""
+        cables = _mesh_cables(len(self.plan.nodes), len(paths))
+        for index, cable in enumerate(cables, start=len(self.shared_paths)):
+            name = self._storage_network_name(index)
+            for node_index, port_index in cable:
+                self._connect(name, paths[port_index], [self.plan.nodes[node_index]])
+
+    def _storage_network_name(self, index: int, suffix: str = "") -> str:
+        if self.storage_kind == "iscsi":
+            return free_name(f"iSCSI-{ascii_uppercase[index]}{suffix}", self.networks)
+        return free_name(f"Storage-{index + 1}", self.networks)
+
+    def _connect(self, network_name: str, adapter: _Adapter, nodes: Sequence[Node]) -> None:
+        """Connect nodes to a new or existing network, and add their traffic to its purposes."""
+        network = self.networks.get(network_name) or Network(name=network_name)
+        purposes: list[Any] = list(network.purposes)
+        for kind in TRAFFIC:
+            if kind in adapter.traffic:
+                purposes.append(self.storage_kind if kind == "storage" else kind)
+        self.networks[network_name] = replace(network, purposes=tuple(dict.fromkeys(purposes)))
         for node in nodes:
-            self.interfaces[node.name].append(Interface(network=name, via=path.via))
+            self.interfaces[node.name].append(Interface(network=network_name, via=adapter.via))
 
-    def result(self) -> Plan:
+    def build_plan(self) -> Plan:
         """Return the plan. The VMs of a virtual switch that has no ports left move to the first."""
-        nodes = (
-            replace(
-                node,
-                nics=tuple(replace(nic, team=self.team_of.get(nic.name)) for nic in node.nics),
-                interfaces=tuple(self.interfaces[node.name]),
-            )
-            for node in self.plan.nodes
-        )
-        local_switches = (
+        nodes = []
+        for node in self.plan.nodes:
+            nics = tuple(replace(nic, team=self.team_by_nic.get(nic.name)) for nic in node.nics)
+            nodes.append(replace(node, nics=nics, interfaces=tuple(self.interfaces[node.name])))
+        local_switches = [
             switch
             for switch in self.plan.virtual_switches
             if switch.type in ("internal", "private")
-        )
+        ]
         plan = replace(
             self.plan,
             networks=tuple(self.networks.values()),
-            teams=tuple(NicTeam(name=name) for name in dict.fromkeys(self.team_of.values())),
-            virtual_switches=(*self.switches, *local_switches),
+            teams=tuple(NicTeam(name=name) for name in dict.fromkeys(self.team_by_nic.values())),
+            virtual_switches=(*self.bound_switches, *local_switches),
             nodes=tuple(nodes),
         )
-        moves = {virtual_switch.name: self.switches[0].name for virtual_switch in self.unbound}
-        return rename_all_references(plan, "virtual_switches", moves) if moves else plan
+        renames = {switch.name: self.bound_switches[0].name for switch in self.unbound_switches}
+        return rename_all_references(plan, "virtual_switches", renames) if renames else plan
 
 
 def _team_name(traffic: Traffic) -> str:
-    if "vm" not in traffic:
-        return "Management-Team" if "management" in traffic else "Cluster-Team"
-    return "Converged-Team" if traffic - LAN else "LAN-Team" if traffic == LAN else "VM-Team"
+    if traffic == {"vm"}:
+        return "VM-Team"
+    if traffic == LAN:
+        return "LAN-Team"
+    if "vm" in traffic:
+        return "Converged-Team"
+    return "Management-Team" if "management" in traffic else "Cluster-Team"
 
 
-def _mesh(nodes: int, ports: int) -> Iterator[list[tuple[int, int]]]:
-    """Yield the node and the port at both ends of each cable, joining all pairs in turn."""
-    next_port = [0] * nodes
-    for _ in range(ports):
-        for pair in combinations(range(nodes), 2):
-            if all(next_port[node] < ports for node in pair):
+def _mesh_cables(node_count: int, port_count: int) -> Iterator[list[tuple[int, int]]]:
+    """Yield the (node index, port index) at both ends of each cable, joining all pairs in turn."""
+    next_port = [0] * node_count
+    for _ in range(port_count):
+        for pair in combinations(range(node_count), 2):
+            if all(next_port[node] < port_count for node in pair):
                 yield [(node, next_port[node]) for node in pair]
                 for node in pair:
                     next_port[node] += 1
@@ -206,21 +242,49 @@ def with_storage_apart(plan: Plan, peers: int) -> Ports:
     ``peers`` is the number of nodes that are cabled directly, or 1 with switches.
     """
     nics = plan.nodes[0].nics
-    cards = by_key((nic.card, nic) for nic in nics)
-    across_cards = sorted(nics, key=lambda nic: cards[nic.card].index(nic))
-    kinds = by_key((nic_kind(nic), nic.name) for nic in across_cards)
-    best = kinds[
-        max(kinds, key=lambda kind: (len(kinds[kind]) >= peers, kind[1] != "none", kind[0]))
-    ]
-    has_room = len(best) >= PATHS * peers and len(nics) > PATHS * peers
-    storage = best[-min(PATHS * peers if has_room else peers, len(nics) - 1) :]
-    remaining = {
-        kind: [name for name in names if name not in storage] for kind, names in kinds.items()
-    }
-    team_kind = max(remaining, key=lambda kind: (min(len(remaining[kind]), PATHS), kind[0]))
-    # No network of a mesh reaches all nodes, so live migration uses the team if it is fast.
-    on_team = LAN | {"live_migration"} if peers > 1 and team_kind[0] >= FAST_GBPS else LAN
-    traffic = dict.fromkeys(storage, frozenset(TRAFFIC) - on_team) | dict.fromkeys(
-        remaining[team_kind], on_team
-    )
-    return tuple((nic.name, traffic.get(nic.name, frozenset())) for nic in nics)
+    nics_by_card = by_key((nic.card, nic) for nic in nics)
+    alternating_cards = sorted(nics, key=lambda nic: nics_by_card[nic.card].index(nic))
+    ports_by_kind = by_key((nic_kind(nic), nic.name) for nic in alternating_cards)
+    storage_ports = _choose_storage_ports(ports_by_kind, peers, max_count=len(nics) - 1)
+    team_ports, team_gbps = _choose_team_ports(ports_by_kind, storage_ports)
+
+    team_traffic = LAN
+    if peers > 1 and team_gbps >= FAST_GBPS:
+        team_traffic = LAN | {"live_migration"}  # No network of a mesh reaches all nodes.
+    traffic_by_port = dict.fromkeys(team_ports, team_traffic)
+    traffic_by_port |= dict.fromkeys(storage_ports, frozenset(TRAFFIC) - team_traffic)
+    return tuple((nic.name, traffic_by_port.get(nic.name, frozenset())) for nic in nics)
+
+
+def _choose_storage_ports(
+    ports_by_kind: dict[NicKind, list[str]], peers: int, max_count: int
+) -> list[str]:
+    """Return the last ports of the best kind: two for each peer if possible, and otherwise one."""
+
+    def suitability(kind: NicKind) -> tuple[bool, bool, float]:
+        speed_gbps, rdma = kind
+        reaches_all_peers = len(ports_by_kind[kind]) >= peers
+        return reaches_all_peers, rdma != "none", speed_gbps
+
+    ports = ports_by_kind[max(ports_by_kind, key=suitability)]
+    count = PATHS * peers
+    if count > min(len(ports), max_count):
+        count = min(peers, max_count)
+    return ports[-count:]
+
+
+def _choose_team_ports(
+    ports_by_kind: dict[NicKind, list[str]], storage_ports: list[str]
+) -> tuple[list[str], float]:
+    """Return the remaining ports of one kind, and their speed. Redundancy comes before speed."""
+
+    def free_ports(kind: NicKind) -> list[str]:
+        return [port for port in ports_by_kind[kind] if port not in storage_ports]
+
+    def suitability(kind: NicKind) -> tuple[int, float]:
+        speed_gbps, _ = kind
+        return min(len(free_ports(kind)), PATHS), speed_gbps
+
+    best_kind = max(ports_by_kind, key=suitability)
+    speed_gbps, _ = best_kind
+    return free_ports(best_kind), speed_gbps

@@ -2,6 +2,9 @@
 
 The workload is what the client wants to run: the VMs with their sizes, and their growth. Where a VM
 is stored and how it is connected is part of each option's own design.
+
+Throughout this module, ``old`` and ``new`` are the edited option before and after its change, and
+``plan`` is the option that follows it.
 """
 
 from collections.abc import Callable, Iterable
@@ -24,15 +27,28 @@ from planner.core.vms import vm_by_name, volumes_of
 from planner.designer.design import design
 from planner.designer.edit import Edit
 from planner.schema import Vm, VmDisk, VmNic
-from planner.sizing.vm_volumes import at_place, place_vms, volume_loads
+from planner.sizing.vm_volumes import place_vms, volume_loads, without_volumes
 
 VM_FIELDS = (
-    *("name", "count", "vcpus", "memory_gib", "dynamic_memory", "priority", "anti_affinity"),
-    *("highly_available", "virtual_tpm", "depends_on", "roles", "local_device"),
+    "name",
+    "count",
+    "vcpus",
+    "memory_gib",
+    "dynamic_memory",
+    "priority",
+    "anti_affinity",
+    "highly_available",
+    "virtual_tpm",
+    "depends_on",
+    "roles",
+    "local_device",
 )
 GROWTH_FIELDS = (
-    *("growth_percent", "growth_percent_per_year"),
-    *("vcpu_growth_percent", "memory_growth_percent", "disk_growth_percent"),
+    "growth_percent",
+    "growth_percent_per_year",
+    "vcpu_growth_percent",
+    "memory_growth_percent",
+    "disk_growth_percent",
 )
 SHARED_PATTERNS = frozenset(
     {
@@ -49,20 +65,23 @@ def differing_vms(plan: Plan, other: Plan) -> list[str]:
     if plan.vms == other.vms:
         return []
     with_guest = plan.windows_server == other.windows_server  # the assumed guest OS follows it
-    loads, other_loads = (
-        {vm.name: _load(vm, with_guest) for vm in option.vms} for option in (plan, other)
-    )
+    loads = {vm.name: _vm_load(vm, with_guest) for vm in plan.vms}
+    other_loads = {vm.name: _vm_load(vm, with_guest) for vm in other.vms}
     return [name for name in loads | other_loads if loads.get(name) != other_loads.get(name)]
 
 
 def has_same_workload(plan: Plan, other: Plan) -> bool:
-    return _scope(plan) == _scope(other) and not differing_vms(plan, other)
+    return _workload_settings(plan) == _workload_settings(other) and not differing_vms(plan, other)
 
 
 def may_affect_workload(old: Plan, new: Plan) -> bool:
     """Return False if ``follow_workload`` would have nothing to carry to another option."""
-    is_same = (old.vms, _scope(old), old.scenario) == (new.vms, _scope(new), new.scenario)
-    return not is_same or bool(_confirmed(old, new))
+    return (
+        old.vms != new.vms
+        or old.scenario != new.scenario
+        or _workload_settings(old) != _workload_settings(new)
+        or bool(_newly_confirmed(old, new))
+    )
 
 
 def follow_workload(plan: Plan, old: Plan, new: Plan, *, resize: bool = False) -> Plan:
@@ -73,25 +92,34 @@ def follow_workload(plan: Plan, old: Plan, new: Plan, *, resize: bool = False) -
     """
     if not may_affect_workload(old, new):
         return plan
-    followed = _with_changes(plan, old, new)
-    if not (resize and plan.nodes and followed.vms) or has_same_workload(plan, followed):
-        return followed
-    old_vms = vm_by_name(plan)
-
-    def unplaced(at: Names, vm: Vm) -> Vm:
-        is_open = all(is_assumed(new, *at, "disks", disk.name, "volume") for disk in vm.disks)
-        is_added = vm.name.casefold() not in old_vms and edit.former(*at) is None
-        return at_place(vm, ((None,) * len(vm.disks), ())) if is_added and is_open else vm
-
-    edit = Edit(plan, followed)
-    return design(plan, map_parts(followed, "vms/*", unplaced) if plan.assumed else followed)
+    updated = _with_changes(plan, old, new)
+    can_resize = resize and plan.nodes and updated.vms
+    if not can_resize or has_same_workload(plan, updated):
+        return updated
+    if plan.assumed:
+        updated = _leave_added_vms_to_designer(Edit(before=plan, after=updated), new)
+    return design(plan, updated)
 
 
-def _scope(plan: Plan) -> tuple[object, ...]:
+def _leave_added_vms_to_designer(edit: Edit, new: Plan) -> Plan:
+    """Empty the volumes of the added VMs, unless they were entered in the edited option."""
+    existing_vms = vm_by_name(edit.before)
+
+    def clear_volumes(names: Names, vm: Vm) -> Vm:
+        is_added = vm.name.casefold() not in existing_vms and edit.former(*names) is None
+        has_assumed_volumes = all(
+            is_assumed(new, *names, "disks", disk.name, "volume") for disk in vm.disks
+        )
+        return without_volumes(vm) if is_added and has_assumed_volumes else vm
+
+    return map_parts(edit.after, "vms/*", clear_volumes)
+
+
+def _workload_settings(plan: Plan) -> tuple[object, ...]:
     return (plan.powered_off_vms, *(getattr(plan.capacity, name) for name in GROWTH_FIELDS))
 
 
-def _load(vm: Vm, with_guest: bool) -> tuple[object, ...]:
+def _vm_load(vm: Vm, with_guest: bool) -> tuple[object, ...]:
     return (
         *(getattr(vm, name) for name in VM_FIELDS),
         with_guest and vm.guest_os,
@@ -100,7 +128,7 @@ def _load(vm: Vm, with_guest: bool) -> tuple[object, ...]:
     )
 
 
-def _confirmed(old: Plan, new: Plan) -> set[str]:
+def _newly_confirmed(old: Plan, new: Plan) -> set[str]:
     """Return the paths of the workload's values that are assumed in ``old``, but not in ``new``."""
     if old.assumed == new.assumed:
         return set()
@@ -113,60 +141,105 @@ def _confirmed(old: Plan, new: Plan) -> set[str]:
 
 
 def _with_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
-    changed = _with_vm_changes(plan, old, new) if old.vms != new.vms else plan
-    is_planned = not (plan.is_existing or new.is_existing)
-    changed = _copy_changes(changed, old, new, ("powered_off_vms", *("scenario",) * is_planned))
+    updated = _with_vm_changes(plan, old, new) if old.vms != new.vms else plan
+    updated = _copy_changes(updated, old, new, ["powered_off_vms"])
+    if not plan.is_existing and not new.is_existing:
+        updated = _copy_changes(updated, old, new, ["scenario"])
     capacity = _copy_changes(plan.capacity, old.capacity, new.capacity, GROWTH_FIELDS)
-    changed = replace(changed, capacity=capacity)
-    changed = replace(changed, assumed=follow_assumed(plan, changed).assumed)  # after renames
-    edited = assumed_places(changed).keys() - assumed_places(confirm_edited(plan, changed)).keys()
-    entered = edited - assumed_places(new).keys()
+    updated = replace(updated, capacity=capacity)
+    # The assumptions list paths, which must follow the renamed VMs.
+    updated = replace(updated, assumed=follow_assumed(plan, updated).assumed)
+
+    # A copied value counts as entered, unless the edited option only assumes it.
+    untouched_paths = assumed_places(confirm_edited(plan, updated)).keys()
+    copied_paths = assumed_places(updated).keys() - untouched_paths
+    entered_paths = copied_paths - assumed_places(new).keys()
     if has_same_workload(plan, old):
-        entered |= _confirmed(old, new)
-    return confirm(changed, entered) if entered else changed
+        entered_paths |= _newly_confirmed(old, new)
+    return confirm(updated, entered_paths) if entered_paths else updated
 
 
-def _copy_changes(own: T, old: T, new: T, names: Iterable[str]) -> T:
-    """Return ``own`` with each of the named fields that differs between ``old`` and ``new``."""
+def _copy_changes(target: T, old: T, new: T, fields: Iterable[str]) -> T:
+    """Return ``target`` with each of the fields that differs between ``old`` and ``new``."""
     values: Any = {
-        name: getattr(new, name) for name in names if getattr(old, name) != getattr(new, name)
+        field: getattr(new, field) for field in fields if getattr(old, field) != getattr(new, field)
     }
-    return replace(own, **values) if values else own  # type: ignore[type-var]  # a dataclass
+    return replace(target, **values) if values else target  # type: ignore[type-var]  # a dataclass
 
 
 def _with_vm_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
-    moves = moved_paths(old, new)
-    renames = {
-        vm.name: names_in(new_path)[-1]
-        for vm in old.vms
-        if (new_path := moves.get(path("vms", vm.name).casefold()))
-    }
-    target, unplaced = _Target(plan, old, new), []
-    changed, old = (apply_renames(option, ("vms",), "vms", renames) for option in (plan, old))
-    before, after, vms = vm_by_name(old), vm_by_name(new), dict(vm_by_name(changed))
-    for key in before.keys() - after.keys():
-        if removed := vms.pop(key, None):
-            changed = remove_accepted(changed, path("vms", removed.name))
-    for key, vm in after.items():
-        target_vm, old_vm = vms.get(key), before.get(key)
-        if target_vm and old_vm != vm:
-            vms[key] = target.change_vm(target_vm, old_vm or target_vm, vm)
-        elif not (target_vm or old_vm):
-            vms[key] = target.add_vm(vm)
+    """Rename, remove, change and add the VMs of ``plan``, as was done in the edited option."""
+    target = _TargetOption(plan, old, new)
+    renames = _vm_renames(old, new)
+    plan = apply_renames(plan, ("vms",), "vms", renames)
+    old_vms = vm_by_name(apply_renames(old, ("vms",), "vms", renames))
+    new_vms = vm_by_name(new)
+    vms = dict(vm_by_name(plan))
+    had_same_order = list(vms) == list(old_vms)
+
+    for key in old_vms.keys() - new_vms.keys():
+        if removed_vm := vms.pop(key, None):
+            plan = remove_accepted(plan, path("vms", removed_vm.name))
+
+    keys_to_place = []
+    for key, new_vm in new_vms.items():
+        vm, old_vm = vms.get(key), old_vms.get(key)
+        if vm is not None and old_vm != new_vm:
+            vms[key] = target.change_vm(vm, old_vm or vm, new_vm)
+        elif vm is None and old_vm is None:
+            vms[key] = target.add_vm(new_vm)
         else:
-            continue
-        if vm.disks and not (target_vm and target_vm.disks) and not target.has_volumes_of(vm):
-            unplaced.append(key)
-    for key in unplaced:
-        vms[key] = at_place(vms[key], ((None,) * len(vms[key].disks), ()))
-    if unplaced and target.volumes:
-        loads = volume_loads(vms.values(), target.volumes)
-        vms.update(zip(unplaced, place_vms([vms[key] for key in unplaced], loads), strict=True))
-    is_in_step = list(before) == list(vm_by_name(changed)) and vms.keys() == after.keys()
-    order = after if is_in_step else vms
-    return canonical(
-        without_broken_references(replace(changed, vms=tuple(vms[key] for key in order)))
-    )
+            continue  # The VM is unchanged, or this option does without it.
+        gets_first_disks = new_vm.disks and (vm is None or not vm.disks)
+        if gets_first_disks and not target.has_volumes_of(new_vm):
+            keys_to_place.append(key)
+    _place_on_volumes(vms, keys_to_place, target.volumes)
+
+    if had_same_order and vms.keys() == new_vms.keys():
+        vms = {key: vms[key] for key in new_vms}
+    return canonical(without_broken_references(replace(plan, vms=tuple(vms.values()))))
+
+
+def _vm_renames(old: Plan, new: Plan) -> dict[str, str]:
+    new_paths = moved_paths(old, new)
+    renames = {}
+    for vm in old.vms:
+        if new_path := new_paths.get(path("vms", vm.name).casefold()):
+            renames[vm.name] = names_in(new_path)[-1]
+    return renames
+
+
+def _place_on_volumes(vms: dict[str, Vm], keys: list[str], volumes: list[str]) -> None:
+    """Update ``vms`` so that those with these keys are distributed across the volumes."""
+    for key in keys:
+        vms[key] = without_volumes(vms[key])
+    if keys and volumes:
+        loads = volume_loads(vms.values(), volumes)
+        placed_vms = place_vms([vms[key] for key in keys], loads)
+        vms.update(zip(keys, placed_vms, strict=True))
+
+
+def _matching_vlans(source: Plan, target: Plan) -> dict[int | None, int | None]:
+    """Map one option's VM VLANs to another's: by network name, or else the first to the first."""
+    source_networks = source.networks_for("vm")
+    target_networks = target.networks_for("vm")
+    vlans = {}
+    if source_networks and target_networks:
+        vlans[source_networks[0].vlan] = target_networks[0].vlan
+    target_vlan_by_name = {network.name: network.vlan for network in target_networks}
+    for network in source_networks:
+        if network.name in target_vlan_by_name:
+            vlans[network.vlan] = target_vlan_by_name[network.name]
+    return vlans
+
+
+def _default_switch(plan: Plan) -> str | None:
+    """Return the first virtual switch that a VM uses, or else the plan's first one."""
+    for vm in plan.vms:
+        for nic in vm.nics:
+            if nic.virtual_switch:
+                return nic.virtual_switch
+    return plan.virtual_switches[0].name if plan.virtual_switches else None
 
 
 def _vm_volumes(plan: Plan) -> list[str]:
@@ -176,36 +249,22 @@ def _vm_volumes(plan: Plan) -> list[str]:
     return shared or [volume.name for volume in volumes if volume.purpose in (None, "disk")]
 
 
-class _Target:
-    """Fits VMs into ``plan`` that were added or changed between another option's two states."""
+class _TargetOption:
+    """Adapts added and changed VMs to the version, storage and networks of ``plan``."""
 
     def __init__(self, plan: Plan, old: Plan, new: Plan) -> None:
         self.plan = plan
         self.volumes = _vm_volumes(plan)
+        self._vlans = _matching_vlans(new, plan)
+        self._switch = _default_switch(plan)
         self._is_same_storage = self.volumes == _vm_volumes(new)
-        # A value that only followed the other option's design is not a change of workload.
+        # A value that only followed the edited option's LAN or version is not a change of workload.
         self._is_same_lan = old.networks_for("vm") == new.networks_for("vm")
-        is_same_version = old.windows_server == new.windows_server
-        self._vm_fields = (*VM_FIELDS, *("guest_os",) * is_same_version)
-        if is_same_version and plan.windows_server == new.windows_server:
-            self._vm_fields += ("generation",)
-        target_networks, source_networks = plan.networks_for("vm"), new.networks_for("vm")
-        self._vlans = {
-            source.vlan: target.vlan
-            for source, target in zip(source_networks[:1], target_networks[:1], strict=False)
-        }
-        self._vlans |= {
-            source.vlan: target.vlan
-            for source in source_networks
-            for target in target_networks
-            if source.name == target.name
-        }
-        vm_switches = (
-            nic.virtual_switch for vm in plan.vms for nic in vm.nics if nic.virtual_switch
-        )
-        self._switch = next(vm_switches, None) or next(
-            (switch.name for switch in plan.virtual_switches), None
-        )
+        self._vm_fields = list(VM_FIELDS)
+        if old.windows_server == new.windows_server:
+            self._vm_fields.append("guest_os")
+            if plan.windows_server == new.windows_server:
+                self._vm_fields.append("generation")
 
     def has_volumes_of(self, vm: Vm) -> bool:
         """Return whether the VM can stay on the volumes that it has in the other option."""
@@ -213,7 +272,7 @@ class _Target:
 
     def add_vm(self, vm: Vm) -> Vm:
         has_owners = all(name.casefold() in self.plan.node_by_name for name in vm.owners)
-        has_generations = at_least(self.plan.windows_server, "2012r2")
+        needs_generation_1 = vm.generation and not at_least(self.plan.windows_server, "2012r2")
         has_fabric = self.plan.has_storage("fibre_channel")
         return replace(
             vm,
@@ -222,7 +281,7 @@ class _Target:
             hbas=vm.hbas if has_fabric else (),
             virtual_fibre_channel=vm.virtual_fibre_channel and has_fabric,
             owners=vm.owners if has_owners else (),
-            generation=vm.generation if has_generations else vm.generation and 1,
+            generation=1 if needs_generation_1 else vm.generation,
         )
 
     def change_vm(self, vm: Vm, old: Vm, new: Vm) -> Vm:
@@ -242,7 +301,7 @@ class _Target:
 
     def _add_disk(self, disk: VmDisk) -> VmDisk:
         if not at_least(self.plan.windows_server, "2012"):
-            return replace(disk, format=disk.format and "vhd")
+            return replace(disk, format="vhd" if disk.format else None)
         return replace(disk, format="vhdx") if disk.format == "pass_through" else disk
 
     def _add_nic(self, nic: VmNic) -> VmNic:
@@ -259,26 +318,31 @@ class _Target:
 
 
 def _follow_parts(
-    own: tuple[Part, ...],
+    target: tuple[Part, ...],
     old: tuple[Part, ...],
     new: tuple[Part, ...],
     add: Callable[[Part], Part],
     change: Callable[[Part, Part, Part], Part],
 ) -> tuple[Part, ...]:
-    """Return a VM's ``own`` disks or NICs with the changes from ``old`` to ``new``.
+    """Return a VM's disks or NICs, ``target``, with the changes from ``old`` to ``new``.
 
     A part that has another name at the same position counts as renamed.
     """
-    parts, before, after = (
-        {part.name.casefold(): part for part in group} for group in (own, old, new)
-    )
-    for old_key, now in zip(before.copy(), after, strict=False):
-        if old_key not in after and now not in before and now not in parts:
-            before[now] = before.pop(old_key)
-            parts = {now if key == old_key else key: part for key, part in parts.items()}
-    for key, part in after.items():
+    parts = {part.name.casefold(): part for part in target}
+    old_parts = {part.name.casefold(): part for part in old}
+    new_parts = {part.name.casefold(): part for part in new}
+
+    for old_key, new_key in zip(list(old_parts), new_parts, strict=False):
+        is_renamed = old_key not in new_parts and new_key not in old_parts
+        if is_renamed and new_key not in parts:
+            old_parts[new_key] = old_parts.pop(old_key)
+            parts = {new_key if key == old_key else key: part for key, part in parts.items()}
+
+    for key, new_part in new_parts.items():
         if key in parts:
-            parts[key] = change(parts[key], before.get(key, parts[key]), part)
-        elif key not in before:
-            parts[key] = add(part)
-    return tuple(part for key, part in parts.items() if key in after or key not in before)
+            parts[key] = change(parts[key], old_parts.get(key, parts[key]), new_part)
+        elif key not in old_parts:
+            parts[key] = add(new_part)
+
+    removed_keys = old_parts.keys() - new_parts.keys()
+    return tuple(part for key, part in parts.items() if key not in removed_keys)

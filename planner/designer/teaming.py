@@ -1,5 +1,6 @@
 """The kinds of NIC team, and the virtual switches that exist only because SET needs them."""
 
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -32,34 +33,48 @@ def teaming_of(plan: Plan) -> str | None:
 
 
 def switches_open_to_vms(plan: Plan) -> list[VirtualSwitch]:
-    """Return the virtual switches that are there for VMs, and not only for the host's SET team."""
-    sets = {team.name for team in plan.teams if team.kind == "set"}
-    for_hosts = {
+    """Return the virtual switches that are there for VMs, and not only for the host's SET team.
+
+    The first switch is always for VMs, and so is any switch that a VM is connected to.
+    """
+    set_teams = {team.name for team in plan.teams if team.kind == "set"}
+    host_only = {
         switch.name
         for switch in plan.virtual_switches[1:]
-        if switch.via in sets and switch.allow_management_os
+        if switch.via in set_teams and switch.allow_management_os
     }
-    if for_hosts:
-        for_hosts -= {nic.virtual_switch for vm in plan.vms for nic in vm.nics}
-    return [switch for switch in plan.virtual_switches if switch.name not in for_hosts]
+    if host_only:
+        host_only -= {nic.virtual_switch for vm in plan.vms for nic in vm.nics}
+    return [switch for switch in plan.virtual_switches if switch.name not in host_only]
 
 
 def with_teaming(plan: Plan, teaming: str) -> Plan:
     """Make all teams of one kind, adding or removing the virtual switches that SET needs."""
-    is_set = teaming == "set"
-    switches = list(plan.virtual_switches) if is_set else switches_open_to_vms(plan)
-    adapters = {
-        switch.name: switch.via for switch in plan.virtual_switches if switch not in switches
+    teams = tuple(replace(team, **TEAMINGS[teaming]) for team in plan.teams)
+    new_plan = replace(plan, teams=teams)
+    if teaming == "set":
+        return _with_switch_on_every_team(new_plan)
+    vm_switches = switches_open_to_vms(plan)
+    team_by_removed_switch = {
+        switch.name: switch.via for switch in plan.virtual_switches if switch not in vm_switches
     }
-    plan = replace(plan, teams=tuple(replace(team, **TEAMINGS[teaming]) for team in plan.teams))
+    new_plan = replace(new_plan, virtual_switches=tuple(vm_switches))
+    return _move_interfaces(new_plan, team_by_removed_switch)
+
+
+def _with_switch_on_every_team(plan: Plan) -> Plan:
+    switches = list(plan.virtual_switches)
+    new_switch_by_team = {}
     for team in plan.teams:
-        if is_set and not any(switch.via == team.name for switch in switches):
-            name = free_name(
-                f"{team.name.replace('-Team', '')}-Switch", (switch.name for switch in switches)
-            )
-            switches.append(
-                replace(new_switch(plan, name, team.name, hosts_meet=True), sr_iov=False)
-            )
-            adapters[team.name] = name
-    plan = replace(plan, virtual_switches=tuple(switches))
-    return map_parts(plan, "nodes/*/interfaces/*/via", lambda _, via: adapters.get(via, via))
+        if any(switch.via == team.name for switch in switches):
+            continue
+        base_name = team.name.replace("-Team", "")
+        name = free_name(f"{base_name}-Switch", (switch.name for switch in switches))
+        switch = new_switch(plan, name, team.name, is_shared_with_host=True)
+        switches.append(replace(switch, sr_iov=False))
+        new_switch_by_team[team.name] = name
+    return _move_interfaces(replace(plan, virtual_switches=tuple(switches)), new_switch_by_team)
+
+
+def _move_interfaces(plan: Plan, new_via_by_old: Mapping[str, str | None]) -> Plan:
+    return map_parts(plan, "nodes/*/interfaces/*/via", lambda _, via: new_via_by_old.get(via, via))

@@ -80,15 +80,15 @@ def vlans_and_subnets(plan: Plan) -> str:
 def _subnet_ranges(subnets: Iterable[str]) -> list[str]:
     """Collapse consecutive subnets of equal size into ranges: ``10.0.1.0/24 to 10.0.4.0/24``."""
     runs: list[list[str]] = []
-    following = None
+    next_in_run = None
     for text in subnets:
         subnet = ip_network(text, strict=False)
-        place = (subnet.version, subnet.prefixlen, int(subnet.network_address))
-        if place == following:
+        start = int(subnet.network_address)
+        if (subnet.version, subnet.prefixlen, start) == next_in_run:
             runs[-1].append(text)
         else:
             runs.append([text])
-        following = (*place[:2], place[2] + subnet.num_addresses)
+        next_in_run = (subnet.version, subnet.prefixlen, start + subnet.num_addresses)
     return [run[0] if len(run) == 1 else f"{run[0]} to {run[-1]}" for run in runs]
 
 
@@ -102,12 +102,16 @@ def names_and_addresses(plan: Plan) -> str:
 
 def witness(plan: Plan) -> str:
     """Summarize the type and location of the quorum witness."""
-    planned = plan.quorum.witness
-    if planned.type in (None, "none"):
-        return NOT_SET if planned.type is None else "No witness"
-    volume = plan.volume_by_name.get((planned.volume or "").casefold())
-    place = volume.array if volume and volume.array else planned.volume or planned.path
-    return f"{choice(planned.type, 'Witness.type')} witness" + (f" on {place}" if place else "")
+    settings = plan.quorum.witness
+    if settings.type is None:
+        return NOT_SET
+    if settings.type == "none":
+        return "No witness"
+    volume = plan.volume_by_name.get((settings.volume or "").casefold())
+    array = volume.array if volume else None
+    location = array or settings.volume or settings.path
+    text = f"{choice(settings.type, 'Witness.type')} witness"
+    return f"{text} on {location}" if location else text
 
 
 def mpio(plan: Plan) -> str:
@@ -116,17 +120,15 @@ def mpio(plan: Plan) -> str:
 
 def storage_access(plan: Plan) -> str:
     """Summarize the MPIO DSM, the load-balancing policy and the iSCSI CHAP mode."""
+    texts: list[str | None] = []
     mpio = plan.storage.mpio
-    dsm = {"microsoft": "Microsoft DSM", "vendor": "Vendor DSM"}.get(mpio.dsm or "", "MPIO")
-    chap = {array.chap for array in plan.storage.arrays} - {None, "none"}
-    return _join_values(
-        mpio.enabled and dsm,
-        mpio.enabled and mpio.policy,
-        *(
-            f"{choice(mode, 'StorageArray.chap').lower()} CHAP"
-            for mode in sorted(filter(None, chap))
-        ),
-    )
+    if mpio.enabled:
+        dsm_names = {"microsoft": "Microsoft DSM", "vendor": "Vendor DSM"}
+        texts += [dsm_names.get(mpio.dsm or "", "MPIO"), mpio.policy]
+    chap_modes = {array.chap for array in plan.storage.arrays if array.chap}
+    for mode in sorted(chap_modes - {"none"}):
+        texts.append(f"{choice(mode, 'StorageArray.chap').lower()} CHAP")
+    return _join_values(*texts)
 
 
 def file_shares(plan: Plan) -> str:
@@ -159,34 +161,35 @@ def operations(plan: Plan) -> str:
 
 def guests(plan: Plan) -> str:
     """Summarize the assumed VM values. Those from an export are known, so they are left out."""
-    places = assumed_places(plan)
+    assumed_paths = assumed_places(plan)
+    systems = set()
+    generations = set()
+    vlans = set()
+    for vm in plan.vms:
+        if vm.guest_os and path("vms", vm.name, "guest_os") in assumed_paths:
+            systems.add(vm.guest_os)
+        if vm.generation and path("vms", vm.name, "generation") in assumed_paths:
+            generations.add(str(vm.generation))
+        for nic in vm.nics:
+            if path("vms", vm.name, "nics", nic.name, "vlan") in assumed_paths:
+                vlans.add(nic.vlan)
 
-    def is_assumed(*place: str) -> bool:
-        return path("vms", *place) in places
+    texts = [join_names(sorted(systems), 3)]
+    if generations and at_least(plan.oldest_version, "2012r2"):
+        texts.append(f"generation {' and '.join(sorted(generations))}")
+    texts.append(_describe_vlans(vlans))
+    return _join_values(*texts) if any(texts) else "Default VM settings"
 
-    systems = {vm.guest_os for vm in plan.vms if vm.guest_os and is_assumed(vm.name, "guest_os")}
-    nics = [
-        nic for vm in plan.vms for nic in vm.nics if is_assumed(vm.name, "nics", nic.name, "vlan")
-    ]
-    has_generations = at_least(plan.oldest_version, "2012r2")
-    generations = sorted(
-        {
-            str(vm.generation)
-            for vm in plan.vms
-            if vm.generation and is_assumed(vm.name, "generation")
-        }
-    )
-    vlans = sorted({nic.vlan for nic in nics if nic.vlan})
-    networks = f"VLAN{'s' * (len(vlans) > 1)} {join_names(map(str, vlans))}" if vlans else ""
-    others = {nic.vlan for nic in nics if not nic.vlan}
-    if vlans and others:
-        networks += " and untagged" if others == {0} else " where specified"
-    values = (
-        join_names(sorted(systems), 3),
-        f"generation {' and '.join(generations)}" if generations and has_generations else "",
-        networks,
-    )
-    return _join_values(*values) if any(values) else "Default VM settings"
+
+def _describe_vlans(vlans: set[int | None]) -> str:
+    tagged = sorted(vlan for vlan in vlans if vlan)
+    if not tagged:
+        return ""
+    noun = "VLANs" if len(tagged) > 1 else "VLAN"
+    text = f"{noun} {join_names(map(str, tagged))}"
+    if None in vlans:
+        return f"{text} where specified"
+    return f"{text} and untagged" if 0 in vlans else text
 
 
 def edition(plan: Plan) -> str:
@@ -321,7 +324,9 @@ def growth(plan: Plan) -> str:
 def _join_values(*texts: str | float | None) -> str:
     """Join the non-empty values with commas, or return "Not set" if there are none."""
     text = ", ".join(str(value) for value in texts if value)
-    return text[:1].upper() + text[1:] if text.islower() else text or NOT_SET
+    if not text:
+        return NOT_SET
+    return text[0].upper() + text[1:] if text.islower() else text
 
 
 def _list_names(names: Iterable[str], limit: int = 4) -> str:

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from planner.core.assumptions import assumed_places
 from planner.core.grouping import by_key
 from planner.core.labels import label
+from planner.core.paths import names_in
 from planner.core.plan import Plan
 from planner.designer import topic_values as values
 from planner.designer.current_reasons import current_reason
@@ -183,17 +184,17 @@ def topic_of(assumption: Assumption) -> Topic:
     This is the topic with the longest path prefix that matches the assumption's field. Only topics
     with the same ``sort`` (who confirms the value) as the assumption are considered.
     """
-    fitting = (
-        (len(prefix), topic)
-        for topic in TOPICS
-        if topic.sort == assumption.sort
-        for prefix in topic.fields
-        if _begins(assumption.field, prefix)
-    )
-    return max(fitting, key=lambda match: match[0])[1]
+    topic_by_prefix: dict[str, Topic] = {}
+    for topic in TOPICS:
+        if topic.sort != assumption.sort:
+            continue
+        for prefix in topic.fields:
+            if _has_prefix(assumption.field, prefix):
+                topic_by_prefix.setdefault(prefix, topic)
+    return topic_by_prefix[max(topic_by_prefix, key=len)]
 
 
-def _begins(field: str, prefix: str) -> bool:
+def _has_prefix(field: str, prefix: str) -> bool:
     return not prefix or f"{field}/".startswith(f"{prefix}/")
 
 
@@ -208,13 +209,13 @@ def _describe_topic(
 
     def rank(assumption: Assumption) -> int:
         return next(
-            index for index, prefix in enumerate(topic.fields) if _begins(assumption.field, prefix)
+            index
+            for index, prefix in enumerate(topic.fields)
+            if _has_prefix(assumption.field, prefix)
         )
 
     assumptions = sorted(assumptions, key=rank)
-    names = dict.fromkeys(
-        label(None, assumption.field.rpartition("/")[2]) for assumption in assumptions
-    )
+    names = dict.fromkeys(label(None, names_in(assumption.field)[-1]) for assumption in assumptions)
     return AssumedTopic(
         topic=topic,
         value=topic.value(plan) if topic.value else ", ".join(names),

@@ -11,23 +11,24 @@ from planner.schema import Vm
 
 SIMILAR_LOAD = 1.25  # up to this multiple of the even load, a volume still counts as evenly loaded
 
-# The volume of each of a VM's disks, and its additional volumes.
-VmVolumes = tuple[tuple[str | None, ...], tuple[str, ...]]
-
 
 def stored_gib(vm: Vm) -> float:
     """Return the space that one VM of the row takes for its disks and its saved-state file."""
-    return sum(disk.size_gib or 0 for disk in vm.disks) + saved_state_gib(vm) if vm.disks else 0
+    if not vm.disks:
+        return 0
+    return sum(disk.size_gib or 0 for disk in vm.disks) + saved_state_gib(vm)
 
 
 def volume_loads(vms: Iterable[Vm], names: Iterable[str]) -> dict[str, float]:
     """Return the GiB that the VMs take on each of the volumes with these names."""
     loads = dict.fromkeys(names, 0.0)
-    for part in (part for vm in vms for part in split_by_volume(vm)):
-        for index, disk in enumerate(part.disks):
-            if disk.volume in loads:
-                state_gib = 0 if index else saved_state_gib(part)
-                loads[disk.volume] += part.count * ((disk.size_gib or 0) + state_gib)
+    for vm in vms:
+        for group in split_by_volume(vm):
+            for index, disk in enumerate(group.disks):
+                if disk.volume in loads:
+                    # The saved state is stored beside the first disk.
+                    state_gib = saved_state_gib(group) if index == 0 else 0
+                    loads[disk.volume] += group.count * ((disk.size_gib or 0) + state_gib)
     return loads
 
 
@@ -37,32 +38,33 @@ def place_vms(vms: Sequence[Vm], loads: dict[str, float]) -> tuple[Vm, ...]:
     added_gib = sum(vm.count * size for vm, size in zip(vms, sizes, strict=True))
     share_gib = (sum(loads.values()) + added_gib) / len(loads)
     limit_gib = SIMILAR_LOAD * max(share_gib, *loads.values(), *sizes)
+
     volumes_by_similarity: defaultdict[Hashable, set[str]] = defaultdict(set)
-    placed = list(vms)
+    placed_vms = list(vms)
     for row in sorted(range(len(vms)), key=sizes.__getitem__, reverse=True):
         vm, size_gib = vms[row], sizes[row]
         volumes_of_similar_vms = volumes_by_similarity[_similarity(vm, size_gib)]
         if vm.count == 1:
-            volume_names = [_choose_volume(loads, limit_gib - size_gib, volumes_of_similar_vms)]
+            volumes = [_choose_volume(loads, limit_gib - size_gib, volumes_of_similar_vms)]
         else:
-            volume_names = _choose_volumes(loads, vm.count, size_gib, share_gib, limit_gib)
-        volumes_of_similar_vms.update(volume_names)
-        vms_per_volume, remainder = divmod(vm.count, len(volume_names))
-        for turn, name in enumerate(volume_names):
-            loads[name] += (vms_per_volume + (turn < remainder)) * size_gib
-        first, *more_volumes = volume_names
-        placed[row] = at_place(
-            vm, ((first,) * len(vm.disks), tuple(more_volumes) if vm.disks else ())
-        )
-    return tuple(placed)
+            volumes = _choose_volumes(loads, vm.count, size_gib, share_gib, limit_gib)
+        volumes_of_similar_vms.update(volumes)
+
+        vms_per_volume, remainder = divmod(vm.count, len(volumes))
+        for index, name in enumerate(volumes):
+            vm_count = vms_per_volume + 1 if index < remainder else vms_per_volume
+            loads[name] += vm_count * size_gib
+        placed_vms[row] = _on_volumes(vm, *volumes)
+    return tuple(placed_vms)
 
 
-def at_place(vm: Vm, place: VmVolumes) -> Vm:
-    volumes, more_volumes = place
-    disks = tuple(
-        replace(disk, volume=volume) for disk, volume in zip(vm.disks, volumes, strict=True)
-    )
-    return replace(vm, disks=disks, more_volumes=more_volumes)
+def without_volumes(vm: Vm) -> Vm:
+    return _on_volumes(vm, None)
+
+
+def _on_volumes(vm: Vm, first_volume: str | None, *more_volumes: str) -> Vm:
+    disks = tuple(replace(disk, volume=first_volume) for disk in vm.disks)
+    return replace(vm, disks=disks, more_volumes=more_volumes if disks else ())
 
 
 def _similarity(vm: Vm, size_gib: float) -> Hashable:
@@ -72,7 +74,7 @@ def _similarity(vm: Vm, size_gib: float) -> Hashable:
 
 
 def _choose_volume(loads: dict[str, float], max_load_gib: float, avoided: Collection[str]) -> str:
-    """Return the emptiest volume, outside ``avoided`` if one there is not too full for the VM."""
+    """Return the emptiest volume outside ``avoided`` or, if that is too full, the emptiest one."""
     if 0 < len(avoided) < len(loads):
         other = min((name for name in loads if name not in avoided), key=loads.__getitem__)
         if loads[other] <= max_load_gib:
