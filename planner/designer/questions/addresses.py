@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from itertools import count
@@ -12,10 +13,9 @@ from planner.analysis.network_layout.networks import free_name
 from planner.analysis.network_layout.proposed_addresses import ENDS
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list
-from planner.core.grouping import by_key
-from planner.core.paths import Names, map_parts, parts_at, path, pattern_of
+from planner.core.paths import Names, map_parts, parts_at, pattern_of
 from planner.core.plan import Plan
-from planner.designer.assumptions import assume, assume_changes, with_entered
+from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.questions.answer_checks import subnet_fault, vlan_fault
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.addresses import is_host, lan_of
@@ -39,63 +39,82 @@ class Numbering(NamedTuple):
 
 
 def dns_servers(plan: Plan) -> tuple[str, ...]:
-    return plan.directory.dns_servers or getattr(lan_of(plan), "dns_servers", ())
+    if plan.directory.dns_servers:
+        return plan.directory.dns_servers
+    lan = lan_of(plan)
+    return lan.dns_servers if lan else ()
 
 
 def with_dns_servers(plan: Plan, answers: Answers) -> Plan:
     """Return the plan with new DNS servers wherever it lists the domain's."""
-    old, new = dns_servers(plan), answers.dns_servers
-    plan = map_parts(
-        plan, "networks/*/dns_servers", lambda _, servers: new if servers == old != () else servers
-    )
-    return replace(plan, directory=replace(plan.directory, dns_servers=new))
+    old_servers = dns_servers(plan)
+
+    def update(_: Names, servers: tuple[str, ...]) -> tuple[str, ...]:
+        return answers.dns_servers if servers and servers == old_servers else servers
+
+    plan = map_parts(plan, "networks/*/dns_servers", update)
+    return replace(plan, directory=replace(plan.directory, dns_servers=answers.dns_servers))
 
 
 def with_lan_subnet(plan: Plan, answers: Answers) -> Plan:
-    return _with_subnet(plan, plan.networks_for("management")[0], normalize_subnet(answers.subnet))
+    lan = plan.networks_for("management")[0]
+    return _move_network(plan, lan, normalize_subnet(answers.subnet))
 
 
-def _with_subnet(plan: Plan, network: Network, subnet: str) -> Plan:
-    """Move a network with its entered addresses. The designer replaces those that do not fit."""
-    old, new = ip_network(network.subnet or subnet), ip_network(subnet)
-    ends = (part for pattern in (*ENDS, "nodes/*/hbas/*") for part in parts_at(plan, pattern))
-    places = {(*value_path, "address") for value_path, end in ends if end.network == network.name}
-    places.add(("networks", network.name, "gateway"))
-    unfit = []
+def _move_network(plan: Plan, network: Network, subnet: str) -> Plan:
+    """Give a network another subnet, in which its entered addresses keep their host numbers.
 
-    def moved(value_path: Names, address: str | None) -> str | None:
-        is_entered = value_path in places and not is_assumed(plan, *value_path)
-        if not (is_entered and address and is_host(address, old)) or is_host(address, new):
+    An address that does not fit is marked as assumed, so that the designer replaces it.
+    """
+    old_subnet = ip_network(network.subnet or subnet)
+    new_subnet = ip_network(subnet)
+    entered_paths = {
+        names for names in _address_paths(plan, network) if not is_assumed(plan, *names)
+    }
+    out_of_range = []
+
+    def move_address(names: Names, address: str | None) -> str | None:
+        if not address or names not in entered_paths:
             return address
-        if (number := int(ip_address(address)) - int(old.network_address)) < new.num_addresses - 1:
-            return str(new[number])
-        unfit.append((pattern_of(Plan, value_path), path(*value_path)))
+        if is_host(address, new_subnet) or not is_host(address, old_subnet):
+            return address
+        host_number = int(ip_address(address)) - int(old_subnet.network_address)
+        if host_number < new_subnet.num_addresses - 1:
+            return str(new_subnet[host_number])
+        out_of_range.append(names)
         return address
 
-    changed = map_parts(
-        plan,
-        "networks/*",
-        lambda _, other: replace(other, subnet=subnet) if other is network else other,
-    )
-    for field in {pattern_of(Plan, names) for names in places}:
-        changed = map_parts(changed, field, moved)
-    return assume(changed, by_key(unfit))
+    moved_network = replace(network, subnet=subnet)
+    networks = tuple(moved_network if other is network else other for other in plan.networks)
+    plan = replace(plan, networks=networks)
+    for field in {pattern_of(Plan, names) for names in entered_paths}:
+        plan = map_parts(plan, field, move_address)
+    return assume_values(plan, out_of_range)
+
+
+def _address_paths(plan: Plan, network: Network) -> Iterator[Names]:
+    yield "networks", network.name, "gateway"
+    for pattern in (*ENDS, "nodes/*/hbas/*"):
+        for names, endpoint in parts_at(plan, pattern):
+            if endpoint.network == network.name:
+                yield (*names, "address")
 
 
 def with_gateway(plan: Plan, answers: Answers) -> Plan:
     lan = plan.networks_for("management")[0]
-    gateway = answers.gateway and _host_address(
-        answers.gateway, lan.subnet or answers.subnet, "gateway"
-    )
-    return with_entered(plan, {("networks", lan.name, "gateway"): gateway or None})
+    gateway = None
+    if answers.gateway:
+        gateway = _host_address(answers.gateway, lan.subnet or answers.subnet, "gateway")
+    return with_entered(plan, {("networks", lan.name, "gateway"): gateway})
 
 
 def _host_address(text: str, subnet: str, answer: str, part: tuple[str, str] | None = None) -> str:
     """Return an address in full, or raise ``AnswersError``. Its end is enough, as in ".11"."""
     network = ip_network(subnet)
     if network.version == 4 and SHORT_ADDRESS.fullmatch(text):
-        end = text.lstrip(".").split(".")
-        text = ".".join([*str(network.network_address).split(".")[: -len(end)], *end])
+        last_octets = text.lstrip(".").split(".")
+        first_octets = str(network.network_address).split(".")[: -len(last_octets)]
+        text = ".".join(first_octets + last_octets)
     try:
         address = normalize_address(text)
     except ValueError as error:
@@ -110,108 +129,105 @@ def _host_address(text: str, subnet: str, answer: str, part: tuple[str, str] | N
 
 
 def numberings(plan: Plan) -> tuple[Numbering, ...]:
-    connected = (
-        network for network in plan.networks if plan.connections_by_network[network.name.casefold()]
+    """Return what is entered about each network that the nodes are connected to."""
+    return tuple(
+        _numbering(plan, network)
+        for network in plan.networks
+        if plan.connections_by_network[network.name.casefold()]
     )
-    return tuple(_numbering(plan, network) for network in connected)
 
 
 def _numbering(plan: Plan, network: Network) -> Numbering:
-    value_path, address = _first_address(plan, network)
-    keys = () if network is lan_of(plan) else ("vlan", "subnet")
-    entered = {
-        key: getattr(network, key)
-        for key in keys
-        if not is_assumed(plan, "networks", network.name, key)
-    }
-    first = (
-        shortened(address, network.subnet)
-        if address and not is_assumed(plan, *value_path)
-        else None
-    )
-    return Numbering(network.name, first_address=first, **entered)
+    entered_values: dict[str, Any] = {}
+    if network is not lan_of(plan):
+        for field in ("vlan", "subnet"):
+            if not is_assumed(plan, "networks", network.name, field):
+                entered_values[field] = getattr(network, field)
+    address_path, address = _first_address(plan, network)
+    if address and not is_assumed(plan, *address_path):
+        entered_values["first_address"] = shortened(address, network.subnet)
+    return Numbering(network.name, **entered_values)
 
 
 def shortened(address: str, subnet: str | None) -> str:
     """Return the end of an address, which stays true when its network moves to another subnet."""
-    start, _, end = address.rpartition(".")
-    return f".{end}" if start and (subnet or "").startswith(f"{start}.") else address
+    prefix, _, last_octet = address.rpartition(".")
+    if prefix and subnet and subnet.startswith(f"{prefix}."):
+        return f".{last_octet}"
+    return address
 
 
 def _first_address(plan: Plan, network: Network) -> tuple[Names, str | None]:
-    first = plan.connections_by_network[network.name.casefold()][0]
-    return (
-        "nodes",
-        first.node.name,
-        "interfaces",
-        first.interface.network,
-        "address",
-    ), first.interface.address
+    """Return the path and the value of the first node's address on a network."""
+    connection = plan.connections_by_network[network.name.casefold()][0]
+    names = ("nodes", connection.node.name, "interfaces", connection.interface.network, "address")
+    return names, connection.interface.address
 
 
 def with_numberings(plan: Plan, answers: Answers) -> Plan:
-    for network, old_numbering, now in _rows(plan, answers):
-        if now.vlan != old_numbering.vlan:
-            if message := vlan_fault(now.vlan):
-                raise AnswersError("networks", message, (now.name, "vlan"))
-            plan = with_entered(plan, {("networks", network, "vlan"): now.vlan})
-        if now.subnet != old_numbering.subnet:
-            plan = _with_entered_subnet(plan, plan.network_by_name[network.casefold()], now)
-        if now.first_address != old_numbering.first_address:
-            plan = _with_first_address(plan, plan.network_by_name[network.casefold()], now)
+    for old, new in _match_numberings(plan, answers):
+        if new.vlan != old.vlan:
+            if message := vlan_fault(new.vlan):
+                raise AnswersError("networks", message, (new.name, "vlan"))
+            plan = with_entered(plan, {("networks", old.name, "vlan"): new.vlan})
+        if new.subnet != old.subnet:
+            plan = _with_entered_subnet(plan, plan.network_by_name[old.name.casefold()], new)
+        if new.first_address != old.first_address:
+            plan = _with_first_address(plan, plan.network_by_name[old.name.casefold()], new)
     return plan
 
 
 def _with_entered_subnet(plan: Plan, network: Network, entered: Numbering) -> Plan:
-    value_path = ("networks", network.name, "subnet")
+    subnet_path = ("networks", network.name, "subnet")
     if not entered.subnet:
-        return with_entered(plan, {value_path: None})
-    ends = sum(
-        endpoint.network == network.name
-        for pattern in ENDS
-        for _, endpoint in parts_at(plan, pattern)
-    )
-    if message := subnet_fault(entered.subnet, ends):
+        return with_entered(plan, {subnet_path: None})
+    endpoints = [endpoint for pattern in ENDS for _, endpoint in parts_at(plan, pattern)]
+    address_count = sum(endpoint.network == network.name for endpoint in endpoints)
+    if message := subnet_fault(entered.subnet, address_count):
         raise AnswersError("networks", message, (entered.name, "subnet"))
     subnet = normalize_subnet(entered.subnet)
-    return with_entered(_with_subnet(plan, network, subnet), {value_path: subnet})
+    return with_entered(_move_network(plan, network, subnet), {subnet_path: subnet})
 
 
 def _with_first_address(plan: Plan, network: Network, entered: Numbering) -> Plan:
-    place, part = _first_address(plan, network)[0], (entered.name, "first_address")
+    address_path, _ = _first_address(plan, network)
     if not entered.first_address:
-        return with_entered(plan, {place: None})
-    if not (subnet := network.subnet):
-        raise AnswersError("networks", "Enter the network's subnet too.", part)
-    first = ip_address(_host_address(entered.first_address, subnet, "networks", part))
-    # A node's second port on the network follows the first ports of all nodes.
-    series = (
-        _host_address(str(first + offset), subnet, "networks", part)
-        for offset in count(0, len(plan.nodes))
-    )
-    plan = with_entered(plan, {place: str(first)})
-    return map_parts(
-        plan,
-        pattern_of(Plan, place),
-        lambda value_path, old: next(series) if value_path == place else old,
-    )
+        return with_entered(plan, {address_path: None})
+    cell = (entered.name, "first_address")
+    subnet = network.subnet
+    if not subnet:
+        raise AnswersError("networks", "Enter the network's subnet too.", cell)
+    first_address = ip_address(_host_address(entered.first_address, subnet, "networks", cell))
+    plan = with_entered(plan, {address_path: str(first_address)})
+
+    # A node's ports on one network share a path, so they all have that address now. The second
+    # port's address must come after those of all nodes' first ports.
+    offsets = count(step=len(plan.nodes))
+
+    def number_port(names: Names, address: str | None) -> str | None:
+        if names != address_path:
+            return address
+        return _host_address(str(first_address + next(offsets)), subnet, "networks", cell)
+
+    return map_parts(plan, pattern_of(Plan, address_path), number_port)
 
 
-def _rows(plan: Plan, answers: Answers) -> list[tuple[str, Numbering, Numbering]]:
-    """Return each answered network's name, with its present numbering and the new one."""
-    present = numberings(plan)
-    by_name = {name_key(numbering.name): numbering for numbering in present} | {
-        numbering.name: numbering for numbering in present
-    }
-    rows = []
-    for network in answers.networks:
-        if old_numbering := by_name.get(network.name) or by_name.get(name_key(network.name)):
-            rows.append((old_numbering.name, old_numbering, network))
-        elif network != Numbering(network.name):
-            names = and_list([numbering.name for numbering in present])
-            message = f"This design has no network “{network.name}”. Its networks are {names}."
-            raise AnswersError("networks", message, (network.name, "subnet"))
-    return rows
+def _match_numberings(plan: Plan, answers: Answers) -> list[tuple[Numbering, Numbering]]:
+    """Return the old and the new numbering of each network in the answer."""
+    old_numberings = numberings(plan)
+    by_name = {name_key(numbering.name): numbering for numbering in old_numberings}
+    by_name |= {numbering.name: numbering for numbering in old_numberings}
+    pairs = []
+    for new in answers.networks:
+        old = by_name.get(new.name) or by_name.get(name_key(new.name))
+        has_values = new != Numbering(new.name)
+        if old:
+            pairs.append((old, new))
+        elif has_values:
+            names = and_list(numbering.name for numbering in old_numberings)
+            message = f"This design has no network “{new.name}”. Its networks are {names}."
+            raise AnswersError("networks", message, (new.name, "subnet"))
+    return pairs
 
 
 def name_key(name: str) -> str:
@@ -221,41 +237,46 @@ def name_key(name: str) -> str:
 
 def _vm_network(plan: Plan) -> Network | None:
     """Return the network that VMs are on by default, unless they share it with the hosts."""
-    return next(
-        (network for network in plan.networks_for("vm")[:1] if network.purposes == ("vm",)), None
-    )
+    networks = plan.networks_for("vm")
+    return networks[0] if networks and networks[0].purposes == ("vm",) else None
 
 
 def vm_vlan(plan: Plan) -> int | None:
     network = _vm_network(plan)
-    return (
-        network.vlan if network and not is_assumed(plan, "networks", network.name, "vlan") else None
-    )
+    if network is None or is_assumed(plan, "networks", network.name, "vlan"):
+        return None
+    return network.vlan
 
 
 def with_vm_vlan(plan: Plan, answers: Answers) -> Plan:
     """Give the VMs a network of their own, or put them back on the LAN."""
-    lan, vm_network = lan_of(plan), _vm_network(plan)
+    lan = lan_of(plan)
     if lan is None or answers.vm_vlan == vm_vlan(plan):
         return plan
-    is_shared = any(
-        connection.virtual_switch in plan.virtual_switches[:1]
-        for connection in plan.connections_by_network[lan.name.casefold()]
-    )
-    vlan = lan.vlan if answers.vm_vlan is None else answers.vm_vlan
-    name = vm_network.name if vm_network else free_name(VM_NETWORK, plan.network_by_name)
-    for_hosts: Any = tuple(purpose for purpose in lan.purposes if purpose != "vm")
-    if answers.vm_vlan is None and is_shared:
-        first = [replace(lan, purposes=(*for_hosts, "vm"))]
+    is_entered = answers.vm_vlan is not None
+    vm_network = _vm_network(plan)
+    old_vlan = (vm_network or lan).vlan
+    new_vlan = answers.vm_vlan if is_entered else lan.vlan
+    if vm_network is None:
+        vm_network = Network(name=free_name(VM_NETWORK, plan.network_by_name), purposes=("vm",))
+
+    host_purposes: Any = tuple(purpose for purpose in lan.purposes if purpose != "vm")
+    if is_entered or not _is_on_vm_switch(plan, lan):
+        networks = [replace(lan, purposes=host_purposes), replace(vm_network, vlan=new_vlan)]
     else:
-        first = [
-            replace(lan, purposes=for_hosts),
-            replace(vm_network or Network(name=name, purposes=("vm",)), vlan=vlan),
-        ]
-    new = with_networks(
-        plan, [*first, *(network for network in plan.networks if network not in (lan, vm_network))]
+        networks = [replace(lan, purposes=(*host_purposes, "vm"))]
+    networks += [network for network in plan.networks if network not in (lan, vm_network)]
+    plan = assume_changes(plan, with_networks(plan, networks))
+
+    vlan_path = ("networks", vm_network.name, "vlan")
+    plan = assume_values(plan, [vlan_path])
+    plan = map_parts(
+        plan, "vms/*/nics/*/vlan", lambda _, vlan: new_vlan if vlan == old_vlan else vlan
     )
-    value_path, former = ("networks", name, "vlan"), (vm_network or lan).vlan
-    new = assume(assume_changes(plan, new), {pattern_of(Plan, value_path): [path(*value_path)]})
-    new = map_parts(new, "vms/*/nics/*/vlan", lambda _, old: vlan if old == former else old)
-    return new if answers.vm_vlan is None else with_entered(new, {value_path: vlan})
+    return with_entered(plan, {vlan_path: new_vlan}) if is_entered else plan
+
+
+def _is_on_vm_switch(plan: Plan, network: Network) -> bool:
+    """Return whether the hosts reach a network through the VMs' virtual switch, the first one."""
+    connections = plan.connections_by_network[network.name.casefold()]
+    return any(connection.virtual_switch in plan.virtual_switches[:1] for connection in connections)

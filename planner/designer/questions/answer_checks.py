@@ -33,7 +33,8 @@ DOMAIN = re.compile(rf"{LABEL}(?:\.{LABEL})+", re.IGNORECASE)
 TOO_LONG = f"Enter no more than {derived_values.MAX_TITLE_LENGTH} characters."
 
 
-def _unless(is_valid: object, message: str) -> str | None:
+def _require(is_valid: object, message: str) -> str | None:
+    """Return the error message unless the answer is valid."""
     return None if is_valid else message
 
 
@@ -42,11 +43,11 @@ def _are_positive(*numbers: float | None) -> bool:
 
 
 def client(_: Plan, answers: Answers) -> str | None:
-    return _unless(len(answers.client) <= derived_values.MAX_TITLE_LENGTH, TOO_LONG)
+    return _require(len(answers.client) <= derived_values.MAX_TITLE_LENGTH, TOO_LONG)
 
 
 def title(_: Plan, answers: Answers) -> str | None:
-    return _unless(len(answers.title) <= derived_values.MAX_TITLE_LENGTH, TOO_LONG)
+    return _require(len(answers.title) <= derived_values.MAX_TITLE_LENGTH, TOO_LONG)
 
 
 def edition(plan: Plan, answers: Answers) -> str | None:
@@ -54,31 +55,32 @@ def edition(plan: Plan, answers: Answers) -> str | None:
         return "Storage Spaces Direct requires the Datacenter edition. Select Datacenter."
     name = version_name(plan.windows_server)
     message = f"{name} is not available in an Enterprise edition. Select Datacenter."
-    return _unless(answers.edition != "enterprise" or plan.windows_server == "2008r2", message)
+    return _require(answers.edition != "enterprise" or plan.windows_server == "2008r2", message)
 
 
 def vms(_: Plan, answers: Answers) -> str | None:
     if not answers.vms:
         return "Enter at least one VM."
-    names = Counter(vm.name.casefold() for vm in answers.vms if vm.name)
-    if duplicate := next((name for name, count in names.items() if count > 1), None):
-        return f"More than one row is named “{duplicate}”. Give each row a unique name."
+    name_counts = Counter(vm.name.casefold() for vm in answers.vms if vm.name)
+    for name, count in name_counts.items():
+        if count > 1:
+            return f"More than one row is named “{name}”. Give each row a unique name."
     for row, vm in enumerate(answers.vms, 1):
         sizes = [("quantity", vm.count), ("vCPU count", vm.vcpus), ("memory size", vm.memory_gib)]
-        for label, value in (*sizes, *(("disk size", disk.size_gib) for disk in vm.disks)):
-            if not _are_positive(value):
-                return (
-                    f"Enter a number greater than 0 as the {label} for {vm.name or f'row {row}'}."
-                )
+        sizes += [("disk size", disk.size_gib) for disk in vm.disks]
+        for label, size in sizes:
+            if not _are_positive(size):
+                row_name = vm.name or f"row {row}"
+                return f"Enter a number greater than 0 as the {label} for {row_name}."
     message = (
         "None of the VMs in the inventory file have both a vCPU count and a memory size. "
         "Select a file that includes both values."
     )
-    return _unless(any(map(is_sized, answers.vms)), message)
+    return _require(any(map(is_sized, answers.vms)), message)
 
 
 def growth(_: Plan, answers: Answers) -> str | None:
-    return _unless(
+    return _require(
         GROWTH.allows(answers.growth_percent), f"Enter a percentage from {GROWTH.range}."
     )
 
@@ -86,7 +88,7 @@ def growth(_: Plan, answers: Answers) -> str | None:
 def failures(plan: Plan, answers: Answers, nodes: int = 0) -> str | None:
     limit = nodes or max_cluster_nodes(plan)
     message = f"Enter a number from 0 to {limit - 1}. At least one node must keep running."
-    return _unless(0 <= answers.failures < limit, message)
+    return _require(0 <= answers.failures < limit, message)
 
 
 def nodes(plan: Plan, answers: Answers) -> str | None:
@@ -101,12 +103,12 @@ def nodes(plan: Plan, answers: Answers) -> str | None:
 def processor_vendor(_: Plan, answers: Answers) -> str | None:
     vendors = {derived_values.processor_vendor(answers.processor), answers.processor_vendor}
     message = f"{answers.processor} is from a different vendor. Change the vendor or the model."
-    return _unless(len(vendors - {None}) <= 1, message)
+    return _require(len(vendors - {None}) <= 1, message)
 
 
 def server(_: Plan, answers: Answers) -> str | None:
     is_valid = _are_positive(answers.sockets, answers.cores_per_socket, answers.memory_gib)
-    return _unless(is_valid, "Enter values greater than 0, or leave them blank.")
+    return _require(is_valid, "Enter values greater than 0, or leave them blank.")
 
 
 def storage(plan: Plan, answers: Answers) -> str | None:
@@ -120,66 +122,69 @@ def storage(plan: Plan, answers: Answers) -> str | None:
         f"{version_name(version)} {limit}. Select {version_name(FIRST_VERSION[kind])} or later, or "
         "a different storage type."
     )
-    return _unless(kind in storage_types(version), message)
+    return _require(kind in storage_types(version), message)
 
 
 def capacity(_: Plan, answers: Answers) -> str | None:
     message = "Enter a capacity greater than 0, or leave it blank."
-    return _unless(_are_positive(answers.usable_gib), message)
+    return _require(_are_positive(answers.usable_gib), message)
 
 
 def controllers(_: Plan, answers: Answers) -> str | None:
-    return _unless(answers.controllers in (None, 1, 2), "Enter 1 or 2 controllers.")
+    return _require(answers.controllers in (None, 1, 2), "Enter 1 or 2 controllers.")
 
 
 def hba_ports(_: Plan, answers: Answers) -> str | None:
     is_valid = answers.hba_ports is None or 1 <= answers.hba_ports <= MAX_HBA_PORTS
-    return _unless(is_valid, f"Enter 1 to {MAX_HBA_PORTS} HBA ports per node.")
+    return _require(is_valid, f"Enter 1 to {MAX_HBA_PORTS} HBA ports per node.")
 
 
 def hba_cards(_: Plan, answers: Answers) -> str | None:
     is_valid = answers.hba_cards is None or 1 <= answers.hba_cards <= (answers.hba_ports or 2)
-    return _unless(is_valid, "Enter at least one HBA card, and no more cards than HBA ports.")
+    return _require(is_valid, "Enter at least one HBA card, and no more cards than HBA ports.")
 
 
 def fabrics(_: Plan, answers: Answers) -> str | None:
-    return _unless(answers.fabrics in (None, 1, 2), "Enter 1 or 2 fabrics.")
+    return _require(answers.fabrics in (None, 1, 2), "Enter 1 or 2 fabrics.")
 
 
 def standby(plan: Plan, answers: Answers) -> str | None:
-    if answers.standby and plan.storage.type == "smb":
+    if not answers.standby:
+        return None
+    if plan.storage.type == "smb":
         return "Only a storage array can have a standby controller. Select one or two controllers."
-    if answers.standby and answers.controllers == 1:
+    if answers.controllers == 1:
         return "An array with a standby controller has two controllers."
-    is_direct = plan.storage.type == "iscsi" and answers.storage_cabling == "direct"
-    message = (
-        "A standby controller takes over the other's iSCSI addresses, which needs switches. "
-        "Change the controllers or the cabling."
-    )
-    return _unless(not (answers.standby and is_direct), message)
+    if plan.storage.type == "iscsi" and answers.storage_cabling == "direct":
+        return (
+            "A standby controller takes over the other's iSCSI addresses, which needs switches. "
+            "Change the controllers or the cabling."
+        )
+    return None
 
 
 def single_subnet(_: Plan, answers: Answers) -> str | None:
-    message = (
-        "Each direct cable is a subnet of its own. Cable the array through switches to use one "
-        "subnet."
-    )
-    return _unless(not (answers.single_subnet and answers.storage_cabling == "direct"), message)
+    if answers.single_subnet and answers.storage_cabling == "direct":
+        return (
+            "Each direct cable is a subnet of its own. Cable the array through switches to use one "
+            "subnet."
+        )
+    return None
 
 
 def drives(_: Plan, answers: Answers) -> str | None:
-    is_valid = all(
-        isfinite(number) and number >= 1
-        for number in (*(answers.drives or ()), *(answers.cache or ())[:2])
-    )
-    return _unless(is_valid, "Enter the number of drives per node and the size of each.")
+    numbers: list[float] = list(answers.drives or ())
+    if answers.cache:
+        numbers += [answers.cache.drives, answers.cache.size_gib]
+    is_valid = all(isfinite(number) and number >= 1 for number in numbers)
+    return _require(is_valid, "Enter the number of drives per node and the size of each.")
 
 
 def nics(_: Plan, answers: Answers) -> str | None:
     if not 2 <= len(answers.nics) <= MAX_NICS:
         return f"Enter 2 to {MAX_NICS} NIC ports per node."
     is_valid = _are_positive(*(speed for speed, _ in answers.nics))
-    return _unless(is_valid, "Enter the speed of each port in Gbit/s, such as 25.")
+    return _require(is_valid, "Enter the speed of each port in Gbit/s, such as 25.")
 
 
 def cards(_: Plan, answers: Answers) -> str | None:
@@ -188,7 +193,7 @@ def cards(_: Plan, answers: Answers) -> str | None:
     if not all(_are_positive(card.ports) and isfinite(card.speed_gbps) for card in answers.cards):
         return "Enter each card's number of ports, and their speed in Gbit/s."
     ports = sum(card.ports for card in answers.cards)
-    return _unless(
+    return _require(
         ports <= MAX_NICS, f"The cards have {ports} ports. Enter up to {MAX_NICS} per node."
     )
 
@@ -201,12 +206,12 @@ def layout(_: Plan, answers: Answers) -> str | None:
     has_choice = (
         answers.storage == "iscsi" and len(answers.nics) == 3 and answers.windows_server != "2008r2"
     )
-    return _unless(has_choice or not answers.layout, message)
+    return _require(has_choice or not answers.layout, message)
 
 
 def vlan_fault(number: int | None) -> str | None:
     message = f"Enter a VLAN ID from 1 to {LAST_VLAN}, or 0 for an untagged network."
-    return _unless(0 <= (number or 0) <= LAST_VLAN, message)
+    return _require(0 <= (number or 0) <= LAST_VLAN, message)
 
 
 def subnet_fault(text: str, needed: int, others: Iterable[Plan] = ()) -> str | None:
@@ -217,9 +222,10 @@ def subnet_fault(text: str, needed: int, others: Iterable[Plan] = ()) -> str | N
     used_addresses = {
         address for other in others for address in addresses_in_use(other) if address in network
     }
-    needed -= bool(used_addresses)  # The gateway is among them.
+    if used_addresses:
+        needed -= 1  # The other clusters' addresses include the gateway.
     message = f"{network} is too small. Enter a subnet with at least {needed} free addresses."
-    return _unless(network.num_addresses - 2 - len(used_addresses) >= needed, message)
+    return _require(network.num_addresses - 2 - len(used_addresses) >= needed, message)
 
 
 def subnet(plan: Plan, answers: Answers) -> str | None:
@@ -234,23 +240,20 @@ def node_names(plan: Plan, answers: Answers) -> str | None:
             f"The cluster has {pluralize(len(plan.nodes), 'node')}. Remove a name, or add a node "
             "first."
         )
-    return _unless(
+    return _require(
         len(set(map(str.casefold, names))) == len(names), "Give each node a unique name."
     )
 
 
-def _address(text: str) -> str | None:
-    try:
-        normalize_address(text)
-    except ValueError as error:
-        return f"{text} {error}."
-    return None
-
-
 def domain(_: Plan, answers: Answers) -> str | None:
     message = "Enter the domain's DNS name, such as corp.example.com."
-    return _unless(DOMAIN.fullmatch(answers.domain), message)
+    return _require(DOMAIN.fullmatch(answers.domain), message)
 
 
 def dns(_: Plan, answers: Answers) -> str | None:
-    return next(filter(None, map(_address, answers.dns_servers)), None)
+    for address in answers.dns_servers:
+        try:
+            normalize_address(address)
+        except ValueError as error:
+            return f"{address} {error}."
+    return None

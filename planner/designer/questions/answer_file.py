@@ -17,8 +17,8 @@ from planner.schema.fields import Version, normalize_line
 from planner.sizing.plan_limits import limit_fault
 from planner.sizing.vms import count_powered_off, running_vms
 
-KEYS = {question.key: question.parse for question in QUESTIONS.values() if question.parse}
-SHAPES = {question.key: question.json_type for question in QUESTIONS.values() if question.parse}
+PARSERS = {question.key: question.parse for question in QUESTIONS.values() if question.parse}
+JSON_TYPES = {question.key: question.json_type for question in QUESTIONS.values() if question.parse}
 ADDITIVE = {"networks", "warnings"}  # Several keys contribute to these.
 ALTERNATIVES = (("server", "servers"), ("nics", "cards"), ("layout", "ports"))
 ANSWERS = {
@@ -34,43 +34,53 @@ def read_answers(
     A VM export named in the answers is read from ``folder``. If ``folder`` is None, no file may be
     read. The report on that export is appended to ``reports``.
     """
-    try:
-        data = json.loads(text)
-    except (ValueError, RecursionError) as error:
-        raise AnswersError("", f"The file is not valid JSON: {error}.") from None
-    if not isinstance(data, dict):
-        raise AnswersError(
-            "", 'The file must contain a JSON object, such as {"client": "Fabrikam", …}.'
-        )
-    if unknown := next((key for key in data if key not in KEYS), None):
-        valid_keys = ", ".join(KEYS)
-        raise AnswersError(
-            str(unknown), f"This key is not recognized. The valid keys are {valid_keys}."
-        )
-    values = {key: value for key in KEYS if (value := _value(data.get(key), key))}
-    for short, detailed in ALTERNATIVES:
-        if short in values and detailed in values:
-            raise AnswersError(detailed, f"This answer replaces “{short}”. Remove one of them.")
     answers: dict[str, Any] = {}
-    for key, value in values.items():
+    for key, value in _read_values(_load_object(text)).items():
         if key == "vms" and value.startswith("file:") and folder is not None:
-            file, version = (
-                folder / value.removeprefix("file:").strip(),
-                default_answers(**answers).windows_server,
-            )
+            file = folder / value.removeprefix("file:").strip()
+            version = default_answers(**answers).windows_server
             answers |= _read_vm_export(file, version, [] if reports is None else reports)
         else:
-            answers = _merged(answers, KEYS[key](value), key)
-    return default_answers(**_completed(answers))
+            answers = _merge_answers(answers, PARSERS[key](value), key)
+    return default_answers(**_with_implied_answers(answers))
+
+
+def _load_object(text: bytes | str) -> dict[str, Any]:
+    try:
+        document = json.loads(text)
+    except (ValueError, RecursionError) as error:
+        raise AnswersError("", f"The file is not valid JSON: {error}.") from None
+    if not isinstance(document, dict):
+        message = 'The file must contain a JSON object, such as {"client": "Fabrikam", …}.'
+        raise AnswersError("", message)
+    return document
+
+
+def _read_values(document: Mapping[str, Any]) -> dict[str, Any]:
+    """Check the file's keys, and return its non-empty values in the order of the questions."""
+    if unknown_key := next((key for key in document if key not in PARSERS), None):
+        message = f"This key is not recognized. The valid keys are {', '.join(PARSERS)}."
+        raise AnswersError(unknown_key, message)
+    values = {}
+    for key in PARSERS:
+        if value := _read_value(document.get(key), key):
+            values[key] = value
+    for short_key, detailed_key in ALTERNATIVES:
+        if short_key in values and detailed_key in values:
+            message = f"This answer replaces “{short_key}”. Remove one of them."
+            raise AnswersError(detailed_key, message)
+    return values
 
 
 def answer_warnings(answers: Answers, plan: Plan) -> list[str]:
     """Return what the wizard would have refused in an answer file, given the resulting plan."""
-    fault = limit_fault(None, plan)
-    return [*map(str, answers.warnings), *([f"vms: {fault}"] if fault else [])]
+    warnings = [str(warning) for warning in answers.warnings]
+    if fault := limit_fault(None, plan):
+        warnings.append(f"vms: {fault}")
+    return warnings
 
 
-def _completed(answers: dict[str, Any]) -> dict[str, Any]:
+def _with_implied_answers(answers: dict[str, Any]) -> dict[str, Any]:
     """Add what one answer implies about another."""
     if len(answers.get("node_names", ())) > 1:
         answers.setdefault("nodes", len(answers["node_names"]))
@@ -89,46 +99,51 @@ def _completed(answers: dict[str, Any]) -> dict[str, Any]:
     return answers
 
 
-def _merged(answers: Mapping[str, Any], more: Mapping[str, Any], key: str) -> dict[str, Any]:
+def _merge_answers(
+    earlier: Mapping[str, Any], added: Mapping[str, Any], key: str
+) -> dict[str, Any]:
     """Add the answers in one more key, which must agree with the earlier ones."""
-    for name in sorted(answers.keys() & more.keys() - ADDITIVE):
-        if answers[name] != more[name]:
+    for name in sorted(earlier.keys() & added.keys()):
+        if name not in ADDITIVE and earlier[name] != added[name]:
             message = (
-                f"This answer gives {more[name]}, but “{ANSWERS[name]}” gives {answers[name]}. "
+                f"This answer gives {added[name]}, but “{ANSWERS[name]}” gives {earlier[name]}. "
                 "Correct one of them."
             )
             raise AnswersError(key, message)
-    return {
-        **answers,
-        **more,
-        **{name: answers.get(name, ()) + more.get(name, ()) for name in ADDITIVE},
-    }
+    answers = {**earlier, **added}
+    for name in ADDITIVE:
+        answers[name] = earlier.get(name, ()) + added.get(name, ())
+    return answers
 
 
-def _value(value: Any, key: str) -> Any:
-    """Return a key's value in the shape that its parser takes. A text counts as a list of one."""
-    if SHAPES[key] is str or value in (None, ""):
-        return _text(value, key)
-    if SHAPES[key] is list:
-        return [_line(line, key) for line in (value if isinstance(value, list) else [value])]
+def _read_value(value: Any, key: str) -> Any:
+    """Return a key's value as the type that its parser takes."""
+    if JSON_TYPES[key] is str or value in (None, ""):
+        return _read_text(value, key)
+    if JSON_TYPES[key] is list:
+        return _read_lines(value, key)
     if not isinstance(value, dict):
         raise AnswersError(key, 'The value must be an object in the format {"name": "text"}.')
-    lists = {name: texts if isinstance(texts, list) else [texts] for name, texts in value.items()}
     return {
-        _line(name, key): ", ".join(_line(text, key) for text in texts)
-        for name, texts in lists.items()
+        _read_line(name, key): ", ".join(_read_lines(texts, key)) for name, texts in value.items()
     }
 
 
-def _line(value: Any, key: str) -> str:
-    text = _text(value, key)
+def _read_lines(value: Any, key: str) -> list[str]:
+    """Read a list of texts. A single text counts as a list of one."""
+    texts = value if isinstance(value, list) else [value]
+    return [_read_line(text, key) for text in texts]
+
+
+def _read_line(value: Any, key: str) -> str:
+    text = _read_text(value, key)
     try:
         return normalize_line(text)
     except ValueError as error:
         raise AnswersError(key, f"The text {error}.") from None
 
 
-def _text(value: Any, key: str) -> str:
+def _read_text(value: Any, key: str) -> str:
     if isinstance(value, bool | list | dict):
         raise AnswersError(key, "The value must be a string or a number.")
     return plain_text(value).strip().replace("\N{MULTIPLICATION SIGN}", "x")

@@ -1,4 +1,7 @@
-"""Applies the shared readers to an answer file, which cannot be asked what it meant."""
+"""Reads the numbers in an answer file with the same readers as the wizard's forms.
+
+Where a form would ask the user to correct a doubtful value, a file gets a warning instead.
+"""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -25,9 +28,9 @@ class ValueReader:
             # In a file, a comma separates thousands, and a growth of 0.15 means 15%.
             if "," not in text and not isinstance(quantity, Percentage):
                 raise AnswersError(self.key, f"“{text}” {error}.") from None
-            meant, other, *_ = error.spellings
-            self._warn(f"“{text}” was read as {meant}, but it could also mean {other}.")
-            return self.amount(quantity, meant)
+            likely, other, *_ = error.spellings
+            self._warn(f"“{text}” was read as {likely}, but it could also mean {other}.")
+            return self.amount(quantity, likely)
         except ValueError as error:
             raise AnswersError(self.key, f"“{text}” {error}.") from None
         if not quantity.allows(value):

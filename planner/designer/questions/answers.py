@@ -23,6 +23,7 @@ from planner.designer.questions import (
     networking,
     pool,
     project,
+    server_texts,
     servers as hardware,
     shared_storage,
     storage_texts,
@@ -151,7 +152,7 @@ class Answers:
         key="nodes",
         parse=texts.amount("nodes", quantities.NODES),
     )
-    server_vendor: str | None = question("nodes/*/vendor", key="server", parse=texts.server)
+    server_vendor: str | None = question("nodes/*/vendor", key="server", parse=server_texts.server)
     server_model: str | None = question(
         "nodes/*/model", write=hardware.with_server_model, key="server"
     )
@@ -176,7 +177,7 @@ class Answers:
         read=hardware.servers,
         write=hardware.with_servers,
         key="servers",
-        parse=texts.servers,
+        parse=server_texts.servers,
         json_type=list,
     )
     owns_servers: bool | None = _ownership_question("nodes/*", parse=texts.owned, json_type=list)

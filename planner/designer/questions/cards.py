@@ -19,12 +19,16 @@ if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
 
 FACTS = ("card", "speed_gbps", "rdma")  # the fields of a NIC that a card gives
-FIELDS = [f"nodes/*/nics/*/{fact}" for fact in FACTS]
-OF_MODEL = ("model", "certification", "driver", "firmware", "sr_iov", "slot", "mtu", "owned")
+FACT_PATTERNS = [f"nodes/*/nics/*/{fact}" for fact in FACTS]
+# The other fields of a NIC that all ports of a card have in common
+SHARED_FIELDS = ("model", "certification", "driver", "firmware", "sr_iov", "slot", "mtu", "owned")
 
 
 class Card(NamedTuple):
-    """The like ports of a card. ``suggested`` holds the ``FACTS`` that nobody entered."""
+    """A row in the table of cards. A card with two types of port has two rows.
+
+    ``suggested`` names the ``FACTS`` whose values are assumed.
+    """
 
     name: str
     ports: int
@@ -47,103 +51,138 @@ def _nics_by_card(plan: Plan) -> list[list[Nic]]:
 
 
 def cards(plan: Plan) -> tuple[Card, ...]:
-    def card(nics: Sequence[Nic]) -> Card:
-        places = [("nodes", node.name, "nics", nic.name) for node in plan.nodes for nic in nics]
-        suggested = (
-            fact for fact in FACTS if any(is_assumed(plan, *names, fact) for names in places)
-        )
-        return Card(nics[0].card or "", len(nics), *nic_kind(nics[0]), frozenset(suggested))
-
-    return tuple(map(card, _nics_by_card(plan)))
+    return tuple(_describe_card(plan, nics) for nics in _nics_by_card(plan))
 
 
-def added_card(present: Sequence[Card], ports: int) -> Card:
+def _describe_card(plan: Plan, nics: Sequence[Nic]) -> Card:
+    nic_paths = [("nodes", node.name, "nics", nic.name) for node in plan.nodes for nic in nics]
+    assumed_facts = set()
+    for fact in FACTS:
+        if any(is_assumed(plan, *nic_path, fact) for nic_path in nic_paths):
+            assumed_facts.add(fact)
+    speed_gbps, rdma = nic_kind(nics[0])
+    return Card(nics[0].card or "", len(nics), speed_gbps, rdma, frozenset(assumed_facts))
+
+
+def added_card(existing: Sequence[Card], ports: int) -> Card:
     """Return one more card, whose ports are like those of the last."""
-    name = next_name(f"Card {len(present)}", (card.name for card in present))
-    return Card(name, ports, present[-1].speed_gbps, present[-1].rdma)
+    name = next_name(f"Card {len(existing)}", (card.name for card in existing))
+    return Card(name, ports, existing[-1].speed_gbps, existing[-1].rdma)
 
 
-def _present_nics(plan: Plan, new_cards: Sequence[Card]) -> list[list[Nic]]:
-    """Return each card's present NICs. A card is known by its name, or else by its position."""
-    unmatched, nics_by_row = _nics_by_card(plan), dict[int, list[Nic]]()
-    for facts in (len(FACTS), 1, 0):
+def _existing_nics_by_row(plan: Plan, new_cards: Sequence[Card]) -> list[list[Nic]]:
+    """Match the plan's cards with the new ones: exactly, then by name, and the rest in order."""
+
+    def has_same_name(card: Card, nic: Nic) -> bool:
+        return card.name == (nic.card or "")
+
+    def is_identical(card: Card, nic: Nic) -> bool:
+        return has_same_name(card, nic) and nic_kind(nic) == (card.speed_gbps, card.rdma)
+
+    unmatched = _nics_by_card(plan)
+    nics_by_row: dict[int, list[Nic]] = {}
+    for is_match in (is_identical, has_same_name):
         for row, card in enumerate(new_cards):
-            card_facts = (card.name, card.speed_gbps, card.rdma)[:facts]
-            like = (
-                group
-                for group in unmatched
-                if (group[0].card or "", *nic_kind(group[0]))[:facts] == card_facts
-            )
-            if row not in nics_by_row and (nics := next(like, None)):
-                nics_by_row[row] = nics
-                unmatched.remove(nics)
-    return [nics_by_row.get(row, []) for row in range(len(new_cards))]
+            matches = [nics for nics in unmatched if is_match(card, nics[0])]
+            if matches and row not in nics_by_row:
+                nics_by_row[row] = matches[0]
+                unmatched.remove(matches[0])
+    remaining = iter(unmatched)
+    return [nics_by_row.get(row) or next(remaining, []) for row in range(len(new_cards))]
 
 
 def card_ports(plan: Plan, new_cards: Sequence[Card]) -> list[CardPort]:
-    """Name the cards' ports. They are numbered in order, unless the present names are in use."""
-    node = plan.nodes[0]
-    places = [(row, number) for row, card in enumerate(new_cards) for number in range(card.ports)]
-    are_in_use = any(
-        getattr(nic, key) and not is_assumed(plan, "nodes", node.name, "nics", nic.name, key)
-        for nic in node.nics
-        for key in ("name", "switch", "switch_port", "port", "cable")
-    )
-    if not are_in_use and not _has_these_cards(plan, new_cards):
-        return [CardPort(f"NIC{number}", *place) for number, place in enumerate(places, 1)]
-    present, names, ports = _present_nics(plan, new_cards), [nic.name for nic in node.nics], []
-    for row, number in places:
-        if is_new := number >= len(present[row]):
-            names.append(next_name(f"NIC{len(names)}", names))
-        ports.append(CardPort(names[-1] if is_new else present[row][number].name, row, number))
+    """Name the cards' ports. They are numbered in order, unless the existing names must stay."""
+    if _has_entered_port_details(plan) or _has_these_cards(plan, new_cards):
+        return _ports_with_existing_names(plan, new_cards)
+    ports: list[CardPort] = []
+    for row, card in enumerate(new_cards):
+        for number in range(card.ports):
+            ports.append(CardPort(f"NIC{len(ports) + 1}", row, number))
+    return ports
+
+
+def _ports_with_existing_names(plan: Plan, new_cards: Sequence[Card]) -> list[CardPort]:
+    """Return the ports in the plan's order, followed by the added ones."""
+    existing_nics = _existing_nics_by_row(plan, new_cards)
+    names = [nic.name for nic in plan.nodes[0].nics]
+    ports = []
+    for row, card in enumerate(new_cards):
+        for number in range(card.ports):
+            if number < len(existing_nics[row]):
+                name = existing_nics[row][number].name
+            else:
+                name = next_name(f"NIC{len(names)}", names)
+                names.append(name)
+            ports.append(CardPort(name, row, number))
     return sorted(ports, key=lambda port: names.index(port.name))
 
 
+def _has_entered_port_details(plan: Plan) -> bool:
+    """Return whether a port's name or cabling is entered, so that it must not be renumbered."""
+    node = plan.nodes[0]
+    return any(
+        getattr(nic, field) and not is_assumed(plan, "nodes", node.name, "nics", nic.name, field)
+        for nic in node.nics
+        for field in ("name", "switch", "switch_port", "port", "cable")
+    )
+
+
 def _has_these_cards(plan: Plan, new_cards: Sequence[Card]) -> bool:
-    """Return whether the cards are the plan's own, or only confirm those of a suggested layout."""
-
-    def confirmed(card: Card) -> Card:
-        return card._replace(suggested=frozenset())
-
-    if not plan.nodes[0].interfaces:  # An answer file counts on its ports being numbered in order.
+    """Return whether the cards are unchanged, or only confirm those of an existing layout."""
+    has_layout = bool(plan.nodes[0].interfaces)
+    if not has_layout:  # An answer file counts on its ports being numbered in order.
         return tuple(new_cards) == cards(plan)
-    return list(map(confirmed, new_cards)) == list(map(confirmed, cards(plan)))
+    return _as_entered(new_cards) == _as_entered(cards(plan))
+
+
+def _as_entered(rows: Sequence[Card]) -> list[Card]:
+    return [card._replace(suggested=frozenset()) for card in rows]
 
 
 def with_cards(plan: Plan, answers: Answers) -> Plan:
-    if not (new_cards := answers.cards):
+    if not answers.cards:
         return plan
-    ports, present = card_ports(plan, new_cards), _present_nics(plan, new_cards)
+    ports = card_ports(plan, answers.cards)
+    existing_nics = _existing_nics_by_row(plan, answers.cards)
 
-    def equipped(_: Names, nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
-        nic_by_name = {nic.name: nic for nic in nics}
-        return tuple(
-            _on_card(
-                nic_by_name.get(name) or Nic(name=name),
-                new_cards[row],
-                [nic_by_name[nic.name] for nic in present[row]],
-            )
-            for name, row, _ in ports
-        )
+    def replace_nics(_: Names, old_nics: tuple[Nic, ...]) -> tuple[Nic, ...]:
+        nic_by_name = {nic.name: nic for nic in old_nics}
+        new_nics = []
+        for port in ports:
+            card_nics = [nic_by_name[nic.name] for nic in existing_nics[port.row]]
+            nic = nic_by_name.get(port.name) or Nic(name=port.name)
+            new_nics.append(_put_on_card(nic, answers.cards[port.row], card_nics))
+        return tuple(new_nics)
 
-    new = assume_fields(assume_changes(plan, map_parts(plan, "nodes/*/nics", equipped)), *FIELDS)
-    entered = {
-        path("nodes", node.name, "nics", port.name, key)
-        for node in plan.nodes
-        for port in ports
-        for key in FACTS
-        if key not in new_cards[port.row].suggested
-    }
-    return confirm(new, entered, FIELDS)
+    plan = assume_changes(plan, map_parts(plan, "nodes/*/nics", replace_nics))
+    return _mark_facts(plan, answers.cards, ports)
 
 
-def _on_card(nic: Nic, card: Card, present: Sequence[Nic]) -> Nic:
-    """Return a port with the facts of its card. Another type of card has yet to be certified."""
-    like = nic if nic in present else next(iter(present), Nic(name=nic.name))
-    facts: dict[str, Any] = {key: getattr(like, key) for key in OF_MODEL}
-    if like.speed_gbps and nic_kind(like) != (card.speed_gbps, card.rdma) and not like.model:
-        facts["certification"] = None
-    facts["sr_iov"] = nic.sr_iov if like.sr_iov is None else like.sr_iov
+def _mark_facts(plan: Plan, rows: Sequence[Card], ports: Sequence[CardPort]) -> Plan:
+    """Mark each port's ``FACTS`` as entered or assumed, as they are in its card's row."""
+    entered_paths = set()
+    for port in ports:
+        for fact in set(FACTS) - rows[port.row].suggested:
+            for node in plan.nodes:
+                entered_paths.add(path("nodes", node.name, "nics", port.name, fact))
+    return confirm(assume_fields(plan, *FACT_PATTERNS), entered_paths, FACT_PATTERNS)
+
+
+def _put_on_card(nic: Nic, card: Card, card_nics: Sequence[Nic]) -> Nic:
+    """Return a port with the values of its card, whose existing ports are ``card_nics``."""
+    if nic in card_nics:
+        template = nic
+    elif card_nics:
+        template = card_nics[0]
+    else:
+        template = Nic(name=nic.name)
+    values: dict[str, Any] = {field: getattr(template, field) for field in SHARED_FIELDS}
+    is_other_type = template.speed_gbps and nic_kind(template) != (card.speed_gbps, card.rdma)
+    if is_other_type and not template.model:
+        values["certification"] = None  # It applied to the former type of card.
+    if template.sr_iov is None:
+        values["sr_iov"] = nic.sr_iov
     return replace(
-        nic, card=card.name or None, speed_gbps=card.speed_gbps or None, rdma=card.rdma, **facts
+        nic, card=card.name or None, speed_gbps=card.speed_gbps or None, rdma=card.rdma, **values
     )

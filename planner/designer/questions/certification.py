@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -34,8 +33,8 @@ class Lookup(NamedTuple):
 
 def with_model(part: Any, model: str | None) -> Any:
     """Set a model. What the catalog says about another named model no longer applies."""
-    is_other = part.model not in (None, model)
-    return replace(part, model=model, certification=None if is_other else part.certification)
+    is_other_model = part.model not in (None, model)
+    return replace(part, model=model, certification=None if is_other_model else part.certification)
 
 
 def with_lookups(plan: Plan, answers: Answers) -> Plan:
@@ -45,27 +44,31 @@ def with_lookups(plan: Plan, answers: Answers) -> Plan:
 
 
 def _with_lookup(plan: Plan, lookup: Lookup) -> Plan:
-    """Apply a result. A name that no part has is the model of all parts, if they are alike."""
-    pattern, name = HARDWARE[lookup.kind], lookup.name
+    """Apply a result to the parts with its name. A name that no part has becomes their model."""
+    values: dict[str, Any] = {"certification": None}
+    if lookup.result:
+        values["certification"] = replace(lookup.result, windows_server=plan.windows_server)
+
+    pattern = HARDWARE[lookup.kind]
     parts = [part for _, part in parts_at(plan, pattern)]
-    named_parts = [
-        part for part in parts if name and any(same_name(name, alias) for alias in _names(part))
-    ]
-    result = lookup.result and replace(lookup.result, windows_server=plan.windows_server)
-    values: dict[str, Any] = {"certification": result}
-    if name and not named_parts:
-        if len(set(map(model_name, parts))) > 1:
-            message = f"The plan has no model “{name}”. Spell it as in the other answers."
+    if lookup.name:
+        named_parts = [part for part in parts if _has_name(part, lookup.name)]
+        has_several_models = len({model_name(part) for part in parts}) > 1
+        if named_parts:
+            parts = named_parts
+        elif has_several_models:
+            message = f"The plan has no model “{lookup.name}”. Spell it as in the other answers."
             raise AnswersError("certifications", message)
-        vendor, model = split_vendor(name)
-        is_port = lookup.kind in ("nic", "hba")
-        values |= {"model": name} if is_port else {"vendor": vendor, "model": model}
+        elif lookup.kind in ("nic", "hba"):  # These have no field for the vendor.
+            values["model"] = lookup.name
+        else:
+            values["vendor"], values["model"] = split_vendor(lookup.name)
     return map_parts(
-        plan,
-        pattern,
-        lambda _, part: replace(part, **values) if part in (named_parts or parts) else part,
+        plan, pattern, lambda _, part: replace(part, **values) if part in parts else part
     )
 
 
-def _names(part: Node | Nic | Hba | StorageArray) -> Iterator[str]:
-    return filter(None, (part.name, model_name(part), getattr(part, "card", None)))
+def _has_name(part: Node | Nic | Hba | StorageArray, name: str) -> bool:
+    """Return whether a part, its model or its card has this name."""
+    aliases = (part.name, model_name(part), getattr(part, "card", None))
+    return any(same_name(name, alias) for alias in aliases if alias)

@@ -21,43 +21,38 @@ if TYPE_CHECKING:
 
 def node_names(plan: Plan) -> tuple[str, ...]:
     """Return the nodes' names up to the last one that was entered."""
-    entered = (
-        number
-        for number, node in enumerate(plan.nodes, 1)
-        if not is_assumed(plan, "nodes", node.name, "name")
-    )
-    return tuple(node.name for node in plan.nodes[: max(entered, default=0)])
+    names = [node.name for node in plan.nodes]
+    while names and is_assumed(plan, "nodes", names[-1], "name"):
+        names.pop()
+    return tuple(names)
 
 
 def with_node_names(plan: Plan, answers: Answers) -> Plan:
-    entered_names, count, used_names = (
-        list(answers.node_names),
-        len(plan.nodes),
-        names_in_use(answers.others),
-    )
-    if not entered_names:
-        names = free_names(FIRST_NODE, count, used_names)
-    else:
-        last = (
-            entered_names[-1]
-            if any(map(str.isdigit, entered_names[-1]))
-            else f"{entered_names[-1]}{len(entered_names)}"
-        )
-        names = (
-            entered_names
-            + extend_names([*entered_names[:-1], last], count, used_names)[len(entered_names) :]
-        )
+    """Give the first nodes the entered names, and the others assumed names that continue them."""
+    names = _complete_names(answers.node_names, len(plan.nodes), answers.others)
     plan = assume_fields(with_renamed_nodes(plan, names), NAMES)
-    return with_entered(plan, {("nodes", name, "name"): name for name in entered_names})
+    return with_entered(plan, {("nodes", name, "name"): name for name in answers.node_names})
+
+
+def _complete_names(entered: Sequence[str], count: int, others: Sequence[Plan]) -> list[str]:
+    used_names = names_in_use(others)
+    if not entered:
+        return free_names(FIRST_NODE, count, used_names)
+    series = list(entered)
+    if not any(character.isdigit() for character in series[-1]):
+        series[-1] += str(len(series))  # so that OAK and ELM are followed by ELM3
+    added_names = extend_names(series, count, used_names)[len(series) :]
+    return [*entered, *added_names]
 
 
 def with_renamed_nodes(plan: Plan, names: Sequence[str]) -> Plan:
     if any(name.casefold() in plan.node_by_name for name in names):  # The names may swap or shift.
-        plan = _renamed(plan, free_names("Node 1", len(names), [*names, *plan.node_by_name]))
-    return _renamed(plan, names)
+        temporary_names = free_names("Node 1", len(names), [*names, *plan.node_by_name])
+        plan = _rename_nodes(plan, temporary_names)
+    return _rename_nodes(plan, names)
 
 
-def _renamed(plan: Plan, names: Sequence[str]) -> Plan:
+def _rename_nodes(plan: Plan, names: Sequence[str]) -> Plan:
     renames = {node.name: name for node, name in zip(plan.nodes, names, strict=True)}
     return follow_assumed(plan, apply_renames(plan, ("nodes",), "nodes", renames))
 
@@ -69,16 +64,14 @@ def domain_controllers(plan: Plan) -> str | None:
 
 
 def with_domain_controllers(plan: Plan, answers: Answers) -> Plan:
-    old_directory, location = plan.directory, answers.domain_controllers
-    if location == "none":
-        directory = replace(
-            old_directory, mode="workgroup", domain_controllers_outside_cluster=None
-        )
+    directory = plan.directory
+    if answers.domain_controllers == "none":
+        directory = replace(directory, mode="workgroup", domain_controllers_outside_cluster=None)
     else:
         directory = replace(
-            old_directory,
-            mode="ad_detached" if old_directory.mode == "ad_detached" else "domain",
-            domain_controllers_outside_cluster=location == "outside",
+            directory,
+            mode="ad_detached" if directory.mode == "ad_detached" else "domain",
+            domain_controllers_outside_cluster=answers.domain_controllers == "outside",
         )
     return replace(plan, directory=directory)
 

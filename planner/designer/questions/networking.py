@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def nics(plan: Plan) -> tuple[NicKind, ...]:
-    return tuple(nic_kind(nic) for node in plan.nodes[:1] for nic in node.nics)
+    return tuple(map(nic_kind, plan.nodes[0].nics)) if plan.nodes else ()
 
 
 def with_nics(plan: Plan, answers: Answers) -> Plan:
@@ -31,43 +31,42 @@ def with_nics(plan: Plan, answers: Answers) -> Plan:
 def check_ports(plan: Plan, answers: Answers) -> str | None:
     if not answers.ports:
         return None
-    names = [nic.name for node in plan.nodes[:1] for nic in node.nics]
+    nic_names = [nic.name for nic in plan.nodes[0].nics] if plan.nodes else []
     for name, traffic in answers.ports:
-        if name.casefold() not in map(str.casefold, names):
-            return f"The nodes have no port “{name}”. Their ports are {and_list(names)}."
+        if name.casefold() not in map(str.casefold, nic_names):
+            return f"The nodes have no port “{name}”. Their ports are {and_list(nic_names)}."
         if not traffic.issubset(traffic_types(plan)):
             return f"This storage runs over HBAs. Remove the storage traffic from {name}."
     if missing := missing_traffic(fitted(answers.ports, plan), plan):
-        return (
-            "Select at least one port for "
-            f"{and_list('VMs' if kind == 'vm' else kind for kind in missing)}."
-        )
+        labels = ["VMs" if kind == "vm" else kind for kind in missing]
+        return f"Select at least one port for {and_list(labels)}."
     return None
 
 
 def unmet_ports(plan: Plan, answers: Answers) -> str | None:
-    """Refuse a table that no set of networks has, because ports on one network carry the same."""
-    wanted_ports = fitted(answers.ports, plan)
-    other = next(
-        (port for port, actual in zip(wanted_ports, ports_of(plan), strict=True) if port != actual),
-        None,
-    )
-    if other is None:
-        return None
-    shared = next((kind for kind in ("management", "vm") if kind in other[1]), "storage")
-    names = and_list(name for name, traffic in wanted_ports if shared in traffic)
-    return (
-        f"{names} share {'VM' if shared == 'vm' else shared} traffic, so select the same traffic "
-        "for them."
-    )
+    """Return an error if a port in the design does not carry the traffic that was entered.
+
+    That happens if ports that share a network were given different traffic.
+    """
+    entered_ports = fitted(answers.ports, plan)
+    for (_, entered), (_, designed) in zip(entered_ports, ports_of(plan), strict=True):
+        if entered != designed:
+            shared_kind = next(
+                (kind for kind in ("management", "vm") if kind in entered), "storage"
+            )
+            names = and_list(name for name, traffic in entered_ports if shared_kind in traffic)
+            label = "VM" if shared_kind == "vm" else shared_kind
+            return f"{names} share {label} traffic, so select the same traffic for them."
+    return None
 
 
 def with_teams(plan: Plan, answers: Answers) -> Plan:
-    """Set the kind of team. The host's adapters move to or from its switch, and stay entered."""
     if not plan.teams:
         return plan
-    new = with_teaming(plan, answers.teaming or usual_teaming(plan))
-    return assume_changes(replace(plan, nodes=new.nodes), new)
+    new_plan = with_teaming(plan, answers.teaming or usual_teaming(plan))
+    # The nodes are left out of the comparison, so that an entered interface stays entered when it
+    # moves between a team and its virtual switch.
+    return assume_changes(replace(plan, nodes=new_plan.nodes), new_plan)
 
 
 def unmet_teaming(plan: Plan, answers: Answers) -> str | None:

@@ -7,12 +7,12 @@ from math import floor
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.core.grouping import common
-from planner.core.paths import map_parts, parts_at
+from planner.core.paths import Names, map_parts, parts_at
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.stages.storage import POOL
 from planner.designer.stages.volumes import resiliency_values, shared_volumes
-from planner.schema import Drive
+from planner.schema import Drive, Volume
 from planner.sizing.pool import NVME
 
 if TYPE_CHECKING:
@@ -32,37 +32,40 @@ class Cache(NamedTuple):
 
 def has_simple_drives(plan: Plan) -> bool:
     """Return whether the nodes all have one kind of capacity drive, and at most one for a cache."""
-    kinds = {
-        tuple(
-            (drive.role == "cache", drive.media, drive.count, drive.size_gib)
-            for drive in node.drives
-        )
-        for node in plan.nodes
-    }
-    return len(kinds) <= 1 and all(len({drive[0] for drive in kind}) == len(kind) for kind in kinds)
+    configurations = set()
+    for node in plan.nodes:
+        cache_kinds = sum(_is_cache(drive) for drive in node.drives)
+        capacity_kinds = len(node.drives) - cache_kinds
+        if cache_kinds > 1 or capacity_kinds > 1:
+            return False
+        specs = [
+            (_is_cache(drive), drive.media, drive.count, drive.size_gib) for drive in node.drives
+        ]
+        configurations.add(tuple(specs))
+    return len(configurations) <= 1
+
+
+def _is_cache(drive: Drive) -> bool:
+    return drive.role == "cache"
 
 
 def drive_of(plan: Plan, *, is_cache: bool = False) -> Drive | None:
-    return next(
-        (
-            drive
-            for node in plan.nodes[:1]
-            for drive in node.drives
-            if (drive.role == "cache") == is_cache
-        ),
-        None,
-    )
+    """Return the first node's capacity drives or, with ``is_cache``, its cache drives."""
+    if not plan.nodes:
+        return None
+    return next((drive for drive in plan.nodes[0].drives if _is_cache(drive) == is_cache), None)
 
 
 def _with_capacity_drives(plan: Plan, **values: Any) -> Plan:
+    """Set fields of the capacity drives. A node without drives first gets assumed ones."""
     if plan.storage.type != POOL:
         return plan
-    new = assume_changes(
-        plan, map_parts(plan, "nodes/*/drives", lambda _, node_drives: node_drives or (NVME,))
-    )
-    return map_parts(
-        new, DRIVES, lambda _, drive: drive if drive.role == "cache" else replace(drive, **values)
-    )
+
+    def set_values(_: Names, drive: Drive) -> Drive:
+        return drive if _is_cache(drive) else replace(drive, **values)
+
+    with_defaults = map_parts(plan, "nodes/*/drives", lambda _, existing: existing or (NVME,))
+    return map_parts(assume_changes(plan, with_defaults), DRIVES, set_values)
 
 
 def _bus(media: str) -> Any:
@@ -70,13 +73,14 @@ def _bus(media: str) -> Any:
 
 
 def with_media(plan: Plan, answers: Answers) -> Plan:
-    media, drive = answers.drive_media or "nvme", drive_of(plan) or NVME
+    media = answers.drive_media or "nvme"
+    drive = drive_of(plan) or NVME
     if drive.media == media:
         return plan
-    name = MEDIA[media] if drive.name in MEDIA.values() else drive.name
-    return assume_changes(
-        plan, _with_capacity_drives(plan, name=name, media=media, bus=_bus(media))
-    )
+    is_named_after_media = drive.name in MEDIA.values()
+    name = MEDIA[media] if is_named_after_media else drive.name
+    new_plan = _with_capacity_drives(plan, name=name, media=media, bus=_bus(media))
+    return assume_changes(plan, new_plan)
 
 
 def drives(plan: Plan) -> tuple[int, float] | None:
@@ -85,8 +89,10 @@ def drives(plan: Plan) -> tuple[int, float] | None:
 
 
 def with_drives(plan: Plan, answers: Answers) -> Plan:
-    count, size_gib = answers.drives or (None, None)
-    return _with_capacity_drives(plan, count=count, size_gib=size_gib and floor(size_gib))
+    if not answers.drives:
+        return _with_capacity_drives(plan, count=None, size_gib=None)
+    count, size_gib = answers.drives
+    return _with_capacity_drives(plan, count=count, size_gib=floor(size_gib))
 
 
 def cache(plan: Plan) -> Cache | None:
@@ -97,58 +103,51 @@ def cache(plan: Plan) -> Cache | None:
 
 
 def with_cache(plan: Plan, answers: Answers) -> Plan:
-    if plan.storage.type != POOL or not (new_cache := answers.cache):
-        return map_parts(
-            plan,
-            "nodes/*/drives",
-            lambda _, node_drives: tuple(drive for drive in node_drives if drive.role != "cache"),
-        )
-    added = Drive(name="Cache", role="cache")
-    new = (
-        plan
-        if drive_of(plan, is_cache=True)
-        else map_parts(plan, "nodes/*/drives", lambda _, node_drives: (*node_drives, added))
-    )
-    new = map_parts(
-        new,
-        DRIVES,
-        lambda _, drive: (
-            replace(drive, bus=_bus(new_cache.media))
-            if drive.role == "cache" and drive.media != new_cache.media
-            else drive
-        ),
-    )
-    values = {
-        "count": new_cache.drives,
-        "size_gib": floor(new_cache.size_gib),
-        "media": new_cache.media,
-    }
-    places = (names for names, drive in parts_at(new, DRIVES) if drive.role == "cache")
-    return with_entered(
-        assume_changes(plan, new),
-        {(*names, key): value for names in places for key, value in values.items()},
-    )
+    if plan.storage.type != POOL or not answers.cache:
+        return map_parts(plan, "nodes/*/drives", _remove_cache_drives)
+    plan = assume_changes(plan, _prepare_cache_drives(plan, answers.cache.media))
+    entered_values: dict[Names, Any] = {}
+    for names, drive in parts_at(plan, DRIVES):
+        if _is_cache(drive):
+            entered_values[(*names, "count")] = answers.cache.drives
+            entered_values[(*names, "size_gib")] = floor(answers.cache.size_gib)
+            entered_values[(*names, "media")] = answers.cache.media
+    return with_entered(plan, entered_values)
+
+
+def _remove_cache_drives(_: Names, node_drives: tuple[Drive, ...]) -> tuple[Drive, ...]:
+    return tuple(drive for drive in node_drives if not _is_cache(drive))
+
+
+def _prepare_cache_drives(plan: Plan, media: str) -> Plan:
+    """Add cache drives if there are none, and choose their bus if the media type is new."""
+    if drive_of(plan, is_cache=True) is None:
+        cache_drive = Drive(name="Cache", role="cache")
+        plan = map_parts(plan, "nodes/*/drives", lambda _, existing: (*existing, cache_drive))
+
+    def set_bus(_: Names, drive: Drive) -> Drive:
+        gets_new_media = _is_cache(drive) and drive.media != media
+        return replace(drive, bus=_bus(media)) if gets_new_media else drive
+
+    return map_parts(plan, DRIVES, set_bus)
+
+
+def _pool_volumes(plan: Plan) -> list[Volume]:
+    return [volume for volume in shared_volumes(plan) if plan.storage_of(volume) == POOL]
 
 
 def resiliency(plan: Plan) -> str | None:
-    return common(
-        volume.resiliency for volume in shared_volumes(plan) if plan.storage_of(volume) == POOL
-    )
+    return common(volume.resiliency for volume in _pool_volumes(plan))
 
 
 def with_resiliency(plan: Plan, answers: Answers) -> Plan:
-    new_resiliency = answers.resiliency
-    values = (
-        resiliency_values(new_resiliency)
-        if new_resiliency
-        else dict.fromkeys(("resiliency", "mirror_percent"))
-    )
-    in_pool = [volume for volume in shared_volumes(plan) if plan.storage_of(volume) == POOL]
-    return assume_changes(
-        plan,
-        map_parts(
-            plan,
-            "storage/volumes/*",
-            lambda _, volume: replace(volume, **values) if volume in in_pool else volume,
-        ),
-    )
+    if answers.resiliency:
+        values = resiliency_values(answers.resiliency)
+    else:
+        values = {"resiliency": None, "mirror_percent": None}
+    pool_volumes = _pool_volumes(plan)
+
+    def set_resiliency(_: Names, volume: Volume) -> Volume:
+        return replace(volume, **values) if volume in pool_volumes else volume
+
+    return assume_changes(plan, map_parts(plan, "storage/volumes/*", set_resiliency))

@@ -31,52 +31,64 @@ def growth(plan: Plan) -> float:
     """Return the growth per year, which a plan may state only as a total."""
     if plan.capacity.growth_percent_per_year is not None:
         return plan.capacity.growth_percent_per_year
-    each_year: float = (1 + plan.capacity.growth_percent / 100) ** (1 / YEARS_OF_GROWTH)
-    return round(100 * (each_year - 1), 2)
+    annual_factor: float = (1 + plan.capacity.growth_percent / 100) ** (1 / YEARS_OF_GROWTH)
+    return round(100 * (annual_factor - 1), 2)
 
 
 def with_growth(plan: Plan, answers: Answers) -> Plan:
-    rate, total = answers.growth_percent, total_growth_percent(answers.growth_percent)
-    return replace(
-        plan, capacity=replace(plan.capacity, growth_percent_per_year=rate, growth_percent=total)
+    capacity = replace(
+        plan.capacity,
+        growth_percent_per_year=answers.growth_percent,
+        growth_percent=total_growth_percent(answers.growth_percent),
     )
+    return replace(plan, capacity=capacity)
 
 
 def with_vms(plan: Plan, answers: Answers) -> Plan:
-    """Return the plan with the answered rows. A known VM keeps the values that its row lacks."""
-    old_vms, vms = vm_by_name(plan), []
-    for vm in named_vms(answers.vms):
-        if not any(disk.volume for disk in vm.disks):  # The designer chooses the type of new disks.
-            is_listed = vm is old_vms.get(vm.name.casefold())
-            vm = (
-                vm
-                if is_listed
-                else replace(
-                    vm, disks=tuple(replace(disk, format=None, kind=None) for disk in vm.disks)
-                )
-            )
-        old_vm = old_vms.get(vm.name.casefold(), vm)
-        vm = _completed(vm, old_vm)
-        vms.append(
-            copy_as(vm, vm.name) if vm.count > 1 == old_vm.count else vm
-        )  # no shared address
-    new = confirm_edited(plan, without_broken_references(replace(plan, vms=tuple(vms)), plan))
-    unnamed = [
+    """Replace the plan's VMs with the answer's rows. A row without a name gets an assumed one."""
+    old_vms = vm_by_name(plan)
+    vms = tuple(
+        _vm_from_row(row, old_vms.get(row.name.casefold())) for row in named_vms(answers.vms)
+    )
+    new_plan = without_broken_references(replace(plan, vms=vms), plan)
+    new_plan = confirm_edited(plan, new_plan)
+    assumed_names = [
         path("vms", vm.name, "name")
         for vm, row in zip(vms, answers.vms, strict=True)
         if not row.name
     ]
-    return assume(new, {"vms/*/name": unnamed}) if unnamed else new
+    return assume(new_plan, {"vms/*/name": assumed_names}) if assumed_names else new_plan
 
 
-def _completed(part: Any, old_part: Any) -> Any:
+def _vm_from_row(row: Vm, old_vm: Vm | None) -> Vm:
+    """Return a row's VM. If the plan already has that VM, it keeps what the row leaves empty."""
+    if row is old_vm:
+        return row
+    if not any(disk.volume for disk in row.disks):  # The designer chooses the type of new disks.
+        disks = tuple(replace(disk, format=None, kind=None) for disk in row.disks)
+        row = replace(row, disks=disks)
+    if old_vm is None:
+        return row
+    vm: Vm = _fill_empty_values(row, old_vm)
+    if old_vm.count == 1 and vm.count > 1:
+        return copy_as(vm, vm.name)  # This drops what several VMs cannot share, such as an address.
+    return vm
+
+
+def _fill_empty_values(part: Any, old_part: Any) -> Any:
+    """Fill in a part's empty fields from ``old_part``, pairing the items of lists by position."""
+    if part is old_part:
+        return part
     values = {}
-    for name, nested in shape_of(type(part)).items() if part is not old_part else ():
-        value, former = getattr(part, name), getattr(old_part, name)
-        if value in UNSET or name == "highly_available":
-            values[name] = former
-        elif nested and nested[1]:
-            values[name] = (*map(_completed, value, former), *value[len(former) :])
+    for field, nested in shape_of(type(part)).items():
+        value, old_value = getattr(part, field), getattr(old_part, field)
+        # ``highly_available`` is never empty, so a row would reset it to its default.
+        if value in UNSET or field == "highly_available":
+            values[field] = old_value
+        elif nested and isinstance(value, tuple):
+            existing_items = map(_fill_empty_values, value, old_value)
+            added_items = value[len(old_value) :]
+            values[field] = (*existing_items, *added_items)
     return replace(part, **values) if values else part
 
 
@@ -84,14 +96,17 @@ def named_vms(vms: Sequence[Vm]) -> Iterator[Vm]:
     """Yield the rows, naming those without a name VM-A to VM-Z, then VM-AA and so on."""
     used_names = {vm.name.casefold() for vm in vms}
     for row, vm in enumerate(vms):
-        names = (f"VM-{_letters(number)}" for number in count(row, len(vms)))
-        yield (
-            vm
-            if vm.name
-            else replace(vm, name=next(name for name in names if name.casefold() not in used_names))
-        )
+        if vm.name:
+            yield vm
+            continue
+        # With this step, no two rows have a candidate in common.
+        candidates = (f"VM-{_letters(number)}" for number in count(row, step=len(vms)))
+        name = next(name for name in candidates if name.casefold() not in used_names)
+        yield replace(vm, name=name)
 
 
 def _letters(number: int) -> str:
+    """Return A for 0, Z for 25 and AA for 26, like the columns of a spreadsheet."""
     leading, last = divmod(number, len(ascii_uppercase))
-    return (_letters(leading - 1) if leading else "") + ascii_uppercase[last]
+    prefix = _letters(leading - 1) if leading else ""
+    return prefix + ascii_uppercase[last]

@@ -10,7 +10,7 @@ from planner.analysis.several_clusters import names_in_use
 from planner.core.assumptions import is_assumed
 from planner.core.derived_values import processor_vendor
 from planner.core.name_series import free_names
-from planner.core.paths import Names, PartIndex, map_parts
+from planner.core.paths import Names, find_value, map_parts
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, with_entered, with_reason
 from planner.designer.node_copies import (
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 
 class Server(NamedTuple):
-    """What the user entered about a node. The designer suggests whatever is None."""
+    """What the user entered about a node. None means that the value is assumed or empty."""
 
     server_vendor: str | None = None
     server_model: str | None = None
@@ -45,25 +45,30 @@ class Server(NamedTuple):
     dep: bool | None = None
 
 
-IN_NODE: dict[str, Names] = {
-    **{name: ("processor", name) for name in Server._fields},
+PATH_IN_NODE: dict[str, Names] = {  # for each field of ``Server``
     "server_vendor": ("vendor",),
     "server_model": ("model",),
     "processor": ("processor", "model"),
     "processor_vendor": ("processor", "vendor"),
+    "sockets": ("processor", "sockets"),
+    "cores_per_socket": ("processor", "cores_per_socket"),
     "memory_gib": ("memory_gib",),
+    "x64": ("processor", "x64"),
+    "hardware_virtualization": ("processor", "hardware_virtualization"),
+    "dep": ("processor", "dep"),
 }
 
 
 def with_nodes(plan: Plan, answers: Answers) -> Plan:
     if plan.nodes:
-        new = with_node_count(plan, answers.nodes, answers.others, answers.leaving)
+        new_plan = with_node_count(plan, answers.nodes, answers.others, answers.leaving)
     else:
         names = free_names(FIRST_NODE, answers.nodes, names_in_use(answers.others))
-        new = replace(plan, nodes=in_sites(plan, (Node(name=name) for name in names)))
-    new = with_copied_confirmations(plan, assume_changes(plan, new))
-    is_usual = "nodes" in answers.defaults
-    return with_reason(new, NAMES, USUAL_NODE_COUNT) if is_usual else with_counted_nodes(new)
+        new_plan = replace(plan, nodes=in_sites(plan, (Node(name=name) for name in names)))
+    new_plan = with_copied_confirmations(plan, assume_changes(plan, new_plan))
+    if answers.is_entered("nodes"):
+        return with_counted_nodes(new_plan)
+    return with_reason(new_plan, NAMES, USUAL_NODE_COUNT)
 
 
 def with_server_model(plan: Plan, answers: Answers) -> Plan:
@@ -71,36 +76,39 @@ def with_server_model(plan: Plan, answers: Answers) -> Plan:
 
 
 def servers(plan: Plan) -> tuple[Server, ...]:
-    index = PartIndex(plan)
+    return tuple(_entered_server(plan, node) for node in plan.nodes)
 
-    def entered(*at: str) -> Any:
-        return None if is_assumed(plan, *at) else index[at]
 
-    return tuple(
-        Server(*(entered("nodes", node.name, *names) for names in IN_NODE.values()))
-        for node in plan.nodes
-    )
+def _entered_server(plan: Plan, node: Node) -> Server:
+    entered_values = {
+        field: find_value(node, names)
+        for field, names in PATH_IN_NODE.items()
+        if not is_assumed(plan, "nodes", node.name, *names)
+    }
+    return Server(**entered_values)
 
 
 def with_servers(plan: Plan, answers: Answers) -> Plan:
     if not answers.servers:
         return plan
     if len(answers.servers) != len(plan.nodes):
-        raise AnswersError(
-            "servers", f"Describe all {len(plan.nodes)} nodes, or change their number."
-        )
-    nodes, values = [], dict[Names, Any]()
-    for row, (node, old_server, now) in enumerate(
-        zip(plan.nodes, servers(plan), answers.servers, strict=True)
-    ):
-        _check(row, now)
-        nodes.append(with_model(node, now.server_model))
-        pairs = zip(IN_NODE.values(), old_server, now, strict=True)
-        values |= {("nodes", node.name, *names): new for names, old, new in pairs if new != old}
-    return with_entered(replace(plan, nodes=tuple(nodes)), values)
+        message = f"Describe all {len(plan.nodes)} nodes, or change their number."
+        raise AnswersError("servers", message)
+    nodes = []
+    changed_values: dict[Names, Any] = {}
+    for row, node in enumerate(plan.nodes):
+        old_server = _entered_server(plan, node)
+        new_server = answers.servers[row]
+        _check_server(row, new_server)
+        nodes.append(with_model(node, new_server.server_model))
+        for field, names in PATH_IN_NODE.items():
+            value = getattr(new_server, field)
+            if value != getattr(old_server, field):
+                changed_values[("nodes", node.name, *names)] = value
+    return with_entered(replace(plan, nodes=tuple(nodes)), changed_values)
 
 
-def _check(row: int, server: Server) -> None:
+def _check_server(row: int, server: Server) -> None:
     for name in ("sockets", "cores_per_socket", "memory_gib"):
         if (size := getattr(server, name)) is not None and not 0 < size < inf:
             message = f"Enter sizes greater than 0 for server {row + 1}, or leave them blank."

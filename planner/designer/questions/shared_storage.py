@@ -23,7 +23,7 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.stages import storage
 from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, SIDES, new_hba
 from planner.designer.wiring import without_idle_storage_networks
-from planner.schema import ArrayPort, Hba, StorageArray, Witness
+from planner.schema import ArrayPort, Hba, Nic, StorageArray, Witness
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
@@ -38,85 +38,93 @@ def with_array(plan: Plan, answers: Answers) -> Plan:
 
 
 def with_storage(plan: Plan, answers: Answers) -> Plan:
-    """Replace the storage. What only the former type could use goes too, whoever entered it."""
-    kind, old_kind = answers.storage, plan.storage.type
-    if kind == old_kind and (plan.storage.volumes or plan.storage.arrays):
+    """Change the storage type, removing what only the former type could use, even if entered."""
+    old_type, new_type = plan.storage.type, answers.storage
+    if new_type == old_type and (plan.storage.volumes or plan.storage.arrays):
         return plan
-    with_type = with_value(plan, "storage/type", kind)
+    with_type = with_value(plan, "storage/type", new_type)
     if not storage.has_simple_storage(plan):
         return with_type
-    edit = Edit(plan, with_type, answers.others, is_first=kind == old_kind, replaces=True)
-    new = edit.suggest(
-        with_type,
-        "storage/arrays/*",
-        lambda array: {
-            "type": None,
-            "target": None,
-            "single_subnet": None,
-            "certification": array.certification if array.model else None,
-        },
+
+    edit = Edit(
+        before=plan,
+        after=with_type,
+        others=answers.others,
+        is_first=new_type == old_type,
+        replaces=True,
     )
-    new = without_idle_storage_networks(
-        run_stages((storage.storage_type, storage.fabrics), new, edit), edit
-    )
-    if kind not in BLOCK_STORAGE:
-        vm_volumes = {disk.volume for vm in plan.vms for disk in vm.disks}
-        volumes = (
-            volume
-            for volume in new.storage.volumes
-            if volume.purpose == "csv" or volume.name in vm_volumes
-        )
-        new = with_value(
-            new, "storage/volumes", tuple(replace(volume, purpose="csv") for volume in volumes)
-        )
-        if plan.quorum.witness.volume:
-            new = with_value(new, "quorum/witness", Witness())
-    if kind in OVER_HBAS:
-        new = _without_storage_cables(new, plan)
-    new = assume_changes(with_type, without_broken_references(new, plan))
-    return assume_fields(new, "host/vm_path") if "smb" in (kind, old_kind) else new
+    new_plan = edit.suggest(with_type, "storage/arrays/*", _array_values_to_clear)
+    new_plan = run_stages((storage.storage_type, storage.fabrics), new_plan, edit)
+    new_plan = without_idle_storage_networks(new_plan, edit)
+    if new_type not in BLOCK_STORAGE:
+        new_plan = _without_cluster_disks(plan, new_plan)
+    if new_type in OVER_HBAS:
+        new_plan = _without_storage_cables(plan, new_plan)
+
+    new_plan = assume_changes(with_type, without_broken_references(new_plan, plan))
+    if "smb" in (old_type, new_type):  # The path changes between a share and a local folder.
+        new_plan = assume_fields(new_plan, "host/vm_path")
+    return new_plan
 
 
-def _without_storage_cables(new: Plan, plan: Plan) -> Plan:
+def _array_values_to_clear(array: StorageArray) -> dict[str, Any]:
+    certification = array.certification if array.model else None
+    return {"type": None, "target": None, "single_subnet": None, "certification": certification}
+
+
+def _without_cluster_disks(old_plan: Plan, plan: Plan) -> Plan:
+    """Turn the cluster disks that hold VMs into CSVs, and remove the others and a disk witness."""
+    vm_volumes = {disk.volume for vm in old_plan.vms for disk in vm.disks}
+    volumes = tuple(
+        replace(volume, purpose="csv")
+        for volume in plan.storage.volumes
+        if volume.purpose == "csv" or volume.name in vm_volumes
+    )
+    plan = with_value(plan, "storage/volumes", volumes)
+    if old_plan.quorum.witness.volume:
+        plan = with_value(plan, "quorum/witness", Witness())
+    return plan
+
+
+def _without_storage_cables(old_plan: Plan, plan: Plan) -> Plan:
     """Unplug the NICs of the former storage, and remove the switches that only they used."""
-    old_switches, now = (
-        {
-            (node.name, nic.name): nic.switch
-            for node in state.nodes
-            for group in port_groups(state, node)
-            for nic in group.nics
-        }
-        for state in (plan, new)
-    )
-    freed = old_switches.keys() - now.keys()
-    unplugged: dict[str, Any] = dict.fromkeys(("switch", "switch_port", "direct_cable"))
-    new = map_parts(
-        new,
-        HARDWARE["nic"],
-        lambda at, nic: replace(nic, **unplugged) if at[1::2] in freed else nic,
-    )
-    idle = {old_switches[port] for port in freed} - {
-        *now.values(),
-        *(node.management_switch for node in new.nodes),
+    old_cabling = _switch_by_used_nic(old_plan)
+    new_cabling = _switch_by_used_nic(plan)
+    freed_nics = old_cabling.keys() - new_cabling.keys()
+
+    def unplug_if_freed(names: Names, nic: Nic) -> Nic:
+        if names in freed_nics:
+            return replace(nic, switch=None, switch_port=None, direct_cable=None)
+        return nic
+
+    plan = map_parts(plan, "nodes/*/nics/*", unplug_if_freed)
+    idle_names = {old_cabling[nic] for nic in freed_nics} - set(new_cabling.values())
+    idle_names -= {node.management_switch for node in plan.nodes}
+    switches = [
+        switch for switch in plan.switches if switch.name not in idle_names or switch.uplink_cables
+    ]
+    return replace(plan, switches=tuple(switches))
+
+
+def _switch_by_used_nic(plan: Plan) -> dict[Names, str | None]:
+    return {
+        ("nodes", node.name, "nics", nic.name): nic.switch
+        for node in plan.nodes
+        for group in port_groups(plan, node)
+        for nic in group.nics
     }
-    return replace(
-        new,
-        switches=tuple(
-            switch for switch in new.switches if switch.name not in idle or switch.uplink_cables
-        ),
-    )
 
 
 def with_capacity(plan: Plan, answers: Answers) -> Plan:
-    size_gib = answers.usable_gib and floor(answers.usable_gib)
+    size_gib = None if answers.usable_gib is None else floor(answers.usable_gib)
     return with_value(plan, "storage/arrays/*/usable_gib", size_gib)
 
 
 def controllers(plan: Plan) -> int | None:
-    return (
-        len({port.controller for array in plan.storage.arrays[:1] for port in array.ports} - {None})
-        or None
-    )
+    if not plan.storage.arrays:
+        return None
+    names = {port.controller for port in plan.storage.arrays[0].ports} - {None}
+    return len(names) or None
 
 
 def with_controllers(plan: Plan, answers: Answers) -> Plan:
@@ -127,27 +135,34 @@ def with_controllers(plan: Plan, answers: Answers) -> Plan:
     return assume_changes(plan, new)
 
 
-def ports_for_controllers(ports: Sequence[ArrayPort], number: int) -> tuple[ArrayPort, ...]:
-    """Return an array's ports with one controller fewer, or with a copy of the first controller."""
-    ports = ports or [ArrayPort(name=f"A{index}", controller="A") for index in range(len(SIDES))]
+def ports_for_controllers(ports: Sequence[ArrayPort], count: int) -> tuple[ArrayPort, ...]:
+    """Return an array's ports for one or two controllers. An added one copies the first."""
+    if not ports:
+        ports = [ArrayPort(name=f"A{index}", controller="A") for index in range(len(SIDES))]
     if not any(port.controller for port in ports):
-        per_controller = ceil(len(ports) / number)
+        per_controller = ceil(len(ports) / count)
         ports = [
             replace(port, controller=ascii_uppercase[index // per_controller])
             for index, port in enumerate(ports)
         ]
-    names = list(dict.fromkeys(port.controller for port in ports))
-    kept_ports = tuple(port for port in ports if port.controller in names[:number])
-    if len(names) >= number:
-        return kept_ports
-    other = next(letter for letter in ascii_uppercase[1:] if letter not in names)
-    new = extend_names([port.name for port in kept_ports], 2 * len(kept_ports))[len(kept_ports) :]
-    if all(port.name.startswith("A") and port.controller == "A" for port in kept_ports):
-        new = [other + port.name[1:] for port in kept_ports]
-    return (
-        *kept_ports,
-        *(replace(array_port, controller=other) for array_port in map(copy_as, kept_ports, new)),
-    )
+    names = _controller_names(ports)
+    if len(names) >= count:
+        return tuple(port for port in ports if port.controller in names[:count])
+    new_controller = next(letter for letter in ascii_uppercase[1:] if letter not in names)
+    return (*ports, *_copy_ports(ports, new_controller))
+
+
+def _controller_names(ports: Sequence[ArrayPort]) -> list[str | None]:
+    return list(dict.fromkeys(port.controller for port in ports))
+
+
+def _copy_ports(ports: Sequence[ArrayPort], controller: str) -> list[ArrayPort]:
+    """Copy ports to another controller. A0 becomes B0, and other names continue their series."""
+    if all(port.controller == "A" and port.name.startswith("A") for port in ports):
+        names = [controller + port.name.removeprefix("A") for port in ports]
+    else:
+        names = extend_names([port.name for port in ports], 2 * len(ports))[len(ports) :]
+    return [replace(copy, controller=controller) for copy in map(copy_as, ports, names)]
 
 
 def has_standby(plan: Plan) -> bool:
@@ -155,102 +170,89 @@ def has_standby(plan: Plan) -> bool:
 
 
 def with_standby(plan: Plan, answers: Answers) -> Plan:
-    def change(_: Names, array: StorageArray) -> StorageArray:
-        if answers.standby and standby_ports(array):
-            return array
-        is_switched = answers.storage_cabling != "direct"
-        if is_equallogic_or_nimble(array) and dormant_ports(array) and is_switched:
-            message = (
-                "This array model always has one controller on standby. Select that option, or "
-                "change the model."
-            )
-            raise AnswersError("standby", message)
-        names = list(dict.fromkeys(port.controller for port in array.ports))
-        dormant = dormant_ports(array)  # They get addresses of their own.
-        ports = tuple(
-            replace(port, address=None) if port in dormant else port for port in array.ports
+    return map_parts(plan, "storage/arrays/*", lambda _, array: _set_standby(array, answers))
+
+
+def _set_standby(array: StorageArray, answers: Answers) -> StorageArray:
+    if answers.standby and standby_ports(array):
+        return array
+    dormant = dormant_ports(array)
+    if dormant and is_equallogic_or_nimble(array) and answers.storage_cabling != "direct":
+        message = (
+            "This array model always has one controller on standby. Select that option, or "
+            "change the model."
         )
-        return replace(
-            array,
-            ports=ports,
-            standby_controller=names[-1] if answers.standby and names[1:] else None,
-        )
+        raise AnswersError("standby", message)
+    # Ports that are no longer on standby get addresses of their own from the designer.
+    ports = tuple(replace(port, address=None) if port in dormant else port for port in array.ports)
+    names = _controller_names(array.ports)
+    standby_controller = names[-1] if answers.standby and len(names) > 1 else None
+    return replace(array, ports=ports, standby_controller=standby_controller)
 
-    return map_parts(plan, HARDWARE["array"], change)
 
-
-def storage_hbas(hbas: Sequence[Hba], kind: str | None) -> list[Hba]:
+def storage_hbas(hbas: Sequence[Hba], storage_type: str | None) -> list[Hba]:
     """Return the ports that reach Fibre Channel or SAS storage."""
-    return [
-        hba
-        for hba in hbas
-        if hba.kind in {"fibre_channel": IN_FABRIC, "sas": ("sas",)}.get(kind or "", ())
-    ]
+    if storage_type == "fibre_channel":
+        return [hba for hba in hbas if hba.kind in IN_FABRIC]
+    if storage_type == "sas":
+        return [hba for hba in hbas if hba.kind == "sas"]
+    return []
+
+
+def _hbas_of_first_node(plan: Plan) -> list[Hba]:
+    return storage_hbas(plan.nodes[0].hbas, plan.storage.type) if plan.nodes else []
 
 
 def hba_ports(plan: Plan) -> int | None:
-    return sum(len(storage_hbas(node.hbas, plan.storage.type)) for node in plan.nodes[:1]) or None
+    return len(_hbas_of_first_node(plan)) or None
 
 
 def with_hba_ports(plan: Plan, answers: Answers) -> Plan:
-    number, kind = answers.hba_ports or len(SIDES), plan.storage.type
+    """Remove each node's last HBA ports, or add ports that copy the existing ones in turn."""
+    if plan.storage.type not in OVER_HBAS:
+        return plan
+    count = answers.hba_ports or len(SIDES)
+    keeps_cards = answers.hba_cards == hba_cards(plan)
 
-    def change(_: Names, hbas: tuple[Hba, ...]) -> tuple[Hba, ...]:
-        ports = storage_hbas(hbas, kind)
-        for index in range(len(ports), number):
-            new = new_hba(hbas, index, kind)
-            like = copy_as(ports[index % len(ports)], new.name) if ports else new
-            card = like.card if answers.hba_cards == hba_cards(plan) else new.card
-            hbas += (
-                replace(
-                    like,
-                    card=card or new.card,
-                    port=None,
-                    switch=like.switch if ports[1:] else None,
-                ),
-            )
-        return tuple(hba for hba in hbas if hba not in ports[number:])
+    def resize(_: Names, hbas: tuple[Hba, ...]) -> tuple[Hba, ...]:
+        old_ports = storage_hbas(hbas, plan.storage.type)
+        for index in range(len(old_ports), count):
+            default = new_hba(hbas, index, plan.storage.type)
+            hba = copy_as(old_ports[index % len(old_ports)], default.name) if old_ports else default
+            card = hba.card if keeps_cards and hba.card else default.card
+            # The copy of a node's only port must not end up on the same switch.
+            switch = hba.switch if len(old_ports) > 1 else None
+            hbas += (replace(hba, card=card, port=None, switch=switch),)
+        surplus_ports = old_ports[count:]
+        return tuple(hba for hba in hbas if hba not in surplus_ports)
 
-    return (
-        assume_changes(plan, map_parts(plan, "nodes/*/hbas", change)) if kind in OVER_HBAS else plan
-    )
+    return assume_changes(plan, map_parts(plan, "nodes/*/hbas", resize))
 
 
 def hba_cards(plan: Plan) -> int | None:
-    return (
-        len(
-            {
-                hba.card
-                for node in plan.nodes[:1]
-                for hba in storage_hbas(node.hbas, plan.storage.type)
-            }
-            - {None}
-        )
-        or None
-    )
+    cards = {hba.card for hba in _hbas_of_first_node(plan)} - {None}
+    return len(cards) or None
 
 
 def with_hba_cards(plan: Plan, answers: Answers) -> Plan:
-    number = answers.hba_cards or len(SIDES)
+    count = answers.hba_cards or len(SIDES)
+    if hba_cards(plan) == count:
+        return plan
 
-    def change(_: Names, hbas: tuple[Hba, ...]) -> tuple[Hba, ...]:
+    def spread_over_cards(_: Names, hbas: tuple[Hba, ...]) -> tuple[Hba, ...]:
         ports = storage_hbas(hbas, plan.storage.type)
-        return tuple(
-            replace(hba, card=f"HBA card {1 + ports.index(hba) % number}") if hba in ports else hba
-            for hba in hbas
-        )
+        cards = {port: f"HBA card {index % count + 1}" for index, port in enumerate(ports)}
+        return tuple(replace(hba, card=cards[hba]) if hba in cards else hba for hba in hbas)
 
-    return plan if hba_cards(plan) == number else map_parts(plan, "nodes/*/hbas", change)
+    return map_parts(plan, "nodes/*/hbas", spread_over_cards)
 
 
 def with_witness(plan: Plan, answers: Answers) -> Plan:
-    """Set the type of witness. The designer adds a witness disk, and removes its own."""
+    """Set the type of witness. The designer then adds a witness disk or removes an assumed one."""
     kind: Any = answers.witness
     if kind == plan.quorum.witness.type:
         return plan
-    witness = (
-        Witness(type=kind, on_cluster=False, uses_dfs=False)
-        if kind == "file_share"
-        else Witness(type=kind)
-    )
+    witness = Witness(type=kind)
+    if kind == "file_share":
+        witness = replace(witness, on_cluster=False, uses_dfs=False)
     return assume_changes(plan, with_value(plan, "quorum/witness", witness))

@@ -10,10 +10,10 @@ from planner.analysis.network_layout.cables import TO_CLIENTS, port_groups
 from planner.analysis.network_layout.networks import free_name
 from planner.analysis.network_layout.requirements import storage_kind
 from planner.core.assumptions import is_assumed
-from planner.core.paths import Names, map_parts, path
+from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
-from planner.designer.assumptions import assume, assume_changes, with_entered
+from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.port_traffic import has_direct_nics, storage_nics
 from planner.designer.stages.cables import ARRAY_PORTS, HBAS, PORTS
 from planner.designer.stages.nodes import POWER_FEEDS
@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
 
 CAN_BE_DIRECT = ("iscsi", "fibre_channel", POOL)
+# The switches of a new plan, which uses as many of them as the answers ask for
 ETHERNET = (
     *(Switch(name=f"LAN-{side}", kind="ethernet") for side in SIDES),
     *(Switch(name=f"STOR-{side}", kind="ethernet", uplink_cables=0) for side in SIDES),
@@ -37,78 +38,89 @@ FABRICS = tuple(
 
 
 def entered_count(plan: Plan, kind: str = "ethernet") -> int | None:
+    """Return the number of switches of a kind, if it is entered.
+
+    The number has no field, so it counts as entered if each switch's ``kind`` is.
+    """
     names = switch_names(plan, kind)
-    return (
-        None
-        if any(is_assumed(plan, "switches", name, "kind") for name in names)
-        else len(names) or None
-    )
+    if not names or any(is_assumed(plan, "switches", name, "kind") for name in names):
+        return None
+    return len(names)
 
 
 def with_switches(plan: Plan, answers: Answers) -> Plan:
     """Provide the Ethernet switches. With Fibre Channel, the fabrics are the pair for storage."""
     count = answers.switches or PAIR
-    count = min(count, PAIR) if plan.storage.type == "fibre_channel" else count
-    return _with_count(plan, answers, ETHERNET[:count], is_given=bool(answers.switches))
+    if plan.storage.type == "fibre_channel":
+        count = min(count, PAIR)
+    plan = _with_switch_count(plan, "ethernet", ETHERNET[:count], answers.others)
+    return _mark_count(plan, "ethernet", is_entered=bool(answers.switches))
 
 
 def with_fabrics(plan: Plan, answers: Answers) -> Plan:
     if not switch_names(plan, "fibre_channel"):
         return plan
-    return _with_count(
-        plan, answers, FABRICS[: answers.fabrics or PAIR], is_given=bool(answers.fabrics)
-    )
+    count = answers.fabrics or PAIR
+    plan = _with_switch_count(plan, "fibre_channel", FABRICS[:count], answers.others)
+    return _mark_count(plan, "fibre_channel", is_entered=bool(answers.fabrics))
 
 
-def _with_count(plan: Plan, answers: Answers, usual: Sequence[Switch], *, is_given: bool) -> Plan:
-    """Keep as many switches of a kind as are ``usual``. With another number, all cables move."""
-    kind = usual[0].kind
-    present = [switch for switch in plan.switches if switch.kind == kind]
-    if len(present) != len(usual):
-        groups = (group for node in plan.nodes for group in port_groups(plan, node))
-        to_clients = {
-            nic.switch for group in groups if group.purposes & TO_CLIENTS for nic in group.nics
-        }
-        switches = sorted(present, key=lambda switch: switch.name not in to_clients)[
-            : min(len(usual), PAIR)
-        ]
-        switches.sort(key=present.index)
-        used_names = [
-            switch.name for cluster in (plan, *answers.others) for switch in cluster.switches
-        ]
-        # A number that replaces a guess describes the client's switches. Any other adds new ones.
-        is_theirs = any(switch.owned for switch in present) and not entered_count(plan, kind or "")
-        added = (replace(switch, owned=is_theirs or None) for switch in usual[len(switches) :])
-        switches += [replace(switch, name=free_name(switch.name, used_names)) for switch in added]
-        other_switches = [switch for switch in plan.switches if switch not in present]
-        new = replace(
-            plan,
-            switches=tuple(
-                switches + other_switches if kind == "ethernet" else other_switches + switches
-            ),
-        )
-        new = _unplugged_from(new, {switch.name for switch in present})
-        plan, present = assume_changes(plan, without_broken_references(new, plan)), switches
-    kinds: dict[Names, Any] = {("switches", switch.name, "kind"): kind for switch in present}
-    return (
-        with_entered(plan, kinds)
-        if is_given
-        else assume(plan, {"switches/*/kind": [path(*names) for names in kinds]})
-    )
+def _with_switch_count(
+    plan: Plan, kind: str, templates: Sequence[Switch], others: Sequence[Plan]
+) -> Plan:
+    """Give the plan as many switches of a kind as there are ``templates``.
+
+    If their number changes, all their cables are unplugged, and the designer lays them again.
+    """
+    old_switches = [switch for switch in plan.switches if switch.kind == kind]
+    if len(old_switches) == len(templates):
+        return plan
+    switches = _switches_to_keep(plan, old_switches, count=min(len(templates), PAIR))
+
+    # Correcting an assumed number describes what the client owns. Raising an entered one buys more.
+    is_owned = any(switch.owned for switch in old_switches) and not entered_count(plan, kind)
+    used_names = [switch.name for cluster in (plan, *others) for switch in cluster.switches]
+    for template in templates[len(switches) :]:
+        name = free_name(template.name, used_names)
+        switches.append(replace(template, name=name, owned=is_owned or None))
+
+    other_kinds = [switch for switch in plan.switches if switch.kind != kind]
+    ethernet_first = switches + other_kinds if kind == "ethernet" else other_kinds + switches
+    new_plan = replace(plan, switches=tuple(ethernet_first))
+    new_plan = _unplug_from(new_plan, {switch.name for switch in old_switches})
+    return assume_changes(plan, without_broken_references(new_plan, plan))
 
 
-def _unplugged_from(plan: Plan, switches: Collection[str]) -> Plan:
+def _switches_to_keep(plan: Plan, switches: list[Switch], count: int) -> list[Switch]:
+    """Return up to ``count`` switches in their order, preferring those that lead to the clients."""
+    client_facing = set()
+    for node in plan.nodes:
+        for group in port_groups(plan, node):
+            if group.purposes & TO_CLIENTS:
+                client_facing |= {nic.switch for nic in group.nics}
+    by_preference = sorted(switches, key=lambda switch: switch.name not in client_facing)
+    return sorted(by_preference[:count], key=switches.index)
+
+
+def _mark_count(plan: Plan, kind: str, *, is_entered: bool) -> Plan:
+    paths: list[Names] = [("switches", name, "kind") for name in switch_names(plan, kind)]
+    if is_entered:
+        return with_entered(plan, dict.fromkeys(paths, kind))
+    return assume_values(plan, paths)
+
+
+def _unplug_from(plan: Plan, switches: Collection[str]) -> Plan:
+    def unplug(_: Names, port: Any) -> Any:
+        return replace(port, **UNPLUGGED) if port.switch in switches else port
+
     for pattern in PORTS:
-        plan = map_parts(
-            plan,
-            pattern,
-            lambda _, port: replace(port, **UNPLUGGED) if port.switch in switches else port,
-        )
+        plan = map_parts(plan, pattern, unplug)
     return plan
 
 
 def unmet_switches(plan: Plan, _: Answers) -> str | None:
-    nics = (nic for node in plan.nodes[:1] for nic in storage_nics(plan, node))
+    """Return an error if the design has separate storage switches, but cannot use them."""
+    nics = storage_nics(plan, plan.nodes[0]) if plan.nodes else ()
     if not storage_switches(plan) or any(nic.switch for nic in nics):
         return None
     if storage_kind(plan) == "block" or has_direct_nics(plan):
@@ -125,55 +137,61 @@ def are_stacked(plan: Plan) -> bool:
 
 def with_stacks(plan: Plan, answers: Answers) -> Plan:
     """Stack the first two Ethernet switches, or dissolve all stacks."""
-    names = switch_names(plan)
     if answers.stacked == are_stacked(plan):
         return plan
-    partners = dict(zip(names[1:PAIR], names, strict=False)) if answers.stacked else {}
-    return with_entered(
-        plan, {("switches", name, "stacked_with"): partners.get(name) for name in names}
-    )
+    names = switch_names(plan)
+    partners: dict[Names, str | None] = {("switches", name, "stacked_with"): None for name in names}
+    if answers.stacked and len(names) >= PAIR:
+        first, second = names[:PAIR]
+        partners["switches", second, "stacked_with"] = first
+    return with_entered(plan, partners)
 
 
 def storage_cabling(plan: Plan) -> str | None:
-    is_direct = (
-        has_direct_hbas(plan) if plan.storage.type == "fibre_channel" else has_direct_nics(plan)
-    )
-    return "direct" if is_direct and plan.storage.type in CAN_BE_DIRECT else None
+    """Return "direct" if storage that could use switches is cabled without them."""
+    if plan.storage.type not in CAN_BE_DIRECT:
+        return None
+    uses_hbas = plan.storage.type == "fibre_channel"
+    is_direct = has_direct_hbas(plan) if uses_hbas else has_direct_nics(plan)
+    return "direct" if is_direct else None
 
 
 def with_storage_cabling(plan: Plan, answers: Answers) -> Plan:
     """Unplug the storage, and remove the switches that direct cables make unnecessary."""
-    is_direct = answers.storage_cabling == "direct"
-    if is_direct == bool(storage_cabling(plan)) or plan.storage.type not in CAN_BE_DIRECT:
+    wants_direct = answers.storage_cabling == "direct"
+    is_direct = storage_cabling(plan) == "direct"
+    if wants_direct == is_direct or plan.storage.type not in CAN_BE_DIRECT:
         return plan
-    idle = _only_for_storage(plan) if is_direct else set()
-    new = _unplugged_from(
-        replace(
-            plan, switches=tuple(switch for switch in plan.switches if switch.name not in idle)
-        ),
-        idle,
-    )
-    new = map_parts(new, ARRAY_PORTS, lambda _, port: replace(port, **UNPLUGGED))
+    idle_names = _storage_only_switches(plan) if wants_direct else set()
+    switches = tuple(switch for switch in plan.switches if switch.name not in idle_names)
+    new_plan = _unplug_from(replace(plan, switches=switches), idle_names)
+    new_plan = map_parts(new_plan, ARRAY_PORTS, lambda _, port: replace(port, **UNPLUGGED))
     if plan.storage.type == "fibre_channel":
-        new = map_parts(
-            new, HBAS, lambda _, hba: replace(hba, **UNPLUGGED, direct_cable=is_direct or None)
-        )
-    return without_broken_references(new, plan)
+        hba_values = {**UNPLUGGED, "direct_cable": wants_direct or None}
+        new_plan = map_parts(new_plan, HBAS, lambda _, hba: replace(hba, **hba_values))
+    return without_broken_references(new_plan, plan)
 
 
-def _only_for_storage(plan: Plan) -> set[str]:
-    groups = [group for node in plan.nodes for group in port_groups(plan, node)]
-    cabled = {nic.switch for group in groups for nic in group.nics if nic.switch}
-    others = {nic.switch for group in groups if not group.is_for_storage for nic in group.nics}
-    others |= {node.management_switch for node in plan.nodes} | {
-        switch.name for switch in plan.switches if switch.uplink_cables
-    }
-    return {*(cabled - others), *storage_switches(plan), *switch_names(plan, "fibre_channel")}
+def _storage_only_switches(plan: Plan) -> set[str]:
+    with_storage = set()
+    with_other_use = {node.management_switch for node in plan.nodes}
+    with_other_use |= {switch.name for switch in plan.switches if switch.uplink_cables}
+    for node in plan.nodes:
+        for group in port_groups(plan, node):
+            switches = {nic.switch for nic in group.nics if nic.switch}
+            if group.is_for_storage:
+                with_storage |= switches
+            else:
+                with_other_use |= switches
+    dedicated = {*storage_switches(plan), *switch_names(plan, "fibre_channel")}
+    return dedicated | (with_storage - with_other_use)
 
 
 def unmet_storage_cabling(plan: Plan, answers: Answers) -> str | None:
-    is_direct, kind = answers.storage_cabling == "direct", plan.storage.type
-    if is_direct == bool(kind == "sas" or storage_cabling(plan)):
+    kind = plan.storage.type
+    wants_direct = answers.storage_cabling == "direct"
+    is_direct = kind == "sas" or storage_cabling(plan) == "direct"
+    if wants_direct == is_direct:
         return None
     if kind == "sas":
         return "Shared SAS is cabled directly. Select direct cables, or another storage type."
