@@ -1,6 +1,6 @@
 """Chooses a switch for each NIC, so that ports which back each other up do not fail together."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -31,18 +31,18 @@ def is_cabled_directly(port: Nic | Hba) -> bool:
 
 def port_groups(plan: Plan, node: Node) -> list[PortGroup]:
     """Return a node's NICs that are in use, grouped by team."""
-    traffic_by_nics: dict[tuple[Nic, ...], tuple[set[str], set[str]]] = {}
+    uses_by_nics: dict[tuple[Nic, ...], tuple[set[str], set[str]]] = {}
     for connection in plan.connections_by_node[node.name.casefold()]:
-        networks, purposes = traffic_by_nics.setdefault(connection.nics, (set(), set()))
+        networks, purposes = uses_by_nics.setdefault(connection.nics, (set(), set()))
         networks.add(connection.network.name)
         purposes.update(connection.network.purposes)
     for switch in plan.virtual_switches:
-        traffic_by_nics.setdefault(plan.nics_below(node, switch.name)[0], (set(), set()))[1].add(
-            "vm"
-        )
+        nics, _, _ = plan.nics_below(node, switch.name)
+        _, purposes = uses_by_nics.setdefault(nics, (set(), set()))
+        purposes.add("vm")
     return [
-        PortGroup(nics, *map(frozenset, traffic))
-        for nics, traffic in traffic_by_nics.items()
+        PortGroup(nics, frozenset(networks), frozenset(purposes))
+        for nics, (networks, purposes) in uses_by_nics.items()
         if nics
     ]
 
@@ -58,41 +58,56 @@ def ethernet_switches(plan: Plan, node: Node) -> list[str]:
 def switches_of(plan: Plan, network: str | None) -> list[str]:
     """Return the switches to which the nodes' NICs on a network are cabled."""
     connections = plan.connections_by_network.get((network or "").casefold(), ())
-    return list(
-        dict.fromkeys(
-            nic.switch for connection in connections for nic in connection.nics if nic.switch
-        )
-    )
+    switches = [nic.switch for connection in connections for nic in connection.nics if nic.switch]
+    return list(dict.fromkeys(switches))
 
 
 def with_cables(
     plan: Plan,
     node: Node,
-    loose: Collection[str],
+    nics_to_cable: Collection[str],
     switches_for: Callable[[PortGroup], Sequence[str]],
 ) -> Node:
-    """Return the node with a switch for each NIC in use that is named in ``loose``.
+    """Return the node with a switch for each of the named NICs that is in use.
 
-    The order of priority is to spread a team, the ports of one card in it, the storage paths, and
-    the paths between the nodes.
+    Each NIC gets the switch that has the fewest of its peers, the NICs that back it up.
     """
-    groups, switch_by_nic = port_groups(plan, node), {nic.name: nic.switch for nic in node.nics}
+    groups = port_groups(plan, node)
+    switch_by_nic = {nic.name: nic.switch for nic in node.nics}
     for group in groups:
         switches = list(switches_for(group))
         if group.purposes & {"cluster", "vm"} and "management" not in group.purposes:
             switches.reverse()  # management starts on the first switch
-        partners = [
-            [nic for other in groups if other.purposes & kind for nic in other.nics]
-            for kind in (STORAGE, BETWEEN_NODES)
-            if group.purposes & kind
-        ]
-        for nic in (member for member in group.nics if member.name in loose and switches):
-            on_card = [member for member in group.nics if nic.card and member.card == nic.card]
-            ends = [
-                [switch_by_nic[peer.name] for peer in peers]
-                for peers in (group.nics, on_card, *partners)
-            ]
-            shared = {name: [end.count(name) for end in ends] for name in switches}
-            switch_by_nic[nic.name] = min(shared, key=shared.__getitem__)
-    nics = (replace(e, switch=switch_by_nic[e.name]) if e.name in loose else e for e in node.nics)
-    return replace(node, nics=tuple(nics))
+        for nic in group.nics:
+            if switches and nic.name in nics_to_cable:
+                peer_sets = _peer_sets(nic, group, groups)
+                switch_by_nic[nic.name] = _least_shared_switch(switches, peer_sets, switch_by_nic)
+    nics = tuple(
+        replace(nic, switch=switch_by_nic[nic.name]) if nic.name in nics_to_cable else nic
+        for nic in node.nics
+    )
+    return replace(node, nics=nics)
+
+
+def _peer_sets(nic: Nic, group: PortGroup, groups: Sequence[PortGroup]) -> list[Sequence[Nic]]:
+    """Return the sets of NICs to spread over the switches, the most important first.
+
+    They are the NIC's team, the team's ports on its card, the storage paths, and the paths between
+    the nodes.
+    """
+    on_same_card = [peer for peer in group.nics if nic.card and peer.card == nic.card]
+    peer_sets: list[Sequence[Nic]] = [group.nics, on_same_card]
+    for purposes in (STORAGE, BETWEEN_NODES):
+        if group.purposes & purposes:
+            paths = [other for other in groups if other.purposes & purposes]
+            peer_sets.append([peer for path in paths for peer in path.nics])
+    return peer_sets
+
+
+def _least_shared_switch(
+    switches: Sequence[str], peer_sets: list[Sequence[Nic]], switch_by_nic: Mapping[str, str | None]
+) -> str:
+    def peer_counts(switch: str) -> list[int]:
+        return [sum(switch_by_nic[peer.name] == switch for peer in peers) for peers in peer_sets]
+
+    return min(switches, key=peer_counts)

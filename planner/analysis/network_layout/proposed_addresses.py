@@ -6,7 +6,7 @@ and the next node has the next number.
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from ipaddress import ip_address, ip_network
 from itertools import pairwise
 
@@ -17,38 +17,45 @@ from planner.analysis.connections.subnets import (
     addresses_in_use,
     free_ranges,
 )
-from planner.analysis.network_layout.free_ranges import CLUSTER_AT, NODES_AT, SMALL, STORAGE_AT
+from planner.analysis.network_layout.free_ranges import (
+    CLUSTER_AT,
+    NODES_AT,
+    SMALL_SUBNET,
+    STORAGE_AT,
+)
 from planner.core.caching import once_per_plan
-from planner.core.paths import Position, map_parts, part_at, replace_at
+from planner.core.grouping import common
+from planner.core.paths import Names, Position, map_parts, part_at, replace_at
 from planner.core.plan import Plan
 from planner.core.standby import dormant_ports, with_expected_standby
 from planner.schema import Hba, Interface
 
+# The patterns of the endpoints, which each have a ``network`` and an ``address``
 ENDS = ("nodes/*/interfaces/*", "storage/arrays/*/ports/*", "cluster/addresses/*")
 ROUTER_AT = 1
 ROUND_STEP = 10
 # The prefix length assumed for a BMC network that is not in the plan, by IP version.
 BMC_PREFIX = {4: 24, 6: 64}
-Offsets = dict[int, int]  # from the start of the subnet, by position in the series
+Offsets = dict[int, int]  # host numbers, by index in the series
 
 
 @dataclass(slots=True)
 class _Series:
     """A sequence of addresses in one subnet, such as all nodes' addresses on one network.
 
-    ``known`` maps a position in the sequence to its host number, and ``missing`` maps a position
-    without an address to its location in the plan.
+    ``known`` maps an index in the sequence to its host number, and ``missing`` maps an index
+    without an address to its position in the plan. ``start`` is the default first host number.
     """
 
     subnet: Subnet
     start: int
-    leads: bool = True  # whether a series without any address may copy its host numbers
+    is_template: bool = True  # whether a series without any address may copy its host numbers
     known: Offsets = field(default_factory=dict)
     missing: dict[int, Position] = field(default_factory=dict)
 
-    def add(self, index: int, place: Position, address: str | None) -> None:
+    def add(self, index: int, position: Position, address: str | None) -> None:
         if address is None:
-            self.missing[index] = place
+            self.missing[index] = position
         elif (parsed := ip_address(address)) in self.subnet:
             self.known[index] = int(parsed) - int(self.subnet.network_address)
 
@@ -65,32 +72,30 @@ def with_addresses(
     plan: Plan, is_wanted: Callable[[Position], bool], others: Sequence[Plan] = ()
 ) -> Plan:
     """Fill in the wanted empty address fields, avoiding the addresses of ``others`` too."""
+
+    def is_wanted_for_cluster(position: Position) -> bool:
+        return position[0] == "cluster" and is_wanted(position)
+
     if others:  # The cluster comes first, or the nodes would leave no address free below them.
-        first = _propose(
-            plan, lambda position: position[0] == "cluster" and is_wanted(position), others
-        )
-        plan = _with_values(plan, first)
+        plan = _with_values(plan, _propose(plan, is_wanted_for_cluster, others))
     return _with_values(plan, _propose(plan, is_wanted, others))
 
 
 def without_new_conflicts(before: Plan, after: Plan, others: Sequence[Plan]) -> Plan:
     """Replace each address that is new in ``after`` and in use in ``others``, if one is free."""
     added = addresses_in_use(after) - addresses_in_use(before)
-    conflicts = {str(address) for plan in others for address in added & addresses_in_use(plan)}
+    conflicts = {str(address) for other in others for address in added & addresses_in_use(other)}
     if not conflicts:
         return after
-    emptied = after
+
+    def clear_conflict(_: Names, address: str | None) -> str | None:
+        return None if address in conflicts else address
+
+    cleared = after
     for pattern in ENDS:
-        emptied = map_parts(
-            emptied,
-            pattern,
-            lambda _, endpoint: (
-                replace(endpoint, address=None) if endpoint.address in conflicts else endpoint
-            ),
-        )
-    return _with_values(
-        after, _propose(emptied, lambda at: part_at(after, at) in conflicts, others)
-    )
+        cleared = map_parts(cleared, f"{pattern}/address", clear_conflict)
+    replacements = _propose(cleared, lambda position: part_at(after, position) in conflicts, others)
+    return _with_values(after, replacements)
 
 
 def _with_values(plan: Plan, addresses: Mapping[Position, str]) -> Plan:
@@ -100,29 +105,35 @@ def _with_values(plan: Plan, addresses: Mapping[Position, str]) -> Plan:
 
 
 def _propose(
-    plan: Plan, is_wanted: Callable[[Position], bool], clusters: Sequence[Plan]
+    plan: Plan, is_wanted: Callable[[Position], bool], others: Sequence[Plan]
 ) -> dict[Position, str]:
+    """Predict each wanted address from its series, and take the first free one from there on."""
     proposals: dict[Position, str] = {}
-    free: dict[Subnet, tuple[AddressRange, ...]] = {}
-    used_addresses = {int(address) for cluster in clusters for address in addresses_in_use(cluster)}
-    for family in _kinds(plan):
+    free_by_subnet: dict[Subnet, tuple[AddressRange, ...]] = {}
+    used_addresses = {int(address) for other in others for address in addresses_in_use(other)}
+    for family in _series_families(plan):
         for series in family:
-            others = [
-                other.known
-                for other in family
-                if other is not series and (series.known or other.leads)
-            ]
+            subnet = series.subnet
+            related_offsets = _related_offsets(series, family)
             for index, position in series.missing.items():
                 if not is_wanted(position):
                     continue
-                if series.subnet not in free:
-                    free[series.subnet] = free_ranges(plan, series.subnet)
-                offset = _predict_offset(index, series, others)
-                address = _next_free(series.subnet, offset, free[series.subnet], used_addresses)
+                if subnet not in free_by_subnet:
+                    free_by_subnet[subnet] = free_ranges(plan, subnet)
+                offset = _predict_offset(index, series, related_offsets)
+                address = _next_free(subnet, offset, free_by_subnet[subnet], used_addresses)
                 if address is not None:
                     proposals[position] = str(address)
-                    series.known[index] = int(address) - int(series.subnet.network_address)
+                    series.known[index] = int(address) - int(subnet.network_address)
     return proposals
+
+
+def _related_offsets(series: _Series, family: list[_Series]) -> list[Offsets]:
+    """Return the host numbers of the other series whose numbering this one may follow."""
+    relatives = [other for other in family if other is not series]
+    if not series.known:
+        relatives = [other for other in relatives if other.is_template]
+    return [other.known for other in relatives]
 
 
 @once_per_plan
@@ -134,16 +145,16 @@ def free_address_by_part(plan: Plan) -> Mapping[int, str]:
     }
 
 
-def _kinds(plan: Plan) -> Iterator[list[_Series]]:
+def _series_families(plan: Plan) -> Iterator[list[_Series]]:
     """Yield one list of address sequences each for the nodes, array ports and cluster name.
 
     The sequences in a list share a numbering pattern. Each list is built only after the missing
     addresses in the previous list have been suggested.
     """
-    hosts = [*_hosts(plan), *_controllers(plan)]
+    hosts = [*_host_series(plan), *_bmc_series(plan)]
     yield hosts
-    yield list(_ports(plan))
-    yield list(_cluster_name(plan, hosts))
+    yield list(_array_port_series(plan))
+    yield list(_cluster_series(plan, hosts))
 
 
 def _subnets(plan: Plan) -> dict[str, Subnet]:
@@ -155,7 +166,7 @@ def _subnets(plan: Plan) -> dict[str, Subnet]:
     }
 
 
-def _hosts(plan: Plan) -> Iterator[_Series]:
+def _host_series(plan: Plan) -> Iterator[_Series]:
     """Yield a series of host addresses per network, plus one for each additional adapter."""
     subnets = _subnets(plan)
     series_by_adapter: dict[tuple[str, int], _Series] = {}
@@ -178,7 +189,7 @@ def _hosts(plan: Plan) -> Iterator[_Series]:
     yield from series_by_adapter.values()
 
 
-def _controllers(plan: Plan) -> Iterator[_Series]:
+def _bmc_series(plan: Plan) -> Iterator[_Series]:
     """Yield the series of BMC addresses, or nothing if no node has a BMC address yet.
 
     The first BMC address in the plan determines the subnet.
@@ -193,13 +204,13 @@ def _controllers(plan: Plan) -> Iterator[_Series]:
     subnet = next(
         (candidate for candidate in _subnets(plan).values() if address in candidate), around
     )
-    series = _Series(subnet, NODES_AT, leads=False)
+    series = _Series(subnet, NODES_AT, is_template=False)
     for index, node in enumerate(plan.nodes):
         series.add(index, ("nodes", index, "management_address"), node.management_address)
     yield series
 
 
-def _ports(plan: Plan) -> Iterator[_Series]:
+def _array_port_series(plan: Plan) -> Iterator[_Series]:
     """Yield a series of array and file server port addresses for each network."""
     start = max(STORAGE_AT, NODES_AT + len(plan.nodes))
     series_by_network = {name: _Series(subnet, start) for name, subnet in _subnets(plan).items()}
@@ -216,7 +227,7 @@ def _ports(plan: Plan) -> Iterator[_Series]:
     yield from series_by_network.values()
 
 
-def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
+def _cluster_series(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
     """Yield an address series for each of the cluster name's static IP addresses.
 
     The preferred address is the one just below the lowest node address in the same subnet.
@@ -237,39 +248,46 @@ def _cluster_name(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]:
             yield series
 
 
-def _predict_offset(index: int, series: _Series, others: Iterable[Offsets]) -> int:
-    """Return the host number that continues an address sequence at position ``index``.
+def _predict_offset(index: int, series: _Series, related_offsets: Iterable[Offsets]) -> int:
+    """Return the host number that continues a series at ``index``. It may already be in use.
 
-    ``others`` holds the host numbers in related sequences, such as the same nodes on other
-    networks, whose pattern is tried first. The predicted address may already be in use.
+    The best guide is a related series that runs in parallel, such as the same nodes on another
+    network. Next comes the series' own nearest address, and then its default start.
     """
-    offsets, size = series.known, series.subnet.num_addresses
-    for other in others:
-        shifts = {
-            offsets[shared_index] - other[shared_index]
-            for shared_index in offsets.keys() & other.keys()
-        }
-        if index in other and (len(shifts) == 1 or not offsets):
-            offset = other[index] + (shifts.pop() if shifts else 0)
-            if 0 < offset < size:
-                return offset
-    before = [known_index for known_index in offsets if known_index < index]
+    offsets = series.known
+    subnet_size = series.subnet.num_addresses
+    for other in related_offsets:
+        shift = _constant_shift(offsets, other)
+        if shift is not None and index in other and 0 < other[index] + shift < subnet_size:
+            return other[index] + shift
     if offsets:
-        nearest = max(before) if before else min(offsets)
+        earlier_indexes = [known_index for known_index in offsets if known_index < index]
+        nearest = max(earlier_indexes) if earlier_indexes else min(offsets)
         return offsets[nearest] + _step(offsets) * (index - nearest)
-    return index + (series.start if size >= SMALL else ROUTER_AT + 1)
+    start = series.start if subnet_size >= SMALL_SUBNET else ROUTER_AT + 1
+    return start + index
 
 
-def _step(known: Offsets) -> int:
+def _constant_shift(offsets: Offsets, other: Offsets) -> int | None:
+    """Return the distance between two series, or None if they do not run in parallel."""
+    if not offsets:
+        return 0
+    return common(offsets[index] - other[index] for index in offsets.keys() & other.keys())
+
+
+def _step(offsets: Offsets) -> int:
     """Return the step between consecutive addresses in a series, which defaults to 1.
 
     Another step counts only if it is a multiple of ten or holds across at least three addresses.
     """
-    pairs = list(pairwise(sorted(known)))
-    steps = {divmod(known[after] - known[before], after - before) for before, after in pairs}
-    step, remainder = steps.pop() if len(steps) == 1 else (1, 0)
-    is_pattern = step > 0 and not remainder and (len(pairs) > 1 or step % ROUND_STEP == 0)
-    return step if is_pattern else 1
+    steps = []
+    for index, next_index in pairwise(sorted(offsets)):
+        step, remainder = divmod(offsets[next_index] - offsets[index], next_index - index)
+        if remainder or step <= 0:
+            return 1
+        steps.append(step)
+    common_step = common(steps) or 1
+    return common_step if len(offsets) >= 3 or common_step % ROUND_STEP == 0 else 1
 
 
 def _next_free(
