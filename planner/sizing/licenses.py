@@ -1,7 +1,7 @@
 """Compares Windows Server Standard and Datacenter for a cluster by core licenses and price."""
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 
@@ -78,10 +78,8 @@ class ClusterLicenses:
             return "datacenter"
         if prices.datacenter is None:
             return "standard"
-        standard, datacenter = (
-            self.cost(edition, prices) for edition in ("standard", "datacenter")
-        )
-        return "datacenter" if datacenter <= standard else "standard"
+        is_standard_cheaper = self.cost("standard", prices) < self.cost("datacenter", prices)
+        return "standard" if is_standard_cheaper else "datacenter"
 
     def cores(self, edition: Edition) -> int:
         return self.datacenter_cores if edition == "datacenter" else self.standard_cores
@@ -97,11 +95,13 @@ def minimum_licenses(plan: Plan, node: Node, nodes: int, windows_guests: int) ->
     ``windows_guests`` is the number of Windows Server VMs. They are assumed to be spread evenly
     over the nodes that remain after the tolerated failures.
     """
-    by_core = _by_core(plan, (node,))
+    per_core_plan = _per_core_plan(plan, (node,))
     surviving_nodes = max(1, nodes - plan.capacity.node_failures_to_tolerate)
     growth = plan.capacity.growth_percent
     guests = with_growth(math.ceil(windows_guests / surviving_nodes), windows_guests, growth)
-    return _together(plan, [node_licenses(by_core, by_core.nodes[0], guests)] * nodes)
+    return _sum_licenses(
+        plan, [node_licenses(per_core_plan, per_core_plan.nodes[0], guests)] * nodes
+    )
 
 
 def licenses_by_placement(plan: Plan, node: Node, nodes: int, work: Workload) -> ClusterLicenses:
@@ -110,20 +110,25 @@ def licenses_by_placement(plan: Plan, node: Node, nodes: int, work: Workload) ->
     The number of Windows VMs per node is found by simulating where the VMs restart after each
     failure.
     """
-    vms = tuple(
-        Vm(
-            name=f"{index} {guest_os}",
-            count=count,
-            vcpus=vcpus,
-            memory_gib=memory,
-            guest_os=guest_os,
-        )
-        for index, ((memory, vcpus), every) in enumerate(work.sizes.items())
-        for guest_os, count in _by_guest_os(every, work.windows.get((memory, vcpus), 0))
-        if count
-    )
-    identical = tuple(replace(node, name=f"HV{index:02}") for index in range(1, nodes + 1))
-    return licenses_of_nodes(replace(plan, vms=vms), identical)
+    copies = tuple(replace(node, name=f"HV{number:02}") for number in range(1, nodes + 1))
+    return licenses_of_nodes(replace(plan, vms=tuple(_vm_rows(work))), copies)
+
+
+def _vm_rows(work: Workload) -> Iterator[Vm]:
+    """Yield a row of VMs for each size and guest OS in a workload."""
+    for index, size in enumerate(work.sizes):
+        memory_gib, vcpus = size
+        windows_count = work.windows.get(size, 0)
+        counts = {"Windows Server": windows_count, "Linux": work.sizes[size] - windows_count}
+        for guest_os, count in counts.items():
+            if count:
+                yield Vm(
+                    name=f"{index} {guest_os}",
+                    count=count,
+                    vcpus=vcpus,
+                    memory_gib=memory_gib,
+                    guest_os=guest_os,
+                )
 
 
 def cheaper_edition(plan: Plan, prices: LicensePrices) -> Edition:
@@ -133,7 +138,9 @@ def cheaper_edition(plan: Plan, prices: LicensePrices) -> Edition:
     """
     if plan.windows_server == "2008r2":
         return "datacenter"
-    node, nodes, work = plan.nodes[0], len(plan.nodes), Workload.of_vms(plan.vms)
+    node = plan.nodes[0]
+    nodes = len(plan.nodes)
+    work = Workload.of_vms(plan.vms)
     # Placing the VMs is slow, and matters only between an even spread and all VMs on one node.
     if minimum_licenses(plan, node, nodes, work.windows_guests).cheaper(prices) == "datacenter":
         return "datacenter"
@@ -143,15 +150,13 @@ def cheaper_edition(plan: Plan, prices: LicensePrices) -> Edition:
 
 
 def licenses_of_nodes(plan: Plan, nodes: tuple[Node, ...]) -> ClusterLicenses:
-    by_core = _by_core(plan, nodes)
-    return _together(plan, licenses(by_core, plan.capacity.node_failures_to_tolerate).nodes)
+    per_core_plan = _per_core_plan(plan, nodes)
+    return _sum_licenses(
+        plan, licenses(per_core_plan, plan.capacity.node_failures_to_tolerate).nodes
+    )
 
 
-def _by_guest_os(vms: int, windows: int) -> tuple[tuple[str, int], ...]:
-    return ("Windows Server", windows), ("Linux", vms - windows)
-
-
-def _by_core(plan: Plan, nodes: tuple[Node, ...]) -> Plan:
+def _per_core_plan(plan: Plan, nodes: tuple[Node, ...]) -> Plan:
     """Return the plan with these nodes, on Windows Server 2016 or later.
 
     An older version is replaced with 2016, because the license prices are per core and older
@@ -163,10 +168,10 @@ def _by_core(plan: Plan, nodes: tuple[Node, ...]) -> Plan:
     return replace(plan, nodes=nodes, windows_server="2016")
 
 
-def _together(plan: Plan, nodes: Sequence[NodeLicenses]) -> ClusterLicenses:
+def _sum_licenses(plan: Plan, nodes: Sequence[NodeLicenses]) -> ClusterLicenses:
     return ClusterLicenses(
-        max(node.guests for node in nodes),
-        sum(node.smaller or 0 for node in nodes),
-        sum(node.datacenter or 0 for node in nodes),
+        guests_per_node=max(node.guests for node in nodes),
+        standard_cores=sum(node.smaller or 0 for node in nodes),
+        datacenter_cores=sum(node.datacenter or 0 for node in nodes),
         needs_datacenter=plan.storage.type == "storage_spaces_direct",
     )

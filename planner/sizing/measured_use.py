@@ -15,13 +15,14 @@ BASES: Mapping[Basis, str] = {
     "p95": "95th percentile",
     "peak": "Peak utilization",
 }
-FIGURES: Mapping[Basis, tuple[str, str]] = {  # ``SourceUse`` fields for CPU and memory
+USE_FIELDS: Mapping[Basis, tuple[str, str]] = {  # ``SourceUse`` fields for CPU and memory
     "average": ("cpu_percent", "memory_gib"),
     "p95": ("cpu_95_percent", "memory_95_gib"),
     "peak": ("peak_cpu_percent", "peak_memory_gib"),
 }
 # Rules of thumb: the target load of the new cores, and the maximum vCPUs per core.
-TARGET_LOAD, MAX_PER_CORE = 0.7, 8
+TARGET_LOAD = 0.7
+MAX_PER_CORE = 8
 USE_NOTE = (
     f"Sizing by measured utilization keeps the new cores at or below {TARGET_LOAD:.0%} "
     f"utilization, with no more than {MAX_PER_CORE} vCPUs per core. Peak sizing assumes that all "
@@ -56,12 +57,12 @@ def measured_uses(vms: Iterable[SourceVm], usual_ratio: float) -> tuple[Measured
     ``usual_ratio`` is the vCPU-to-core ratio for VMs without a measurement.
     """
     sized = [vm for vm in vms if is_sized(vm)]
-    uses = (_use(sized, basis, usual_ratio) for basis in FIGURES)
+    uses = (_measure_use(sized, basis, usual_ratio) for basis in USE_FIELDS)
     return tuple(use for use in uses if use.measured)
 
 
-def _use(vms: Sequence[SourceVm], basis: Basis, usual_ratio: float) -> MeasuredUse:
-    cpu_field, memory_field = FIGURES[basis]
+def _measure_use(vms: Sequence[SourceVm], basis: Basis, usual_ratio: float) -> MeasuredUse:
+    cpu_field, memory_field = USE_FIELDS[basis]
     measured = vcpus = 0
     cores = memory_gib = 0.0
     for vm in vms:
@@ -76,6 +77,7 @@ def _use(vms: Sequence[SourceVm], basis: Basis, usual_ratio: float) -> MeasuredU
         else:  # tools report 0 for a VM that was off
             cores += row_vcpus / usual_ratio
     max_ratio = max(MAX_PER_CORE, usual_ratio)
+    # Round down to two decimals, ignoring floating-point error.
     ratio = math.floor(round(100 * vcpus / cores, 6)) / 100 if cores else usual_ratio
     return MeasuredUse(
         basis, sum(vm.count for vm in vms), measured, min(max_ratio, ratio), memory_gib
@@ -90,14 +92,16 @@ def with_less_memory(vms: Iterable[SourceVm]) -> tuple[tuple[SourceVm, ...], int
 
     VMs without a known size are left out.
     """
-    smaller, number = [], 0
+    new_vms = []
+    reduced_count = 0
     for vm in filter(is_sized, vms):
         peak_gib = vm.use.peak_memory_gib if vm.use else None
-        enough = math.ceil((peak_gib or 0) * (1 + SPARE_PERCENT / 100))
-        if 0 < enough < (vm.memory_gib or 0):
-            vm, number = replace(vm, memory_gib=enough), number + vm.count
-        smaller.append(vm)
-    return tuple(smaller), number
+        needed_gib = math.ceil((peak_gib or 0) * (1 + SPARE_PERCENT / 100))
+        if 0 < needed_gib < (vm.memory_gib or 0):
+            vm = replace(vm, memory_gib=needed_gib)
+            reduced_count += vm.count
+        new_vms.append(vm)
+    return tuple(new_vms), reduced_count
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,8 +113,10 @@ class TooLarge:
     peak_memory_gib: float
 
 
-LITTLE = 0.5  # peak share of allocated memory: a rule of thumb
-IDLE_CPU_PERCENT, IDLE_IOPS = 2, 2  # peaks barely above an idle operating system
+OVERSIZED_BELOW = 0.5  # peak share of allocated memory: a rule of thumb
+# Peaks barely above an idle operating system
+IDLE_CPU_PERCENT = 2
+IDLE_IOPS = 2
 
 
 def too_large(vms: Sequence[SourceVm]) -> tuple[TooLarge, ...]:
@@ -121,7 +127,7 @@ def too_large(vms: Sequence[SourceVm]) -> tuple[TooLarge, ...]:
         if vm.memory_gib
         and vm.use
         and vm.use.peak_memory_gib
-        and vm.use.peak_memory_gib < LITTLE * vm.memory_gib
+        and vm.use.peak_memory_gib < OVERSIZED_BELOW * vm.memory_gib
     ]
     return tuple(sorted(vms_too_large, key=lambda vm: vm.peak_memory_gib - vm.memory_gib))
 

@@ -23,7 +23,8 @@ MEMORY_GIB = (64, 128, 192, 256, 384, 512, 768, 1024, 1536, 2048, 3072, 4096)
 VCPUS_PER_CORE = 4
 USUAL_NODES = 3
 # Beyond these loads per node, adding a node is preferred to a larger server.
-LARGE_NODE_GIB, LARGE_NODE_CORES = 900, 64
+LARGE_NODE_GIB = 900
+LARGE_NODE_CORES = 64
 
 
 def usual_node_count(plan: Plan) -> int:
@@ -31,43 +32,64 @@ def usual_node_count(plan: Plan) -> int:
     memory_gib = sum(vm.count * (vm.memory_gib or 0) for vm in plan.vms)
     vcpus = sum(vm.count * (vm.vcpus or 0) for vm in plan.vms)
     cores = vcpus / (policy.vcpus_per_core_limit or VCPUS_PER_CORE)
-    load = max(memory_gib / LARGE_NODE_GIB, cores / LARGE_NODE_CORES)
-    running = max(2, ceil((1 + policy.growth_percent / 100) * load))
-    count = max(USUAL_NODES, running + policy.node_failures_to_tolerate)
+    large_nodes = max(memory_gib / LARGE_NODE_GIB, cores / LARGE_NODE_CORES)
+    surviving_nodes = max(2, ceil((1 + policy.growth_percent / 100) * large_nodes))
+    count = max(USUAL_NODES, surviving_nodes + policy.node_failures_to_tolerate)
     return min(count, max_cluster_nodes(plan))
 
 
 def sized_node(plan: Plan, node: Node, count: int) -> Node:
-    """Fill in a node's unset cores and memory, so that ``count`` of them survive a failure.
+    """Fill in a node's empty cores and memory, so that ``count`` of them survive a failure.
 
     As many nodes fail as the plan tolerates, or else a whole site. If even the largest size is too
     small, the rules report it. VMs without vCPUs or memory, which an export may have, are ignored.
     """
-    work, up = Workload.of_vms(filter(is_sized, plan.vms)), max(1, nodes_up(plan, count))
-    largest_gib, largest_vcpus = work.largest if work.sizes else (0, 0)
+    work = Workload.of_vms(filter(is_sized, plan.vms))
+    if node.processor.cores_per_socket is None:
+        node = _with_fewest_cores(plan, node, work, count)
+    if node.memory_gib is None:
+        node = _with_least_memory(plan, node, work, count)
+    return node
 
-    def has_enough(candidate: Node, resource: str) -> bool:
-        return (
-            round(nodes_by_limit(plan, candidate, work)[resource], 9) <= up
-        )  # ignore rounding errors
 
-    for cores in CORES_PER_SOCKET if node.processor.cores_per_socket is None else ():
+def _with_fewest_cores(plan: Plan, node: Node, work: Workload, count: int) -> Node:
+    largest_vcpus = max((vcpus for _, vcpus in work.sizes), default=0)
+    for cores in CORES_PER_SOCKET:
         node = replace(node, processor=replace(node.processor, cores_per_socket=cores))
-        if has_enough(node, "vcpus") and largest_vcpus <= _threads(node.processor):
+        fits_largest_vm = largest_vcpus <= _threads(node.processor)
+        if fits_largest_vm and "vcpus" not in _shortages(plan, node, work, count):
             break
-    if node.memory_gib is not None:
-        return node
+    return node
+
+
+def _with_least_memory(plan: Plan, node: Node, work: Workload, count: int) -> Node:
+    largest_gib = max((memory_gib for memory_gib, _ in work.sizes), default=0)
     numa_gib = largest_gib * (node.numa_nodes or 1)
-    can_restart = nodes_up(plan, count) > 0
-    for memory_gib, next_gib in pairwise((*MEMORY_GIB, MEMORY_GIB[-1])):
+    for memory_gib, next_gib in pairwise(MEMORY_GIB):
         node = replace(node, memory_gib=memory_gib)
-        if has_enough(node, "memory") and (
-            not (can_restart and has_enough(node, "vcpus"))  # more memory would not help
-            or every_vm_restarts(plan, node, work, count)
-        ):
+        if _has_enough_memory(plan, node, work, count):
             # Use the next size if it lets the largest VM fit into one NUMA node.
             return replace(node, memory_gib=next_gib) if memory_gib < numa_gib <= next_gib else node
-    return node
+    return replace(node, memory_gib=MEMORY_GIB[-1])
+
+
+def _has_enough_memory(plan: Plan, node: Node, work: Workload, count: int) -> bool:
+    shortages = _shortages(plan, node, work, count)
+    if "memory" in shortages:
+        return False
+    if "vcpus" in shortages or nodes_up(plan, count) <= 0:
+        return True  # Not every VM can restart, but more memory would not help.
+    return every_vm_restarts(plan, node, work, count)
+
+
+def _shortages(plan: Plan, node: Node, work: Workload, count: int) -> set[str]:
+    """Return the resources whose total is too small once the tolerated nodes have failed."""
+    surviving_nodes = max(1, nodes_up(plan, count))
+    return {
+        resource
+        for resource, needed_nodes in nodes_by_limit(plan, node, work).items()
+        if round(needed_nodes, 9) > surviving_nodes  # ignore floating-point error
+    }
 
 
 def _threads(processor: Processor) -> int:

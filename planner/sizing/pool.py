@@ -40,7 +40,8 @@ class Pool:
     def resiliencies(self) -> tuple[Resiliency, ...]:
         """Return the resiliency types that suit the cluster, from the best to the most compact."""
         can_nest = self.nodes == 2 and at_least(self.version, "2019")
-        return (*(NESTED if can_nest else ()), plain_mirror(self.nodes))
+        mirror = plain_mirror(self.nodes)
+        return (*NESTED, mirror) if can_nest else (mirror,)
 
     @property
     def possible_resiliencies(self) -> tuple[Resiliency, ...]:
@@ -52,32 +53,30 @@ class Pool:
         )
 
     def resiliency(self, volumes_gib: float) -> Resiliency:
-        """Return the best resiliency that the drives have room for."""
-        wanted_gib, suitable = max(self.wanted_gib, volumes_gib), self.resiliencies
-        return next(
-            (
-                resiliency
-                for resiliency in suitable
-                if wanted_gib <= self.max_volumes_gib(resiliency)
-            ),
-            suitable[-1],
-        )
+        """Return the best resiliency that the drives have room for, or else the most compact."""
+        wanted_gib = max(self.wanted_gib, volumes_gib)
+        for resiliency in self.resiliencies:
+            if wanted_gib <= self.max_volumes_gib(resiliency):
+                return resiliency
+        return self.resiliencies[-1]
 
     def max_volumes_gib(self, resiliency: Resiliency) -> float:
-        """Return the total size of the volumes that the drives, or else the largest ones, hold."""
-        count, size_gib = self.count or MAX_DRIVES, self.size_gib or DRIVE_SIZES_GIB[-1]
-        drives = count * self.nodes - min(self.nodes, MAX_RESERVE_DRIVES)
-        return drives * floor(size_gib) / self._footprint(resiliency, count)
+        """Return the total size of the volumes that fit. Unknown drives count as the largest."""
+        count = self.count or MAX_DRIVES
+        size_gib = self.size_gib or DRIVE_SIZES_GIB[-1]
+        data_drives = count * self.nodes - min(self.nodes, MAX_RESERVE_DRIVES)
+        return data_drives * floor(size_gib) / self._footprint(resiliency, count)
 
     def usable_gib(self, resiliency: Resiliency, count: int, size_gib: float) -> int:
         """Return the capacity with ``count`` drives per node, one of which is for repairs."""
         return floor((count - 1) * size_gib * self.nodes / self._footprint(resiliency, count))
 
     def drives(self, resiliency: Resiliency, volumes_gib: float) -> Drive:
-        """Return the drives per node that hold all copies, plus one for repairs."""
+        """Return the smallest drives per node that hold all copies, plus one for repairs."""
         wanted_gib = max(self.wanted_gib, volumes_gib)
         node_gib = wanted_gib * self._footprint(resiliency, MAX_DRIVES) / self.nodes
-        for size_gib in (self.size_gib,) if self.size_gib else DRIVE_SIZES_GIB:
+        candidate_sizes = (self.size_gib,) if self.size_gib else DRIVE_SIZES_GIB
+        for size_gib in candidate_sizes:
             count = max(MIN_DRIVES, ceil(node_gib / size_gib) + 1)
             if self.usable_gib(resiliency, count, size_gib) < floor(wanted_gib):
                 count += 1  # parity is less efficient on few drives

@@ -15,12 +15,14 @@ def standard_servers(plan: Plan) -> ServerChoice | str:
 
     The plan has no nodes, and all of its VMs have a size.
     """
-    count, ratio = usual_node_count(plan), plan.capacity.vcpus_per_core_limit or VCPUS_PER_CORE
+    count = usual_node_count(plan)
+    ratio = plan.capacity.vcpus_per_core_limit or VCPUS_PER_CORE
     if plan.capacity.node_failures_to_tolerate >= count:
         return "At least one node must keep running. Reduce the node failures to tolerate."
     processor = Processor(sockets=SOCKETS, threads_per_core=THREADS_PER_CORE)
-    limited = replace(plan, capacity=replace(plan.capacity, vcpus_per_core_limit=ratio))
-    node = sized_node(limited, Node(name="", processor=processor, numa_nodes=SOCKETS), count)
+    with_ratio = replace(plan, capacity=replace(plan.capacity, vcpus_per_core_limit=ratio))
+    node = sized_node(with_ratio, Node(name="", processor=processor, numa_nodes=SOCKETS), count)
     nodes = tuple(replace(node, name=str(number)) for number in range(count))
-    work, prices = Workload.of_vms(plan.vms), LicensePrices(None, None)
+    work = Workload.of_vms(plan.vms)
+    prices = LicensePrices(standard=None, datacenter=None)
     return choice_of_nodes(replace(plan, nodes=nodes), work, prices) or "There are no VMs."

@@ -1,4 +1,8 @@
-"""Calculates how many volumes a plan's VMs need, and how large each must be."""
+"""Calculates how many volumes a plan's VMs need, and how large each must be.
+
+A volume's *load* is what its VMs store today. Multiplying it by the ``size_factor`` from
+``volume_room`` adds growth and free space.
+"""
 
 from collections.abc import Mapping
 from math import ceil, floor, inf
@@ -21,17 +25,20 @@ Sizes = Mapping[str, float]  # GiB by the volume's name
 
 def volume_gib(disks_gib: float, state_gib: float, policy: CapacityPolicy) -> float:
     """Return the volume size for virtual disks and saved states, with growth and free space."""
-    growth, free_percent = policy.growth, min(policy.volume_free_percent, MAX_FREE_PERCENT)
+    growth = policy.growth
+    free_percent = min(policy.volume_free_percent, MAX_FREE_PERCENT)
     grown_gib = disks_gib * (1 + growth.disks / 100) + state_gib * (1 + growth.memory / 100)
     return grown_gib / (1 - free_percent / 100)
 
 
 def volume_room(plan: Plan) -> float:
     """Return the ratio of a volume's size to its load. Saved states grow with the memory."""
-    growth, share = plan.capacity.growth, 0.0
+    growth = plan.capacity.growth
+    state_share = 0.0  # matters only if memory and disks grow at different rates
     if growth.memory != growth.disks and (total_gib := _load_gib(plan)):
-        share = sum(vm.count * saved_state_gib(vm) for vm in plan.vms if vm.disks) / total_gib
-    return volume_gib(1 - share, share, plan.capacity)
+        state_gib = sum(vm.count * saved_state_gib(vm) for vm in plan.vms if vm.disks)
+        state_share = state_gib / total_gib
+    return volume_gib(1 - state_share, state_share, plan.capacity)
 
 
 def _load_gib(plan: Plan) -> float:
@@ -51,8 +58,10 @@ def volumes_needed(plan: Plan, nodes: int) -> int:
     """
     is_local = plan.storage.type == "storage_spaces_direct"
     step = max(1, nodes if is_local else min(nodes, MAX_VOLUMES_AT_FIRST))
-    rounds = ceil(_load_gib(plan) * volume_room(plan) / step / LARGEST_VOLUME_GIB)
-    return max(1, min(step * max(1, rounds), sum(vm.count for vm in plan.vms)))
+    multiple = ceil(_load_gib(plan) * volume_room(plan) / step / LARGEST_VOLUME_GIB)
+    count = step * max(1, multiple)
+    vm_count = sum(vm.count for vm in plan.vms)
+    return max(1, min(count, vm_count))
 
 
 def volume_sizes(
@@ -60,56 +69,65 @@ def volume_sizes(
 ) -> Sizes:
     """Return sizes for the ``loads``, which are round if ``limit_gib`` leaves room for that.
 
-    Volumes with similar loads get the same size, except for those whose size is in ``fixed_sizes``.
+    Volumes with similar loads get the same size, except for those in ``fixed_sizes``.
     """
-    needs = _needs(loads, size_factor)
-    rounded = {
-        name: fixed_sizes.get(name) or _round_size(need_gib) for name, need_gib in needs.items()
+    needs = _equalized_needs(loads, size_factor)
+    round_sizes = {name: fixed_sizes.get(name) or _round_size(needs[name]) for name in needs}
+    if sum(round_sizes.values()) <= limit_gib:
+        return round_sizes
+    sizes = {
+        name: _round_up(needs[name], FINE_STEP_GIB) for name in needs if name not in fixed_sizes
     }
-    if sum(rounded.values()) <= limit_gib:
-        return rounded
-    free = {
-        name: _round_up(need_gib, FINE_STEP_GIB)
-        for name, need_gib in needs.items()
-        if name not in fixed_sizes
-    }
-    free_gib, left_gib = sum(free.values()), limit_gib - sum(fixed_sizes.values())
-    exact = {name: max(1, ceil(loads[name] * size_factor)) for name in free}
-    # Small storage gives up equal sizes first, and then headroom. If it is too small even for
-    # today's VMs, the volumes keep their sizes so that the rules report it.
-    if free and sum(exact.values()) <= left_gib < free_gib:
-        extra_gib = floor((left_gib - sum(exact.values())) / len(free))
-        free = {name: size_gib + extra_gib for name, size_gib in exact.items()}
-    elif free and 1 / size_factor <= (part := left_gib / free_gib) < 1:
-        free = {name: max(1, floor(size_gib * part)) for name, size_gib in free.items()}
-    return {**fixed_sizes, **free}
+    available_gib = limit_gib - sum(fixed_sizes.values())
+    return {**fixed_sizes, **_shrink_to_fit(sizes, loads, size_factor, available_gib)}
+
+
+def _shrink_to_fit(sizes: Sizes, loads: Sizes, size_factor: float, available_gib: float) -> Sizes:
+    """Fit volumes into small storage, by giving up equal sizes first, and then headroom."""
+    total_gib = sum(sizes.values())
+    if not sizes or total_gib <= available_gib:
+        return sizes
+
+    exact_sizes = {name: max(1, ceil(loads[name] * size_factor)) for name in sizes}
+    spare_gib = available_gib - sum(exact_sizes.values())
+    if spare_gib >= 0:
+        extra_gib = floor(spare_gib / len(sizes))
+        return {name: size_gib + extra_gib for name, size_gib in exact_sizes.items()}
+
+    scale = available_gib / total_gib
+    if scale < 1 / size_factor:
+        return sizes  # Not even today's VMs would fit, which the rules will report.
+    return {name: max(1, floor(size_gib * scale)) for name, size_gib in sizes.items()}
 
 
 def resiliency_for(pool: Pool, loads: Sizes, size_factor: float, fixed_sizes: Sizes) -> Resiliency:
-    needs = _needs(loads, size_factor).items()
-    return pool.resiliency(
-        sum(fixed_sizes.get(name) or _round_up(need_gib, FINE_STEP_GIB) for name, need_gib in needs)
-    )
+    """Return the best resiliency at which the pool holds the volumes, without round sizes."""
+    needs = _equalized_needs(loads, size_factor)
+    sizes = [fixed_sizes.get(name) or _round_up(needs[name], FINE_STEP_GIB) for name in needs]
+    return pool.resiliency(sum(sizes))
 
 
 def drives_for(plan: Plan, nodes: int) -> Drive:
     """Return the drives that each node of a new Storage Spaces Direct cluster needs."""
-    loads = dict.fromkeys(map(str, range(volume_count(plan, nodes))), 0.0)
-    place_vms(plan.vms, loads)
-    pool, size_factor = Pool(nodes, plan.windows_server), volume_room(plan)
+    loads = {str(index): 0.0 for index in range(volume_count(plan, nodes))}
+    place_vms(plan.vms, loads)  # fills in the loads
+    pool = Pool(nodes, plan.windows_server)
+    size_factor = volume_room(plan)
     resiliency = resiliency_for(pool, loads, size_factor, {})
     sizes = volume_sizes(loads, size_factor, {}, pool.max_volumes_gib(resiliency))
     return pool.drives(resiliency, sum(sizes.values()))
 
 
-def _needs(loads: Sizes, size_factor: float) -> Sizes:
-    share_gib = sum(loads.values()) / len(loads)
-    usual_gib = max(load for load in loads.values() if load <= share_gib * SIMILAR_LOAD)
-    return {name: max(load, usual_gib) * size_factor for name, load in loads.items()}
+def _equalized_needs(loads: Sizes, size_factor: float) -> Sizes:
+    """Return the unrounded sizes, which are all the same except for unusually full volumes."""
+    average_gib = sum(loads.values()) / len(loads)
+    common_gib = max(load for load in loads.values() if load <= average_gib * SIMILAR_LOAD)
+    return {name: max(load, common_gib) * size_factor for name, load in loads.items()}
 
 
 def _round_size(size_gib: float) -> int:
-    return _round_up(size_gib, ROUND_STEP_GIB // (1 if size_gib > SMALL_SIZE_GIB else 2))
+    step_gib = ROUND_STEP_GIB if size_gib > SMALL_SIZE_GIB else ROUND_STEP_GIB // 2
+    return _round_up(size_gib, step_gib)
 
 
 def _round_up(size_gib: float, step_gib: int) -> int:
