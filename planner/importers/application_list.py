@@ -51,7 +51,7 @@ def read_applications(data: bytes) -> ApplicationList:
     found.
     """
     sheets = read_list_sheets(data)
-    lists = (ListRows(each, _count_known_headers) for each in sheets)
+    lists = (ListRows(sheet, _count_known_headers) for sheet in sheets)
     table = max(lists, key=_rank)
     places = _find_columns(table.headers)
     if missing := [header for key, header in COLUMNS.items() if key not in places]:
@@ -65,16 +65,16 @@ def read_applications(data: bytes) -> ApplicationList:
         fault = f"the list has more than {MAX_ROWS:,} rows, which is the maximum."
         raise FaultyListError([ListFault(MAX_ROWS, "", fault)])
     reading = _Reading(table, places)
-    listed = tuple(reading.vms())
+    vms = tuple(reading.vms())
     if reading.faults:
         raise FaultyListError(reading.faults)
-    if not listed:
+    if not vms:
         fault = "none of the VMs is assigned to an application. Fill in the “Application” column."
         if not any(table.cells(places["name"])):
             fault = "the list does not name any VMs. Fill in the “VM” column."
         raise FaultyListError([ListFault(table.first, "", fault)])
     meanings = {index: MEANINGS[key] for key, index in places.items()}
-    return ApplicationList(listed, table.report(meanings, reading.remarks, sheets))
+    return ApplicationList(vms, table.report(meanings, reading.remarks, sheets))
 
 
 class _Reading:
@@ -87,7 +87,7 @@ class _Reading:
         self.levels: dict[str, tuple[int, str]] = {}  # first row and criticality, by application
 
     def vms(self) -> Iterator[ListedVm]:
-        homes: dict[str, tuple[int, str]] = {}  # first row and application, by VM
+        first_assignments: dict[str, tuple[int, str]] = {}  # first row and application, by VM
         unassigned = []
         for number, vm, application, level in self._entries():
             if not application or NO_ANSWER.fullmatch(application):
@@ -96,14 +96,16 @@ class _Reading:
             if len(application) > LONGEST_NAME:
                 application = application[:LONGEST_NAME].rstrip()
                 self._remark(number, f"The application name was shortened to “{application}”.")
-            first, home = homes.setdefault(vm.casefold(), (number, application))
-            if home.casefold() == application.casefold():
+            first_row, first_application = first_assignments.setdefault(
+                vm.casefold(), (number, application)
+            )
+            if first_application.casefold() == application.casefold():
                 yield ListedVm(vm, application, self._level(number, application, level))
             else:
                 self._remark(
                     number,
-                    f"{vm} was not added to “{application}” because row {first} assigns it to "
-                    f"“{home}”. A VM can belong to only one application.",
+                    f"{vm} was not added to “{application}” because row {first_row} assigns it to "
+                    f"“{first_application}”. A VM can belong to only one application.",
                 )
         if unassigned:
             self._remark(
@@ -118,10 +120,10 @@ class _Reading:
         A cell may list several VMs if its header is a plural, such as "Servers".
         """
         index = self.places["name"]
-        several = plain_header(self.table.headers[index]) in PLURAL_HEADERS
+        is_plural = plain_header(self.table.headers[index]) in PLURAL_HEADERS
         for number, row in self.table.entries(index):
             name, application, level = (text_at(row, self.places.get(key)) for key in MEANINGS)
-            texts = re.split(r"[,;\n]", row[index]) if name and several else [name]
+            texts = re.split(r"[,;\n]", row[index]) if name and is_plural else [name]
             names = [*filter(None, map(short_line, texts))]
             if not names:
                 self._remark(number, f"{quote_row(row)} was skipped because it names no VM.")
@@ -139,13 +141,13 @@ class _Reading:
             else:  # the client's own column may use another scale, such as tiers
                 self._remark(number, f"{message} The value was skipped.")
             return ""
-        first, kept = self.levels.setdefault(application.casefold(), (number, level))
-        if kept == level:
+        first_row, first_level = self.levels.setdefault(application.casefold(), (number, level))
+        if first_level == level:
             return level
         self._remark(
             number,
-            f"The criticality “{text}” was skipped because row {first} sets “{application}” to "
-            f"{kept}.",
+            f"The criticality “{text}” was skipped because row {first_row} sets “{application}” to "
+            f"{first_level}.",
         )
         return ""
 

@@ -123,8 +123,8 @@ def read_record(data: bytes) -> BuildRecord:
     record = _read_lines(
         [_Line(number, row, indexes_by_header) for number, row in _enumerate_rows(rows)][1:]
     )
-    used = {index: name for name, index in indexes_by_header.items() if index is not None}
-    report = column_report(rows, used, other_sheets(tables[0], tables))
+    meanings = {index: name for name, index in indexes_by_header.items() if index is not None}
+    report = column_report(rows, meanings, other_sheets(tables[0], tables))
     return replace(record, report=report)
 
 
@@ -160,7 +160,8 @@ def _read_lines(lines: Sequence[_Line]) -> BuildRecord:
         except ValueError as error:
             faults.setdefault(str(error), []).append(line.number)
     return BuildRecord(
-        tuple(step_lines), tuple(f"{lines_text(numbers)}: {why}" for why, numbers in faults.items())
+        tuple(step_lines),
+        tuple(f"{lines_text(numbers)}: {message}" for message, numbers in faults.items()),
     )
 
 
@@ -173,7 +174,9 @@ def lines_text(numbers: Sequence[int]) -> str:
 
 def _step_line(line: _Line, *, day_first: bool | None) -> StepLine:
     """Parse one line of a build record, or raise ``ValueError`` that says how to fix it."""
-    empty = [e for e in ("Plan", "Node", "Title", "Started", "Ended") if not line.text(e)]
+    empty = [
+        column for column in ("Plan", "Node", "Title", "Started", "Ended") if not line.text(column)
+    ]
     if empty:
         are = "field is" if len(empty) == 1 else "fields are"
         raise ValueError(
@@ -182,9 +185,10 @@ def _step_line(line: _Line, *, day_first: bool | None) -> StepLine:
         )
     result = line.text("Result").casefold()
     if result not in RESULTS:
-        known = ", ".join(RESULTS[:-1])
+        first_results = ", ".join(RESULTS[:-1])
         raise ValueError(
-            f"“{line.text('Result')[:40]}” is not a valid result. Enter {known} or {RESULTS[-1]}."
+            f"“{line.text('Result')[:40]}” is not a valid result. Enter {first_results} or "
+            f"{RESULTS[-1]}."
         )
     return StepLine(
         line=line.number,

@@ -58,9 +58,9 @@ def join_reports(reports: Iterable[ImportReport]) -> ImportReport:
     """Combine the reports of several sheets or files, dropping repeated entries."""
     parts = list(reports)
     return ImportReport(
-        tuple(dict.fromkeys(column for each in parts for column in each.used)),
-        tuple(dict.fromkeys(header for each in parts for header in each.ignored)),
-        tuple(dict.fromkeys(remark for each in parts for remark in each.remarks)),
+        tuple(dict.fromkeys(column for report in parts for column in report.used)),
+        tuple(dict.fromkeys(header for report in parts for header in report.ignored)),
+        tuple(dict.fromkeys(remark for report in parts for remark in report.remarks)),
     )
 
 
@@ -72,11 +72,13 @@ def column_report(
     ``meanings`` says what each used column was read as, by index. All other columns that have a
     header or a value are listed as ignored.
     """
-    filled = {index for row in rows for index, text in enumerate(row) if text}
+    filled_columns = {index for row in rows for index, text in enumerate(row) if text}
     headers = dict(enumerate(rows[0]))
-    names = {index: column_name(headers.get(index, ""), index) for index in sorted(filled)}
+    names = {index: column_name(headers.get(index, ""), index) for index in sorted(filled_columns)}
     return ImportReport(
-        tuple(UsedColumn(name, meanings[i]) for i, name in names.items() if i in meanings),
+        tuple(
+            UsedColumn(name, meanings[index]) for index, name in names.items() if index in meanings
+        ),
         tuple(name for index, name in names.items() if index not in meanings),
         tuple(remarks),
     )
@@ -97,12 +99,14 @@ def column_letters(index: int) -> str:
 
 def report_lines(report: ImportReport) -> list[str]:
     """Format a report for the terminal. An empty report has no lines."""
-    used = ", ".join(
-        each.header if each.header == each.meaning else f"“{each.header}” as {each.meaning}"
-        for each in report.used
+    used_columns = ", ".join(
+        column.header
+        if column.header == column.meaning
+        else f"“{column.header}” as {column.meaning}"
+        for column in report.used
     )
     return [
-        *([f"Columns used: {used}"] if used else []),
+        *([f"Columns used: {used_columns}"] if used_columns else []),
         *([f"Columns ignored: {', '.join(report.ignored)}"] if report.ignored else []),
         *map(str, report.remarks),
     ]

@@ -38,7 +38,7 @@ def reasons_left_out(rows: Sequence[Row], headers: Row, name_index: int | None) 
     subtotals = dict(_subtotals(rows, headers, reasons, labeled)) if labeled else {}
     if sum(subtotals.values()) < 2:  # two VMs of the same size prove nothing
         return reasons
-    return [IS_TOTAL if index in subtotals else each for index, each in enumerate(reasons)]
+    return [IS_TOTAL if index in subtotals else reason for index, reason in enumerate(reasons)]
 
 
 def _subtotals(
@@ -52,13 +52,15 @@ def _subtotals(
     columns = [index for index, text in enumerate(texts_of(headers)) if "%" not in text]
     group, whole = _Sums(), _Sums()
     for index, row in enumerate(rows):
-        cells = ((n, amount_at(row, n).rstrip(ascii_letters)) for n in columns[: len(row)])
+        cells = (
+            (column, amount_at(row, column).rstrip(ascii_letters)) for column in columns[: len(row)]
+        )
         numbers = {
             column: values[0] if len(values) == 1 else math.nan  # such as 1,500
             for column, text in cells
             if any(values := possible_values(text))
         }
-        matches = [each for each in (group, whole) if index in labeled and each.equal(numbers)]
+        matches = [sums for sums in (group, whole) if index in labeled and sums.equal(numbers)]
         if matches:
             yield index, matches[0].rows
         if matches or reasons[index]:
@@ -82,9 +84,9 @@ class _Sums:
 
     def equal(self, numbers: dict[int, float]) -> bool:
         """Return whether a row has these sums, apart from rounding and from unknown sums."""
-        pairs = ((self.sums.get(column, math.nan), each) for column, each in numbers.items())
-        same = [math.isclose(*pair, rel_tol=0.01) for pair in pairs if not math.isnan(sum(pair))]
-        return bool(same) and all(same)
+        pairs = ((self.sums.get(column, math.nan), number) for column, number in numbers.items())
+        matches = [math.isclose(*pair, rel_tol=0.01) for pair in pairs if not math.isnan(sum(pair))]
+        return bool(matches) and all(matches)
 
 
 def reason_left_out(row: Row, headers: Row, name_index: int | None) -> str:

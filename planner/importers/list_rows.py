@@ -32,12 +32,12 @@ class ListRows:
     def __init__(self, sheet: Sheet, count_known: Callable[[Sequence[str]], int]) -> None:
         self.sheet = sheet
         texts = [[unescape_formula(str(cell).strip()) for cell in row] for row in sheet.rows]
-        known = [count_known(row) for row in texts[:LAST_HEAD]] or [0]
-        above = known.index(max(known))
-        self.titles = texts[:above]
-        self.headers: Sequence[str] = texts[above] if texts else []
-        self.rows = texts[above + 1 :]
-        self.first = sheet.first + above + 1
+        known_counts = [count_known(row) for row in texts[:LAST_HEAD]] or [0]
+        header_index = known_counts.index(max(known_counts))
+        self.titles = texts[:header_index]
+        self.headers: Sequence[str] = texts[header_index] if texts else []
+        self.rows = texts[header_index + 1 :]
+        self.first = sheet.first + header_index + 1
         self.left_out: list[ImportRemark] = []
 
     def entries(self, name_index: int | None) -> Iterator[tuple[int, Sequence[str]]]:
@@ -71,8 +71,8 @@ class ListRows:
         listed as ignored. ``remarks`` are the reader's own, and ``sheets`` are all in the file.
         """
         skipped = (*self.left_out, *self._layout_remarks(), *other_sheets(self.sheet, sheets))
-        every = sorted(dict.fromkeys((*remarks, *skipped)), key=lambda each: each.row)
-        return column_report([self.headers, *self.rows], meanings, every)
+        all_remarks = sorted(dict.fromkeys((*remarks, *skipped)), key=lambda remark: remark.row)
+        return column_report([self.headers, *self.rows], meanings, all_remarks)
 
     def _layout_remarks(self) -> Iterator[ImportRemark]:
         for number, row in enumerate(self.titles, self.sheet.first):
@@ -85,7 +85,9 @@ class ListRows:
 
 def other_sheets(read: Sheet, sheets: Iterable[Sheet]) -> Iterator[ImportRemark]:
     """Yield a remark if a workbook has data on other sheets than the one that was ``read``."""
-    others = [f"“{each.name}”" for each in sheets if each is not read and any(map(any, each.rows))]
+    others = [
+        f"“{sheet.name}”" for sheet in sheets if sheet is not read and any(map(any, sheet.rows))
+    ]
     if others:
         yield ImportRemark(f"Only the “{read.name}” sheet was read, and not {and_list(others)}.")
 
@@ -95,12 +97,13 @@ def looks_like_headers(headers: Sequence[ColumnHeader]) -> bool:
 
     It does if it has no digits and at least half of it is made of known or common headers.
     """
-    texts = [each for each in headers if each.text]
-    known = sum(
-        bool(each.key) or plain_header(each.text) in COMMON or each.text == "#" for each in texts
+    filled_headers = [header for header in headers if header.text]
+    known_count = sum(
+        bool(header.key) or plain_header(header.text) in COMMON or header.text == "#"
+        for header in filled_headers
     )
-    has_digits = any(re.search("[0-9]", each.text) for each in texts)
-    return known >= max(2, len(texts) / 2) and not has_digits
+    has_digits = any(re.search("[0-9]", header.text) for header in filled_headers)
+    return known_count >= max(2, len(filled_headers) / 2) and not has_digits
 
 
 def row_label(row: Sequence[str], name_index: int | None) -> str:

@@ -50,8 +50,10 @@ def read_origin(sheets: Iterable[UploadedSheet]) -> Origin | None:
 
 def stated_label_pattern(sheets: Iterable[UploadedSheet]) -> str | None:
     """Return the cable label pattern stated in a workbook, or None for an older workbook."""
-    found = (row[1] for each in sheets for row in each.rows if len(row) > 1 and row[0] == LABELS)
-    return next(found, None)
+    patterns = (
+        row[1] for sheet in sheets for row in sheet.rows if len(row) > 1 and row[0] == LABELS
+    )
+    return next(patterns, None)
 
 
 def read_label_pattern(sheets: Iterable[UploadedSheet]) -> str:

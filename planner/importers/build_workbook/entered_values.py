@@ -69,11 +69,13 @@ def read_entered_values(
     ``NotABuildWorkbookError`` if no sheet is recognized.
     """
     is_older_format = stated_label_pattern(sheets) is None
-    reading = _Reading(plan, {each.name: each for each in before or layouts}, is_older_format)
-    unread = [s.name for s in sheets if s.name != ABOUT and not reading.read(s, layouts)]
+    reading = _Reading(plan, {layout.name: layout for layout in before or layouts}, is_older_format)
+    unread = [
+        sheet.name for sheet in sheets if sheet.name != ABOUT and not reading.read(sheet, layouts)
+    ]
     if not reading.reports:
         raise NotABuildWorkbookError(NO_MATCHING_SHEET)
-    reading.reports.append(ImportReport(ignored=tuple(f"Entire {each} sheet" for each in unread)))
+    reading.reports.append(ImportReport(ignored=tuple(f"Entire {name} sheet" for name in unread)))
     values = tuple((place, value) for place, (value, _) in reading.values.items())
     return EnteredValues(values, tuple(reading.notes), join_reports(reading.reports))
 
@@ -95,15 +97,19 @@ class _Reading:
         match = _match_layout(sheet, layouts)
         if match is None:
             return False
-        layout, header_row, places = match
-        report = column_report(sheet.rows[header_row:], {i: header for header, i in places.items()})
-        ignored = tuple(f"{each} on the {sheet.name} sheet" for each in report.ignored)
+        layout, header_row, index_by_header = match
+        report = column_report(
+            sheet.rows[header_row:], {index: header for header, index in index_by_header.items()}
+        )
+        ignored = tuple(f"{header} on the {sheet.name} sheet" for header in report.ignored)
         self.reports.append(replace(report, ignored=ignored))
         rows = layout.by_key()
         old = self.before[layout.name].by_key()
         seen: Counter[tuple[str, ...]] = Counter()
         for number, row in enumerate(sheet.rows[header_row + 1 :], header_row + 2):
-            cells = {header: row[index] for header, index in places.items() if index < len(row)}
+            cells = {
+                header: row[index] for header, index in index_by_header.items() if index < len(row)
+            }
             names = [cells.get(header, "") for header in layout.headers[: layout.keys]]
             if not any(names):
                 self._report_unnamed_row(sheet, number, row)
@@ -112,36 +118,51 @@ class _Reading:
             if key not in rows:
                 key = key[0], 1  # a user duplicated the row
             without_port = (*key[0][:-1], ""), 1
-            if key not in rows and any(each.noted for each in rows.get(without_port, ())):
+            if key not in rows and any(cell.noted for cell in rows.get(without_port, ())):
                 key = without_port
             if key not in rows:
                 row_name = " ".join(filter(None, names))
-                index = places[layout.headers[0]]
+                index = index_by_header[layout.headers[0]]
                 self._add_note(sheet, number, index, f"“{row_name}” was not found in the plan.")
                 continue
-            if any(each.noted for each in rows[key]):
-                self._report_workbook_only_row(sheet, number, layout, places, cells)
+            if any(cell.noted for cell in rows[key]):
+                self._report_workbook_only_row(sheet, number, layout, index_by_header, cells)
                 continue
-            was = old.get(key, rows[key])
-            for header, now, then in zip(layout.headers, rows[key], was, strict=True):
+            original_row = old.get(key, rows[key])
+            for header, current_cell, original_cell in zip(
+                layout.headers, rows[key], original_row, strict=True
+            ):
                 text = (
                     ""
                     if self.is_older_format and header in layout.reworded
                     else cells.get(header, "")
                 )
-                known = (then.value, now.value, then.earlier, "")
-                if comparable_text(text) not in map(comparable_text, known):
-                    self._read_cell(sheet, number, places[header], header, text, now, then)
+                generated_values = (
+                    original_cell.value,
+                    current_cell.value,
+                    original_cell.earlier,
+                    "",
+                )
+                if comparable_text(text) not in map(comparable_text, generated_values):
+                    self._read_cell(
+                        sheet,
+                        number,
+                        index_by_header[header],
+                        header,
+                        text,
+                        current_cell,
+                        original_cell,
+                    )
         return True
 
     def _report_unnamed_row(self, sheet: UploadedSheet, number: int, row: Sequence[str]) -> None:
         """Add a note if a row has values but its key columns are empty."""
-        filled = [index for index, text in enumerate(row) if text]
-        if filled:
+        filled_columns = [index for index, text in enumerate(row) if text]
+        if filled_columns:
             self._add_note(
                 sheet,
                 number,
-                filled[0],
+                filled_columns[0],
                 "This row was skipped because the columns that identify it are empty.",
             )
 
@@ -150,23 +171,25 @@ class _Reading:
         sheet: UploadedSheet,
         number: int,
         layout: SheetLayout,
-        places: Mapping[str, int],
+        index_by_header: Mapping[str, int],
         cells: Mapping[str, str],
     ) -> None:
         """Tell the user, once per row, that their input in a row cannot be stored in the plan.
 
-        ``number`` is the row number. ``places`` maps each header to its column index, and ``cells``
-        maps each header to the row's text.
+        ``number`` is the row number. ``index_by_header`` maps each header to its column index, and
+        ``cells`` maps each header to the row's text.
         """
         for index, header in enumerate(layout.headers):
             text = cells.get(header, "")
-            known = {
+            generated_texts = {
                 comparable_text(row[index].value)
                 for row in layout.rows
-                if any(c.noted for c in row)
+                if any(cell.noted for cell in row)
             }
-            if comparable_text(text) not in known | PLACEHOLDERS:
-                self._add_note(sheet, number, places[header], f"{header} “{text}” {KEPT_ON_SITE}")
+            if comparable_text(text) not in generated_texts | PLACEHOLDERS:
+                self._add_note(
+                    sheet, number, index_by_header[header], f"{header} “{text}” {KEPT_ON_SITE}"
+                )
                 return
 
     def _read_cell(
@@ -176,12 +199,12 @@ class _Reading:
         column: int,
         header: str,
         text: str,
-        now: Cell,
-        then: Cell,
+        current_cell: Cell,
+        original_cell: Cell,
     ) -> None:
         if text.strip().casefold() in PLACEHOLDERS:
             return
-        if now.place is None:
+        if current_cell.place is None:
             self._add_note(
                 sheet,
                 row,
@@ -191,34 +214,43 @@ class _Reading:
             )
             return
         try:
-            value = convert(self.plan, now.place, text)
+            value = convert(self.plan, current_cell.place, text)
         except ValueError as error:
             self._add_note(sheet, row, column, f"{header} “{text}” {error}.")
             return
         # Compare converted values, so that 3.0 equals a suggested 3, and Grey a suggested Gray.
-        label = choices(owner_class(Plan, now.place).__name__, str(now.place[-1])).get(value, value)
-        if value == value_at(self.plan, now.place) or {value, label} & {now.value, then.value}:
+        label = choices(
+            owner_class(Plan, current_cell.place).__name__, str(current_cell.place[-1])
+        ).get(value, value)
+        if value == value_at(self.plan, current_cell.place) or {value, label} & {
+            current_cell.value,
+            original_cell.value,
+        }:
             return
-        if comparable_text(now.value) != comparable_text(then.value) and not now.proposed:
-            change = f"changed to “{now.value}”" if now.value else "cleared"
+        if (
+            comparable_text(current_cell.value) != comparable_text(original_cell.value)
+            and not current_cell.proposed
+        ):
+            change = f"changed to “{current_cell.value}”" if current_cell.value else "cleared"
             message = (
                 f"{header} “{text}” was skipped because this value was {change} in the plan after "
                 "the workbook was created."
             )
             self._add_note(sheet, row, column, message)
             return
-        taken, where = self.values.get(now.place, (value, ""))
-        if taken != value:
+        first_value, first_location = self.values.get(current_cell.place, (value, ""))
+        if first_value != value:
             self._add_note(
                 sheet,
                 row,
                 column,
-                f"{header} “{text}” was skipped because it conflicts with “{taken}” in {where}, "
-                "which is imported instead.",
+                f"{header} “{text}” was skipped because it conflicts with “{first_value}” in "
+                f"{first_location}, which is imported instead.",
             )
             return
         self.values.setdefault(
-            now.place, (value, f"cell {column_letters(column)}{row} on the {sheet.name} sheet")
+            current_cell.place,
+            (value, f"cell {column_letters(column)}{row} on the {sheet.name} sheet"),
         )
 
     def _add_note(self, sheet: UploadedSheet, row: int, column: int, message: str) -> None:
@@ -235,14 +267,14 @@ def _match_layout(
     """
     best: tuple[int, SheetLayout, int, dict[str, int]] | None = None
     for header_row, row in enumerate(sheet.rows[:MAX_HEADER_ROW]):
-        places = {
+        index_by_header = {
             plain_header(text): index for index, text in reversed(list(enumerate(row))) if text
         }
         for layout in layouts:
             columns = {
-                header: places[plain_header(header)]
+                header: index_by_header[plain_header(header)]
                 for header in layout.headers
-                if plain_header(header) in places
+                if plain_header(header) in index_by_header
             }
             has_key_columns = all(header in columns for header in layout.headers[: layout.keys])
             if (

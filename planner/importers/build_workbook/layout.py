@@ -63,15 +63,15 @@ class SheetLayout:
         The number distinguishes rows with the same values, such as a NIC and an HBA that have the
         same name.
         """
-        seen: Counter[tuple[str, ...]] = Counter()
+        occurrences: Counter[tuple[str, ...]] = Counter()
         rows = (*self.rows, *self.unlisted)
-        keys = (tuple(comparable_text(each.value) for each in row[: self.keys]) for row in rows)
-        return {next_row_key(key, seen): row for key, row in zip(keys, rows, strict=True)}
+        keys = (tuple(comparable_text(cell.value) for cell in row[: self.keys]) for row in rows)
+        return {next_row_key(key, occurrences): row for key, row in zip(keys, rows, strict=True)}
 
 
-def next_row_key(names: tuple[str, ...], seen: Counter[tuple[str, ...]]) -> RowKey:
-    seen[names] += 1
-    return names, seen[names]
+def next_row_key(names: tuple[str, ...], occurrences: Counter[tuple[str, ...]]) -> RowKey:
+    occurrences[names] += 1
+    return names, occurrences[names]
 
 
 def comparable_text(value: str | float | None) -> str:

@@ -26,10 +26,10 @@ Values = tuple[tuple[Position, Any], ...]
 
 
 def put_values(plan: Plan, values: Values) -> Plan:
-    for place, value in values:
-        if value_at(plan, place[:-1]) is None:
-            plan = replace_at(plan, place[:-1], owner_class(Plan, place)())
-        plan = replace_at(plan, place, value)
+    for position, value in values:
+        if value_at(plan, position[:-1]) is None:
+            plan = replace_at(plan, position[:-1], owner_class(Plan, position)())
+        plan = replace_at(plan, position, value)
     return plan
 
 
@@ -39,16 +39,16 @@ def value_at(plan: Plan, place: Position) -> Any:
     return None if holder is None else part_at(holder, place[-1:])
 
 
-def convert(plan: Plan, place: Position, text: str) -> Any:
-    """Convert a cell's text to the type of the plan field at ``place``.
+def convert(plan: Plan, position: Position, text: str) -> Any:
+    """Convert a cell's text to the type of the plan field at ``position``.
 
     Raise ``ValueError`` if the text is invalid. The message is a sentence ending such as "is not a
     whole number", which the caller appends to the column header and the cell's text.
     """
-    kind = owner_class(Plan, place)
-    name = str(place[-1])
-    annotation = field_annotations(kind)[name]
-    options = choices(kind.__name__, name)
+    part_class = owner_class(Plan, position)
+    name = str(position[-1])
+    annotation = field_annotations(part_class)[name]
+    options = choices(part_class.__name__, name)
     marks = [mark for part in (annotation, *get_args(annotation)) for mark in _metadata(part)]
     notation = next((mark.kind for mark in marks if isinstance(mark, Normalized)), None)
     if notation == "date":
@@ -67,14 +67,16 @@ def convert(plan: Plan, place: Position, text: str) -> Any:
             raise ValueError("is not a whole number")
         return int(text)
     if any(isinstance(mark, Amount) for mark in marks):
-        return _amount(text.removesuffix(field_info(kind.__name__, name).unit).strip())
+        return _amount(text.removesuffix(field_info(part_class.__name__, name).unit).strip())
     ref = ref_of(annotation)
     if ref is not None:
         return _reference(plan, ref.to, text)
-    spelled = next((m.spell(text) for m in marks if isinstance(m, Normalized)), text)
-    if notation == "wwn" and not WWN.fullmatch(spelled):
+    normalized_text = next(
+        (mark.spell(text) for mark in marks if isinstance(mark, Normalized)), text
+    )
+    if notation == "wwn" and not WWN.fullmatch(normalized_text):
         raise ValueError("must have 16 hexadecimal digits")
-    return spelled
+    return normalized_text
 
 
 def _amount(text: str) -> float:
@@ -94,7 +96,7 @@ def _reference(plan: Plan, lists: Iterable[str], text: str) -> str:
 
     ``lists`` names the plan's lists to search. Raise ``ValueError`` if none has such an object.
     """
-    names = [each.name for kind in lists for each in list_of(plan, kind)]
+    names = [part.name for kind in lists for part in list_of(plan, kind)]
     name_in_plan = next(
         (name for name in names if comparable_text(name) == comparable_text(text)), None
     )

@@ -30,25 +30,29 @@ PORTS: dict[str | int, str] = {
 
 def read_interfaces(reading: Reading) -> None:
     """Read each node's IP addresses, and derive each network's settings from its adapters."""
-    taken = cluster_addresses(reading)
+    cluster_ips = cluster_addresses(reading)
     by_network: dict[str, dict[str, list[tuple[str, Any]]]] = {}
     for node, answers in reading.nodes:
         rows = answers.rows("Get-NetIPAddress")
         adapters = ("Get-NetAdapter", "Get-VMSwitch", "Get-VMNetworkAdapter -ManagementOS")
-        if rows is None or any(answers.rows(each) is None for each in adapters):
+        if rows is None or any(answers.rows(command) is None for command in adapters):
             continue  # without these, the adapter behind an address would be a guess
         reading.section = "adapters"
-        found: dict[tuple[str, str], list[tuple[str, str]]] = {}
-        for each in rows:
-            address, alias = each.text("IPAddress") or "", each.text("InterfaceAlias") or ""
+        addresses_by_link: dict[tuple[str, str], list[tuple[str, str]]] = {}
+        for row in rows:
+            address, alias = row.text("IPAddress") or "", row.text("InterfaceAlias") or ""
             network = network_of(reading, address)
-            via = _via(reading, node, answers, alias) if network and address not in taken else None
+            via = (
+                _via(reading, node, answers, alias)
+                if network and address not in cluster_ips
+                else None
+            )
             if network and via:
-                found.setdefault((network["name"], via), []).append(
+                addresses_by_link.setdefault((network["name"], via), []).append(
                     (normalize_address(address), alias)
                 )
-        node["interfaces"] = _interfaces(reading, node, answers, found)
-        for (network_name, _), addresses in found.items():
+        node["interfaces"] = _interfaces(reading, node, answers, addresses_by_link)
+        for (network_name, _), addresses in addresses_by_link.items():
             values = _adapter_values(answers, *addresses[0])
             for field, value in values.items():
                 by_network.setdefault(network_name, {}).setdefault(field, []).append(
@@ -82,13 +86,13 @@ def _ignore_dns_order(reading: Reading, network: Part, pairs: list[tuple[str, An
 
 def listed_addresses(reading: Reading, node: str) -> list[str]:
     """Return the IP addresses that the cluster lists for a node, even while the node is down."""
-    taken = cluster_addresses(reading)
+    cluster_ips = cluster_addresses(reading)
     return [
         address
-        for each in reading.cluster.rows("Get-ClusterNetworkInterface") or ()
-        if (each.text("Node") or "").casefold() == node.casefold()
-        for address in (*each.texts("Ipv4Addresses"), *each.texts("Ipv6Addresses"))
-        if address not in taken and network_of(reading, address)
+        for interface in reading.cluster.rows("Get-ClusterNetworkInterface") or ()
+        if (interface.text("Node") or "").casefold() == node.casefold()
+        for address in (*interface.texts("Ipv4Addresses"), *interface.texts("Ipv6Addresses"))
+        if address not in cluster_ips and network_of(reading, address)
     ]
 
 
@@ -96,13 +100,17 @@ def _read_unreachable_addresses(reading: Reading) -> None:
     """Compare the static addresses of nodes that did not respond with the cluster's list."""
     reading.section = "adapters"
     for name in reading.report.unreachable:
-        node, listed = find_by_name(reading.plan["nodes"], name), listed_addresses(reading, name)
+        node, addresses = find_by_name(reading.plan["nodes"], name), listed_addresses(reading, name)
         for interface in node["interfaces"] if node else ():
             network = find_by_name(reading.plan["networks"], interface["network"])
-            own = [normalize_address(e) for e in listed if network_of(reading, e) is network]
+            network_addresses = [
+                normalize_address(address)
+                for address in addresses
+                if network_of(reading, address) is network
+            ]
             # With several addresses on one network, the adapter of each would be a guess.
-            if len(own) == 1 and network and not network.get("dhcp"):
-                reading.put(interface, "address", own[0])
+            if len(network_addresses) == 1 and network and not network.get("dhcp"):
+                reading.put(interface, "address", network_addresses[0])
 
 
 def _via(reading: Reading, node: Part, answers: Answers, alias: str) -> str | None:
@@ -110,9 +118,9 @@ def _via(reading: Reading, node: Part, answers: Answers, alias: str) -> str | No
 
     ``alias`` is the interface's name in Windows. Return None if nothing in the plan matches.
     """
-    virtual = virtual_adapter(answers, alias)
-    if virtual is not None:
-        return reading.switches.get((virtual.text("SwitchName") or "").casefold())
+    virtual_nic = virtual_adapter(answers, alias)
+    if virtual_nic is not None:
+        return reading.switches.get((virtual_nic.text("SwitchName") or "").casefold())
     team_nic = adapter_row(answers, "Get-NetLbfoTeamNic", alias)
     if team_nic is not None:
         team = find_by_name(reading.plan["teams"], team_nic.text("Team"))
@@ -121,9 +129,9 @@ def _via(reading: Reading, node: Part, answers: Answers, alias: str) -> str | No
     if nic is None:  # for example, a vendor team, whose members Windows does not report
         return next(
             (
-                each["name"]
-                for each in reading.plan["teams"]
-                if each["name"].casefold() == alias.casefold()
+                team["name"]
+                for team in reading.plan["teams"]
+                if team["name"].casefold() == alias.casefold()
             ),
             None,
         )
@@ -134,49 +142,53 @@ def _interfaces(
     reading: Reading,
     node: Part,
     answers: Answers,
-    found: dict[tuple[str, str], list[tuple[str, str]]],
+    addresses_by_link: dict[tuple[str, str], list[tuple[str, str]]],
 ) -> list[Part]:
     """Return a node's IP interfaces for the plan, updated with the reported addresses.
 
-    ``found`` maps (network name, name of the switch, team or NIC) to the reported (IP address,
-    interface alias) pairs. Interfaces on the node's planned networks come first, in plan order.
+    ``addresses_by_link`` maps (network name, name of the switch, team or NIC) to the reported (IP
+    address, interface alias) pairs. Interfaces on the node's planned networks come first, in plan
+    order.
     """
-    order = {each["network"]: index for index, each in enumerate(node["interfaces"])}
-    planned = {(each["network"], each["via"].casefold()): each for each in node["interfaces"]}
+    order = {interface["network"]: index for index, interface in enumerate(node["interfaces"])}
+    planned = {
+        (interface["network"], interface["via"].casefold()): interface
+        for interface in node["interfaces"]
+    }
     interfaces = []
-    for (network, via), addresses in found.items():
-        here = planned.get((network, via.casefold())) or {"network": network, "via": via}
-        known = here.get("address")
+    for (network, via), addresses in addresses_by_link.items():
+        interface = planned.get((network, via.casefold())) or {"network": network, "via": via}
+        planned_address = interface.get("address")
         settings = _row_by_alias(answers, "Get-NetIPInterface", addresses[0][1])
         # DHCP addresses change, so they are not stored
         if settings is None or not settings.flag("Dhcp"):
-            own = [address for address, _ in addresses]
-            reading.put(here, "address", known if known in own else own[0])
-        interfaces.append(here)
+            ips = [address for address, _ in addresses]
+            reading.put(interface, "address", planned_address if planned_address in ips else ips[0])
+        interfaces.append(interface)
     # Adapters are matched to networks by subnet. Keep a planned interface if its network has no
     # subnet to match, or uses DHCP and may not have assigned an address yet.
-    subnets = {each["name"]: each.get("subnet") for each in reading.plan["networks"]}
-    waiting = {each["name"] for each in reading.plan["networks"] if each.get("dhcp")}
-    waiting -= {each["network"] for each in interfaces}
+    subnets = {network["name"]: network.get("subnet") for network in reading.plan["networks"]}
+    awaiting_dhcp = {network["name"] for network in reading.plan["networks"] if network.get("dhcp")}
+    awaiting_dhcp -= {interface["network"] for interface in interfaces}
     interfaces += [
-        each
-        for each in node["interfaces"]
-        if subnets.get(each["network"]) is None or each["network"] in waiting
+        interface
+        for interface in node["interfaces"]
+        if subnets.get(interface["network"]) is None or interface["network"] in awaiting_dhcp
     ]
-    return sorted(interfaces, key=lambda each: order.get(each["network"], len(order)))
+    return sorted(interfaces, key=lambda interface: order.get(interface["network"], len(order)))
 
 
 def _rows_by_alias(answers: Answers, command: str, alias: str) -> list[Values]:
     return [
-        each
-        for each in answers.rows(command) or ()
-        if (each.text("InterfaceAlias") or "").casefold() == alias.casefold()
+        row
+        for row in answers.rows(command) or ()
+        if (row.text("InterfaceAlias") or "").casefold() == alias.casefold()
     ]
 
 
 def _row_by_alias(answers: Answers, command: str, alias: str) -> Values | None:
     rows = _rows_by_alias(answers, command, alias)
-    return min(rows, key=lambda each: each.text("AddressFamily") not in ("IPv4", "2"), default=None)
+    return min(rows, key=lambda row: row.text("AddressFamily") not in ("IPv4", "2"), default=None)
 
 
 def _adapter_values(answers: Answers, address: str, alias: str) -> dict[str, Any]:
@@ -195,20 +207,22 @@ def _adapter_values(answers: Answers, address: str, alias: str) -> dict[str, Any
     if answers.rows("Get-DnsClientServerAddress") is not None:
         servers = [
             server
-            for each in _rows_by_alias(answers, "Get-DnsClientServerAddress", alias)
-            for server in each.texts("ServerAddresses")
+            for row in _rows_by_alias(answers, "Get-DnsClientServerAddress", alias)
+            for server in row.texts("ServerAddresses")
             if not DNS_PLACEHOLDER.fullmatch(server)
         ]
-        values["dns_servers"] = [each for each in servers if (":" in each) == is_ipv6] or servers
-    register = _row_by_alias(answers, "Get-DnsClient", alias)
-    values["dns_registration"] = register and register.flag("RegisterThisConnectionsAddress")
-    hops = (each.text("NextHop") for each in _rows_by_alias(answers, "Get-NetRoute", alias))
+        values["dns_servers"] = [
+            server for server in servers if (":" in server) == is_ipv6
+        ] or servers
+    dns_client = _row_by_alias(answers, "Get-DnsClient", alias)
+    values["dns_registration"] = dns_client and dns_client.flag("RegisterThisConnectionsAddress")
+    hops = (route.text("NextHop") for route in _rows_by_alias(answers, "Get-NetRoute", alias))
     values["gateway"] = next((hop for hop in hops if hop and (":" in hop) == is_ipv6), None)
-    virtual = virtual_adapter(answers, alias)
-    if virtual is not None:
-        values["vlan"] = vlan_of(virtual)
+    virtual_nic = virtual_adapter(answers, alias)
+    if virtual_nic is not None:
+        values["vlan"] = vlan_of(virtual_nic)
         values["bandwidth_weight"] = (
-            virtual.integer("BandwidthSetting.MinimumBandwidthWeight") or None
+            virtual_nic.integer("BandwidthSetting.MinimumBandwidthWeight") or None
         )
         return values
     team_nic = adapter_row(answers, "Get-NetLbfoTeamNic", alias)
@@ -242,33 +256,33 @@ def read_hbas(reading: Reading) -> None:
         rows = answers.rows("Get-InitiatorPort")
         if rows is None:
             continue
-        own = {
-            each.text("NodeAddress")
-            for each in rows
-            if each.choice("ConnectionType", PORTS) == "iscsi"
+        initiator_names = {
+            port.text("NodeAddress")
+            for port in rows
+            if port.choice("ConnectionType", PORTS) == "iscsi"
         }
         # Windows reports an iSCSI initiator name even if iSCSI is not in use.
-        if own and (node.get("iscsi_initiator") or answers.rows("Get-IscsiSession")):
+        if initiator_names and (node.get("iscsi_initiator") or answers.rows("Get-IscsiSession")):
             reading.section = "storage"
-            reading.put(node, "iscsi_initiator", next(iter(own)))
+            reading.put(node, "iscsi_initiator", next(iter(initiator_names)))
             reading.section = "adapters"
-        ports = [each for each in rows if each.choice("ConnectionType", PORTS) == "fibre_channel"]
+        ports = [port for port in rows if port.choice("ConnectionType", PORTS) == "fibre_channel"]
         _read_ports(reading, node, answers, ports)
 
 
 def _read_ports(reading: Reading, node: Part, answers: Answers, ports: list[Values]) -> None:
     planned = [hba for hba in node["hbas"] if hba.get("kind") in (None, "fibre_channel", "fcoe")]
-    found = {normalize_wwn(each.text("PortAddress") or ""): each for each in ports}
+    port_by_wwpn = {normalize_wwn(port.text("PortAddress") or ""): port for port in ports}
     by_wwpn = {normalize_wwn(hba["wwpn"]): hba for hba in planned if hba.get("wwpn")}
-    unnamed = [hba for hba in planned if not hba.get("wwpn")]
-    replaced = [hba for wwpn, hba in by_wwpn.items() if wwpn not in found]
-    sans = {
+    hbas_without_wwpn = [hba for hba in planned if not hba.get("wwpn")]
+    missing_hbas = [hba for wwpn, hba in by_wwpn.items() if wwpn not in port_by_wwpn]
+    san_by_wwpn = {
         normalize_wwn(port): san.text("Name")
         for san in answers.rows("Get-VMSan") or ()
         for port in san.texts("PortAddress")
     }
-    for wwpn, port in found.items():
-        hba = by_wwpn.get(wwpn) or (unnamed or replaced or [None]).pop(0)
+    for wwpn, port in port_by_wwpn.items():
+        hba = by_wwpn.get(wwpn) or (hbas_without_wwpn or missing_hbas or [None]).pop(0)
         if hba is None:
             hba = {
                 "name": free_name(f"HBA{len(node['hbas']) + 1}", node["hbas"]),
@@ -277,12 +291,12 @@ def _read_ports(reading: Reading, node: Part, answers: Answers, ports: list[Valu
             node["hbas"].append(hba)
         reading.put(hba, "wwpn", wwpn)
         reading.put(hba, "wwnn", normalize_wwn(port.text("NodeAddress") or "") or None)
-        san = sans.get(wwpn)
+        san = san_by_wwpn.get(wwpn)
         if san is not None:
             if find_by_name(reading.plan["virtual_sans"], san) is None:
                 reading.plan["virtual_sans"].append({"name": san})
             reading.put(hba, "virtual_san", san)
-    for hba in replaced:
+    for hba in missing_hbas:
         name = f"{hba['name']} on {node['name']}"
         subject = f"nodes/{node['name']}/hbas/{hba['name']}"
         reading.remark(RemarkKind.FAULT, subject, "missing", f"{name} is missing.", hba["wwpn"])

@@ -148,8 +148,8 @@ def _note_unread(reading: Reading) -> None:
     for answers in (reading.cluster, *reading.report.nodes):
         subject = f"nodes/{answers.name}" if answers.name else "cluster"
         for command, message in dict(answers.problems).items():
-            what = READINGS.get(command, f"the {command} output")
-            text = f"Could not read {what} on {answers.name or 'the cluster'}: {message}"
+            description = READINGS.get(command, f"the {command} output")
+            text = f"Could not read {description} on {answers.name or 'the cluster'}: {message}"
             reading.remark(RemarkKind.UNREAD, subject, command, text)
 
 
@@ -177,7 +177,7 @@ def _valid_plan(document: Part) -> Plan:
         try:
             return plan_json.part_from_document(Plan, document)
         except plan_json.InvalidPlanError as error:
-            _remove(document, [tuple(_steps(each.place)) for each in error.errors])
+            _remove(document, [tuple(_steps(fault.place)) for fault in error.errors])
     raise NotAClusterReportError(IMPOSSIBLE)
 
 
@@ -192,15 +192,17 @@ def _remove(document: Part, places: Iterable[Position]) -> None:
 
     Later list items and inner values go first, so that the remaining paths stay valid.
     """
-    for *above, last in sorted({_removable(document, each) for each in places}, reverse=True):
-        holder = reduce(getitem, above, cast(Any, document))
-        if isinstance(last, int) or last in holder:
-            del holder[last]
+    for *parent_steps, last_step in sorted(
+        {_removable(document, place) for place in places}, reverse=True
+    ):
+        parent = reduce(getitem, parent_steps, cast(Any, document))
+        if isinstance(last_step, int) or last_step in parent:
+            del parent[last_step]
 
 
 def _removable(document: Part, place: Position) -> Position:
     """Return ``place``, or the path of its whole object if the value identifies that object."""
-    *above, last = place
-    holder = reduce(getitem, above, cast(Any, document))
-    is_needed = last == "name" or (last in NAMING and "name" not in holder)
-    return tuple(above) if is_needed and above else place
+    *parent_steps, last_step = place
+    parent = reduce(getitem, parent_steps, cast(Any, document))
+    is_needed = last_step == "name" or (last_step in NAMING and "name" not in parent)
+    return tuple(parent_steps) if is_needed and parent_steps else place

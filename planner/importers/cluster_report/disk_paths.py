@@ -65,9 +65,9 @@ def raw_disk(reading: Reading, answers: Answers, number: int) -> tuple[str | Non
     for disk in answers.rows("Get-Disk") or ():
         if disk.integer("Number") != number:
             continue
-        wanted = identifier(disk.text("Guid"))
+        guid = identifier(disk.text("Guid"))
         for resource in resources(reading, "Physical Disk"):
-            if wanted and identifier(resource_values(resource).text("DiskIdGuid")) == wanted:
+            if guid and identifier(resource_values(resource).text("DiskIdGuid")) == guid:
                 name = reading.volumes.get((resource.text("Name") or "").casefold())
                 return name, gib(disk.number("Size"))
         return None, gib(disk.number("Size"))

@@ -25,14 +25,16 @@ def editions_by_node(reading: Reading) -> dict[str, str]:
     reported = {
         answers.name: edition_id
         for answers in reading.report.nodes
-        if (own := answers.one("CurrentVersion")) and (edition_id := own.text("EditionID"))
+        if (version := answers.one("CurrentVersion")) and (edition_id := version.text("EditionID"))
     }
-    if names := [name for name, each in reported.items() if "eval" in each.casefold()]:
+    if names := [name for name, edition_id in reported.items() if "eval" in edition_id.casefold()]:
         verb = "runs" if len(names) == 1 else "run"
         text = f"{join_names(names)} {verb} an evaluation edition of Windows Server."
         reading.remark(RemarkKind.FAULT, "nodes", "evaluation", text, "", EVALUATION_ADVICE)
     editions: dict[str, str] = {}
-    for edition_id, names in by_key((each, name) for name, each in reported.items()).items():
+    for edition_id, names in by_key(
+        (edition_id, name) for name, edition_id in reported.items()
+    ).items():
         if match := EDITION_ID.fullmatch(edition_id.casefold()):
             editions |= {name.casefold(): EDITIONS[match[1]] for name in names}
         else:

@@ -14,25 +14,28 @@ def read_guest_os(reading: Reading, vm: Part, values: Values) -> None:
     name, planned = values.text("OSName"), vm.get("guest_os") or ""
     if name is None:
         return
-    seen, build = parse_guest_os(name), values.integer("OSBuildNumber")
-    if seen.version == WINDOWS_10:
+    reported_os, build = parse_guest_os(name), values.integer("OSBuildNumber")
+    if reported_os.version == WINDOWS_10:
         if build is None and parse_guest_os(planned).version == WINDOWS_11:
             return
         if build and build >= WINDOWS_11[-1]:
             name = name.replace("10", "11", 1)
-    elif not seen.is_windows and not any(map(str.isdigit, name)):
+    elif not reported_os.is_windows and not any(map(str.isdigit, name)):
         name = f"{name} {values.text('OSMajorVersion') or ''}".strip()
     if not planned or not _is_same_system(planned, name):
         reading.put(vm, "guest_os", name)
 
 
-def _is_same_system(planned: str, seen: str) -> bool:
-    if planned.casefold() in seen.casefold():
+def _is_same_system(planned: str, reported: str) -> bool:
+    if planned.casefold() in reported.casefold():
         return True
     if planned.casefold().startswith(("linux", "other")) and is_linux(planned):
-        return is_linux(seen)
-    one, other = parse_guest_os(planned), parse_guest_os(seen)
-    if one.family == other.family == "other":
-        return planned.casefold().startswith(seen.casefold())
-    length = min(len(one.version), len(other.version))
-    return one.family == other.family and one.version[:length] == other.version[:length]
+        return is_linux(reported)
+    planned_os, reported_os = parse_guest_os(planned), parse_guest_os(reported)
+    if planned_os.family == reported_os.family == "other":
+        return planned.casefold().startswith(reported.casefold())
+    length = min(len(planned_os.version), len(reported_os.version))
+    return (
+        planned_os.family == reported_os.family
+        and planned_os.version[:length] == reported_os.version[:length]
+    )

@@ -55,13 +55,13 @@ def read_host(reading: Reading) -> None:
     def put(field: str, read: Callable[[Answers], Any]) -> None:
         reading.put_from_nodes(host, field, read, subject="host", kind="Host")
 
-    put("system_drive", _value("Win32_OperatingSystem", lambda each: each.text("SystemDrive")))
-    put("vm_path", _value("Get-VMHost", lambda each: each.text("VirtualMachinePath")))
-    put("time_zone", _value("TimeZoneInformation", lambda each: each.text("TimeZoneKeyName")))
+    put("system_drive", _value("Win32_OperatingSystem", lambda values: values.text("SystemDrive")))
+    put("vm_path", _value("Get-VMHost", lambda values: values.text("VirtualMachinePath")))
+    put("time_zone", _value("TimeZoneInformation", lambda values: values.text("TimeZoneKeyName")))
     put("locale", lambda answers: answers.text("Get-WinSystemLocale"))
     put("memory_dump", _value("CrashControl", _memory_dump))
     put("power_plan", _power_plan)
-    put("automount", _value("MountMgr", lambda each: not each.flag("NoAutoMount")))
+    put("automount", _value("MountMgr", lambda values: not values.flag("NoAutoMount")))
     put("ntlm_blocked", _value("NTLM", _blocks_ntlm))
     put("credential_guard", _value("Win32_DeviceGuard", _has_credential_guard))
     put("domain_controller_role", _value("Win32_ComputerSystem", _is_domain_controller))
@@ -83,15 +83,15 @@ def _read_traffic_classes(reading: Reading, host: Part) -> None:
     A field that the plan leaves unset stays unset if the nodes use the default value, unless the
     plan is being created from the report.
     """
-    of_nodes = [
+    settings_by_node = [
         (answers.name, _traffic_classes(answers))
         for node, answers in reading.nodes
         if any(nic.get("rdma") in ROCE for nic in node["nics"])
     ]
-    for field, usual in USUAL_CLASSES.items():
-        values = [(name, found.get(field)) for name, found in of_nodes]
-        implied = (None,) if reading.is_new else (None, *usual)
-        if host.get(field) is not None or any(v not in implied for _, v in values):
+    for field, defaults in USUAL_CLASSES.items():
+        values = [(name, settings.get(field)) for name, settings in settings_by_node]
+        implied = (None,) if reading.is_new else (None, *defaults)
+        if host.get(field) is not None or any(value not in implied for _, value in values):
             reading.put_common(host, field, values, subject="host", kind="Host")
 
 
@@ -100,34 +100,34 @@ def _traffic_classes(answers: Answers) -> dict[str, int | None]:
 
     The SMB policy is identified by its port, because scripts and Network ATC name it differently.
     """
-    shares = {
-        priority: each.integer("BandwidthPercentage")
-        for each in answers.rows("Get-NetQosTrafficClass") or ()
-        for priority in each.texts("Priority")
+    percent_by_priority = {
+        priority: traffic_class.integer("BandwidthPercentage")
+        for traffic_class in answers.rows("Get-NetQosTrafficClass") or ()
+        for priority in traffic_class.texts("Priority")
     }
-    found: dict[str, int | None] = {}
-    for each in answers.rows("Get-NetQosPolicy") or ():
-        priority = each.integer("PriorityValue8021Action")
-        is_cluster = "cluster" in (each.text("Name") or "").casefold()
-        if is_cluster or each.integer("NetDirectPortMatchCondition") == SMB_PORT:
+    settings: dict[str, int | None] = {}
+    for policy in answers.rows("Get-NetQosPolicy") or ():
+        priority = policy.integer("PriorityValue8021Action")
+        is_cluster = "cluster" in (policy.text("Name") or "").casefold()
+        if is_cluster or policy.integer("NetDirectPortMatchCondition") == SMB_PORT:
             kind = "heartbeat" if is_cluster else "smb"
-            found[f"{kind}_priority"] = priority
-            found[f"{kind}_bandwidth_percent"] = shares.get(str(priority))
-    return found
+            settings[f"{kind}_priority"] = priority
+            settings[f"{kind}_bandwidth_percent"] = percent_by_priority.get(str(priority))
+    return settings
 
 
 def _value(command: str, read: Callable[[Values], Any]) -> Callable[[Answers], Any]:
     def value(answers: Answers) -> Any:
-        own = answers.one(command)
-        return None if own is None else read(own)
+        values = answers.one(command)
+        return None if values is None else read(values)
 
     return value
 
 
-def _memory_dump(own: Values) -> str | None:
-    if own.flag("FilterPages"):
+def _memory_dump(values: Values) -> str | None:
+    if values.flag("FilterPages"):
         return "active"
-    return DUMPS.get(own.integer("CrashDumpEnabled") or 0)
+    return DUMPS.get(values.integer("CrashDumpEnabled") or 0)
 
 
 def _power_plan(answers: Answers) -> str | None:
@@ -136,16 +136,16 @@ def _power_plan(answers: Answers) -> str | None:
     return POWER_PLANS.get(text.rpartition("{")[2].strip("}").casefold())
 
 
-def _blocks_ntlm(own: Values) -> bool:
-    return own.integer("RestrictSendingNTLMTraffic") == BLOCKED
+def _blocks_ntlm(values: Values) -> bool:
+    return values.integer("RestrictSendingNTLMTraffic") == BLOCKED
 
 
-def _has_credential_guard(own: Values) -> bool:
-    return CREDENTIAL_GUARD in own.texts("SecurityServicesRunning")
+def _has_credential_guard(values: Values) -> bool:
+    return CREDENTIAL_GUARD in values.texts("SecurityServicesRunning")
 
 
-def _is_domain_controller(own: Values) -> bool | None:
-    role = own.integer("DomainRole")
+def _is_domain_controller(values: Values) -> bool | None:
+    role = values.integer("DomainRole")
     return None if role is None else role > 3
 
 
@@ -154,9 +154,9 @@ def _service(answers: Answers, name: str, field: str, wanted: str) -> bool | Non
 
     Return None if the node does not report the service.
     """
-    for each in answers.rows("Win32_Service") or ():
-        if each.text("Name") == name:
-            return (each.text(field) or "").casefold() == wanted
+    for service in answers.rows("Win32_Service") or ():
+        if service.text("Name") == name:
+            return (service.text(field) or "").casefold() == wanted
     return None
 
 
@@ -171,7 +171,7 @@ def _runs_remote_registry(answers: Answers) -> bool | None:
 
 
 def _firewall(answers: Answers) -> str | None:
-    profiles = [each.flag("Enabled") for each in answers.rows("Get-NetFirewallProfile") or ()]
+    profiles = [profile.flag("Enabled") for profile in answers.rows("Get-NetFirewallProfile") or ()]
     if not profiles or None in profiles:
         return None
     return "windows" if all(profiles) else "off"
@@ -181,7 +181,7 @@ def _other_roles(answers: Answers) -> list[str] | None:
     features = answers.all_texts("Get-WindowsFeature")
     if features is None:
         return None
-    return [OTHER_ROLES[each] for each in features if each in OTHER_ROLES]
+    return [OTHER_ROLES[feature] for feature in features if feature in OTHER_ROLES]
 
 
 def _smb_bindings(reading: Reading) -> Callable[[Answers], bool | None]:
@@ -191,41 +191,43 @@ def _smb_bindings(reading: Reading) -> Callable[[Answers], bool | None]:
     every adapter in a network that the cluster uses, or None if no such bindings were reported.
     """
     # A network that the plan excludes from cluster use lacks these bindings on purpose.
-    kept = {each.name for each in reading.planned.networks if each.cluster_use == "none"}
-    used = {
-        each["name"]
-        for each in reading.plan["networks"]
-        if each.get("cluster_use") in ("cluster_only", "cluster_and_client")
-    } - kept
+    excluded_networks = {
+        network.name for network in reading.planned.networks if network.cluster_use == "none"
+    }
+    cluster_networks = {
+        network["name"]
+        for network in reading.plan["networks"]
+        if network.get("cluster_use") in ("cluster_only", "cluster_and_client")
+    } - excluded_networks
     addresses = {
         interface.get("address")
         for node in reading.plan["nodes"]
         for interface in node["interfaces"]
-        if interface["network"] in used
+        if interface["network"] in cluster_networks
     } - {None}
 
     def read(answers: Answers) -> bool | None:
         aliases = {
-            each.text("InterfaceAlias")
-            for each in answers.rows("Get-NetIPAddress") or ()
-            if each.text("IPAddress") in addresses
+            row.text("InterfaceAlias")
+            for row in answers.rows("Get-NetIPAddress") or ()
+            if row.text("IPAddress") in addresses
         }
         bindings = [
-            each.flag("Enabled")
-            for each in answers.rows("Get-NetAdapterBinding") or ()
-            if each.text("Name") in aliases
-            and each.text("ComponentID") in ("ms_msclient", "ms_server")
+            binding.flag("Enabled")
+            for binding in answers.rows("Get-NetAdapterBinding") or ()
+            if binding.text("Name") in aliases
+            and binding.text("ComponentID") in ("ms_msclient", "ms_server")
         ]
         return all(bindings) if bindings else None
 
     return read
 
 
-def _time_source(own: Values) -> str | None:
-    if own.text("Type") == "NTP":
-        servers = (own.text("NtpServer") or "").split()
+def _time_source(values: Values) -> str | None:
+    if values.text("Type") == "NTP":
+        servers = (values.text("NtpServer") or "").split()
         return ", ".join(server.partition(",")[0] for server in servers) or None
-    return "domain hierarchy" if own.text("Type") == "NT5DS" else None
+    return "domain hierarchy" if values.text("Type") == "NT5DS" else None
 
 
 def _is_planned_time_source(reading: Reading, planned: str | None) -> bool:
@@ -233,11 +235,11 @@ def _is_planned_time_source(reading: Reading, planned: str | None) -> bool:
 
     The planned source is free text that names either the domain hierarchy or a server.
     """
-    found = [_value("W32Time", _time_source)(answers) for answers in reading.report.nodes]
+    sources = [_value("W32Time", _time_source)(answers) for answers in reading.report.nodes]
     text = (planned or "").casefold()
     return bool(planned) and all(
         "domain" in text or "hierarchy" in text or "pdc" in text
         if source == "domain hierarchy"
         else source is None or any(server in text for server in source.casefold().split(", "))
-        for source in found
+        for source in sources
     )

@@ -34,8 +34,8 @@ NIC_VENDORS = tuple(
 )
 
 
-def same_nic(planned: str | None, seen: str | None) -> bool:
-    """Return whether the NIC that a driver calls ``seen`` can be the planned model.
+def same_nic(planned: str | None, reported: str | None) -> bool:
+    """Return whether the NIC that a driver calls ``reported`` can be the planned model.
 
     Drivers omit the speed and the number of ports, and many omit the controller too, as in
     "Broadcom NetXtreme Gigabit Ethernet". Two names therefore match unless they name different
@@ -43,25 +43,35 @@ def same_nic(planned: str | None, seen: str | None) -> bool:
     """
     if not planned:
         return False
-    one, other = _nic_family(planned), _nic_family(seen or "")
-    if one and other:
-        return all(a == b for a, b in zip(one, other, strict=False))
-    vendors = [{each for each in NIC_VENDORS if each.search(n)} for n in (planned, seen or "")]
+    planned_family, reported_family = _nic_family(planned), _nic_family(reported or "")
+    if planned_family and reported_family:
+        return all(
+            planned_part == reported_part
+            for planned_part, reported_part in zip(planned_family, reported_family, strict=False)
+        )
+    vendors = [
+        {vendor for vendor in NIC_VENDORS if vendor.search(name)}
+        for name in (planned, reported or "")
+    ]
     return not all(vendors) or not vendors[0].isdisjoint(vendors[1])
 
 
 def _nic_family(name: str) -> list[str]:
     match = next(filter(None, (pattern.search(name) for pattern in NIC_FAMILIES)), None)
-    return [each.casefold() for each in match.groups() if each] if match else []
+    return [group.casefold() for group in match.groups() if group] if match else []
 
 
-def same_vendor(planned: str | None, seen: str | None) -> bool:
+def same_vendor(planned: str | None, reported: str | None) -> bool:
     """Return whether two names mean one vendor, as "Dell EMC" and "Dell Inc." do."""
-    one, other = (re.findall(r"\w+", HPE.sub("hpe", n or "").casefold()) for n in (planned, seen))
-    return bool(one and other) and (one[0] in "".join(other) or other[0] in one)
+    planned_words, reported_words = (
+        re.findall(r"\w+", HPE.sub("hpe", name or "").casefold()) for name in (planned, reported)
+    )
+    return bool(planned_words and reported_words) and (
+        planned_words[0] in "".join(reported_words) or reported_words[0] in planned_words
+    )
 
 
-def same_model(planned: str | None, seen: str | None) -> bool:
+def same_model(planned: str | None, reported: str | None) -> bool:
     """Return whether a planned server or processor model is the one that Windows reports.
 
     Every word of the planned name that contains a digit must occur in the reported name. If no word
@@ -69,8 +79,8 @@ def same_model(planned: str | None, seen: str | None) -> bool:
     """
     words = re.sub(r"[(),]", " ", planned or "").casefold().split()
     words = [word for word in words if not SPECIFICATION.fullmatch(word)]
-    telling = [word for word in words if any(map(str.isdigit, word))] or words
-    return bool(telling) and all(word in (seen or "").casefold() for word in telling)
+    key_words = [word for word in words if any(map(str.isdigit, word))] or words
+    return bool(key_words) and all(word in (reported or "").casefold() for word in key_words)
 
 
 def firmware_text(text: str | None) -> str | None:

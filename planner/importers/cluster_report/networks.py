@@ -27,14 +27,14 @@ SWITCH_TYPES: dict[str | int, str] = {
     0: "private",
     1: "internal",
     2: "external",
-    **{each: each for each in ("private", "internal", "external")},
+    **{name: name for name in ("private", "internal", "external")},
 }
 BANDWIDTH_MODES: dict[str | int, str] = {
     0: "default",
     1: "weight",
     2: "absolute",
     3: "none",
-    **{each: each for each in ("default", "weight", "absolute", "none")},
+    **{name: name for name in ("default", "weight", "absolute", "none")},
 }
 BALANCING: dict[str | int, str] = {
     4: "hyper_v_port",
@@ -58,11 +58,13 @@ def read_networks(reading: Reading) -> None:
     """Read the cluster networks, matching them to the plan by subnet since names often differ."""
     reading.section = "networks"
     networks = reading.plan["networks"]
-    for seen in reading.cluster.rows("Get-ClusterNetwork") or ():
-        subnet, name = _subnet(seen), seen.text("Name") or "Cluster network"
+    for reported in reading.cluster.rows("Get-ClusterNetwork") or ():
+        subnet, name = _subnet(reported), reported.text("Name") or "Cluster network"
         if subnet is None:
             continue
-        network = next((each for each in networks if each.get("subnet") == str(subnet)), None)
+        network = next(
+            (network for network in networks if network.get("subnet") == str(subnet)), None
+        )
         if network is None:
             network = find_by_name(networks, name)
             if network is not None and network.get("subnet") is None:
@@ -73,14 +75,14 @@ def read_networks(reading: Reading) -> None:
         elif network["name"].casefold() != name.casefold():
             text = f"The network planned as {network['name']} is named “{name}” on the cluster."
             reading.remark(RemarkKind.NORMAL, f"networks/{network['name']}", "name", text)
-        reading.put(network, "cluster_use", seen.choice("Role", USES))
-        reading.networks[identifier(seen.text("Id"))] = network["name"]
+        reading.put(network, "cluster_use", reported.choice("Role", USES))
+        reading.networks[identifier(reported.text("Id"))] = network["name"]
 
 
-def _subnet(seen: Values) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:
+def _subnet(reported: Values) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:
     """Return a cluster network's subnet, or None if it is link-local, as a BMC's network is."""
-    pairs = [(seen.text("Address"), seen.text("AddressMask"))]
-    pairs += zip(seen.texts("Ipv6Addresses"), seen.texts("Ipv6PrefixLengths"), strict=False)
+    pairs = [(reported.text("Address"), reported.text("AddressMask"))]
+    pairs += zip(reported.texts("Ipv6Addresses"), reported.texts("Ipv6PrefixLengths"), strict=False)
     for address, length in pairs:
         try:
             subnet = ipaddress.ip_network(f"{address}/{length}", strict=False)
@@ -98,49 +100,55 @@ def read_switches(reading: Reading) -> None:
     recorded as a deviation.
     """
     reading.section = "adapters"
-    known = reading.plan["virtual_switches"]
-    answered = [each for each in reading.report.nodes if each.rows("Get-VMSwitch") is not None]
-    for answers in answered:
-        for seen in answers.rows("Get-VMSwitch") or ():
-            name = seen.text("Name") or "Virtual switch"
+    switches = reading.plan["virtual_switches"]
+    responding_nodes = [
+        answers for answers in reading.report.nodes if answers.rows("Get-VMSwitch") is not None
+    ]
+    for answers in responding_nodes:
+        for reported in answers.rows("Get-VMSwitch") or ():
+            name = reported.text("Name") or "Virtual switch"
             if name.casefold() in reading.switches:
                 continue
-            switch = find_by_name(known, name) or _find_renamed_switch(reading, answers, seen, name)
+            switch = find_by_name(switches, name) or _find_renamed_switch(
+                reading, answers, reported, name
+            )
             if switch is None:
-                switch = {"name": free_name(name, known)}
-                known.append(switch)
+                switch = {"name": free_name(name, switches)}
+                switches.append(switch)
             reading.switches[name.casefold()] = switch["name"]
-    for switch in known:
-        _read_switch(reading, switch, answered)
+    for switch in switches:
+        _read_switch(reading, switch, responding_nodes)
 
 
 def _find_renamed_switch(
-    reading: Reading, answers: Answers, seen: Values, name: str
+    reading: Reading, answers: Answers, reported: Values, name: str
 ) -> Part | None:
     """Return the planned virtual switch that was renamed to ``name``, and record a remark.
 
     A switch counts as renamed if it has the same NICs and its planned name no longer exists on the
     node. Return None if there is no such switch.
     """
-    there = {(each.text("Name") or "").casefold() for each in answers.rows("Get-VMSwitch") or ()}
+    reported_names = {
+        (row.text("Name") or "").casefold() for row in answers.rows("Get-VMSwitch") or ()
+    }
     node = find_by_name(reading.plan["nodes"], answers.name)
-    members = {each.casefold() for each in uplinks(answers, seen) or ()}
+    members = {uplink.casefold() for uplink in uplinks(answers, reported) or ()}
     for switch in reading.plan["virtual_switches"]:
-        if switch["name"].casefold() in there or node is None or not members:
+        if switch["name"].casefold() in reported_names or node is None or not members:
             continue
-        below = {
+        uplink_names = {
             nic["name"].casefold()
             for nic in node["nics"]
             if switch.get("via") in (nic["name"], nic.get("team"))
         }
-        if below == members:
+        if uplink_names == members:
             text = (
                 f"The virtual switch planned as {switch['name']} is named “{name}” on the cluster."
             )
             subject = f"virtual_switches/{switch['name']}"
             reading.remark(RemarkKind.RENAMED, subject, "name", text)
-            found: Part = switch
-            return found
+            renamed_switch: Part = switch
+            return renamed_switch
     return None
 
 
@@ -150,38 +158,55 @@ def _switch_values_by_node(reading: Reading, switch: Part, command: str) -> dict
     ``switch`` is a virtual switch in the plan. Nodes that did not report it are omitted.
     """
     return {
-        answers.name: seen
+        answers.name: reported
         for answers in reading.report.nodes
-        for seen in answers.rows(command) or ()
-        if reading.switches.get((seen.text("Name") or "").casefold()) == switch["name"]
+        for reported in answers.rows(command) or ()
+        if reading.switches.get((reported.text("Name") or "").casefold()) == switch["name"]
     }
 
 
-def _read_switch(reading: Reading, switch: Part, answered: Iterable[Answers]) -> None:
-    subject, own = (
+def _read_switch(reading: Reading, switch: Part, responding_nodes: Iterable[Answers]) -> None:
+    subject, values_by_node = (
         f"virtual_switches/{switch['name']}",
         _switch_values_by_node(reading, switch, "Get-VMSwitch"),
     )
     advice = "VMs that use this virtual switch cannot run on the node or be migrated to it."
-    for name in [answers.name for answers in answered if answers.name not in own]:
+    for name in [
+        answers.name for answers in responding_nodes if answers.name not in values_by_node
+    ]:
         text = f"The virtual switch {switch['name']} is missing on {name}."
         reading.remark(RemarkKind.FAULT, subject, f"missing on {name}", text, "", advice)
 
     def put(field: str, values: dict[str, Any]) -> None:
         reading.put_common(switch, field, values.items(), subject=subject, kind="VirtualSwitch")
 
-    put("type", {name: each.choice("SwitchType", SWITCH_TYPES) for name, each in own.items()})
-    external = {name: each for name, each in own.items() if switch.get("type") == "external"}
-    put("allow_management_os", {n: each.flag("AllowManagementOS") for n, each in external.items()})
-    put("sr_iov", {n: each.flag("IovEnabled") for n, each in external.items()})
+    put(
+        "type",
+        {
+            name: values.choice("SwitchType", SWITCH_TYPES)
+            for name, values in values_by_node.items()
+        },
+    )
+    external = {
+        name: values for name, values in values_by_node.items() if switch.get("type") == "external"
+    }
+    put(
+        "allow_management_os",
+        {name: values.flag("AllowManagementOS") for name, values in external.items()},
+    )
+    put("sr_iov", {name: values.flag("IovEnabled") for name, values in external.items()})
     modes = {
-        n: each.choice("BandwidthReservationMode", BANDWIDTH_MODES) for n, each in external.items()
+        name: values.choice("BandwidthReservationMode", BANDWIDTH_MODES)
+        for name, values in external.items()
     }
     # Windows reports the mode that "default" resolved to
     if switch.get("bandwidth_mode") != "default":
         put("bandwidth_mode", modes)
     teams = _switch_values_by_node(reading, switch, "Get-VMSwitchTeam").items()
-    put("load_balancing", {n: e.choice("LoadBalancingAlgorithm", BALANCING) for n, e in teams})
+    put(
+        "load_balancing",
+        {name: values.choice("LoadBalancingAlgorithm", BALANCING) for name, values in teams},
+    )
 
 
 def uplinks(answers: Answers, switch: Values) -> tuple[str, ...] | None:
@@ -191,22 +216,22 @@ def uplinks(answers: Answers, switch: Values) -> tuple[str, ...] | None:
     one external switch, all adapters with an enabled switch binding belong to it.
     """
     adapters = answers.rows("Get-NetAdapter") or ()
-    names = {identifier(each.text("InterfaceGuid")): each.text("Name") or "" for each in adapters}
-    found = [names.get(identifier(each)) for each in switch.texts("NetAdapterInterfaceGuid")]
-    if found and all(found):
-        return tuple(name for name in found if name)
+    names = {identifier(nic.text("InterfaceGuid")): nic.text("Name") or "" for nic in adapters}
+    uplink_names = [names.get(identifier(guid)) for guid in switch.texts("NetAdapterInterfaceGuid")]
+    if uplink_names and all(uplink_names):
+        return tuple(name for name in uplink_names if name)
     external = [
-        each
-        for each in answers.rows("Get-VMSwitch") or ()
-        if each.choice("SwitchType", SWITCH_TYPES) == "external"
+        row
+        for row in answers.rows("Get-VMSwitch") or ()
+        if row.choice("SwitchType", SWITCH_TYPES) == "external"
     ]
     bindings = answers.rows("Get-NetAdapterBinding")
     if len(external) != 1 or bindings is None:
         return None
     return tuple(
-        each.text("Name") or ""
-        for each in bindings
-        if each.text("ComponentID") == "vms_pp" and each.flag("Enabled")
+        binding.text("Name") or ""
+        for binding in bindings
+        if binding.text("ComponentID") == "vms_pp" and binding.flag("Enabled")
     )
 
 
@@ -219,29 +244,33 @@ def read_teams(reading: Reading) -> None:
     teams, switches = reading.plan["teams"], reading.plan["virtual_switches"]
     for node, answers in reading.nodes:
         lbfo = answers.rows("Get-NetLbfoTeam") or ()
-        member_of: dict[str, str | None] = {}
-        for seen in lbfo:
-            team = find_by_name(teams, seen.text("Name"))
+        team_by_adapter: dict[str, str | None] = {}
+        for reported in lbfo:
+            team = find_by_name(teams, reported.text("Name"))
             if team is None:
-                team = {"name": free_name(seen.text("Name") or "Team", teams), "kind": "lbfo"}
+                team = {"name": free_name(reported.text("Name") or "Team", teams), "kind": "lbfo"}
                 teams.append(team)
-            reading.put(team, "mode", seen.choice("TeamingMode", TEAM_MODES))
-            member_of |= {each.casefold(): team["name"] for each in seen.texts("Members")}
+            reading.put(team, "mode", reported.choice("TeamingMode", TEAM_MODES))
+            team_by_adapter |= {
+                member.casefold(): team["name"] for member in reported.texts("Members")
+            }
         is_certain = answers.has_read("Get-NetLbfoTeam") and answers.has_read("Get-VMSwitch")
-        for seen in answers.rows("Get-VMSwitch") or ():
+        for reported in answers.rows("Get-VMSwitch") or ():
             switch = find_by_name(
-                switches, reading.switches.get((seen.text("Name") or "").casefold())
+                switches, reading.switches.get((reported.text("Name") or "").casefold())
             )
-            below = uplinks(answers, seen)
-            if switch is None or below is None:
-                is_certain = is_certain and below is not None
+            uplink_names = uplinks(answers, reported)
+            if switch is None or uplink_names is None:
+                is_certain = is_certain and uplink_names is not None
                 continue
-            if seen.flag("EmbeddedTeamingEnabled"):
-                member_of |= dict.fromkeys(map(str.casefold, below), _set_team(reading, switch))
-            elif len(below) == 1:
-                _set_uplink(reading, node, answers, switch, below[0])
+            if reported.flag("EmbeddedTeamingEnabled"):
+                team_by_adapter |= dict.fromkeys(
+                    map(str.casefold, uplink_names), _set_team(reading, switch)
+                )
+            elif len(uplink_names) == 1:
+                _set_uplink(reading, node, answers, switch, uplink_names[0])
         if is_certain:
-            _set_team_members(reading, node, member_of)
+            _set_team_members(reading, node, team_by_adapter)
 
 
 def _set_team(reading: Reading, switch: Part) -> str:
@@ -261,36 +290,36 @@ def _set_uplink(reading: Reading, node: Part, answers: Answers, switch: Part, ad
     This is only for switches that do not use SET.
     """
     nics = {
-        (each.text("Name") or "").casefold(): each
-        for each in answers.rows("Get-NetLbfoTeamNic") or ()
+        (team_nic.text("Name") or "").casefold(): team_nic
+        for team_nic in answers.rows("Get-NetLbfoTeamNic") or ()
     }
-    seen = nics.get(adapter.casefold())
-    team = find_by_name(reading.plan["teams"], seen.text("Team")) if seen else None
-    if seen is not None and team is not None:
+    reported = nics.get(adapter.casefold())
+    team = find_by_name(reading.plan["teams"], reported.text("Team")) if reported else None
+    if reported is not None and team is not None:
         reading.put(switch, "via", team["name"])
-        reading.put(switch, "uplink_vlan", seen.integer("VlanID") or None)
+        reading.put(switch, "uplink_vlan", reported.integer("VlanID") or None)
         return
     nic = reading.nics.get((node["name"].casefold(), adapter.casefold()))
     if nic is not None:
         reading.put(switch, "via", nic)
 
 
-def _set_team_members(reading: Reading, node: Part, member_of: dict[str, str | None]) -> None:
+def _set_team_members(reading: Reading, node: Part, team_by_adapter: dict[str, str | None]) -> None:
     names = {
         planned: adapter
         for (owner, adapter), planned in reading.nics.items()
         if owner == node["name"].casefold()
     }
     hidden = {
-        each["name"]
-        for each in reading.plan["teams"]
-        if each.get("kind") == "vendor" or _is_hidden(reading, node, each["name"])
+        team["name"]
+        for team in reading.plan["teams"]
+        if team.get("kind") == "vendor" or _is_hidden(reading, node, team["name"])
     }
     for nic in node["nics"]:
         adapter = names.get(nic["name"])
         if adapter is not None and nic.get("team") not in hidden:
             reading.counts[reading.section] += 1
-            nic["team"] = member_of.get(adapter)
+            nic["team"] = team_by_adapter.get(adapter)
 
 
 def _is_hidden(reading: Reading, node: Part, team: str) -> bool:
@@ -302,13 +331,15 @@ def _is_hidden(reading: Reading, node: Part, team: str) -> bool:
     answers = reading.answers[node["name"].casefold()]
     if answers.rows("Get-NetLbfoTeam"):
         return False
-    aliases = {each.text("InterfaceAlias") for each in answers.rows("Get-NetIPAddress") or ()}
-    above = {s["name"] for s in reading.plan["virtual_switches"] if s.get("via") == team}
+    aliases = {row.text("InterfaceAlias") for row in answers.rows("Get-NetIPAddress") or ()}
+    switches_on_team = {
+        switch["name"] for switch in reading.plan["virtual_switches"] if switch.get("via") == team
+    }
     return team in aliases or any(
-        reading.switches.get((each.text("Name") or "").casefold()) in above
-        and not each.flag("EmbeddedTeamingEnabled")
-        and TEAM_ADAPTER.search(each.text("NetAdapterInterfaceDescription") or "")
-        for each in answers.rows("Get-VMSwitch") or ()
+        reading.switches.get((switch.text("Name") or "").casefold()) in switches_on_team
+        and not switch.flag("EmbeddedTeamingEnabled")
+        and TEAM_ADAPTER.search(switch.text("NetAdapterInterfaceDescription") or "")
+        for switch in answers.rows("Get-VMSwitch") or ()
     )
 
 
@@ -327,8 +358,8 @@ def guess_purposes(reading: Reading) -> None:
     reading.section = "networks"
     plan = reading.plan
     iscsi = {port.get("network") for array in plan["storage"]["arrays"] for port in array["ports"]}
-    pooled = plan["storage"].get("type") == "storage_spaces_direct"
-    rdma = _rdma_networks(plan) if pooled else set()
+    is_s2d = plan["storage"].get("type") == "storage_spaces_direct"
+    rdma = _rdma_networks(plan) if is_s2d else set()
     for network in plan["networks"]:
         if network["purposes"]:
             continue
@@ -339,11 +370,11 @@ def guess_purposes(reading: Reading) -> None:
             "cluster": network.get("cluster_use") == "cluster_only",
             "live_migration": network["name"] in plan["live_migration"]["networks"],
         }
-        network["purposes"] = [purpose for purpose, holds in signs.items() if holds]
+        network["purposes"] = [purpose for purpose, applies in signs.items() if applies]
 
 
 def _rdma_networks(plan: Part) -> set[str]:
-    found = set()
+    networks = set()
     for node in plan["nodes"]:
         rdma = {nic["name"] for nic in node["nics"] if nic.get("rdma") not in (None, "none")}
         rdma |= {
@@ -353,5 +384,7 @@ def _rdma_networks(plan: Part) -> set[str]:
                 nic.get("team") == switch.get("via") for nic in node["nics"] if nic["name"] in rdma
             )
         }
-        found |= {each["network"] for each in node["interfaces"] if each["via"] in rdma}
-    return found
+        networks |= {
+            interface["network"] for interface in node["interfaces"] if interface["via"] in rdma
+        }
+    return networks

@@ -36,19 +36,19 @@ def read_nics(reading: Reading) -> None:
         adapters = answers.rows("Get-NetAdapter")
         if adapters is None:
             continue
-        ports = [each for each in adapters if is_port(each)]
-        pairs, found = _pair_nics(node, answers, ports), set()
+        ports = [adapter for adapter in adapters if is_port(adapter)]
+        nic_by_port, present_names = _pair_nics(node, answers, ports), set()
         for port in ports:
-            name, nic = port.text("Name") or "NIC", pairs.get(id(port))
+            name, nic = port.text("Name") or "NIC", nic_by_port.get(id(port))
             if nic is None and not reading.is_new and not _is_used(answers, port):
                 continue  # servers often have spare ports that are not in the plan
             if nic is None:
                 nic = {"name": free_name(name, node["nics"])}
                 node["nics"].append(nic)
-            found.add(nic["name"])
+            present_names.add(nic["name"])
             reading.nics[node["name"].casefold(), name.casefold()] = nic["name"]
             _read_nic(reading, node, nic, port, answers)
-        node["nics"][:] = [nic for nic in node["nics"] if nic["name"] in found]
+        node["nics"][:] = [nic for nic in node["nics"] if nic["name"] in present_names]
 
 
 def is_port(adapter: Values) -> bool:
@@ -67,13 +67,13 @@ def _is_used(answers: Answers, port: Values) -> bool:
     teams = answers.rows("Get-NetLbfoTeam") or ()
     bindings = answers.rows("Get-NetAdapterBinding") or ()
     return (
-        any((each.text("InterfaceAlias") or "").casefold() == name for each in addresses)
-        or any(name in map(str.casefold, each.texts("Members")) for each in teams)
+        any((row.text("InterfaceAlias") or "").casefold() == name for row in addresses)
+        or any(name in map(str.casefold, team.texts("Members")) for team in teams)
         or any(
-            (each.text("Name") or "").casefold() == name
-            and each.text("ComponentID") == "vms_pp"
-            and each.flag("Enabled")
-            for each in bindings
+            (binding.text("Name") or "").casefold() == name
+            and binding.text("ComponentID") == "vms_pp"
+            and binding.flag("Enabled")
+            for binding in bindings
         )
     )
 
@@ -83,66 +83,72 @@ def _pair_nics(node: Part, answers: Answers, ports: Iterable[Values]) -> dict[in
 
     Return a dict that maps ``id(port)`` to the planned NIC. Ports without a match are omitted.
     """
-    left = {(nic["name"].casefold()): nic for nic in node["nics"]}
-    pairs: dict[int, Part] = {}
+    unmatched_nics = {(nic["name"].casefold()): nic for nic in node["nics"]}
+    nic_by_port: dict[int, Part] = {}
     for port in ports:
-        nic = left.pop((port.text("Name") or "").casefold(), None)
+        nic = unmatched_nics.pop((port.text("Name") or "").casefold(), None)
         if nic is not None:
-            pairs[id(port)] = nic
+            nic_by_port[id(port)] = nic
     hardware = {
-        (each.text("Name") or "").casefold(): each
-        for each in answers.rows("Get-NetAdapterHardwareInfo") or ()
+        (row.text("Name") or "").casefold(): row
+        for row in answers.rows("Get-NetAdapterHardwareInfo") or ()
     }
     addresses = {
-        each.text("IPAddress"): each.text("InterfaceAlias")
-        for each in answers.rows("Get-NetIPAddress") or ()
+        row.text("IPAddress"): row.text("InterfaceAlias")
+        for row in answers.rows("Get-NetIPAddress") or ()
     }
-    own = {
-        (addresses.get(each.get("address")) or "").casefold(): each["via"].casefold()
-        for each in node["interfaces"]
-        if each.get("address") in addresses
+    via_by_alias = {
+        (addresses.get(interface.get("address")) or "").casefold(): interface["via"].casefold()
+        for interface in node["interfaces"]
+        if interface.get("address") in addresses
     }
     for port in ports:
-        if id(port) in pairs:
+        if id(port) in nic_by_port:
             continue
         name = (port.text("Name") or "").casefold()
-        nic = left.pop(own.get(name, ""), None) or _find_nic_by_slot(left, hardware.get(name))
+        nic = unmatched_nics.pop(via_by_alias.get(name, ""), None) or _find_nic_by_slot(
+            unmatched_nics, hardware.get(name)
+        )
         if nic is not None:
-            left.pop(nic["name"].casefold(), None)
-            pairs[id(port)] = nic
-    return pairs
+            unmatched_nics.pop(nic["name"].casefold(), None)
+            nic_by_port[id(port)] = nic
+    return nic_by_port
 
 
-def _find_nic_by_slot(left: dict[str, Part], seen: Values | None) -> Part | None:
+def _find_nic_by_slot(unmatched_nics: dict[str, Part], seen: Values | None) -> Part | None:
     """Return the planned NIC whose slot and port number match a reported adapter.
 
-    ``left`` holds the planned NICs that are still unmatched, and ``seen`` is the adapter's
-    Get-NetAdapterHardwareInfo output. Return None unless exactly one NIC matches.
+    ``unmatched_nics`` holds the planned NICs that are still unmatched, and ``seen`` is the
+    adapter's Get-NetAdapterHardwareInfo output. Return None unless exactly one NIC matches.
     """
     slot, port = (seen.integer("Slot"), seen.integer("Function")) if seen else (None, None)
     if slot is None or port is None:
         return None
-    wanted = [str(slot), str(port + 1)]
-    found = [nic for nic in left.values() if re.findall(r"\d+", nic.get("slot") or "") == wanted]
-    return found[0] if len(found) == 1 else None
+    slot_numbers = [str(slot), str(port + 1)]
+    matches = [
+        nic
+        for nic in unmatched_nics.values()
+        if re.findall(r"\d+", nic.get("slot") or "") == slot_numbers
+    ]
+    return matches[0] if len(matches) == 1 else None
 
 
 def _read_nic(reading: Reading, node: Part, nic: Part, port: Values, answers: Answers) -> None:
-    name, owner = port.text("Name") or "", node["name"]
-    subject = f"nodes/{owner}/nics/{nic['name']}"
+    name, node_name = port.text("Name") or "", node["name"]
+    subject = f"nodes/{node_name}/nics/{nic['name']}"
     if name.casefold() != nic["name"].casefold():
-        text = f"The NIC planned as {nic['name']} is named “{name}” on {owner}."
+        text = f"The NIC planned as {nic['name']} is named “{name}” on {node_name}."
         reading.remark(RemarkKind.RENAMED, subject, "name", text)
     status = (port.text("Status") or "").casefold()
     speed = port.number("Speed")
     if status == "up":
         reading.put(nic, "speed_gbps", speed / 10**9 if speed else None)
     elif status and status not in DOWN:
-        text = f"The NIC status “{port.text('Status')}” on {owner} is not known."
-        reading.remark(RemarkKind.UNREAD, f"nodes/{owner}", f"NIC status {status}", text)
+        text = f"The NIC status “{port.text('Status')}” on {node_name} is not known."
+        reading.remark(RemarkKind.UNREAD, f"nodes/{node_name}", f"NIC status {status}", text)
     elif status and not reading.is_new:
         state = "is disabled" if status == "disabled" else "is disconnected"
-        text = f"{nic['name']} on {owner} {state}."
+        text = f"{nic['name']} on {node_name} {state}."
         reading.remark(
             RemarkKind.FAULT,
             subject,
@@ -209,16 +215,16 @@ def _switches_on(answers: Answers, adapter: str) -> Iterator[Values]:
 
 def _uses_rdma(reading: Reading, answers: Answers, adapter: str) -> bool:
     """Return whether cluster SMB traffic can use a NIC's RDMA, directly or from a virtual NIC."""
-    switches = {each.text("Name") for each in _switches_on(answers, adapter)}
+    switches = {switch.text("Name") for switch in _switches_on(answers, adapter)}
     aliases = {adapter}
-    for each in answers.rows("Get-NetAdapterRdma") or ():
-        virtual = virtual_adapter(answers, alias := each.text("Name") or "")
-        if each.flag("Enabled") and virtual and virtual.text("SwitchName") in switches:
+    for rdma in answers.rows("Get-NetAdapterRdma") or ():
+        virtual = virtual_adapter(answers, alias := rdma.text("Name") or "")
+        if rdma.flag("Enabled") and virtual and virtual.text("SwitchName") in switches:
             aliases.add(alias)
     networks = (
-        network_of(reading, each.text("IPAddress") or "")
-        for each in answers.rows("Get-NetIPAddress") or ()
-        if each.text("InterfaceAlias") in aliases
+        network_of(reading, row.text("IPAddress") or "")
+        for row in answers.rows("Get-NetIPAddress") or ()
+        if row.text("InterfaceAlias") in aliases
     )
     return any(network and network.get("cluster_use") != "none" for network in networks)
 
@@ -234,27 +240,27 @@ def _mtu(jumbo_packet: str | None) -> int | None:
 def adapter_row(answers: Answers, command: str, adapter: str) -> Values | None:
     rows = answers.rows(command) or ()
     return next(
-        (each for each in rows if (each.text("Name") or "").casefold() == adapter.casefold()), None
+        (row for row in rows if (row.text("Name") or "").casefold() == adapter.casefold()), None
     )
 
 
 def driver_property(answers: Answers, adapter: str, keyword: str) -> str | None:
     """Return an adapter's advanced driver property, looked up by its registry keyword."""
-    for each in answers.rows("Get-NetAdapterAdvancedProperty") or ():
+    for row in answers.rows("Get-NetAdapterAdvancedProperty") or ():
         if (
-            each.text("RegistryKeyword") == keyword
-            and (each.text("Name") or "").casefold() == adapter.casefold()
+            row.text("RegistryKeyword") == keyword
+            and (row.text("Name") or "").casefold() == adapter.casefold()
         ):
-            return next(iter(each.texts("RegistryValue")), None)
+            return next(iter(row.texts("RegistryValue")), None)
     return None
 
 
 def virtual_adapter(answers: Answers, alias: str) -> Values | None:
     adapter = adapter_row(answers, "Get-NetAdapter", alias)
-    wanted = identifier(adapter and adapter.text("InterfaceGuid"))
+    guid = identifier(adapter and adapter.text("InterfaceGuid"))
     rows = answers.rows("Get-VMNetworkAdapter -ManagementOS") or ()
-    by_id = (each for each in rows if wanted and identifier(each.text("DeviceId")) == wanted)
+    by_id = (row for row in rows if guid and identifier(row.text("DeviceId")) == guid)
     by_name = (
-        each for each in rows if f"vethernet ({each.text('Name')})".casefold() == alias.casefold()
+        row for row in rows if f"vethernet ({row.text('Name')})".casefold() == alias.casefold()
     )
     return next(by_id, None) or next(by_name, None)

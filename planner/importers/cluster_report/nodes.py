@@ -36,7 +36,7 @@ DISK_BUSES: dict[str | int, str] = {
     11: "sata",
     17: "nvme",
     18: "pmem",
-    **{each: each for each in ("usb", "raid", "sas", "sata", "nvme")},
+    **{name: name for name in ("usb", "raid", "sas", "sata", "nvme")},
     "scm": "pmem",
 }
 # MemoryErrorCorrection: none, parity, single-bit ECC and multi-bit ECC.
@@ -74,18 +74,18 @@ def read_hardware(reading: Reading) -> None:
     reading.section = "nodes"
     builds = {build for answers in reading.report.nodes if (build := _build(answers))}
     # A rolling upgrade mixes two Windows versions, so compare update levels only within a version.
-    are_unlike = len(builds) > len({build.partition(".")[0] for build in builds})
+    levels_differ = len(builds) > len({build.partition(".")[0] for build in builds})
     for node, answers in reading.nodes:
         _read_server(reading, node, answers)
         # Plans name an update, but Windows reports a build number. Overwrite a planned value only
         # if the nodes differ.
-        if are_unlike or not node.get("update_level"):
+        if levels_differ or not node.get("update_level"):
             reading.put(node, "update_level", _build(answers))
 
 
 def _build(answers: Answers) -> str | None:
-    own = answers.one("CurrentVersion") or Values({})
-    build, revision = own.text("CurrentBuild"), own.text("UBR")
+    version = answers.one("CurrentVersion") or Values({})
+    build, revision = version.text("CurrentBuild"), version.text("UBR")
     return f"{build}.{revision}" if build and revision else None
 
 
@@ -121,16 +121,18 @@ def _read_memory(reading: Reading, node: Part, answers: Answers) -> None:
     An ECC module is wider than its 64 data bits, but firmware may report the same for both widths.
     """
     modules = [
-        each
-        for each in answers.rows("Win32_PhysicalMemory") or ()
-        if not 0 < (each.number("Capacity") or 0) < MIN_MODULE_BYTES
+        module
+        for module in answers.rows("Win32_PhysicalMemory") or ()
+        if not 0 < (module.number("Capacity") or 0) < MIN_MODULE_BYTES
     ]
-    sizes = [each.number("Capacity") for each in modules]
+    sizes = [module.number("Capacity") for module in modules]
     if sizes and None not in sizes:
         reading.put(node, "memory_gib", gib(sum(size or 0 for size in sizes)))
-    widths = [(each.integer("TotalWidth") or 0, each.integer("DataWidth") or 0) for each in modules]
+    widths = [
+        (module.integer("TotalWidth") or 0, module.integer("DataWidth") or 0) for module in modules
+    ]
     arrays = answers.rows("Win32_PhysicalMemoryArray") or ()
-    corrections = {each.choice("MemoryErrorCorrection", CORRECTS_ERRORS) for each in arrays}
+    corrections = {array.choice("MemoryErrorCorrection", CORRECTS_ERRORS) for array in arrays}
     if True in corrections:
         reading.put(node, "ecc_memory", True)
     elif widths and all(map(all, widths)):
@@ -160,23 +162,28 @@ def _read_processor(reading: Reading, node: Part, answers: Answers, computer: Va
 def read_drives(reading: Reading) -> None:
     """Read each node's Storage Spaces Direct drives, excluding its boot drives."""
     reading.section = "storage"
-    own = reading.cluster.one("Get-Cluster")
-    if own is None or not own.flag("S2DEnabled"):
+    cluster = reading.cluster.one("Get-Cluster")
+    if cluster is None or not cluster.flag("S2DEnabled"):
         return
     for node, answers in reading.nodes:
         disks = answers.rows("Get-PhysicalDisk")
         if disks is None:
             continue
-        boot = {
-            each.text("SerialNumber")
-            for each in answers.rows("Get-Disk") or ()
-            if each.flag("IsBoot")
+        boot_serials = {
+            disk.text("SerialNumber")
+            for disk in answers.rows("Get-Disk") or ()
+            if disk.flag("IsBoot")
         }
         kinds: Counter[tuple[str, float, str]] = Counter()
         for disk in disks:
             bus, size = disk.choice("BusType", DISK_BUSES), disk.number("Size")
             media = bus if bus in ("nvme", "pmem") else disk.choice("MediaType", MEDIA)
-            if disk.text("SerialNumber") in boot or bus in ("usb", "raid") or not media or not size:
+            if (
+                disk.text("SerialNumber") in boot_serials
+                or bus in ("usb", "raid")
+                or not media
+                or not size
+            ):
                 continue
             is_cache = (disk.text("Usage") or "").casefold() in ("journal", "5")
             kinds[media, gib(size) or 0, "cache" if is_cache else "capacity"] += 1
@@ -207,19 +214,19 @@ def _update_drives(reading: Reading, node: Part, kinds: Counter[tuple[str, float
     Planned boot drives are not counted, because a RAID controller usually hides them.
     """
     planned = reading.planned.node_by_name.get(node["name"].casefold())
-    pooled = {each.name for each in pool_drives(planned)} if planned else set()
-    for drive in sorted(node["drives"], key=lambda each: each["name"] not in pooled):
+    pooled_names = {drive.name for drive in pool_drives(planned)} if planned else set()
+    for drive in sorted(node["drives"], key=lambda drive: drive["name"] not in pooled_names):
         if not drive.get("media") or not drive.get("size_gib"):
             continue
-        same = [
+        matching_kinds = [
             key
             for key in kinds
             if key[0] == drive["media"]
             and abs(key[1] - drive["size_gib"]) <= SAME_SIZE * drive["size_gib"]
             and drive.get("role") in (None, key[2])
         ]
-        count = sum(kinds.pop(key) for key in same)
-        if drive["name"] in pooled:
+        count = sum(kinds.pop(key) for key in matching_kinds)
+        if drive["name"] in pooled_names:
             reading.put(drive, "count", count)
     for (media, size, role), count in kinds.items():
         name = free_name(f"{choice(media, 'Drive.media')} {size:,.0f} GiB", node["drives"])

@@ -36,7 +36,7 @@ def write_notes(reading: Reading) -> None:
 
 def _notes(reading: Reading) -> Iterator[str]:
     members = reading.cluster.rows("Get-ClusterNode") or ()
-    states = {each.text("Name") or "": each.choice("State", NODE_STATES) for each in members}
+    states = {node.text("Name") or "": node.choice("State", NODE_STATES) for node in members}
     yield from (f"{name} was {state}." for name, state in states.items() if state)
     down = {name.casefold() for name, state in states.items() if state == "down"}
     for name in reading.report.unreachable:
@@ -44,9 +44,9 @@ def _notes(reading: Reading) -> Iterator[str]:
             yield f"{name} did not respond."
     yield from _known_to_cluster(reading)
     yield from _roles(reading)
-    for each in reading.remarks:
-        if each.kind == RemarkKind.FAULT:
-            yield f"{each.text} {each.advice}".strip()
+    for remark in reading.remarks:
+        if remark.kind == RemarkKind.FAULT:
+            yield f"{remark.text} {remark.advice}".strip()
     yield from map(_difference, reading.uneven)
 
 
@@ -57,7 +57,7 @@ def _known_to_cluster(reading: Reading) -> Iterator[str]:
             noun = "address" if len(addresses) == 1 else "addresses"
             yield f"{name} has the IP {noun} {join_names(addresses, MAX_NAMES)}."
     unread = [node["name"] for node in reading.plan["nodes"] if not node["drives"]]
-    size = sum(each.number("Size") or 0 for each in reading.cluster.rows("Get-StoragePool") or ())
+    size = sum(pool.number("Size") or 0 for pool in reading.cluster.rows("Get-StoragePool") or ())
     if unread and size and reading.plan["storage"].get("type") == "storage_spaces_direct":
         yield (
             f"No drives were read from {join_names(unread, MAX_NAMES)}, but the cluster reports a "
@@ -70,7 +70,9 @@ def _roles(reading: Reading) -> Iterator[str]:
     if off := sorted(vm.text("Name") or "VM" for vm in vms if vm.text("State") not in RUNNING):
         yield f"{join_names(off, MAX_NAMES)} {'was' if len(off) == 1 else 'were'} not running."
     groups = reading.cluster.rows("Get-ClusterGroup") or ()
-    if roles := [e.text("Name") or "" for e in groups if e.text("GroupType") in OTHER_ROLES]:
+    if roles := [
+        group.text("Name") or "" for group in groups if group.text("GroupType") in OTHER_ROLES
+    ]:
         noun = "role" if len(roles) == 1 else "roles"
         yield f"The cluster also has the clustered {noun} {join_names(roles, MAX_NAMES)}."
 
@@ -78,9 +80,9 @@ def _roles(reading: Reading) -> Iterator[str]:
 def _difference(uneven: UnevenValue) -> str:
     part, label = getattr(schema, uneven.part), field_info(uneven.part, uneven.field).label
     name = uneven.subject.rpartition("/")[2]
-    of = f" of {name}" if "/" in uneven.subject and uneven.part != "Mpio" else ""
+    of_part = f" of {name}" if "/" in uneven.subject and uneven.part != "Mpio" else ""
     *others, last = (
         f"{value_text(part, uneven.field, value)} on {join_names(nodes)}"
         for value, nodes in uneven.found
     )
-    return f"The {label} setting{of} is {', '.join(others)}, but {last}."
+    return f"The {label} setting{of_part} is {', '.join(others)}, but {last}."

@@ -34,12 +34,12 @@ class Placement:
         ``planned`` is the VM's group in the plan. That name is returned if one affinity rule or
         anti-affinity class on the cluster still keeps all of the group's VMs apart.
         """
-        own = [label for label, members in self.apart.items() if name in members]
+        labels = [label for label, members in self.apart.items() if name in members]
         if planned is not None and any(
-            self.planned_apart[planned] <= self.apart[each] for each in own
+            self.planned_apart[planned] <= self.apart[label] for label in labels
         ):
             return planned
-        return own[0] if own else None
+        return labels[0] if labels else None
 
 
 def vm_names(vms: Iterable[Part]) -> dict[str, list[str]]:
@@ -49,38 +49,40 @@ def vm_names(vms: Iterable[Part]) -> dict[str, list[str]]:
     number is skipped if another entry already has the resulting name.
     """
     vms = list(vms)
-    single = {vm["name"].casefold() for vm in vms if (vm.get("count") or 1) == 1}
+    single_names = {vm["name"].casefold() for vm in vms if (vm.get("count") or 1) == 1}
     names = {}
     for vm in vms:
         count, name = vm.get("count") or 1, vm["name"]
-        numbered = (f"{name}-{number}" for number in range(1, count + len(single) + 1))
-        free = (each for each in numbered if each.casefold() not in single)
+        numbered = (f"{name}-{number}" for number in range(1, count + len(single_names) + 1))
+        free = (candidate for candidate in numbered if candidate.casefold() not in single_names)
         names[name] = [name] if count == 1 else list(islice(free, count))
     return names
 
 
 def read_placement(reading: Reading) -> Placement:
     placement, cluster = Placement(), reading.cluster
-    vm_of = _vms_by_role(reading)
+    vm_by_role = _vms_by_role(reading)
     for role in cluster.rows("Get-ClusterGroup") or ():
-        placement.roles |= dict.fromkeys(_vms_in(vm_of, [role.text("Name") or ""]), role)
+        placement.roles |= dict.fromkeys(_vms_in(vm_by_role, [role.text("Name") or ""]), role)
     for name, role in placement.roles.items():
         for label in role.texts("AntiAffinityClassNames"):
             placement.apart.setdefault(label, set()).add(name)
     for rule in _separating_rules(reading):
-        kept_apart = _vms_in(vm_of, rule.texts("Groups"))
+        kept_apart = _vms_in(vm_by_role, rule.texts("Groups"))
         placement.apart.setdefault(rule.text("Name") or "apart", set()).update(kept_apart)
     members = vm_names(reading.plan["vms"])
     for vm in reading.plan["vms"]:
         if vm.get("anti_affinity"):
-            own = {name.casefold() for name in members[vm["name"]]} & placement.roles.keys()
-            placement.planned_apart.setdefault(vm["anti_affinity"], set()).update(own)
+            clustered_vms = {
+                name.casefold() for name in members[vm["name"]]
+            } & placement.roles.keys()
+            placement.planned_apart.setdefault(vm["anti_affinity"], set()).update(clustered_vms)
     for resource in cluster.rows("Get-ClusterResource") or ():
-        owner = vm_of.get((resource.text("OwnerGroup") or "").casefold())
+        owner = vm_by_role.get((resource.text("OwnerGroup") or "").casefold())
         if owner and resource.text("ResourceType") == "Physical Disk":
             placement.disks.setdefault(owner, []).append(resource.text("Name") or "")
     sets = cluster.rows("Get-ClusterGroupSet")
-    placement.after = None if sets is None else _start_order(sets, vm_of)
+    placement.after = None if sets is None else _start_order(sets, vm_by_role)
     return placement
 
 
@@ -102,8 +104,8 @@ def read_enforcement(reading: Reading) -> None:
     reading.section = "platform"
     properties = reading.plan["cluster"]["properties"]
     planned = properties.get("enforced_anti_affinity")
-    own = reading.cluster.one("Get-Cluster") or Values({})
-    enforced = own.flag("ClusterEnforcedAntiAffinity")
+    cluster = reading.cluster.one("Get-Cluster") or Values({})
+    enforced = cluster.flag("ClusterEnforcedAntiAffinity")
     rules = [] if enforced else _separating_rules(reading)
     rules = [rule for rule in rules if len(rule.texts("Groups")) > 1]
     if unknown := [rule.text("Name") or "" for rule in rules if "SoftAntiAffinity" not in rule]:
@@ -146,18 +148,20 @@ def _vms_by_role(reading: Reading) -> dict[str, str]:
     return names | {role: name for role, name in guessed.items() if name not in settled}
 
 
-def _vms_in(vm_of: Mapping[str, str], roles: Iterable[str]) -> list[str]:
-    return [vm_of[role] for role in map(str.casefold, roles) if role in vm_of]
+def _vms_in(vm_by_role: Mapping[str, str], roles: Iterable[str]) -> list[str]:
+    return [vm_by_role[role] for role in map(str.casefold, roles) if role in vm_by_role]
 
 
-def _start_order(sets: Iterable[Values], vm_of: Mapping[str, str]) -> dict[str, list[str]]:
+def _start_order(sets: Iterable[Values], vm_by_role: Mapping[str, str]) -> dict[str, list[str]]:
     """Map each VM to the VMs that start before it, based on the cluster's group sets."""
-    vms = [(each, _vms_in(vm_of, each.texts("GroupNames"))) for each in sets]
-    members = {(each.text("Name") or "").casefold(): names for each, names in vms}
+    vms = [(group_set, _vms_in(vm_by_role, group_set.texts("GroupNames"))) for group_set in sets]
+    members = {(group_set.text("Name") or "").casefold(): names for group_set, names in vms}
     after: dict[str, list[str]] = {}
-    for each, names in vms:
+    for group_set, names in vms:
         first = [
-            vm for name in each.texts("ProviderNames") for vm in members.get(name.casefold(), ())
+            vm
+            for name in group_set.texts("ProviderNames")
+            for vm in members.get(name.casefold(), ())
         ]
         for name in names:
             after.setdefault(name, []).extend(sorted(first))
@@ -175,13 +179,19 @@ def update_dependencies(
     if placement.after is None:
         return
     names = {vm["name"]: members.get(vm["name"]) or [vm["name"]] for vm in reading.plan["vms"]}
-    entries = {name.casefold(): entry for entry, own in names.items() for name in own}
+    entries = {name.casefold(): entry for entry, vms in names.items() for name in vms}
     for vm in reading.plan["vms"]:
-        own = [name.casefold() for name in names[vm["name"]] if name.casefold() in placement.roles]
-        if not own:
+        clustered_vms = [
+            name.casefold() for name in names[vm["name"]] if name.casefold() in placement.roles
+        ]
+        if not clustered_vms:
             continue
-        found = [entries.get(e) for name in own for e in placement.after.get(name, ())]
-        first = [name for name in dict.fromkeys(found) if name not in (None, vm["name"])]
+        providers = [
+            entries.get(provider)
+            for name in clustered_vms
+            for provider in placement.after.get(name, ())
+        ]
+        first = [name for name in dict.fromkeys(providers) if name not in (None, vm["name"])]
         reading.counts[reading.section] += 1
         if {*first} != {*(vm.get("depends_on") or ())}:
             vm["depends_on"] = first

@@ -47,17 +47,17 @@ WITNESSES = {
     "Cloud Witness": "cloud",
 }
 AUTHENTICATIONS: dict[str | int, str] = {0: "credssp", 1: "kerberos"} | {
-    each: each for each in ("credssp", "kerberos")
+    name: name for name in ("credssp", "kerberos")
 }
 PERFORMANCES: dict[str | int, str] = {0: "tcpip", 1: "compression", 2: "smb"} | {
-    each: each for each in ("tcpip", "compression", "smb")
+    name: name for name in ("tcpip", "compression", "smb")
 }
 
 
 def version_of_build(build: int | None) -> Version | None:
     """Return the Windows Server version that a build number belongs to."""
-    known = [version for first, version in BUILDS.items() if build and build >= first]
-    return known[-1] if known else None
+    versions = [version for first, version in BUILDS.items() if build and build >= first]
+    return versions[-1] if versions else None
 
 
 def read_windows(reading: Reading) -> None:
@@ -67,24 +67,28 @@ def read_windows(reading: Reading) -> None:
     """
     reading.section = "platform"
     builds = {
-        (each.text("Name") or "").casefold(): version_of_build(each.integer("BuildNumber"))
-        for each in reading.cluster.rows("Get-ClusterNode") or ()
+        (node.text("Name") or "").casefold(): version_of_build(node.integer("BuildNumber"))
+        for node in reading.cluster.rows("Get-ClusterNode") or ()
     }
     versions = {name: version for name, version in builds.items() if version}
     ranks: dict[str, int] = {version: rank for rank, version in enumerate(VERSIONS)}
-    found = sorted(versions.values(), key=lambda each: ranks[each])
+    oldest_first = sorted(versions.values(), key=lambda version: ranks[version])
     # During a rolling upgrade, the plan's version is the newer of the two.
     _set_with_overrides(
-        reading, reading.plan, "windows_server", versions, found[-1] if found else None
+        reading,
+        reading.plan,
+        "windows_server",
+        versions,
+        oldest_first[-1] if oldest_first else None,
     )
     _set_with_overrides(reading, reading.plan, "edition", editions_by_node(reading))
     installations = _by_node(reading, "CurrentVersion", "InstallationType", INSTALLATIONS)
     _set_with_overrides(reading, reading.plan, "installation", installations)
-    own = reading.cluster.one("Get-Cluster")
-    level = LEVELS.get((own and own.integer("ClusterFunctionalLevel")) or 0)
+    cluster = reading.cluster.one("Get-Cluster")
+    level = LEVELS.get((cluster and cluster.integer("ClusterFunctionalLevel")) or 0)
     # For an existing plan, compare with the oldest node. Nodes that are older than planned are
     # reported as separate deviations.
-    reached = found[-1 if reading.is_new else 0] if found else None
+    reached = oldest_first[-1 if reading.is_new else 0] if oldest_first else None
     is_behind = level is not None and reached is not None and ranks[level] < ranks[reached]
     if is_behind and not reading.plan["cluster"].get("upgrade_from"):
         reading.put(reading.plan["cluster"], "upgrade_from", level)
@@ -93,13 +97,13 @@ def read_windows(reading: Reading) -> None:
 def _by_node(
     reading: Reading, command: str, name: str, meanings: Mapping[str | int, str]
 ) -> dict[str, str]:
-    found = {}
+    value_by_node = {}
     for answers in reading.report.nodes:
-        own = answers.one(command)
-        value = own and own.choice(name, meanings)
+        values = answers.one(command)
+        value = values and values.choice(name, meanings)
         if value:
-            found[answers.name.casefold()] = value
-    return found
+            value_by_node[answers.name.casefold()] = value
+    return value_by_node
 
 
 def _set_with_overrides(
@@ -120,7 +124,8 @@ def _set_with_overrides(
     if all((effective[name] or "").casefold() == seen[name].casefold() for name in seen):
         return
     planned = next(
-        (v for v in seen.values() if v.casefold() == (top.get(field) or "").casefold()), None
+        (value for value in seen.values() if value.casefold() == (top.get(field) or "").casefold()),
+        None,
     )
     common = planned or common or Counter(seen.values()).most_common(1)[0][0]
     others = {name: node.get(field) or top.get(field) for name, node in nodes.items()}
@@ -133,13 +138,13 @@ def _set_with_overrides(
 def read_cluster(reading: Reading) -> None:
     """Read the cluster's name, IP addresses, directory settings and non-default properties."""
     reading.section = "platform"
-    cluster, own = reading.plan["cluster"], reading.cluster.one("Get-Cluster") or Values({})
-    reading.put(cluster, "name", own.text("Name"))
+    cluster, reported = reading.plan["cluster"], reading.cluster.one("Get-Cluster") or Values({})
+    reading.put(cluster, "name", reported.text("Name"))
     for field, (name, defaults) in PROPERTIES.items():
-        value = own.integer(name)
+        value = reported.integer(name)
         if cluster["properties"].get(field) is not None or value not in (None, *defaults):
             reading.put(cluster["properties"], field, value)
-    _read_directory(reading, own)
+    _read_directory(reading, reported)
     _read_addresses(reading)
     _read_updating(reading)
     for node in reading.cluster.rows("Get-ClusterNode") or ():
@@ -148,42 +153,42 @@ def read_cluster(reading: Reading) -> None:
             reading.remark(RemarkKind.NORMAL, f"nodes/{name}", "paused", f"{name} is paused.")
 
 
-def _read_directory(reading: Reading, own: Values) -> None:
+def _read_directory(reading: Reading, cluster: Values) -> None:
     directory = reading.plan["directory"]
-    systems = [each.one("Win32_ComputerSystem") for each in reading.report.nodes]
-    joined = {each.flag("PartOfDomain") for each in systems if each}
-    if joined == {False}:
+    systems = [answers.one("Win32_ComputerSystem") for answers in reading.report.nodes]
+    domain_flags = {system.flag("PartOfDomain") for system in systems if system}
+    if domain_flags == {False}:
         reading.put(directory, "mode", "workgroup")
         return
-    if joined != {True}:
+    if domain_flags != {True}:
         return
-    point = (own.text("AdministrativeAccessPoint") or "").casefold()
+    access_point = (cluster.text("AdministrativeAccessPoint") or "").casefold()
     modes = {
         "activedirectoryanddns": "domain",
         "1": "domain",
         "dns": "ad_detached",
         "2": "ad_detached",
     }
-    reading.put(directory, "mode", modes.get(point))
+    reading.put(directory, "mode", modes.get(access_point))
     domains = {
         answers.name.casefold(): domain
-        for answers, each in zip(reading.report.nodes, systems, strict=True)
-        if each and (domain := each.text("Domain"))
+        for answers, system in zip(reading.report.nodes, systems, strict=True)
+        if system and (domain := system.text("Domain"))
     }
     _set_with_overrides(reading, directory, "domain", domains)
 
 
 def _read_updating(reading: Reading) -> None:
     groups = reading.cluster.rows("Get-ClusterGroup") or ()
-    if reading.is_new and any(each.text("GroupType") == "ClusterAwareUpdating" for each in groups):
+    if reading.is_new and any(
+        group.text("GroupType") == "ClusterAwareUpdating" for group in groups
+    ):
         reading.put(reading.plan["operations"], "updating", "cluster_aware")
 
 
 def resources(reading: Reading, kind: str) -> list[Values]:
-    found = reading.cluster.rows("Get-ClusterResource") or ()
-    return [
-        each for each in found if (each.text("ResourceType") or "").casefold() == kind.casefold()
-    ]
+    rows = reading.cluster.rows("Get-ClusterResource") or ()
+    return [row for row in rows if (row.text("ResourceType") or "").casefold() == kind.casefold()]
 
 
 def resource_values(resource: Values) -> Values:
@@ -195,31 +200,40 @@ def cluster_addresses(reading: Reading) -> set[str]:
 
     The node that currently owns such an address also reports it as one of its own.
     """
-    found = (*resources(reading, "IP Address"), *resources(reading, "IPv6 Address"))
-    return {address for each in found if (address := resource_values(each).text("Address"))}
+    ip_resources = (*resources(reading, "IP Address"), *resources(reading, "IPv6 Address"))
+    return {
+        address
+        for resource in ip_resources
+        if (address := resource_values(resource).text("Address"))
+    }
 
 
 def _read_addresses(reading: Reading) -> None:
     if not reading.cluster.has_read("Get-ClusterResource"):
         return
     cluster = reading.plan["cluster"]
-    core = [each for each in resources(reading, "IP Address") if each.flag("IsCoreResource")]
+    core = [
+        resource for resource in resources(reading, "IP Address") if resource.flag("IsCoreResource")
+    ]
     # A Scale-Out File Server role also has a distributed name, which is not the cluster's.
-    if any(each.flag("IsCoreResource") for each in resources(reading, "Distributed Network Name")):
+    if any(
+        resource.flag("IsCoreResource")
+        for resource in resources(reading, "Distributed Network Name")
+    ):
         reading.put(cluster, "addressing", "distributed")
-    elif any(resource_values(each).flag("EnableDhcp") for each in core):
+    elif any(resource_values(resource).flag("EnableDhcp") for resource in core):
         reading.put(cluster, "addressing", "dhcp")
     elif core:
         reading.put(cluster, "addressing", "static")
-        found = [resource_values(each).text("Address") for each in core]
+        ips = [resource_values(resource).text("Address") for resource in core]
         addresses = [
             {"network": network["name"], "address": address}
-            for address in found
+            for address in ips
             if address and (network := network_of(reading, address))
         ]
         planned = cluster["addresses"]
-        if addresses and {each["address"] for each in planned} != {
-            each["address"] for each in addresses
+        if addresses and {address["address"] for address in planned} != {
+            address["address"] for address in addresses
         }:
             reading.put(cluster, "addresses", addresses)
         elif addresses:
@@ -232,15 +246,15 @@ def network_of(reading: Reading, address: str) -> Part | None:
     Several networks may match, because a large VM network can contain other subnets.
     """
     try:
-        wanted = ipaddress.ip_address(address)
+        ip = ipaddress.ip_address(address)
     except ValueError:
         return None
     fitting = [
         (subnet.prefixlen, network)
         for network in reading.plan["networks"]
-        if network.get("subnet") and wanted in (subnet := ipaddress.ip_network(network["subnet"]))
+        if network.get("subnet") and ip in (subnet := ipaddress.ip_network(network["subnet"]))
     ]
-    return max(fitting, key=lambda each: each[0])[1] if fitting else None
+    return max(fitting, key=lambda match: match[0])[1] if fitting else None
 
 
 def read_quorum(reading: Reading) -> None:
@@ -249,14 +263,14 @@ def read_quorum(reading: Reading) -> None:
     ``DynamicWeight`` is ignored because the cluster changes it automatically.
     """
     reading.section = "quorum"
-    quorum, own = reading.plan["quorum"], reading.cluster.one("Get-ClusterQuorum")
-    if own is not None:
-        name = own.text("QuorumResource")
+    quorum, reported = reading.plan["quorum"], reading.cluster.one("Get-ClusterQuorum")
+    if reported is not None:
+        name = reported.text("QuorumResource")
         resource = next(
             (
-                each
-                for each in reading.cluster.rows("Get-ClusterResource") or ()
-                if name and (each.text("Name") or "").casefold() == name.casefold()
+                row
+                for row in reading.cluster.rows("Get-ClusterResource") or ()
+                if name and (row.text("Name") or "").casefold() == name.casefold()
             ),
             None,
         )
@@ -264,20 +278,20 @@ def read_quorum(reading: Reading) -> None:
         if name is None:
             reading.put(quorum["witness"], "type", "none")
         elif kind is not None and resource is not None:
-            _read_witness(reading, kind, own, resource)
+            _read_witness(reading, kind, reported, resource)
     dynamic = (reading.cluster.one("Get-Cluster") or Values({})).flag("DynamicQuorum")
     reading.put(quorum, "dynamic_quorum", dynamic)
     nodes = reading.cluster.rows("Get-ClusterNode")
     if nodes is not None:
-        without = {each.text("Name") or "" for each in nodes if each.integer("NodeWeight") == 0}
-        known = [node["name"] for node in reading.plan["nodes"]]
+        without = {node.text("Name") or "" for node in nodes if node.integer("NodeWeight") == 0}
+        names = [node["name"] for node in reading.plan["nodes"]]
         folded = {name.casefold() for name in without}
-        reading.put(quorum, "no_vote", [name for name in known if name.casefold() in folded])
+        reading.put(quorum, "no_vote", [name for name in names if name.casefold() in folded])
 
 
-def _read_witness(reading: Reading, kind: str, own: Values, resource: Values) -> None:
+def _read_witness(reading: Reading, kind: str, quorum: Values, resource: Values) -> None:
     witness = reading.plan["quorum"]["witness"]
-    if kind == "disk" and (own.text("QuorumType") or "").casefold() in ("diskonly", "4"):
+    if kind == "disk" and (quorum.text("QuorumType") or "").casefold() in ("diskonly", "4"):
         kind = "disk_only"
     if witness.get("type") == "usb" and kind == "file_share":
         kind = "usb"
@@ -293,25 +307,27 @@ def _read_witness(reading: Reading, kind: str, own: Values, resource: Values) ->
 
 def read_live_migration(reading: Reading) -> None:
     reading.section = "operation"
-    live, own = reading.plan["live_migration"], reading.cluster.one("Get-ClusterResourceType")
-    if own is not None and "MigrationExcludeNetworks" in own:
-        excluded = set(map(identifier, (own.text("MigrationExcludeNetworks") or "").split(";")))
-        order = [identifier(each) for each in (own.text("MigrationNetworkOrder") or "").split(";")]
+    live, vm_type = reading.plan["live_migration"], reading.cluster.one("Get-ClusterResourceType")
+    if vm_type is not None and "MigrationExcludeNetworks" in vm_type:
+        excluded = set(map(identifier, (vm_type.text("MigrationExcludeNetworks") or "").split(";")))
+        order = [
+            identifier(guid) for guid in (vm_type.text("MigrationNetworkOrder") or "").split(";")
+        ]
         uses = {network["name"]: network.get("cluster_use") for network in reading.plan["networks"]}
-        used = [
+        networks = [
             name
             for key, name in sorted(
                 reading.networks.items(),
-                key=lambda each: order.index(each[0]) if each[0] in order else len(order),
+                key=lambda pair: order.index(pair[0]) if pair[0] in order else len(order),
             )
             if key not in excluded
         ]
         # A direct cable between two nodes may not be listed as a cluster network.
-        planned = [each for each in live["networks"] if each in reading.networks.values()]
-        unlisted = [each for each in live["networks"] if each not in planned]
-        used = [each for each in used if each in planned or uses.get(each) != "none"]
-        if {*used} != {*planned} or (any(order) and used != planned):
-            reading.put(live, "networks", used + unlisted)
+        planned = [name for name in live["networks"] if name in reading.networks.values()]
+        unlisted = [name for name in live["networks"] if name not in planned]
+        networks = [name for name in networks if name in planned or uses.get(name) != "none"]
+        if {*networks} != {*planned} or (any(order) and networks != planned):
+            reading.put(live, "networks", networks + unlisted)
         else:
             reading.counts[reading.section] += 1
     max_parallel = (reading.cluster.one("Get-Cluster") or Values({})).integer(
@@ -324,22 +340,22 @@ def read_live_migration(reading: Reading) -> None:
             reading,
             live,
             "simultaneous",
-            lambda each: each.integer("MaximumVirtualMachineMigrations"),
+            lambda host: host.integer("MaximumVirtualMachineMigrations"),
         )
     if live.get("authentication") != "certificate":  # Windows does not report this value
         name = "VirtualMachineMigrationAuthenticationType"
         _read_migration_setting(
-            reading, live, "authentication", lambda each: each.choice(name, AUTHENTICATIONS)
+            reading, live, "authentication", lambda host: host.choice(name, AUTHENTICATIONS)
         )
     name_ = "VirtualMachineMigrationPerformanceOption"
     _read_migration_setting(
-        reading, live, "performance", lambda each: each.choice(name_, PERFORMANCES)
+        reading, live, "performance", lambda host: host.choice(name_, PERFORMANCES)
     )
 
 
 def _read_migration_setting(reading: Reading, part: Part, field: str, value: Any) -> None:
     def read(answers: Answers) -> Any:
-        own = answers.one("Get-VMHost")
-        return own and value(own)
+        host = answers.one("Get-VMHost")
+        return host and value(host)
 
     reading.put_from_nodes(part, field, read, subject="live_migration", kind="LiveMigration")

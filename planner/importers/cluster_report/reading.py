@@ -66,7 +66,7 @@ class Reading:
         self.report, self.cluster, self.is_new = report, report.cluster, is_new
         self.planned = plan
         self.plan: Part = plan_json.document(plan)
-        self.answers = {each.name.casefold(): each for each in report.nodes}
+        self.answers = {answers.name.casefold(): answers for answers in report.nodes}
         self.remarks: list[Remark] = []
         self.uneven: list[UnevenValue] = []
         self.most_common: list[tuple[Part, str]] = []  # fields that hold only some nodes' value
@@ -140,22 +140,22 @@ class Reading:
         use the most common one if none is planned. Also record an ``UnevenValue`` with the object's
         path, ``subject``, and its class name, ``kind``.
         """
-        found: dict[Any, list[str]] = {}
+        nodes_by_value: dict[Any, list[str]] = {}
         for name, value in values:
             if value is not None:
-                found.setdefault(tuple(value) if isinstance(value, list) else value, []).append(
-                    name
-                )
-        if len(found) == 1:
-            value = next(iter(found))
+                nodes_by_value.setdefault(
+                    tuple(value) if isinstance(value, list) else value, []
+                ).append(name)
+        if len(nodes_by_value) == 1:
+            value = next(iter(nodes_by_value))
             self.put(part, field, list(value) if isinstance(value, tuple) else value)
-        elif found:
+        elif nodes_by_value:
             self.counts[self.section] += 1
             planned = part.get(field)
-            by_value = tuple((value, tuple(names)) for value, names in found.items())
+            by_value = tuple((value, tuple(names)) for value, names in nodes_by_value.items())
             self.uneven.append(UnevenValue(subject, kind, field, planned, by_value))
             if planned is None:
-                part[field] = _most_common(found)
+                part[field] = _most_common(nodes_by_value)
                 self.most_common.append((part, field))
 
 
@@ -165,25 +165,25 @@ def _same_text(planned: object, value: object) -> bool:
     return are_texts and str(planned).casefold() == str(value).casefold()
 
 
-def _most_common(found: dict[Any, list[str]]) -> Any:
-    value = max(found, key=lambda each: len(found[each]))
+def _most_common(nodes_by_value: dict[Any, list[str]]) -> Any:
+    value = max(nodes_by_value, key=lambda candidate: len(nodes_by_value[candidate]))
     return list(value) if isinstance(value, tuple) else value
 
 
 def find_by_name(parts: Iterable[Part], name: str | None) -> Part | None:
     """Return the object with the given name, ignoring case as Windows does, or None."""
-    wanted = (name or "").casefold()
-    return next((part for part in parts if part["name"].casefold() == wanted), None)
+    folded_name = (name or "").casefold()
+    return next((part for part in parts if part["name"].casefold() == folded_name), None)
 
 
 def free_name(name: str, parts: Collection[Part]) -> str:
     """Return a name that is unique among ``parts``, appending a number to ``name`` if needed."""
-    taken = {part["name"].casefold() for part in parts}
-    number, free = 1, name
-    while free.casefold() in taken:
+    used_names = {part["name"].casefold() for part in parts}
+    number, candidate = 1, name
+    while candidate.casefold() in used_names:
         number += 1
-        free = f"{name} ({number})"
-    return free
+        candidate = f"{name} ({number})"
+    return candidate
 
 
 def gib(size: float | None) -> float | None:

@@ -95,10 +95,10 @@ class Values:
         """
         if name not in self._rows:
             value = self._values.get(name)
-            found = [value] if isinstance(value, dict) else value
+            rows = [value] if isinstance(value, dict) else value
             self._rows[name] = (
-                tuple(Values(each) for each in found if isinstance(each, dict))
-                if isinstance(found, list)
+                tuple(Values(row) for row in rows if isinstance(row, dict))
+                if isinstance(rows, list)
                 else None
             )
         return self._rows[name]
@@ -115,8 +115,8 @@ class Answers(Values):
         super().__init__(values)
         self.name = self.text("name") or ""
         self.problems = tuple(
-            (each.text("reading") or "", each.text("message") or "")
-            for each in self.rows("problems") or ()
+            (problem.text("reading") or "", problem.text("message") or "")
+            for problem in self.rows("problems") or ()
         )
         self.failed = frozenset(reading for reading, _ in self.problems)
 
@@ -145,14 +145,14 @@ class ClusterReport:
 
     @property
     def name(self) -> str:
-        own = self.cluster.one("Get-Cluster")
-        return (own and own.text("Name")) or ""
+        cluster = self.cluster.one("Get-Cluster")
+        return (cluster and cluster.text("Name")) or ""
 
     @property
     def node_names(self) -> tuple[str, ...]:
         """Return the names of all cluster nodes, including those that did not respond."""
-        members = [each.text("Name") or "" for each in self.cluster.rows("Get-ClusterNode") or ()]
-        names = (*members, *(each.name for each in self.nodes), *self.unreachable)
+        members = [node.text("Name") or "" for node in self.cluster.rows("Get-ClusterNode") or ()]
+        names = (*members, *(answers.name for answers in self.nodes), *self.unreachable)
         return tuple({name.casefold(): name for name in reversed(names) if name}.values())[::-1]
 
 
@@ -167,14 +167,14 @@ def read_cluster_report(data: bytes) -> ClusterReport:
         has_vm_names=collected.flag("vm_names") is not False,
         cluster=cluster,
         nodes=tuple(
-            each
-            for each in map(_answers, _list(content.get("nodes")))
-            if each.name and "unreachable" not in each
+            answers
+            for answers in map(_answers, _list(content.get("nodes")))
+            if answers.name and "unreachable" not in answers
         ),
         unreachable={
-            each.name: each.text("unreachable") or "no reason was given"
-            for each in map(_answers, _list(content.get("nodes")))
-            if each.name and "unreachable" in each
+            answers.name: answers.text("unreachable") or "no reason was given"
+            for answers in map(_answers, _list(content.get("nodes")))
+            if answers.name and "unreachable" in answers
         },
     )
     if not report.name or not report.node_names:
@@ -186,7 +186,7 @@ def read_cluster_report(data: bytes) -> ClusterReport:
             f"The report lists {len(report.node_names)} nodes, but a cluster can have no more "
             f"than {MAX_NODES}."
         )
-    builds = [each.integer("BuildNumber") for each in cluster.rows("Get-ClusterNode") or ()]
+    builds = [node.integer("BuildNumber") for node in cluster.rows("Get-ClusterNode") or ()]
     if any(build and build < OLDEST_BUILD for build in builds):
         raise NotAClusterReportError(
             f"{report.name} cannot be imported because it runs a version earlier than Windows "
@@ -204,7 +204,12 @@ def check_size_and_format(data: bytes) -> None:
         raise NotAClusterReportError(TOO_LARGE)
     if not looks_like_report(data):
         other = next(
-            (text for form, text in OTHER_FORMATS.items() if _mentions_format(data, form)), ""
+            (
+                text
+                for format_name, text in OTHER_FORMATS.items()
+                if _mentions_format(data, format_name)
+            ),
+            "",
         )
         raise NotAClusterReportError(other or OTHER_FILE)
 
@@ -214,16 +219,16 @@ def looks_like_report(data: bytes) -> bool:
     return _mentions_format(data, "cluster-report/")
 
 
-def _mentions_format(data: bytes, form: str) -> bool:
+def _mentions_format(data: bytes, format_name: str) -> bool:
     """Search the whole file, because other tools may have sorted its keys or escaped slashes."""
-    return f'"{form}'.encode() in data.translate(None, b"\0\\")
+    return f'"{format_name}'.encode() in data.translate(None, b"\0\\")
 
 
 def _content(data: bytes) -> dict[str, Any]:
     """Decode the report's JSON from UTF-8, or from UTF-16 as saved by Notepad."""
-    coding = "utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
+    encoding = "utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
     try:
-        content = json.loads(data.decode(coding), parse_constant=lambda _: None)
+        content = json.loads(data.decode(encoding), parse_constant=lambda _: None)
     except (UnicodeDecodeError, RecursionError):
         raise NotAClusterReportError(OTHER_FILE) from None
     except json.JSONDecodeError as error:
@@ -239,14 +244,18 @@ def _content(data: bytes) -> dict[str, Any]:
         ) from None
     if isinstance(content, list) and len(content) == 1:  # as ConvertTo-Json -AsArray saves it
         content = content[0]
-    form = content.get("format") if isinstance(content, dict) else None
-    if form != FORMAT:
-        newer = isinstance(form, str) and form.startswith("cluster-report/")
-        text = OTHER_FORMATS.get(form, OTHER_FILE) if isinstance(form, str) else OTHER_FILE
+    format_name = content.get("format") if isinstance(content, dict) else None
+    if format_name != FORMAT:
+        newer = isinstance(format_name, str) and format_name.startswith("cluster-report/")
+        text = (
+            OTHER_FORMATS.get(format_name, OTHER_FILE)
+            if isinstance(format_name, str)
+            else OTHER_FILE
+        )
         raise NotAClusterReportError(
             (
-                f"The report uses the {one_line(str(form))[:40]} format, but this version of "
-                f"Clusterwright supports only {FORMAT}."
+                f"The report uses the {one_line(str(format_name))[:40]} format, but this version "
+                f"of Clusterwright supports only {FORMAT}."
             )
             if newer
             else text
@@ -294,8 +303,8 @@ def _texts(value: Any) -> tuple[str, ...] | None:
         value = [value]
     if not isinstance(value, list):
         return None
-    found: Iterable[str | None] = map(_text, value)
-    return tuple(text for text in found if text)
+    texts: Iterable[str | None] = map(_text, value)
+    return tuple(text for text in texts if text)
 
 
 def _number(value: Any) -> int | float | None:

@@ -13,18 +13,18 @@ AUTOMATIC_SITE = re.compile(r"[\d:]/\d+$|default-first-site-name", re.IGNORECASE
 def read_sites(reading: Reading) -> None:
     """Read each node's site, rack and chassis, if they are configured as fault domains."""
     reading.section = "nodes"
-    found = {
-        (each.text("Name") or "").casefold(): each
-        for each in reading.cluster.rows("Get-ClusterFaultDomain") or ()
+    domain_by_name = {
+        (domain.text("Name") or "").casefold(): domain
+        for domain in reading.cluster.rows("Get-ClusterFaultDomain") or ()
     }
     sites = {}
     for node in reading.plan["nodes"]:
-        here = found.get(node["name"].casefold())
+        domain = domain_by_name.get(node["name"].casefold())
         for _ in range(3):  # chassis, rack, site
-            here = here and found.get((here.text("ParentName") or "").casefold())
-            if here is None or not (name := here.text("Name")):
+            domain = domain and domain_by_name.get((domain.text("ParentName") or "").casefold())
+            if domain is None or not (name := domain.text("Name")):
                 break
-            kind = (here.text("Type") or "").casefold()
+            kind = (domain.text("Type") or "").casefold()
             if kind == "site":
                 sites[node["name"]] = name
             elif kind in ("rack", "chassis"):
@@ -46,7 +46,7 @@ def _put_sites(reading: Reading, sites: Mapping[str, str]) -> None:
             if reading.is_new:
                 is_implied = len(reported) == 1 and bool(AUTOMATIC_SITE.search(site))
             else:
-                is_implied = any({*members} == {*each} for each in planned.values())
+                is_implied = any({*members} == {*names} for names in planned.values())
             if is_implied:
                 continue
             reading.plan["sites"].append({"name": site})

@@ -43,12 +43,14 @@ def as_row(row: Part, planned: Mapping[str, Part], actual: dict[str, Part]) -> d
 
 def _with_volumes_of(row: Part, planned: Part, actual: Part) -> Part:
     """Return ``actual`` with the volumes of ``row``, unless a disk is not where it was planned."""
-    expected, own = _volume_by_disk(planned), _volume_by_disk(row)
+    expected, row_volumes = _volume_by_disk(planned), _volume_by_disk(row)
     if any(
         expected.get(disk["name"], disk["volume"]) != disk["volume"] for disk in actual["disks"]
     ):
         return actual
-    disks = [disk | {"volume": own.get(disk["name"], disk["volume"])} for disk in actual["disks"]]
+    disks = [
+        disk | {"volume": row_volumes.get(disk["name"], disk["volume"])} for disk in actual["disks"]
+    ]
     return actual | {"disks": disks, "more_volumes": row["more_volumes"]}
 
 

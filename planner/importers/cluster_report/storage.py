@@ -37,7 +37,7 @@ CHAP: dict[str | int, str] = {"none": "none", "onewaychap": "one_way", "mutualch
 
 def read_storage(reading: Reading) -> None:
     reading.section = "storage"
-    storage, own = reading.plan["storage"], reading.cluster.one("Get-Cluster") or Values({})
+    storage, cluster = reading.plan["storage"], reading.cluster.one("Get-Cluster") or Values({})
     buses = Counter(
         bus
         for answers in reading.report.nodes
@@ -46,7 +46,7 @@ def read_storage(reading: Reading) -> None:
     )
     if not any(answers.rows("Get-IscsiSession") for answers in reading.report.nodes):
         del buses["iscsi"]  # an iSCSI disk requires a session
-    if own.flag("S2DEnabled"):
+    if cluster.flag("S2DEnabled"):
         reading.put(storage, "type", "storage_spaces_direct")
     elif buses and storage.get("type") not in buses:
         reading.put(storage, "type", buses.most_common(1)[0][0])
@@ -80,15 +80,15 @@ def _read_mpio(reading: Reading) -> None:
         return _read_policy(reading, answers, planned)
 
     def dsm(answers: Answers) -> str | None:
-        names = {each.text("DsmName") for each in answers.rows("MPIO_DISK_INFO") or ()} - {None}
+        names = {disk.text("DsmName") for disk in answers.rows("MPIO_DISK_INFO") or ()} - {None}
         if not names:
             return None
         # The rest of the name depends on the language of Windows.
         return "microsoft" if all("Microsoft" in str(name) for name in names) else "vendor"
 
-    for field, read in (("enabled", is_installed), ("policy", policy), ("dsm", dsm)):
+    for field, read_setting in (("enabled", is_installed), ("policy", policy), ("dsm", dsm)):
         if field == "enabled" or mpio.get("enabled"):
-            reading.put_from_nodes(mpio, field, read, subject="storage/mpio", kind="Mpio")
+            reading.put_from_nodes(mpio, field, read_setting, subject="storage/mpio", kind="Mpio")
 
 
 def _read_policy(reading: Reading, answers: Answers, planned: str) -> str | None:
@@ -100,19 +100,19 @@ def _read_policy(reading: Reading, answers: Answers, planned: str) -> str | None
     # On an ALUA array, Microsoft's DSM turns Round Robin into Round Robin with Subset.
     policies = POLICIES | {3: POLICIES[2]} if planned == POLICIES[2].casefold() else POLICIES
     disks = answers.rows("DSM_QueryLBPolicy_V2") or ()
-    numbers = (each.integer("LoadBalancePolicy") for each in disks)
-    found = Counter(policies[number] for number in numbers if number in policies)
-    wanted = next((name for name in found if name.casefold() == planned), None)
-    if wanted is None:
-        return found.most_common(1)[0][0] if found else None
-    for name, count in found.items():
-        if name != wanted and {name, wanted} != {POLICIES[2], POLICIES[3]}:
+    numbers = (disk.integer("LoadBalancePolicy") for disk in disks)
+    disk_counts = Counter(policies[number] for number in numbers if number in policies)
+    planned_policy = next((name for name in disk_counts if name.casefold() == planned), None)
+    if planned_policy is None:
+        return disk_counts.most_common(1)[0][0] if disk_counts else None
+    for name, count in disk_counts.items():
+        if name != planned_policy and {name, planned_policy} != {POLICIES[2], POLICIES[3]}:
             verb = "uses" if count == 1 else "use"
             text = f"{count} of {len(disks)} MPIO disks on {answers.name} {verb} {name}."
             advice = "List the disks with mpclaim -s -d, and set the planned policy on each."
             topic = f"{name} on {answers.name}"
-            reading.remark(RemarkKind.FAULT, "storage/mpio", topic, text, wanted, advice)
-    return wanted
+            reading.remark(RemarkKind.FAULT, "storage/mpio", topic, text, planned_policy, advice)
+    return planned_policy
 
 
 def _sessions(answers: Answers) -> list[tuple[str, str, Values]] | None:
@@ -139,9 +139,9 @@ def _read_sessions(reading: Reading) -> None:
     """
     storage = reading.plan["storage"]
     by_node = {
-        answers.name: found
+        answers.name: connections
         for answers in reading.report.nodes
-        if (found := _sessions(answers)) is not None
+        if (connections := _sessions(answers)) is not None
     }
     if not storage["arrays"] and reading.is_new:
         _add_targets(reading, by_node.values())
@@ -149,23 +149,28 @@ def _read_sessions(reading: Reading) -> None:
         if (array.get("type") or storage.get("type")) != "iscsi":
             continue
         ports = {port["address"] for port in array["ports"] if port.get("address")}
-        own = {
+        array_sessions = {
             name: [
                 session
-                for target, address, session in found
+                for target, address, session in connections
                 if address in ports or target == array.get("target")
             ]
-            for name, found in by_node.items()
+            for name, connections in by_node.items()
         }
         subject = f"storage/arrays/{array['name']}"
         chap = [
-            (name, next((each.choice("AuthenticationType", CHAP) for each in found), None))
-            for name, found in own.items()
+            (
+                name,
+                next((session.choice("AuthenticationType", CHAP) for session in connections), None),
+            )
+            for name, connections in array_sessions.items()
         ]
         reading.put_common(array, "chap", chap, subject=subject, kind="StorageArray")
-        for name, found in by_node.items():
-            _check_ports(reading, array, name, {address for _, address, _ in found})
-            if own[name] and not any(each.flag("IsPersistent") is not False for each in own[name]):
+        for name, connections in by_node.items():
+            _check_ports(reading, array, name, {address for _, address, _ in connections})
+            if array_sessions[name] and not any(
+                session.flag("IsPersistent") is not False for session in array_sessions[name]
+            ):
                 text = (
                     f"{name} will not reconnect to {array['name']} automatically after a restart."
                 )
@@ -175,24 +180,24 @@ def _read_sessions(reading: Reading) -> None:
 
 def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) -> None:
     node = find_by_name(reading.plan["nodes"], name)
-    networks = {each["network"] for each in node["interfaces"]} if node else set()
+    networks = {interface["network"] for interface in node["interfaces"]} if node else set()
     # With direct cables, a node reaches only some of the ports.
     ports = [
         port for port in array["ports"] if port.get("address") and port.get("network") in networks
     ]
-    there = [port for port in ports if normalize_address(port["address"]) in connected]
+    connected_ports = [port for port in ports if normalize_address(port["address"]) in connected]
     for port in ports:
-        if port in there:
+        if port in connected_ports:
             continue
         address = "" if port["name"] == port["address"] else f" ({port['address']})"
         end = f"{port['name']}{address} on {array['name']}"
         text = f"{name} has no iSCSI session with {end}."
         advice = (
             (
-                f"Only {len(there)} of {len(ports)} storage paths "
-                f"{'is' if len(there) == 1 else 'are'} still available."
+                f"Only {len(connected_ports)} of {len(ports)} storage paths "
+                f"{'is' if len(connected_ports) == 1 else 'are'} still available."
             )
-            if there
+            if connected_ports
             else "No storage paths are available."
         )
         subject = f"storage/arrays/{array['name']}/ports/{port['name']}"
@@ -202,7 +207,7 @@ def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) 
 def _add_targets(reading: Reading, sessions: Iterable[list[tuple[str, str, Values]]]) -> None:
     """Add one storage array for each iSCSI target, when creating a plan from a report."""
     arrays = reading.plan["storage"]["arrays"]
-    ends = {(target, address) for found in sessions for target, address, _ in found}
+    ends = {(target, address) for connections in sessions for target, address, _ in connections}
     disks = [
         disk
         for answers in reading.report.nodes
@@ -234,13 +239,15 @@ def _read_paths(reading: Reading) -> None:
             count, serial = disk.integer("NumberPaths"), disk.text("SerialNumber")
             if count and serial:
                 paths.setdefault(serial, {})[answers.name] = count
-    fewer: dict[str, tuple[int, int]] = {}
+    worst_by_node: dict[str, tuple[int, int]] = {}
     for counts in paths.values():
         max_paths = max(counts.values())
         for name, count in counts.items():
             if count < max_paths:
-                fewer[name] = min((count, max_paths), fewer.get(name, (count, max_paths)))
-    for name, (count, max_paths) in fewer.items():
+                worst_by_node[name] = min(
+                    (count, max_paths), worst_by_node.get(name, (count, max_paths))
+                )
+    for name, (count, max_paths) in worst_by_node.items():
         text = (
             f"Only {count} of {max_paths} storage paths {'is' if count == 1 else 'are'} available "
             f"on {name}."

@@ -43,7 +43,7 @@ KINDS: dict[str | int, str] = {
     2: "fixed",
     3: "dynamic",
     4: "differencing",
-    **{each: each for each in ("fixed", "dynamic", "differencing")},
+    **{name: name for name in ("fixed", "dynamic", "differencing")},
 }
 NO_NAMES = "VMs were not compared because the report does not include VM names."
 
@@ -80,11 +80,17 @@ def read_vms(reading: Reading) -> None:
         for entry in _reconcile_entry(reading, vm, names[vm["name"]], seen, placement)
     ]
     reading.planned_vms = [vm for vm, _, _ in entries]
-    taken = {name.casefold() for own in names.values() for name in own}
-    new = [(each, _new(reading, each, placement)) for n, each in seen.items() if n not in taken]
+    planned_names = {name.casefold() for group in names.values() for name in group}
+    new = [
+        (seen_vm, _new(reading, seen_vm, placement))
+        for name, seen_vm in seen.items()
+        if name not in planned_names
+    ]
     members = {vm["name"]: names for vm, _, names in entries}
-    kept = _merge_new_vms(reading, [(vm, now) for vm, now, _ in entries], new, placement)
-    reading.plan["vms"] = list(kept)
+    merged_vms = _merge_new_vms(
+        reading, [(vm, actual_vm) for vm, actual_vm, _ in entries], new, placement
+    )
+    reading.plan["vms"] = list(merged_vms)
     update_dependencies(reading, placement, members)
     _read_compatibility(reading, seen.values())
 
@@ -111,33 +117,38 @@ def _reconcile_entry(
     is_complete = not reading.report.unreachable and all(
         answers.rows("Get-VM") is not None for answers in reading.report.nodes
     )
-    there = [name for name in names if name.casefold() in seen]
-    lost = [
-        n for n in names if n not in there and is_complete and n.casefold() not in placement.roles
+    present_names = [name for name in names if name.casefold() in seen]
+    removed_names = [
+        name
+        for name in names
+        if name not in present_names and is_complete and name.casefold() not in placement.roles
     ]
-    if len(lost) == len(names):
+    if len(removed_names) == len(names):
         yield vm, None, names
         return
-    if not there:
+    if not present_names:
         yield vm, vm, names
         return
-    planned = planned_by_name(vm, there)
-    actual = {name: _vm(reading, planned[name], seen[name.casefold()], placement) for name in there}
+    planned = planned_by_name(vm, present_names)
+    actual = {
+        name: _vm(reading, planned[name], seen[name.casefold()], placement)
+        for name in present_names
+    }
     states = as_row(vm, planned, actual)
     texts = {name: json.dumps(state, sort_keys=True) for name, state in states.items()}
-    usual = Counter(texts.values()).most_common(1)[0][0]
-    others = [name for name in there if texts[name] != usual]
-    alike = [name for name in names if name not in others]
-    common = next(states[name] for name in there if texts[name] == usual)
-    count = {"count": len(alike) - len(lost)}
+    common_text = Counter(texts.values()).most_common(1)[0][0]
+    differing_names = [name for name in present_names if texts[name] != common_text]
+    identical_names = [name for name in names if name not in differing_names]
+    common = next(states[name] for name in present_names if texts[name] == common_text)
+    count = {"count": len(identical_names) - len(removed_names)}
     yield (
-        (vm | {"count": len(alike)}, common | count, alike)
-        if others or lost
+        (vm | {"count": len(identical_names)}, common | count, identical_names)
+        if differing_names or removed_names
         else (vm, common, names)
     )
-    for name in others:
-        own = {"name": name, "count": 1}
-        yield planned[name] | own, actual[name] | own, [name]
+    for name in differing_names:
+        single_vm = {"name": name, "count": 1}
+        yield planned[name] | single_vm, actual[name] | single_vm, [name]
 
 
 def _new(reading: Reading, seen: SeenVm, placement: Placement) -> Part:
@@ -157,15 +168,15 @@ def _merge_new_vms(
     ``new`` pairs each unplanned VM with its plan entry. If exactly one missing VM and exactly one
     new VM have the same configuration, they count as one VM that was renamed.
     """
-    gone = Counter(_shape(vm) for vm, now in entries if now is None)
-    come = Counter(_shape(vm) for _, vm in new)
+    missing_counts = Counter(_shape(vm) for vm, actual_vm in entries if actual_vm is None)
+    new_counts = Counter(_shape(vm) for _, vm in new)
     renamed = set()
-    for vm, now in entries:
+    for vm, actual_vm in entries:
         shape = _shape(vm)
-        if now is not None:
-            yield now
-        elif gone[shape] == come[shape] == 1:
-            seen = next(each for each, values in new if _shape(values) == shape)
+        if actual_vm is not None:
+            yield actual_vm
+        elif missing_counts[shape] == new_counts[shape] == 1:
+            seen = next(seen_vm for seen_vm, values in new if _shape(values) == shape)
             renamed.add(seen.name)
             yield _vm(reading, vm | {"name": seen.name}, seen, placement)
     yield from (vm for seen, vm in new if seen.name not in renamed)
@@ -224,9 +235,9 @@ def _read_group(
     reading.put(vm, "priority", priority)
     if "PossibleOwners" in group:
         owners = {name.casefold() for name in group.texts("PossibleOwners")}
-        known = [node["name"] for node in reading.plan["nodes"]]
-        here = [name for name in known if name.casefold() in owners]
-        reading.put(vm, "owners", [] if len(here) in (0, len(known)) else here)
+        node_names = [node["name"] for node in reading.plan["nodes"]]
+        owner_names = [name for name in node_names if name.casefold() in owners]
+        reading.put(vm, "owners", [] if len(owner_names) in (0, len(node_names)) else owner_names)
     vm["anti_affinity"] = placement.group_of(seen.name.casefold(), vm.get("anti_affinity"))
 
 
@@ -239,47 +250,49 @@ def _read_disks(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) 
     if drives is None:
         return
     disks: list[tuple[int, Part]] = []
-    left, local = list(vm["disks"]), set[str]()
+    planned_disks, local_drives = list(vm["disks"]), set[str]()
     if any(drive.integer("Checkpoints") for drive in drives):
         text = f"{seen.name} has a checkpoint."
         reading.remark(RemarkKind.NORMAL, f"vms/{vm['name']}", f"checkpoint of {seen.name}", text)
-    read = [_disk(reading, seen, drive, placement, local) for drive in drives]
+    reported_disks = [_disk(reading, seen, drive, placement, local_drives) for drive in drives]
     # Assign the best matches first, so that a disk that moved does not take another disk's entry.
     pairs = sorted(
         (
-            (_likeness(disk, here), -reported_index, -index)
-            for reported_index, here in enumerate(read)
-            for index, disk in enumerate(left)
+            (_likeness(disk, reported), -reported_index, -index)
+            for reported_index, reported in enumerate(reported_disks)
+            for index, disk in enumerate(planned_disks)
         ),
         reverse=True,
     )
-    chosen: dict[int, int] = {}
+    matches: dict[int, int] = {}
     for _, reported_index, index in pairs:
-        if -reported_index not in chosen and -index not in chosen.values():
-            chosen[-reported_index] = -index
-    for reported_index, here in enumerate(read):
-        if reported_index in chosen:
-            planned = left[chosen[reported_index]]
-            known = {
-                key: value for key, value in here.items() if value is not None or key == "volume"
+        if -reported_index not in matches and -index not in matches.values():
+            matches[-reported_index] = -index
+    for reported_index, reported in enumerate(reported_disks):
+        if reported_index in matches:
+            planned = planned_disks[matches[reported_index]]
+            values = {
+                key: value
+                for key, value in reported.items()
+                if value is not None or key == "volume"
             }
-            if planned.get("size_gib") and not here.get("size_gib"):
-                known.pop("size_gib", None)
-            disks.append((chosen[reported_index], planned | known | {"name": planned["name"]}))
+            if planned.get("size_gib") and not reported.get("size_gib"):
+                values.pop("size_gib", None)
+            disks.append((matches[reported_index], planned | values | {"name": planned["name"]}))
         else:
-            name = free_name(here["name"], [disk for _, disk in disks])
-            disks.append((len(left) + reported_index, here | {"name": name}))
+            name = free_name(reported["name"], [disk for _, disk in disks])
+            disks.append((len(planned_disks) + reported_index, reported | {"name": name}))
     reading.counts[reading.section] += len(disks)
-    vm["disks"] = [disk for _, disk in sorted(disks, key=lambda each: each[0])]
-    if local and not (
+    vm["disks"] = [disk for _, disk in sorted(disks, key=lambda pair: pair[0])]
+    if local_drives and not (
         vm.get("local_device")
         and reading.is_new is False
-        and _names_drive(vm["local_device"], local)
+        and _names_drive(vm["local_device"], local_drives)
     ):
-        vm["local_device"] = local_disk_device(local, seen.answers.name)
-    if local and reading.is_new and vm.get("highly_available"):
+        vm["local_device"] = local_disk_device(local_drives, seen.answers.name)
+    if local_drives and reading.is_new and vm.get("highly_available"):
         paths = (drive.text("Path") or "" for drive in drives)
-        folders = {each.rpartition("\\")[0] for each in paths if each[:2].upper() in local}
+        folders = {path.rpartition("\\")[0] for path in paths if path[:2].upper() in local_drives}
         text = f"{seen.name} has disks in {join_names(sorted(folders))} on {seen.answers.name}."
         advice = "Move them to cluster storage with Move-VMStorage."
         reading.remark(RemarkKind.FAULT, f"vms/{vm['name']}", "local disks", text, "", advice)
@@ -289,13 +302,13 @@ def _names_drive(text: str, drives: Iterable[str]) -> bool:
     return any(drive.casefold() in text.casefold() for drive in drives)
 
 
-def _likeness(planned: Part, here: Part) -> int:
-    same_size = planned.get("size_gib") == here.get("size_gib")
-    return int(same_size) * 2 + int(planned.get("volume") == here["volume"])
+def _likeness(planned: Part, reported: Part) -> int:
+    same_size = planned.get("size_gib") == reported.get("size_gib")
+    return int(same_size) * 2 + int(planned.get("volume") == reported["volume"])
 
 
 def _disk(
-    reading: Reading, seen: SeenVm, drive: Values, placement: Placement, local: set[str]
+    reading: Reading, seen: SeenVm, drive: Values, placement: Placement, local_drives: set[str]
 ) -> Part:
     number, path = drive.integer("DiskNumber"), drive.text("Path") or ""
     if number is not None:
@@ -307,16 +320,16 @@ def _disk(
             "format": "pass_through",
             "kind": None,
         }
-    own = [
+    role_volumes = [
         reading.volumes.get(name.casefold())
         for name in placement.disks.get(seen.name.casefold(), ())
     ]
     volume = volume_of_path(reading, path)
     if path and volume is None and is_local(reading, path):
-        if len(own) == 1:  # a cluster disk that fails over with its VM
-            volume = own[0]
-        elif not own:
-            local.add(path[:2].upper())
+        if len(role_volumes) == 1:  # a cluster disk that fails over with its VM
+            volume = role_volumes[0]
+        elif not role_volumes:
+            local_drives.add(path[:2].upper())
     name = re.sub(r"\.a?vhd[xs]?$", "", path.rpartition("\\")[2], flags=re.IGNORECASE)
     return {
         "name": name or "Disk",
@@ -332,11 +345,13 @@ def _read_nics(reading: Reading, vm: Part, seen: SeenVm) -> None:
     adapters = seen.values.rows("Get-VMNetworkAdapter")
     if adapters is None:
         return
-    left, nics = list(vm["nics"]), list[Part]()
+    unmatched_nics, nics = list(vm["nics"]), list[Part]()
     for number, adapter in enumerate(adapters, 1):
         name = adapter.text("Name")
-        nic = find_by_name(left, name) or (
-            left[0] if left and not _has_names(left, adapters) else None
+        nic = find_by_name(unmatched_nics, name) or (
+            unmatched_nics[0]
+            if unmatched_nics and not _has_names(unmatched_nics, adapters)
+            else None
         )
         if nic is None:
             nic = {
@@ -345,20 +360,22 @@ def _read_nics(reading: Reading, vm: Part, seen: SeenVm) -> None:
                 )
             }
         else:
-            left.remove(nic)
+            unmatched_nics.remove(nic)
         nic = dict(nic)
         switch = adapter.text("SwitchName")
-        known = reading.switches.get((switch or "").casefold())
-        if "SwitchName" in adapter and (known or not switch):
+        planned_switch = reading.switches.get((switch or "").casefold())
+        if "SwitchName" in adapter and (planned_switch or not switch):
             reading.counts[reading.section] += 1
-            nic["virtual_switch"] = known
+            nic["virtual_switch"] = planned_switch
         reading.put(nic, "vlan", vlan_of(adapter))
         weight = adapter.integer("IovWeight")
         reading.put(nic, "sr_iov", None if weight is None else weight > 0)
         addresses = adapter.texts("IPAddresses")
         if nic.get("address") and addresses and nic["address"] not in addresses:
             reading.put(
-                nic, "address", next((each for each in addresses if "." in each), addresses[0])
+                nic,
+                "address",
+                next((address for address in addresses if "." in address), addresses[0]),
             )
         nics.append(nic)
     vm["nics"] = nics
@@ -381,12 +398,12 @@ def _read_hbas(reading: Reading, vm: Part, seen: SeenVm) -> None:
     for index, port in enumerate(ports):
         hba = dict(vm["hbas"][index]) if index < len(vm["hbas"]) else {"name": f"HBA {index + 1}"}
         reading.put(hba, "virtual_san", _virtual_san(reading, port.text("SanName")))
-        for field_, name in (
+        for field, name in (
             ("wwpn_a", "WorldWidePortNameSetA"),
             ("wwpn_b", "WorldWidePortNameSetB"),
         ):
-            if hba.get(field_) or reading.is_new:
-                reading.put(hba, field_, normalize_wwn(port.text(name) or "") or None)
+            if hba.get(field) or reading.is_new:
+                reading.put(hba, field, normalize_wwn(port.text(name) or "") or None)
         hbas.append(hba)
     vm["hbas"] = hbas
 
@@ -398,10 +415,10 @@ def _virtual_san(reading: Reading, name: str | None) -> str | None:
 
 def _read_compatibility(reading: Reading, seen: Iterable[SeenVm]) -> None:
     reading.section = "operation"
-    found = {
-        own.flag("CompatibilityForMigrationEnabled")
+    settings = {
+        processor.flag("CompatibilityForMigrationEnabled")
         for vm in seen
-        if (own := vm.values.one("Get-VMProcessor")) is not None
+        if (processor := vm.values.one("Get-VMProcessor")) is not None
     } - {None}
-    if len(found) == 1:
-        reading.put(reading.plan["live_migration"], "processor_compatibility", found.pop())
+    if len(settings) == 1:
+        reading.put(reading.plan["live_migration"], "processor_compatibility", settings.pop())

@@ -103,8 +103,8 @@ def _is_unavailable(reading: Reading, node: str, state: Values) -> bool:
         and not _flags(state, "BlockRedirectedIOReason", BLOCK_REASONS) & REPLICATED
         and not resources(reading, "Storage Replica")
         and any(
-            (each.text("Name") or "").casefold() == node.casefold()
-            and (each.text("State") or "").casefold() in ("up", "0")
-            for each in reading.cluster.rows("Get-ClusterNode") or ()
+            (member.text("Name") or "").casefold() == node.casefold()
+            and (member.text("State") or "").casefold() in ("up", "0")
+            for member in reading.cluster.rows("Get-ClusterNode") or ()
         )
     )

@@ -47,10 +47,10 @@ def read_volumes(reading: Reading) -> None:
         for disk in answers.rows("Get-Disk") or ()
         if disk.text("Guid")
     }
-    found = [*_shared_volumes(reading, disks), *_cluster_disks(reading, disks)]
-    pairs = _pair_volumes(reading, found)
-    types = {each["name"]: each.get("type") or storage.get("type") for each in storage["arrays"]}
-    kept = []
+    reported_volumes = [*_shared_volumes(reading, disks), *_cluster_disks(reading, disks)]
+    pairs = _pair_volumes(reading, reported_volumes)
+    types = {array["name"]: array.get("type") or storage.get("type") for array in storage["arrays"]}
+    volumes = []
     for volume in storage["volumes"]:
         # File shares and pass-through disks are not among the reported volumes, so keep them.
         is_shown = types.get(volume.get("array"), storage.get("type")) != "smb"
@@ -59,49 +59,50 @@ def read_volumes(reading: Reading) -> None:
             or not is_shown
             or volume.get("purpose") == "pass_through"
         ):
-            kept.append(volume)
-    storage["volumes"] = kept
-    for index, seen in enumerate(found):
-        volume = find_by_name(kept, pairs.get(index))
+            volumes.append(volume)
+    storage["volumes"] = volumes
+    for index, reported in enumerate(reported_volumes):
+        volume = find_by_name(volumes, pairs.get(index))
         if volume is None:
-            volume = {"name": free_name(seen["name"], kept)}
-            kept.append(volume)
-        reading.volumes |= {name.casefold(): volume["name"] for name in seen["names"]}
-        _update_volume(reading, volume, seen)
+            volume = {"name": free_name(reported["name"], volumes)}
+            volumes.append(volume)
+        reading.volumes |= {name.casefold(): volume["name"] for name in reported["names"]}
+        _update_volume(reading, volume, reported)
 
 
 def _shared_volumes(reading: Reading, disks: dict[str, Values]) -> list[Part]:
-    found = []
+    volumes = []
     virtual = {
-        (each.text("FriendlyName") or "").casefold(): each
-        for each in reading.cluster.rows("Get-VirtualDisk") or ()
+        (disk.text("FriendlyName") or "").casefold(): disk
+        for disk in reading.cluster.rows("Get-VirtualDisk") or ()
     }
     by_resource = {
-        (each.text("Name") or "").casefold(): each for each in resources(reading, "Physical Disk")
+        (resource.text("Name") or "").casefold(): resource
+        for resource in resources(reading, "Physical Disk")
     }
-    for each in reading.cluster.rows("Get-ClusterSharedVolume") or ():
-        folder = (each.text("FriendlyVolumeName") or "").rpartition("\\")[2]
-        name = each.text("Name") or folder
+    for csv in reading.cluster.rows("Get-ClusterSharedVolume") or ():
+        folder = (csv.text("FriendlyVolumeName") or "").rpartition("\\")[2]
+        name = csv.text("Name") or folder
         if not folder or OWN_VOLUME in f"{folder} {name}".casefold():
             continue
         resource = by_resource.get(name.casefold())
         disk = disks.get(identifier(resource and resource_values(resource).text("DiskIdGuid")))
-        pooled = virtual.get(folder.casefold()) or virtual.get(_inner_name(name).casefold())
-        size = (pooled or disk or each).number("Size") or each.number("Partition.Size")
-        found.append(
+        virtual_disk = virtual.get(folder.casefold()) or virtual.get(_inner_name(name).casefold())
+        size = (virtual_disk or disk or csv).number("Size") or csv.number("Partition.Size")
+        volumes.append(
             {
                 "name": folder,
                 "names": {folder, name, _inner_name(name)},
                 "size": size,
                 "purpose": "csv",
                 "disk": disk,
-                "pooled": pooled,
-                "volume": _windows_volume(reading, each.text("Partition.Name")),
-                "file_system": each.choice("Partition.FileSystem", FILE_SYSTEMS),
+                "pooled": virtual_disk,
+                "volume": _windows_volume(reading, csv.text("Partition.Name")),
+                "file_system": csv.choice("Partition.FileSystem", FILE_SYSTEMS),
             }
         )
         check_volume_states(reading, name, folder)
-    return found
+    return volumes
 
 
 def _inner_name(name: str) -> str:
@@ -121,20 +122,20 @@ def _windows_volume(reading: Reading, path: str | None) -> Values | None:
 def _cluster_disks(reading: Reading, disks: dict[str, Values]) -> list[Part]:
     """Return the cluster disks that are not CSVs, including the witness disk."""
     shared = {
-        (each.text("Name") or "").casefold()
-        for each in reading.cluster.rows("Get-ClusterSharedVolume") or ()
+        (csv.text("Name") or "").casefold()
+        for csv in reading.cluster.rows("Get-ClusterSharedVolume") or ()
     }
     quorum = reading.cluster.one("Get-ClusterQuorum")
     witness = ((quorum and quorum.text("QuorumResource")) or "").casefold()
-    found = []
-    for each in resources(reading, "Physical Disk"):
-        name = each.text("Name") or ""
+    volumes = []
+    for resource in resources(reading, "Physical Disk"):
+        name = resource.text("Name") or ""
         if not name or name.casefold() in shared or OWN_VOLUME in name.casefold():
             continue
-        values = resource_values(each)
+        values = resource_values(resource)
         disk = disks.get(identifier(values.text("DiskIdGuid")))
         size = disk.number("Size") if disk else None
-        found.append(
+        volumes.append(
             {
                 "name": _inner_name(name),
                 "names": {name, _inner_name(name)},
@@ -145,7 +146,7 @@ def _cluster_disks(reading: Reading, disks: dict[str, Values]) -> list[Part]:
                 "volume": _volume_on_disk(reading, _inner_name(name), size),
             }
         )
-    return found
+    return volumes
 
 
 def _volume_on_disk(reading: Reading, name: str, size: float | None) -> Values | None:
@@ -153,45 +154,55 @@ def _volume_on_disk(reading: Reading, name: str, size: float | None) -> Values |
 
     The report does not say which disk a volume is on.
     """
-    labeled, sized = {}, {}
+    label_matches, size_matches = {}, {}
     for answers in reading.report.nodes:
         for row in answers.rows("Get-Volume") or ():
-            own = row.number("Size")
-            if size and own:
-                if not 0 <= size - own <= RESERVED_BYTES:
+            volume_size = row.number("Size")
+            if size and volume_size:
+                if not 0 <= size - volume_size <= RESERVED_BYTES:
                     continue
-                sized[row.text("Path")] = row
+                size_matches[row.text("Path")] = row
             if (row.text("FileSystemLabel") or "").casefold() == name.casefold():
-                labeled[row.text("Path")] = row
-    found = list((labeled or sized).values())
-    return found[0] if len(found) == 1 else None
+                label_matches[row.text("Path")] = row
+    candidates = list((label_matches or size_matches).values())
+    return candidates[0] if len(candidates) == 1 else None
 
 
-def _pair_volumes(reading: Reading, found: list[Part]) -> dict[int, str]:
-    """Match the volumes in ``found``, from the cluster report, to the volumes in the plan.
+def _pair_volumes(reading: Reading, reported_volumes: list[Part]) -> dict[int, str]:
+    """Match the volumes from the cluster report to the volumes in the plan.
 
-    Return a dict that maps each matched volume's index in ``found`` to its name in the plan.
+    Return a dict that maps each matched volume's index in ``reported_volumes`` to its name in the
+    plan.
     """
     planned = {volume["name"].casefold(): volume for volume in reading.plan["storage"]["volumes"]}
     pairs: dict[int, str] = {}
-    for index, seen in enumerate(found):
-        keys = {name.casefold() for name in seen["names"]}
+    for index, reported in enumerate(reported_volumes):
+        keys = {name.casefold() for name in reported["names"]}
         # Windows limits volume labels to 32 characters.
         name = next((key for key in planned if key in keys or key[:32] in keys), None)
         if name is not None:
             pairs[index] = planned.pop(name)["name"]
-    for index, seen in enumerate(found):
-        if index in pairs or not seen["size"]:
+    for index, reported in enumerate(reported_volumes):
+        if index in pairs or not reported["size"]:
             continue
-        same = [each for each in planned.values() if _is_size(each.get("size_gib"), seen["size"])]
-        rivals = [
-            other
-            for other_index, other in enumerate(found)
-            if other_index not in pairs and other["size"] == seen["size"]
+        planned_of_size = [
+            volume
+            for volume in planned.values()
+            if _is_size(volume.get("size_gib"), reported["size"])
         ]
-        if len(same) == len(rivals) == 1 and same[0].get("purpose") in (None, seen["purpose"]):
-            pairs[index] = planned.pop(same[0]["name"].casefold())["name"]
-            text = f"The volume planned as {pairs[index]} is named “{seen['name']}” on the cluster."
+        reported_of_size = [
+            other
+            for other_index, other in enumerate(reported_volumes)
+            if other_index not in pairs and other["size"] == reported["size"]
+        ]
+        if len(planned_of_size) == len(reported_of_size) == 1 and planned_of_size[0].get(
+            "purpose"
+        ) in (None, reported["purpose"]):
+            pairs[index] = planned.pop(planned_of_size[0]["name"].casefold())["name"]
+            text = (
+                f"The volume planned as {pairs[index]} is named “{reported['name']}” on the "
+                "cluster."
+            )
             reading.remark(RemarkKind.NORMAL, f"storage/volumes/{pairs[index]}", "name", text)
     return pairs
 
@@ -204,27 +215,31 @@ def _is_size(planned: float | None, size: float) -> bool:
     return planned is not None and abs(planned - size / GIB) <= PARTITION_GIB
 
 
-def _update_volume(reading: Reading, volume: Part, seen: Part) -> None:
-    size = seen["size"]
+def _update_volume(reading: Reading, volume: Part, reported: Part) -> None:
+    size = reported["size"]
     if size and not _is_size(volume.get("size_gib"), size):
         reading.put(
-            volume, "size_gib", gib(size) if seen["disk"] or seen["pooled"] else round(size / GIB)
+            volume,
+            "size_gib",
+            gib(size) if reported["disk"] or reported["pooled"] else round(size / GIB),
         )
     if volume.get("purpose") in (None, "csv", "disk"):
-        reading.put(volume, "purpose", seen["purpose"])
-    disk, inner, pooled = seen["disk"], seen["volume"], seen["pooled"]
+        reading.put(volume, "purpose", reported["purpose"])
+    disk, windows_volume, virtual_disk = reported["disk"], reported["volume"], reported["pooled"]
     reading.put(volume, "dynamic_disk", False)  # clusters do not accept dynamic disks
     style = disk.choice("PartitionStyle", STYLES) if disk else _common_style(reading)
     reading.put(volume, "partition_style", style)
-    file_system = None if inner is None else inner.choice("FileSystemType", FILE_SYSTEMS)
-    reading.put(volume, "file_system", file_system or seen.get("file_system"))
-    if inner is not None:
-        unit = inner.integer("AllocationUnitSize")
+    file_system = (
+        None if windows_volume is None else windows_volume.choice("FileSystemType", FILE_SYSTEMS)
+    )
+    reading.put(volume, "file_system", file_system or reported.get("file_system"))
+    if windows_volume is not None:
+        unit = windows_volume.integer("AllocationUnitSize")
         reading.put(volume, "allocation_unit_kib", unit // 1024 if unit else None)
-        reading.put(volume, "bitlocker", _is_encrypted(reading, inner.text("Path")))
-    if pooled is not None:
-        reading.put(volume, "resiliency", _resiliency(reading, pooled))
-        kind = (pooled.text("ProvisioningType") or "").casefold()
+        reading.put(volume, "bitlocker", _is_encrypted(reading, windows_volume.text("Path")))
+    if virtual_disk is not None:
+        reading.put(volume, "resiliency", _resiliency(reading, virtual_disk))
+        kind = (virtual_disk.text("ProvisioningType") or "").casefold()
         reading.put(volume, "thin", {"thin": True, "1": True, "fixed": False, "2": False}.get(kind))
 
 
@@ -244,9 +259,9 @@ def _common_style(reading: Reading) -> str | None:
 
 def _is_encrypted(reading: Reading, path: str | None) -> bool | None:
     for answers in reading.report.nodes:
-        for each in answers.rows("Win32_EncryptableVolume") or ():
-            if path and each.text("DeviceID") == path:
-                return each.integer("ProtectionStatus") == 1
+        for volume in answers.rows("Win32_EncryptableVolume") or ():
+            if path and volume.text("DeviceID") == path:
+                return volume.integer("ProtectionStatus") == 1
     return None
 
 
@@ -254,22 +269,22 @@ def _resiliency(reading: Reading, disk: Values) -> str | None:
     """Return the resiliency type of a virtual disk, based on its storage tiers if it has any."""
     tiers = disk.rows("Get-StorageTier") or ()
     # Four copies means two on each of two nodes, or two in each of two racks.
-    four = (
+    four_copy_type = (
         "nested_two_way_mirror" if len(reading.plan["nodes"]) == 2 else "rack_level_nested_mirror"
     )
-    kinds = [_layout(each, four) for each in tiers if each.text("ResiliencySettingName")]
+    kinds = [_layout(tier, four_copy_type) for tier in tiers if tier.text("ResiliencySettingName")]
     if len(kinds) > 1 and any(kind and "parity" in kind for kind in kinds):
         nested = "nested_two_way_mirror" in kinds
         return "nested_mirror_accelerated_parity" if nested else "mirror_accelerated_parity"
-    return (kinds[0] if kinds else None) or _layout(disk, four)
+    return (kinds[0] if kinds else None) or _layout(disk, four_copy_type)
 
 
-def _layout(each: Values, four: str) -> str | None:
+def _layout(tier: Values, four_copy_type: str) -> str | None:
     name, copies = (
-        (each.text("ResiliencySettingName") or "").casefold(),
-        each.integer("NumberOfDataCopies"),
+        (tier.text("ResiliencySettingName") or "").casefold(),
+        tier.integer("NumberOfDataCopies"),
     )
     if name == "mirror":
-        mirrors = {2: "two_way_mirror", 3: "three_way_mirror", 4: four}
+        mirrors = {2: "two_way_mirror", 3: "three_way_mirror", 4: four_copy_type}
         return mirrors.get(copies or 0)
     return "dual_parity" if name == "parity" else None

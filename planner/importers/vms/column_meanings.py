@@ -101,7 +101,7 @@ class ListPreview:
     @property
     def may_hide_sizes(self) -> bool:
         """Return whether vCPUs, memory or disks are missing while some column is ignored."""
-        keys = {each.key for each in self.columns}
+        keys = {column.key for column in self.columns}
         needed = ({"vcpus", "cores_per_socket"}, {"memory_gib"}, {SIZES, TOGETHER})
         return "" in keys and any(map(keys.isdisjoint, needed))
 
@@ -115,10 +115,12 @@ def assigned_by_index(
     headers: Sequence[str], assigned: Iterable[AssignedColumn]
 ) -> dict[int, AssignedColumn]:
     """Return the choices that apply to a list with these headers."""
-    own, found = fingerprint(headers), {}
-    for each in assigned:
-        if each.fingerprint == own and each.index < len(headers):
-            found[each.index] = each
-        elif wanted := each.header.casefold():
-            found |= {n: each for n, text in enumerate(headers) if text.casefold() == wanted}
-    return found
+    list_fingerprint, choice_by_index = fingerprint(headers), {}
+    for choice in assigned:
+        if choice.fingerprint == list_fingerprint and choice.index < len(headers):
+            choice_by_index[choice.index] = choice
+        elif header := choice.header.casefold():
+            choice_by_index |= {
+                index: choice for index, text in enumerate(headers) if text.casefold() == header
+            }
+    return choice_by_index

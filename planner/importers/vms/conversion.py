@@ -35,40 +35,40 @@ class PlanContext:
     @classmethod
     def of(cls, plan: Plan, choices: ImportChoices) -> PlanContext:
         """Collect the volumes and virtual switches of a plan that imported VMs may use."""
-        switches = [each.name for each in plan.virtual_switches]
+        switches = [switch.name for switch in plan.virtual_switches]
         for_vms = vm_switches(plan) or plan.virtual_switches
         return cls(
-            volumes={each.name.casefold(): each.name for each in plan.storage.volumes},
-            switches={each.casefold(): each for each in switches},
+            volumes={volume.name.casefold(): volume.name for volume in plan.storage.volumes},
+            switches={switch.casefold(): switch for switch in switches},
             only_switch=for_vms[0].name if len(for_vms) == 1 else None,
             generations=plan.oldest_version not in WITHOUT_GENERATIONS,
             choices=choices,
         )
 
 
-def as_vm(vm: SourceVm, name: str, around: PlanContext) -> Vm:
+def as_vm(vm: SourceVm, name: str, context: PlanContext) -> Vm:
     """Convert a VM from an export to a plan VM called ``name``, leaving missing values unset.
 
-    ``around`` supplies the plan's volumes and virtual switches and the user's import options.
+    ``context`` supplies the plan's volumes and virtual switches and the user's import options.
     """
-    apart = (each for each in vm.rules if each in around.choices.apart)
+    separating_rules = (rule for rule in vm.rules if rule in context.choices.apart)
     return Vm(
         name=name,
         count=vm.count,
         vcpus=vm.vcpus,
         memory_gib=vm.memory_gib,
-        generation=vm.generation if around.generations else None,
+        generation=vm.generation if context.generations else None,
         priority=vm.priority,
-        anti_affinity=vm.anti_affinity or next(apart, None),
+        anti_affinity=vm.anti_affinity or next(separating_rules, None),
         guest_os=vm.guest_os or None,
-        disks=_disks(vm, around),
+        disks=_disks(vm, context),
         nics=tuple(
             VmNic(
                 name=nic.name or f"NIC {position}",
                 virtual_switch=(
-                    around.switches.get(nic.virtual_switch.casefold())
+                    context.switches.get(nic.virtual_switch.casefold())
                     if nic.virtual_switch
-                    else around.only_switch
+                    else context.only_switch
                 ),
                 vlan=nic.vlan,
                 address=nic.address or None,
@@ -78,15 +78,15 @@ def as_vm(vm: SourceVm, name: str, around: PlanContext) -> Vm:
     )
 
 
-def _disks(vm: SourceVm, around: PlanContext) -> tuple[VmDisk, ...]:
-    chosen = around.choices.volume
-    if vm.together_gib and around.choices.one_disk:
+def _disks(vm: SourceVm, context: PlanContext) -> tuple[VmDisk, ...]:
+    default_volume = context.choices.volume
+    if vm.together_gib and context.choices.one_disk:
         return tuple(
             VmDisk(
                 name=f"Disk {position}",
                 size_gib=size_gib,
-                volume=chosen,
-                format=around.choices.format,
+                volume=default_volume,
+                format=context.choices.format,
             )
             for position, size_gib in enumerate(_likely_sizes(vm.together_gib), 1)
         )
@@ -95,11 +95,11 @@ def _disks(vm: SourceVm, around: PlanContext) -> tuple[VmDisk, ...]:
             name=disk.name or f"Disk {position}",
             size_gib=disk.size_gib,
             kind=disk.kind,
-            format=disk.format or (None if disk.raw else around.choices.format),
+            format=disk.format or (None if disk.raw else context.choices.format),
             volume=(
-                around.volumes.get(disk.volume.casefold())
+                context.volumes.get(disk.volume.casefold())
                 if disk.volume
-                else around.choices.volumes.get(disk.datastore, chosen)
+                else context.choices.volumes.get(disk.datastore, default_volume)
             ),
         )
         for position, disk in enumerate(vm.disks, 1)
@@ -117,29 +117,29 @@ def _likely_sizes(together_gib: float) -> tuple[float, ...]:
     return BOOT_DISK_GIB, together_gib - BOOT_DISK_GIB
 
 
-def open_fields(vm: SourceVm, around: PlanContext) -> Iterator[str]:
+def open_fields(vm: SourceVm, context: PlanContext) -> Iterator[str]:
     """Yield a message for the user about each value of an imported VM that cannot be set.
 
-    An example is a volume or virtual switch that the target plan, described by ``around``, does not
-    have.
+    An example is a volume or virtual switch that the target plan, described by ``context``, does
+    not have.
     """
-    volumes = {each.volume for each in vm.disks if each.volume}
-    switches = {each.virtual_switch for each in vm.nics if each.virtual_switch}
-    for what, names, known in (
-        ("volume", volumes, around.volumes),
-        ("virtual switch", switches, around.switches),
+    volumes = {disk.volume for disk in vm.disks if disk.volume}
+    switches = {nic.virtual_switch for nic in vm.nics if nic.virtual_switch}
+    for noun, names, planned_names in (
+        ("volume", volumes, context.volumes),
+        ("virtual switch", switches, context.switches),
     ):
         for name in sorted(names):
-            if name.casefold() not in known:
-                yield f"The {what} was not set because “{name}” is not in the plan"
-    apart = [each for each in vm.rules if each in around.choices.apart]
-    if len(apart) > 1 and not vm.anti_affinity:
+            if name.casefold() not in planned_names:
+                yield f"The {noun} was not set because “{name}” is not in the plan"
+    separating_rules = [rule for rule in vm.rules if rule in context.choices.apart]
+    if len(separating_rules) > 1 and not vm.anti_affinity:
         yield (
-            f"A VM can be in only one anti-affinity group, so it was added to {apart[0]} but not "
-            f"to {', '.join(apart[1:])}"
+            f"A VM can be in only one anti-affinity group, so it was added to "
+            f"{separating_rules[0]} but not to {', '.join(separating_rules[1:])}"
         )
     if vm.together_gib:
         disks = (
-            "The disk layout was estimated" if around.choices.one_disk else "No disks were added"
+            "The disk layout was estimated" if context.choices.one_disk else "No disks were added"
         )
         yield f"{disks} because only the total size ({number(vm.together_gib)} GiB) is known"

@@ -21,17 +21,17 @@ def report_columns(lists: Sequence[SourceTable], details: Iterable[SourceTable])
     The VM ``lists`` are reported column by column. The other sheets, the ``details``, have hundreds
     of columns, so each gets one entry.
     """
-    used, ignored = [], []
+    used_names, ignored = [], []
     for table in lists:
         names, others = _split_headers(table)
-        used += names
+        used_names += names
         ignored += others
     for table in details:
         names, others = _split_headers(table)
         if names:
-            used.append(f"{_title(table)} ({', '.join(names)})")
+            used_names.append(f"{_title(table)} ({', '.join(names)})")
             ignored += [f"Other columns of the {_title(table)}"] if others else []
-    return {"used": [asdict(UsedColumn(each, each)) for each in used], "ignored": ignored}
+    return {"used": [asdict(UsedColumn(name, name)) for name in used_names], "ignored": ignored}
 
 
 def _title(table: SourceTable) -> str:
@@ -40,14 +40,15 @@ def _title(table: SourceTable) -> str:
 
 def _split_headers(table: SourceTable) -> tuple[list[str], list[str]]:
     """Return the names of a table's used columns and of its ignored columns."""
-    found, headers = table.columns.found, texts_of(table.headers)
+    used_indexes, headers = table.columns.found, texts_of(table.headers)
     headers += [""] * (max(map(len, table.rows), default=0) - len(headers))
     return (
-        [headers[index] for index in sorted(found)],
+        [headers[index] for index in sorted(used_indexes)],
         [
             column_name(text, index)
             for index, text in enumerate(headers)
-            if index not in found and (text or any(text_at(row, index) for row in table.rows))
+            if index not in used_indexes
+            and (text or any(text_at(row, index) for row in table.rows))
         ],
     )
 
@@ -70,9 +71,9 @@ def unreadable_numbers(tables: Iterable[SourceTable], numeric: Collection[str]) 
                 and (UNKNOWN.fullmatch(text) or not NOTHING.fullmatch(text))
             ]
             if cells:
-                more = [f"{len(cells) - CELLS_QUOTED:,} more"] if cells[CELLS_QUOTED:] else []
+                remainder = [f"{len(cells) - CELLS_QUOTED:,} more"] if cells[CELLS_QUOTED:] else []
                 sheet = f" of the {table.sheet} sheet" if table.sheet else ""
                 yield (
                     f"The “{header}” column must contain numbers that are 0 or greater, so "
-                    f"{and_list([*cells[:CELLS_QUOTED], *more])}{sheet} could not be used."
+                    f"{and_list([*cells[:CELLS_QUOTED], *remainder])}{sheet} could not be used."
                 )

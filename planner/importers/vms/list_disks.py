@@ -41,27 +41,35 @@ def read_disks(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) ->
         return _disks_in_one_row(columns, first, remarks)
     key = SIZES if columns.places[SIZES] else TOGETHER
     sizes = [_sizes(columns, key, row, remarks) for row in rows]
-    if key == TOGETHER and has_vm_totals(columns) and all(e in ([], sizes[0]) for e in sizes):
+    if (
+        key == TOGETHER
+        and has_vm_totals(columns)
+        and all(row_sizes in ([], sizes[0]) for row_sizes in sizes)
+    ):
         return {"together_gib": _sum(sizes[0]) or None}
     disks = [
         disk
-        for row, own in zip(rows, sizes, strict=True)
-        for disk in _disks(columns, row, own, _names(columns, row))
+        for row, row_sizes in zip(rows, sizes, strict=True)
+        for disk in _disks(columns, row, row_sizes, _names(columns, row))
     ]
     if key == SIZES:
         total = _sum(_sizes(columns, TOGETHER, first, remarks))
-        listed = [disk["size_gib"] for disk in disks]
-        if _uses_total(columns, listed, total, columns.count(first, DISK_COUNT, remarks), remarks):
+        listed_sizes = [disk["size_gib"] for disk in disks]
+        if _uses_total(
+            columns, listed_sizes, total, columns.count(first, DISK_COUNT, remarks), remarks
+        ):
             return {"together_gib": total}
     return {"disks": _with_unique_names(disks)}
 
 
 def used_gib(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) -> float | None:
     """Return the space that a VM uses. A figure that its rows only repeat is counted once."""
-    used = [columns.total(row, "used_gib", remarks) for row in rows]
-    if len(set(used)) > 1 or (rows[1:] and used == [columns.total(e, SIZES, []) for e in rows]):
-        return _sum(used) or None
-    return used[0]
+    used_sizes = [columns.total(row, "used_gib", remarks) for row in rows]
+    if len(set(used_sizes)) > 1 or (
+        rows[1:] and used_sizes == [columns.total(row, SIZES, []) for row in rows]
+    ):
+        return _sum(used_sizes) or None
+    return used_sizes[0]
 
 
 def has_vm_totals(columns: ListColumns) -> bool:
@@ -79,7 +87,7 @@ def is_empty_drive(columns: ListColumns, row: Row) -> bool:
 
 def _has_no_disk(drive: str) -> bool:
     """Return whether a text such as "ide2: none" means no disk, rather than an unknown size."""
-    label, _, size = (each.strip(" ()") for each in drive.replace("=", ":").rpartition(":"))
+    label, _, size = (text.strip(" ()") for text in drive.replace("=", ":").rpartition(":"))
     if OPTICAL.search(drive) or OPTICAL.search(label) or OPTICAL.search(size):
         return True
     return bool(EMPTY.fullmatch(size)) and not UNKNOWN.fullmatch(size) if size else bool(label)
@@ -88,10 +96,10 @@ def _has_no_disk(drive: str) -> bool:
 def _without_empty_drives(cell: str, remarks: list[str]) -> str:
     if cell.isdecimal() or NOTHING.fullmatch(cell):
         return cell
-    drives = [each.strip() for each in DRIVE.findall(cell)]
+    drives = [drive.strip() for drive in DRIVE.findall(cell)]
     empty = [*filter(_has_no_disk, drives)]
-    remarks += (f"“{each}” was skipped because it is not a virtual disk" for each in empty)
-    return "; ".join(each for each in drives if each and each not in empty) if empty else cell
+    remarks += (f"“{drive}” was skipped because it is not a virtual disk" for drive in empty)
+    return "; ".join(drive for drive in drives if drive and drive not in empty) if empty else cell
 
 
 def _names_one_disk(columns: ListColumns, row: Row) -> bool:
@@ -119,15 +127,15 @@ def _uses_total(
     columns: ListColumns,
     sizes: Sequence[float | None],
     total: float,
-    number: int,
+    disk_count: int,
     remarks: list[str],
 ) -> bool:
     """Return whether a VM has more disks than are listed, and remark on a total that differs."""
-    listed = _sum(sizes)
-    uses_total = bool(total) and (not listed or len(sizes) < number)
-    if listed and total and abs(total - listed) > max(len(sizes), total / 100):
+    listed_gib = _sum(sizes)
+    uses_total = bool(total) and (not listed_gib or len(sizes) < disk_count)
+    if listed_gib and total and abs(total - listed_gib) > max(len(sizes), total / 100):
         remarks.append(
-            f"The listed disks add up to {listed:g} GiB, but “{columns.header(TOGETHER)}” is "
+            f"The listed disks add up to {listed_gib:g} GiB, but “{columns.header(TOGETHER)}” is "
             f"{total:g} GiB. The {'total was' if uses_total else 'listed disks were'} used"
         )
     return uses_total
@@ -136,15 +144,15 @@ def _uses_total(
 def _disks(
     columns: ListColumns, row: Row, sizes: Sequence[float | None], names: Sequence[str]
 ) -> list[dict[str, Any]]:
-    volumes, number = columns.texts(row, "disks.volume"), max(len(sizes), len(names))
-    _note_unused(columns, row, number)
+    volumes, disk_count = columns.texts(row, "disks.volume"), max(len(sizes), len(names))
+    _note_unused(columns, row, disk_count)
     return [
         {
             "name": text_at(names, index),
             "size_gib": sizes[index] if index < len(sizes) else None,
             "volume": text_at(volumes, index if volumes[1:] else 0),
         }
-        for index in range(number)
+        for index in range(disk_count)
     ]
 
 
@@ -161,7 +169,7 @@ def _note_unused(columns: ListColumns, row: Row, disks: int) -> None:
 def _names(columns: ListColumns, row: Row) -> list[str]:
     """Return the names of a row's disks, without the folders of their files."""
     names = columns.texts(row, DISK_NAMES)
-    return [PureWindowsPath(each).name if DISK_FILE.fullmatch(each) else each for each in names]
+    return [PureWindowsPath(name).name if DISK_FILE.fullmatch(name) else name for name in names]
 
 
 def _with_unique_names(disks: list[dict[str, Any]]) -> list[dict[str, Any]]:
@@ -190,10 +198,10 @@ def _sizes(columns: ListColumns, key: str, row: Row, remarks: list[str]) -> list
             if column.is_rounded(text):
                 name = column.header.text
                 disk_sizes += (
-                    platform_values.disk_gib(round(each * 1024), name, remarks) for each in values
+                    platform_values.disk_gib(round(value * 1024), name, remarks) for value in values
                 )
             else:
-                sizes = [each or None for each in values if each or in_order]
+                sizes = [value or None for value in values if value or in_order]
                 unread = text and not values and not NOTHING.fullmatch(text)
                 disk_sizes += [None] if unread or (in_order and text and not sizes) else sizes
     return disk_sizes

@@ -55,10 +55,10 @@ def read_vm_headers(texts: Sequence[str], ignored: Container[int] = ()) -> list[
     """Return the headers of a VM list. Beside a disk's name, "Size" is the size of that disk."""
     usable = ["" if index in ignored else text for index, text in enumerate(texts)]
     headers = read_headers(usable, "Vm")
-    has_sizes = any(each.key == SIZES for each in headers)
+    has_sizes = any(header.key == SIZES for header in headers)
     if has_sizes or not any(ABOUT_A_DISK.fullmatch(plain_header(text)) for text in texts):
         return headers
-    return [replace(each, key=SIZES) if _is_bare_size(each) else each for each in headers]
+    return [replace(header, key=SIZES) if _is_bare_size(header) else header for header in headers]
 
 
 def _is_bare_size(header: ColumnHeader) -> bool:
@@ -83,11 +83,15 @@ class ListLayout:
             *self.assigned.items(),
             *enumerate(self.headers),
         ]
-        names = next((index for index, each in candidates if each.key == "name"), None)
-        self.left_out = reasons_left_out(table.rows, texts, names)
-        self.rows = [row for row, why in zip(table.rows, self.left_out, strict=True) if not why]
+        name_index = next((index for index, column in candidates if column.key == "name"), None)
+        self.left_out = reasons_left_out(table.rows, texts, name_index)
+        self.rows = [
+            row for row, reason in zip(table.rows, self.left_out, strict=True) if not reason
+        ]
         self.said: dict[str, ColumnNote] = {}  # by header
-        self._labels = [n for n in range(len(texts)) if self._labels_disks(n, names)]
+        self._labels = [
+            index for index in range(len(texts)) if self._labels_disks(index, name_index)
+        ]
         self._ignore_misleading_columns(texts)
         self.places: dict[str, list[int]] = defaultdict(list)
         for index, header in enumerate(self.headers):
@@ -116,17 +120,21 @@ class ListLayout:
 
     def _assign(self) -> None:
         """Apply the user's choices, which displace the columns that were detected for a field."""
-        keys = (key for n, each in self.assigned.items() for key in (each.key, self.meaning(n)))
+        keys = (
+            key
+            for index, choice in self.assigned.items()
+            for key in (choice.key, self.meaning(index))
+        )
         changes_processors = not set(keys).isdisjoint(PROCESSOR_KEYS)
         for index in list(self.places["vcpus"]) if changes_processors else ():
             self._move(index, self.meaning(index))
-        for index, each in self.assigned.items():
-            if each.key and each.key not in SEVERAL_COLUMNS:
-                self._ignore(each.key)
-            self._move(index, each.key)
+        for index, choice in self.assigned.items():
+            if choice.key and choice.key not in SEVERAL_COLUMNS:
+                self._ignore(choice.key)
+            self._move(index, choice.key)
             header = self.headers[index]
             self.said.pop(header.text, None)
-            self.headers[index] = replace(header, unit=each.unit or header.unit)
+            self.headers[index] = replace(header, unit=choice.unit or header.unit)
         if changes_processors:
             total, sockets, cores = (self.places[key] for key in PROCESSOR_KEYS)
             self.cores_per_socket = bool(sockets and cores and not total)
@@ -140,17 +148,17 @@ class ListLayout:
             self._move(index, "")
             self.said.pop(self.headers[index].text, None)
 
-    def _labels_disks(self, index: int, names: int | None) -> bool:
+    def _labels_disks(self, index: int, name_index: int | None) -> bool:
         """Return whether a column such as "Disk" names or numbers the disks that another sizes."""
         header = self.headers[index]
         if not ONE_DISK.fullmatch(plain_header(header.text)):
             return False
-        others = (each for each in self.headers if each is not header)
-        if not any(each.key in (SIZES, TOGETHER) or _is_bare_size(each) for each in others):
+        others = (other for other in self.headers if other is not header)
+        if not any(other.key in (SIZES, TOGETHER) or _is_bare_size(other) for other in others):
             return False
         cells = self.cells(index)
         if all(re.fullmatch("[0-9]{1,2}", cell) for cell in cells):
-            pairs = {(text_at(row, names), text_at(row, index)) for row in self.rows}
+            pairs = {(text_at(row, name_index), text_at(row, index)) for row in self.rows}
             owners = [name for name, number in pairs if number]
             return "1" in cells and ("" in owners or len(set(owners)) < len(owners))
         return not any(re.search(r"(?<![\w-])[0-9]", cell) for cell in cells)
@@ -184,8 +192,10 @@ class ListLayout:
     def _ignore_misleading_columns(self, texts: Sequence[str]) -> None:
         """Ignore columns whose cells contradict their header, and use the next best instead."""
         ignored: set[int] = set()
-        while wrong := [n for n, each in enumerate(self.headers) if self._is_misleading(n, each)]:
-            ignored.update(wrong)
+        while misleading := [
+            index for index, header in enumerate(self.headers) if self._is_misleading(index, header)
+        ]:
+            ignored.update(misleading)
             headers = zip(self.headers, read_vm_headers(texts, ignored), strict=True)
             self.headers = [replace(old, key=new.key) for old, new in headers]
 
@@ -215,16 +225,16 @@ class ListLayout:
         This applies if the header has no unit and the column holds only small integers.
         """
         sizes = self.places[SIZES]
-        alone = len(sizes) + len(self.places[TOGETHER]) == 1
+        is_only_size_column = len(sizes) + len(self.places[TOGETHER]) == 1
         for index in list(sizes):
             header = self.headers[index]
             if header.unit or self.places[DISK_COUNT] or header.text[-1:].isdigit():  # "Disk 2"
                 continue
-            several = plain_header(header.text).endswith(PLURALS)
-            few = FEW_BESIDE_SIZES if several and not alone else FEW_DISKS
+            is_plural = plain_header(header.text).endswith(PLURALS)
+            limit = FEW_BESIDE_SIZES if is_plural and not is_only_size_column else FEW_DISKS
             cells = self.cells(index)
             if cells and all(
-                re.fullmatch("[0-9]{1,2}", cell) and int(cell) < few for cell in cells
+                re.fullmatch("[0-9]{1,2}", cell) and int(cell) < limit for cell in cells
             ):
                 self._move(index, DISK_COUNT)
                 self.said[header.text] = ColumnNote(
@@ -233,37 +243,39 @@ class ListLayout:
 
     def _find_cores(self) -> bool | None:
         """Choose the columns that give the vCPUs, and return whether they must be multiplied."""
-        count, sockets, each = (next(iter(self.places[key]), None) for key in PROCESSOR_KEYS)
-        if count is not None and sockets is None:
-            if each is None:
-                self._prefer_cores(count)
-            elif self._counts_processors(count, each):
-                self._move(count, "sockets")
-                count, sockets = None, count
-        if count is None and sockets is not None and each is not None:
-            self._move(each, "vcpus")
+        cpu_index, sockets_index, cores_index = (
+            next(iter(self.places[key]), None) for key in PROCESSOR_KEYS
+        )
+        if cpu_index is not None and sockets_index is None:
+            if cores_index is None:
+                self._prefer_cores(cpu_index)
+            elif self._counts_processors(cpu_index, cores_index):
+                self._move(cpu_index, "sockets")
+                cpu_index, sockets_index = None, cpu_index
+        if cpu_index is None and sockets_index is not None and cores_index is not None:
+            self._move(cores_index, "vcpus")
             return True
-        header = "" if count is None else self.headers[count].text
-        if each is None and CORES.search(header) and not SUM.search(header):
+        header = "" if cpu_index is None else self.headers[cpu_index].text
+        if cores_index is None and CORES.search(header) and not SUM.search(header):
             return None
-        for index in (sockets, each):
+        for index in (sockets_index, cores_index):
             if index is not None:
                 self._move(index, "")
         return False
 
-    def _counts_processors(self, count: int, each: int) -> bool:
-        """Return whether the column ``count`` has the processors that ``each`` has the cores of.
+    def _counts_processors(self, cpu_index: int, cores_index: int) -> bool:
+        """Return whether a "CPUs" column beside a cores-per-processor column counts processors.
 
         VMware lists have the total in a "CPUs" column, next to the cores per socket.
         """
-        header, per = self.headers[count].text, self.headers[each].text
-        if VIRTUAL.search(per):  # Nutanix AHV has vCPUs with several cores each
+        header, cores_header = self.headers[cpu_index].text, self.headers[cores_index].text
+        if VIRTUAL.search(cores_header):  # Nutanix AHV has vCPUs with several cores each
             return True
         if VIRTUAL.search(header) or CORES.search(header) or SUM.search(header):
             return False
-        if PROCESSORS.search(per):
+        if PROCESSORS.search(cores_header):
             return True
-        if all(total % cores == 0 for total, cores in self._pairs(count, each)):
+        if all(total % cores == 0 for total, cores in self._pairs(cpu_index, cores_index)):
             self.said[header] = ColumnNote(
                 "vcpus",
                 f"The “{header}” column was interpreted as each VM's total vCPUs. If it contains "
@@ -273,22 +285,22 @@ class ListLayout:
         self.said[header] = ColumnNote(
             "vcpus",
             f"The “{header}” column was interpreted as the number of processors and multiplied by "
-            f"“{per}”. If it contains each VM's total, rename it to “vCPUs”.",
+            f"“{cores_header}”. If it contains each VM's total, rename it to “vCPUs”.",
         )
         return True
 
-    def _prefer_cores(self, count: int) -> None:
+    def _prefer_cores(self, cpu_index: int) -> None:
         """Use a "Cores" column rather than a "CPUs" column, which then counts processors."""
-        header = self.headers[count].text
+        header = self.headers[cpu_index].text
         if VIRTUAL.search(header) or CORES.search(header):
             return
         for index in list(self.places[""]):
             other = self.headers[index].text
             if not CORES.search(other) or read_headers([other], "Vm")[0].key != "vcpus":
                 continue
-            pairs = self._pairs(count, index)
+            pairs = self._pairs(cpu_index, index)
             if pairs and all(cpus <= cores for cpus, cores in pairs):
-                self._move(count, "")
+                self._move(cpu_index, "")
                 self._move(index, "vcpus")
                 self.said[other] = ColumnNote(
                     "vcpus",

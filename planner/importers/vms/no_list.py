@@ -32,13 +32,13 @@ class UnreadListError(Exception):
 
 def missing_columns(preview: ListPreview) -> str:
     """Return a message about the columns that a VM list cannot do without, or "" if it has them."""
-    keys = {each.key for each in preview.columns}
+    keys = {column.key for column in preview.columns}
     has_sizes = keys & SIZE_KEYS or "cores_per_socket" in keys
     if "name" in keys:
         message = "" if has_sizes else error_messages.NO_SIZES
     else:
         message = error_messages.NO_NAMES if has_sizes else error_messages.UNKNOWN_HEADERS
-    return message.format(headers=_quote([each.header for each in preview.columns]))
+    return message.format(headers=_quote([column.header for column in preview.columns]))
 
 
 def explain_missing_list(sheets: Iterable[Sheet]) -> str:
@@ -51,8 +51,10 @@ def likely_header_row(sheet: Sheet) -> int | None:
     rows = [texts_of(row) for row in sheet.rows[:ROWS_SEARCHED]]
     if next((row[0] for row in rows if any(row)), "{").startswith(MARKUP):
         return None
-    worded = [n for n, row in enumerate(rows[:LAST_HEAD]) if not any(map(NUMBER.fullmatch, row))]
-    index = max(worded, key=lambda n: sum(map(bool, rows[n])), default=None)
+    worded = [
+        index for index, row in enumerate(rows[:LAST_HEAD]) if not any(map(NUMBER.fullmatch, row))
+    ]
+    index = max(worded, key=lambda row_index: sum(map(bool, rows[row_index])), default=None)
     if index is None or _keys(rows[index]) & {"name", *SIZE_KEYS}:
         return index
     has_numbers = any(NUMBER.fullmatch(text) for row in rows[index + 1 :] for text in row)
@@ -61,28 +63,31 @@ def likely_header_row(sheet: Sheet) -> int | None:
 
 def _cause(sheet: Sheet) -> str:
     rows = [texts_of(row) for row in sheet.rows[:ROWS_SEARCHED]]
-    filled = [row for row in rows if any(row)]
-    if not filled or filled[0][0].startswith(MARKUP):
+    filled_rows = [row for row in rows if any(row)]
+    if not filled_rows or filled_rows[0][0].startswith(MARKUP):
         return ""
     keys = [set() if any(map(NUMBER.fullmatch, row)) else _keys(row) for row in rows]
-    index = max(range(len(rows)), key=lambda n: (bool(keys[n] & SIZE_KEYS), len(keys[n])))
+    index = max(
+        range(len(rows)),
+        key=lambda row_index: (bool(keys[row_index] & SIZE_KEYS), len(keys[row_index])),
+    )
     best, headers = keys[index], rows[index]
     if "name" in best and best & SIZE_KEYS and index >= LAST_HEAD:
         return error_messages.LOW_HEADERS.format(row=sheet.first + index, most=LAST_HEAD)
     if ColumnIndex(headers).has("vm", "powerstate", "template"):
         return error_messages.OTHER_RVTOOLS_SHEET
-    if len(best) < 2 and _is_console_output(filled):
+    if len(best) < 2 and _is_console_output(filled_rows):
         return error_messages.CONSOLE_OUTPUT
-    first_column = _keys([next(filter(None, row)) for row in filled])
+    first_column = _keys([next(filter(None, row)) for row in filled_rows])
     if len(best) < 2 and "name" in first_column and first_column & SIZE_KEYS:
         return error_messages.TRANSPOSED
-    return error_messages.NO_HEADERS if sum(map(str.isdecimal, filled[0])) > 1 else ""
+    return error_messages.NO_HEADERS if sum(map(str.isdecimal, filled_rows[0])) > 1 else ""
 
 
 def _quote(headers: Sequence[str]) -> str:
-    named = [f"“{text[:40]}”" for text in headers if text]
-    more = ["others"] if len(named) > HEADERS_QUOTED else []
-    return and_list([*named[:HEADERS_QUOTED], *more])
+    quotes = [f"“{text[:40]}”" for text in headers if text]
+    remainder = ["others"] if len(quotes) > HEADERS_QUOTED else []
+    return and_list([*quotes[:HEADERS_QUOTED], *remainder])
 
 
 def _keys(texts: Sequence[str]) -> set[str]:

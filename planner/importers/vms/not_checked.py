@@ -56,10 +56,10 @@ def not_checked(inventory: Inventory) -> tuple[NotChecked, ...]:
     if not vms:
         return ()
     if RVTOOLS in inventory.source:
-        found = _of_sheets([*_missing_in_rvtools(inventory, vms)])
+        checks = _of_sheets([*_missing_in_rvtools(inventory, vms)])
     else:
-        found = _of_list(inventory, vms)
-    return (*found, *_use(inventory, vms))
+        checks = _of_list(inventory, vms)
+    return (*checks, *_use(inventory, vms))
 
 
 def _missing_in_rvtools(
@@ -83,11 +83,11 @@ def _of_sheets(missing: Sequence[tuple[str, str, str]]) -> Iterator[NotChecked]:
 
     For an incomplete sheet, the entry also names the missing columns.
     """
-    for sheet, theirs in by_key((each[0], each) for each in missing).items():
-        is_absent = {*theirs} == {each for each in EVERY if each[0] == sheet}
-        columns = "" if is_absent else ", ".join(dict.fromkeys(each[1] for each in theirs))
-        what = and_list(dict.fromkeys(each[2] for each in theirs))
-        yield NotChecked(what, f"{sheet} ({columns})" if columns else sheet)
+    for sheet, sources in by_key((source[0], source) for source in missing).items():
+        is_absent = {*sources} == {source for source in EVERY if source[0] == sheet}
+        columns = "" if is_absent else ", ".join(dict.fromkeys(source[1] for source in sources))
+        description = and_list(dict.fromkeys(source[2] for source in sources))
+        yield NotChecked(description, f"{sheet} ({columns})" if columns else sheet)
 
 
 def _of_list(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:

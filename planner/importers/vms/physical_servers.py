@@ -26,28 +26,28 @@ def read_physical_servers(data: bytes) -> PhysicalList:
     inventory = read_inventory(data)
     servers = tuple(
         replace(
-            each,
+            machine,
             traits=("physical",),
-            together_gib=None if each.disks else each.together_gib or each.used_gib,
+            together_gib=None if machine.disks else machine.together_gib or machine.used_gib,
         )
-        for each in inventory.machines
-        if not each.left_out
+        for machine in inventory.machines
+        if not machine.left_out
     )
     return PhysicalList(servers, inventory.report)
 
 
 def physical_servers(inventory: Inventory) -> tuple[SourceVm, ...]:
-    return tuple(each for each in inventory.machines if "physical" in each.traits)
+    return tuple(machine for machine in inventory.machines if "physical" in machine.traits)
 
 
 def with_physical_servers(inventory: Inventory, servers: Sequence[SourceVm]) -> Inventory:
     """Return the inventory with ``servers`` appended, replacing physical ones of the same name."""
-    names = {each.name.casefold() for each in servers}
+    names = {machine.name.casefold() for machine in servers}
     machines = [
-        each
-        for each in inventory.machines
-        if "physical" not in each.traits or each.name.casefold() not in names
+        machine
+        for machine in inventory.machines
+        if "physical" not in machine.traits or machine.name.casefold() not in names
     ]
-    last = max((each.row for each in machines), default=1)
-    added = (replace(each, row=last + offset) for offset, each in enumerate(servers, 1))
+    last_row = max((machine.row for machine in machines), default=1)
+    added = (replace(machine, row=last_row + offset) for offset, machine in enumerate(servers, 1))
     return replace(inventory, machines=(*machines, *added))

@@ -79,12 +79,12 @@ class RowGroup:
     def may_end_in_subtotal(self) -> bool:
         """Return whether the last disk has no name and is as large as the others together."""
         *others, last = self.rows
-        sizes = [each.disk_gib for each in others if each.disk_gib]
+        sizes = [row.disk_gib for row in others if row.disk_gib]
         return len(sizes) > 1 and not (last.name or last.disk) and last.disk_gib == sum(sizes)
 
     def agrees_with(self, row: ListRow) -> bool:
         pairs = zip(self.rows[0].of_the_vm, row.of_the_vm, strict=True)
-        return all(other in ("", own) for own, other in pairs)
+        return all(value in ("", first_value) for first_value, value in pairs)
 
 
 def group_rows(columns: ListColumns) -> list[RowGroup]:
@@ -118,7 +118,7 @@ class _Grouping:
         self.lists_disks = bool(columns.places[SIZES]) or not has_vm_totals(columns)
         self.last_sized = max((row.number for row in rows if row.disk_gib), default=0)
         sizes = {(row.name, row.of_the_vm, row.disk_gib) for row in rows if row.name}
-        self.has_row_per_disk = len(sizes) > len({each[:2] for each in sizes})
+        self.has_row_per_disk = len(sizes) > len({size[:2] for size in sizes})
 
     def take(self, row: ListRow) -> None:
         vm = self._candidate(row)
@@ -167,11 +167,13 @@ class _Grouping:
             return True
         if row.name:
             above = self.by_number.get(row.number - 1)
-            rest = MAY_BE_TOTAL.sub("", row.name).strip()
-            return above is not None and row.name != rest == above.rows[0].name
+            bare_name = MAY_BE_TOTAL.sub("", row.name).strip()
+            return above is not None and row.name != bare_name == above.rows[0].name
         if vm is None or row.disk or not row.disk_gib:
             return False
-        if vm.rows[-1].disk and math.isclose(row.disk_gib, sum(e.disk_gib or 0 for e in vm.rows)):
+        if vm.rows[-1].disk and math.isclose(
+            row.disk_gib, sum(disk_row.disk_gib or 0 for disk_row in vm.rows)
+        ):
             return True
         is_last = row.number == self.last_sized and len(self.by_name) > 1
         return is_last and math.isclose(row.disk_gib, self.disk_gib, rel_tol=0.001)

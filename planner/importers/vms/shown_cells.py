@@ -47,11 +47,11 @@ class ShownCells:
             styles = "|".join(self.percent_styles)
             patterns.append(re.compile(rf"""s=["'](?:{styles})["']""".encode()))
         with self.archive.open(part) as member:
-            end = b""
-            while piece := member.read(1024 * 1024):
-                if any(each.search(end + piece) for each in patterns):
+            overlap = b""
+            while chunk := member.read(1024 * 1024):
+                if any(pattern.search(overlap + chunk) for pattern in patterns):
                     return True
-                end = piece[-40:]
+                overlap = chunk[-40:]
         return False
 
     def _text(self, cell: ElementTree.Element) -> str:
@@ -86,8 +86,9 @@ def _percent_styles(member: IO[bytes]) -> frozenset[str]:
     """Return the indexes of the cell styles that show a number as a percentage."""
     styles = ElementTree.parse(member)  # noqa: S314 - the caller refuses entities
     is_percent = dict.fromkeys(PERCENT_FORMATS, True) | {
-        each.get("numFmtId", ""): "%" in LITERAL.sub("", each.get("formatCode", "")).split(";")[0]
-        for each in styles.iterfind("{*}numFmts/{*}numFmt")
+        number_format.get("numFmtId", ""): "%"
+        in LITERAL.sub("", number_format.get("formatCode", "")).split(";")[0]
+        for number_format in styles.iterfind("{*}numFmts/{*}numFmt")
     }
     return frozenset(
         str(index)
