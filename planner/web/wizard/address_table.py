@@ -2,6 +2,7 @@
 
 from typing import Any, NamedTuple
 
+from planner.core.grouping import by_key
 from planner.core.plan import Plan
 
 
@@ -13,21 +14,17 @@ class AddressTable(NamedTuple):
 
 
 def address_table(plan: Plan) -> AddressTable:
-    owners: list[tuple[str, tuple[Any, ...]]] = [
+    devices: list[tuple[str, tuple[Any, ...]]] = [
         *((node.name, node.interfaces) for node in plan.nodes),
         (plan.cluster.name or "Cluster", plan.cluster.addresses),
         *((array.name, array.ports) for array in plan.storage.arrays),
     ]
-    used_networks = {end.network for _, ends in owners for end in ends if end.address}
+    used_networks = {port.network for _, ports in devices for port in ports if port.address}
     networks = [network.name for network in plan.networks if network.name in used_networks]
-    rows = (
-        (
-            name,
-            [
-                [end.address for end in ends if end.address and end.network == network]
-                for network in networks
-            ],
-        )
-        for name, ends in owners
-    )
-    return AddressTable(networks, [(name, cells) for name, cells in rows if any(cells)])
+    rows = []
+    for name, ports in devices:
+        addresses = by_key((port.network, port.address) for port in ports if port.address)
+        cells = [addresses.get(network, []) for network in networks]
+        if any(cells):
+            rows.append((name, cells))
+    return AddressTable(networks, rows)

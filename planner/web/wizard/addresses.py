@@ -30,16 +30,9 @@ from planner.web.wizard.fields import (
     read_full_domain,
     read_interface,
 )
+from planner.web.wizard.layout import Include, Live, MoreOptions, choice, side_by_side, stacked
 from planner.web.wizard.row_table import Column, Row, Values, cell_field
-from planner.web.wizard.step_form import (
-    Include,
-    Live,
-    MoreOptions,
-    StepForm,
-    choice,
-    side_by_side,
-    stacked,
-)
+from planner.web.wizard.step_form import StepForm
 
 CONTROLLERS = (
     Option("outside", "At least one outside the cluster"),
@@ -52,13 +45,17 @@ COLUMNS = (
     Column("first_address", TextField("First node"), "m"),
     Column("gateway", TextField("Gateway"), "m"),
 )
-OF_LAN = ("vlan", "subnet", "gateway")  # the cells that are answers of their own
+LAN_ANSWERS = ("vlan", "subnet", "gateway")  # In the LAN's row, each of these is a separate answer.
 MAX_NAMES_LENGTH = 4096
 MAX_NEW_NETWORKS = 64
 
 
 class AddressesForm(StepForm):
-    """A field that is named after an answer holds that answer. The others hold ``networks``."""
+    """Asks for the names and the domain, and shows a table with a row for each network.
+
+    Most fields have the name of the answer that they hold. The table's cells together make up the
+    answer ``networks``, except for the ``LAN_ANSWERS``.
+    """
 
     board_template = "wizard/_addresses.html"
     columns = COLUMNS
@@ -87,25 +84,32 @@ class AddressesForm(StepForm):
         )
 
     def _ask_for_networks(self) -> None:
-        answers, lan = self.answers, lan_of(self.plan) or Network(name="LAN")
-        entered: dict[str, dict[str, Any]] = {lan.name: {}}
-        for name, vlan, subnet, first in answers.networks:
-            entered[name] = {"vlan": _vlan_text(vlan), "subnet": subnet, "first_address": first}
-        entered[lan.name] |= {
+        answers = self.answers
+        lan = lan_of(self.plan) or Network(name="LAN")
+        entered_values: dict[str, dict[str, Any]] = {lan.name: {}}  # The LAN comes first.
+        for name, vlan, subnet, first_address in answers.networks:
+            entered_values[name] = {
+                "vlan": _vlan_text(vlan),
+                "subnet": subnet,
+                "first_address": first_address,
+            }
+        entered_values[lan.name] |= {
             "vlan": answers.vlan or None,
             "subnet": None if "subnet" in answers.defaults else answers.subnet,
             "gateway": answers.gateway and shortened(answers.gateway, lan.subnet),
         }
         self.cells: dict[str, dict[str, str]] = {}  # the field names, by network and column
-        for network, values in entered.items():
+        for network, values in entered_values.items():
             self._ask_for_network(network, values, is_lan=network == lan.name)
         self.unsaved: list[str] = []
         self._ask_for_unsaved(self.sent.get("new_networks", "").splitlines()[:MAX_NEW_NETWORKS])
 
     def _ask_for_network(self, network: str, values: Values, *, is_lan: bool = False) -> None:
-        for column in (column for column in COLUMNS if column.name in values):
+        for column in COLUMNS:
+            if column.name not in values:
+                continue
             name = f"network_{name_key(network)}_{column.name}"
-            if is_lan and column.name in OF_LAN:
+            if is_lan and column.name in LAN_ANSWERS:
                 name = column.name
             elif name in self.fields:  # Two networks differ only in their punctuation.
                 name = f"{name}_{len(self.fields)}"
@@ -114,7 +118,9 @@ class AddressesForm(StepForm):
 
     def _ask_for_unsaved(self, networks: Iterable[str]) -> None:
         """Add empty rows for the networks that other answers on the page have added."""
-        for network in (name for name in networks if name not in self.cells):
+        for network in networks:
+            if network in self.cells:
+                continue
             self.unsaved.append(network)
             self._ask_for_network(network, dict.fromkeys(("vlan", "subnet", "first_address")))
 
@@ -132,7 +138,10 @@ class AddressesForm(StepForm):
         )
 
     def field_for_part(self, answer: str, part: tuple[Any, str]) -> str | None:
-        return self.cells.get(part[0], {}).get(part[1]) if answer == "networks" else None
+        if answer != "networks":
+            return None
+        network, column = part
+        return self.cells.get(network, {}).get(column)
 
     def clean(self) -> dict[str, Any]:
         super().clean()
@@ -144,48 +153,53 @@ class AddressesForm(StepForm):
     def _split_subnet(self, cells: dict[str, str]) -> None:
         """Keep the address in an entry such as 10.1.2.254/24 as the gateway, or ask what it is."""
         name = cells["subnet"]
-        address, subnet = self.value(name).ip, self.value(name).network
+        address = self.value(name).ip
+        subnet = self.value(name).network
         self.cleaned_data[name] = str(subnet)
-        entered_addresses = (
-            self.entered(cells[column])
-            for column in ("gateway", "first_address")
-            if column in cells
-        )
-        if address == subnet[0] or any(
-            f".{address}".endswith(f".{text.lstrip('.')}") for text in entered_addresses
-        ):
+        if address == subnet.network_address or self._row_has_address(cells, str(address)):
             return
-        has_gateway = "gateway" in cells
-        if has_gateway and not self.entered("gateway") and address in (subnet[1], subnet[-2]):
+        asks_for_gateway = "gateway" in cells
+        is_first_or_last_host = address in (subnet[1], subnet[-2])
+        if asks_for_gateway and is_first_or_last_host and not self.text("gateway"):
             self.implied_gateway = str(address)
         else:
-            role = "the gateway or the first node" if has_gateway else "the first node"
+            role = "the gateway or the first node" if asks_for_gateway else "the first node"
             message = (
                 f"{address} is an address in {subnet}. Enter it as {role}, or enter only the subnet"
             )
             self.add_error(name, message)
 
+    def _row_has_address(self, cells: dict[str, str], address: str) -> bool:
+        """Return whether another cell has this address, in full or shortened as in ".254"."""
+        for column in ("gateway", "first_address"):
+            if column in cells:
+                octets = self.text(cells[column]).lstrip(".")
+                if address == octets or address.endswith(f".{octets}"):
+                    return True
+        return False
+
     def change(self, answers: Answers) -> Answers:
-        for name in (name for name in self.shown if name in QUESTIONS and self.has(name)):
-            if (value := self.value(name)) is not None:
-                answers = answers.given(**{name: value})
-            else:
-                answers = answers.handed_back(name)
+        for name in self.changed_names:
+            if name not in QUESTIONS:
+                continue
+            value = self.value(name)
+            answers = answers.handed_back(name) if value is None else answers.given(**{name: value})
         if self.implied_gateway:
             answers = answers.given(gateway=self.implied_gateway)
-        rows = (*answers.networks, *map(Numbering, self.unsaved))
-        changed = tuple(new for row in rows if (new := self._numbering(row)) != row)
-        return answers.given(networks=changed) if changed else answers
 
-    def _numbering(self, numbering: Numbering) -> Numbering:
-        cells = self.cells[numbering.name].items()
-        return numbering._replace(
-            **{
-                column: self.value(name)
-                for column, name in cells
-                if self.has(name) and name not in OF_LAN
-            }
-        )
+        changed_networks = []
+        for old in (*answers.networks, *map(Numbering, self.unsaved)):
+            new = old._replace(**self._changed_cells(old.name))
+            if new != old:
+                changed_networks.append(new)
+        return answers.given(networks=tuple(changed_networks)) if changed_networks else answers
+
+    def _changed_cells(self, network: str) -> dict[str, Any]:
+        return {
+            column: self.value(name)
+            for column, name in self.cells[network].items()
+            if self.is_changed(name) and name not in LAN_ANSWERS
+        }
 
     def suggestions(self, result: Plan) -> Values:
         names = [node.name for node in result.nodes]
@@ -201,37 +215,35 @@ class AddressesForm(StepForm):
 
     def _suggested_cells(self, result: Plan) -> Iterator[tuple[str, str | None]]:
         for network in result.networks:
-            ends = result.connections_by_network[network.name.casefold()]
-            first = ends[0].interface.address if ends else None
+            connections = result.connections_by_network[network.name.casefold()]
+            first_address = connections[0].interface.address if connections else None
             values = {
                 "vlan": _vlan_text(network.vlan),
                 "subnet": network.subnet,
-                "first_address": first and shortened(first, network.subnet),
+                "first_address": first_address and shortened(first_address, network.subnet),
                 "gateway": network.gateway and shortened(network.gateway, network.subnet),
             }
-            yield from (
-                (name, values[column]) for column, name in self.cells.get(network.name, {}).items()
-            )
+            for column, name in self.cells.get(network.name, {}).items():
+                yield name, values[column]
 
-    def follow(self, result: Plan) -> None:
+    def show_result(self, result: Plan) -> None:
         """Show the networks that result from the page's answers, and any row with input."""
         self._ask_for_unsaved(numbering.name for numbering in numberings(result))
-        self.data = {**self.shown, **self.data}
-        super().follow(result)
+        self.bind_added_fields()
+        super().show_result(result)
         self.addresses = address_table(result)
-        self.rows = [
-            Row(
-                network,
-                [
-                    (column, self[cells[column.name]] if column.name in cells else None)
-                    for column in COLUMNS
-                ],
-            )
-            for network, cells in self.cells.items()
-            if network.casefold() in result.network_by_name
-            or "gateway" in cells
-            or self.has(*cells.values())
-        ]
+        self.rows = []
+        for network, cells in self.cells.items():
+            is_lan = "gateway" in cells
+            if (
+                is_lan
+                or network.casefold() in result.network_by_name
+                or self.is_changed(*cells.values())
+            ):
+                fields = {column: self[name] for column, name in cells.items()}
+                self.rows.append(
+                    Row(network, [(column, fields.get(column.name)) for column in COLUMNS])
+                )
 
 
 def _vlan_text(vlan: int | None) -> str | None:

@@ -26,11 +26,12 @@ from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
 from planner.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.web.wizard.fields import Choice, Option, TextField
-from planner.web.wizard.step_form import Include, Live, MoreOptions, StepForm, stacked
+from planner.web.wizard.layout import Include, Live, MoreOptions, stacked
+from planner.web.wizard.step_form import StepForm
 
 MAX_NAMES = 3  # in a label
 KINDS = {Node: "server", Nic: "nic", Hba: "hba", StorageArray: "array"}
-FIELD = re.compile(rf"((?:{'|'.join(KINDS.values())})_[1-9][0-9]?)_(?:model|status)")
+FIELD = re.compile(rf"(?P<row>(?:{'|'.join(KINDS.values())})_[1-9][0-9]?)_(?:model|status)")
 STATUSES = (
     Option("certified", "Certified"),
     Option("not_certified", "Not certified"),
@@ -39,7 +40,7 @@ STATUSES = (
 
 
 @dataclass(frozen=True, slots=True)
-class Model:
+class HardwareModel:
     """A hardware model in a plan. ``number`` is its position among the models of its kind."""
 
     like: LikeParts
@@ -71,11 +72,10 @@ class Model:
 
     @property
     def quantity(self) -> str:
-        number = len(self.like.parts)
-        is_port = self.like.kind in (Nic, Hba)
-        return (
-            f"{number} port{'s' * (number > 1)}" if is_port else f"\N{MULTIPLICATION SIGN} {number}"
-        )
+        count = len(self.like.parts)
+        if self.like.kind in (Nic, Hba):
+            return "1 port" if count == 1 else f"{count} ports"
+        return f"\N{MULTIPLICATION SIGN} {count}"
 
     @property
     def remark(self) -> str:
@@ -93,60 +93,75 @@ class Model:
         return ""
 
 
-def models_of(plan: Plan) -> list[Model]:
+def models_of(plan: Plan) -> list[HardwareModel]:
     """Return the models of a plan's servers, network adapters, HBAs and arrays."""
     groups = hardware_kinds(plan)
-    total, seen = Counter(group.kind for group in groups), Counter[type]()
+    group_counts = Counter(group.kind for group in groups)
+    numbers: Counter[type] = Counter()
     models = []
-    for like in groups:
-        seen[like.kind] += 1
-        models.append(Model(like, seen[like.kind], _label(plan, like, total[like.kind] > 1)))
+    for group in groups:
+        numbers[group.kind] += 1
+        label = _label(plan, group, is_one_of_several=group_counts[group.kind] > 1)
+        models.append(HardwareModel(group, numbers[group.kind], label))
     return models
 
 
-def _label(plan: Plan, like: LikeParts, is_one_of_several: bool) -> str:
-    is_file_server = like.kind is StorageArray and plan.type_of(like.first) == "smb"
-    names = {Node: "Server", Nic: "Network adapter", Hba: "HBA", StorageArray: "Storage array"}
-    label = "File server" if is_file_server else names[like.kind]
-    cards = [
-        *dict.fromkeys(filter(None, (entered_card(plan, *item) for item in like.parts.items())))
-    ]
-    if not is_one_of_several:
-        return f"{label} ({cards[0]})" if len(cards) == 1 else label
-    return f"{label} ({', '.join(_details(plan, like, cards))})"
+def _label(plan: Plan, group: LikeParts, *, is_one_of_several: bool) -> str:
+    is_file_server = group.kind is StorageArray and plan.type_of(group.first) == "smb"
+    nouns = {Node: "Server", Nic: "Network adapter", Hba: "HBA", StorageArray: "Storage array"}
+    noun = "File server" if is_file_server else nouns[group.kind]
+    cards = []
+    for key, part in group.parts.items():
+        card = entered_card(plan, key, part)
+        if card and card not in cards:
+            cards.append(card)
+    if is_one_of_several:
+        return f"{noun} ({', '.join(_details(plan, group, cards))})"
+    return f"{noun} ({cards[0]})" if len(cards) == 1 else noun
 
 
-def _details(plan: Plan, like: LikeParts, cards: list[str]) -> Iterator[str]:
+def _details(plan: Plan, group: LikeParts, cards: list[str]) -> Iterator[str]:
     """Yield what tells a group from the others of its kind, in the terms of the earlier steps."""
-    owners = dict.fromkeys(owner for _, owner, _ in like.parts)
-    if like.kind in (Nic, Hba):
-        names = cards or dict.fromkeys(port for _, _, port in like.parts)
-        location = f" in {abbreviate_names(owners, MAX_NAMES)}" * (len(owners) < len(plan.nodes))
-        yield abbreviate_names(names, MAX_NAMES) + location
-        if not cards and (speed_gbps := common(part.speed_gbps for part in like.parts.values())):
+    devices = dict.fromkeys(device for _, device, _ in group.parts)
+    device_names = abbreviate_names(devices, MAX_NAMES)
+    if group.kind in (Nic, Hba):
+        ports = dict.fromkeys(port for _, _, port in group.parts)
+        names = abbreviate_names(cards or ports, MAX_NAMES)
+        yield f"{names} in {device_names}" if len(devices) < len(plan.nodes) else names
+        speed_gbps = common(port.speed_gbps for port in group.parts.values())
+        if speed_gbps and not cards:
             yield gbps(speed_gbps)
-        return
-    yield abbreviate_names(owners, MAX_NAMES)
-    if like.kind is Node and (vendor := like.first.processor.vendor):
-        yield choice(vendor, "Processor.vendor")
+    else:
+        yield device_names
+        if group.kind is Node and group.first.processor.vendor:
+            yield choice(group.first.processor.vendor, "Processor.vendor")
 
 
 class CertificationForm(StepForm):
-    """On the page with all steps, other answers can change the models, so the rows follow them."""
+    """Has a row for each hardware model, with fields such as ``nic_1_model`` and ``nic_1_status``.
+
+    On the page with all steps, other answers can add models or select another Windows Server
+    version before anything is saved. The rows follow those answers.
+    """
 
     def questions(self) -> None:
         self.models = models_of(self.plan)
-        self.status_fields: dict[str, str] = {}  # for the rows that another version reopens
+        self.status_fields: dict[str, str] = {}  # by row, for those that ``_ask_again`` renamed
         statuses = self._statuses_for_new_version()
         for model in self.models:
             status = statuses.get(model.key, model.status)
             if status != model.status:
                 self._ask_again(model)
             self._ask_for(model.key, model.label, model_name(model.like.first), status)
-        names = self.sent if "storage" in self.sent else ()
-        for key in (match[1] for name in names if (match := FIELD.fullmatch(name))):
-            if f"{key}_model" not in self.fields:
-                self._ask_for(key, "Added hardware", None, "unknown")
+        is_page_with_all_steps = "storage" in self.sent
+        if is_page_with_all_steps:
+            for key in self._sent_row_keys():
+                if f"{key}_model" not in self.fields:
+                    self._ask_for(key, "Added hardware", None, "unknown")
+
+    def _sent_row_keys(self) -> list[str]:
+        matches = (FIELD.fullmatch(name) for name in self.sent)
+        return [match["row"] for match in matches if match]
 
     def _statuses_for_new_version(self) -> dict[str, str | None]:
         """Return each row's status for another Windows Server version that the page selects."""
@@ -155,7 +170,7 @@ class CertificationForm(StepForm):
         models = models_of(replace(self.plan, windows_server=self.version))
         return {model.key: model.status for model in models}
 
-    def _ask_again(self, model: Model) -> None:
+    def _ask_again(self, model: HardwareModel) -> None:
         """Give a row a new field, so that an answer for the former version is not carried over."""
         entered = self.sent.get(self._status_field(model.key), model.status)
         self.status_fields[model.key] = f"{model.key}_status{self.version}"
@@ -174,66 +189,73 @@ class CertificationForm(StepForm):
     def layout(self) -> Layout:
         return stacked(Live("models", Include("wizard/_models.html", *self.fields)), MoreOptions())
 
-    def follow(self, result: Plan) -> None:
-        super().follow(result)
+    def show_result(self, result: Plan) -> None:
+        super().show_result(result)
         for model in self.models:
             if f"{model.key}_model" not in self.fields:
                 self._ask_for(model.key, model.label, None, "unknown")
             self[f"{model.key}_model"].label = f"{model.label}: model"
             self[self._status_field(model.key)].label = f"{model.label}: certification"
-        self.data = {**self.shown, **self.data}
+        self.bind_added_fields()
 
     @property
-    def rows(self) -> Iterator[tuple[Model, BoundField, BoundField]]:
+    def rows(self) -> Iterator[tuple[HardwareModel, BoundField, BoundField]]:
         for model in self.models:
             yield model, self[f"{model.key}_model"], self[self._status_field(model.key)]
 
-    def contested_by(self, name: str) -> tuple[str, ...]:
-        """Include a named model, because its status says nothing about one that replaces it."""
-        model = f"{name.rpartition('_')[0]}_model"
-        return (name, model) if self.shown[model] else (name,)
+    def conflicting_fields(self, name: str) -> tuple[str, ...]:
+        """Include the row's model, because a status is void if a colleague replaced the model."""
+        row_key, _, _ = name.rpartition("_")
+        model_field = f"{row_key}_model"
+        return (name, model_field) if self.initial_texts[model_field] else (name,)
 
     def ambiguous_fields(self) -> list[str]:
-        """Return the changed fields of each kind of hardware that now has other rows."""
-        sent_rows = {match[1] for name in self.sent if (match := FIELD.fullmatch(name))}
-        other_rows = sent_rows ^ {model.key for model in self.models}
-        kinds = {key.partition("_")[0] for key in other_rows}
-        return [name for name in self.shown if name.partition("_")[0] in kinds and self.has(name)]
+        """Return the changed fields of each kind of hardware that has gained or lost rows."""
+
+        def kind_of(name: str) -> str:
+            return name.partition("_")[0]
+
+        row_keys = {model.key for model in self.models}
+        kinds = {kind_of(key) for key in row_keys.symmetric_difference(self._sent_row_keys())}
+        return [name for name in self.changed_names if kind_of(name) in kinds]
 
     def edit(self, plan: Plan) -> Plan:
         """Apply each row to the model in its position, since other steps may have changed it."""
         self.models = models_of(plan)
-        if not self.has(*self.shown):
+        if not self.changed_names:
             return plan
-        rows = {place: model for model in self.models for place in model.like.parts}
+        model_by_part = {key: model for model in self.models for key in model.like.parts}
 
-        def edit_part(place: HardwareKey, part: Any) -> Any:
-            return self._edit_part(part, rows[place]) if place in rows else part
+        def edit_part(key: HardwareKey, part: Any) -> Any:
+            if key not in model_by_part:
+                return part
+            part = self._with_model_name(part, model_by_part[key])
+            return self._with_status(part, model_by_part[key])
 
         return change_parts(plan, edit_part)
 
-    def _edit_part(self, part: Any, model: Model) -> Any:
-        key = model.key
-        certification = part.certification or Certification()
-        if self.has(f"{key}_model"):
-            name = self.value(f"{key}_model")
-            if isinstance(part, Nic | Hba):
-                part = replace(part, model=name)
-            else:
-                vendor, name = split_vendor(name or "")
-                part = replace(part, vendor=vendor, model=name)
-            if self.shown[f"{key}_model"] and part.certification:
-                # The catalog page and the note were about the former model.
-                certification = replace(certification, catalog_url=None, note=None)
-                part = replace(part, certification=certification)
-        status = self.value(self._status_field(key))
-        if not (status and self.has(self._status_field(key))):
+    def _with_model_name(self, part: Any, model: HardwareModel) -> Any:
+        field = f"{model.key}_model"
+        if not self.is_changed(field):
             return part
+        if self.initial_texts[field] and part.certification:
+            # The catalog page and the note were about the former model.
+            certification = replace(part.certification, catalog_url=None, note=None)
+            part = replace(part, certification=certification)
+        if isinstance(part, Nic | Hba):
+            return replace(part, model=self.value(field))
+        vendor, name = split_vendor(self.value(field) or "")
+        return replace(part, vendor=vendor, model=name)
+
+    def _with_status(self, part: Any, model: HardwareModel) -> Any:
+        field = self._status_field(model.key)
+        status = self.value(field)
+        if not status or not self.is_changed(field):
+            return part
+        old = part.certification or Certification()
         if status == "unknown":
-            unchecked = replace(certification, status=None, windows_server=None, checked_on=None)
-            return replace(part, certification=None if unchecked == Certification() else unchecked)
-        today = timezone.localdate().isoformat()
-        result = replace(
-            certification, status=status, windows_server=model.like.version, checked_on=today
-        )
-        return replace(part, certification=result)
+            new = replace(old, status=None, windows_server=None, checked_on=None)
+        else:
+            today = timezone.localdate().isoformat()
+            new = replace(old, status=status, windows_server=model.like.version, checked_on=today)
+        return replace(part, certification=None if new == Certification() else new)

@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import chain, repeat
 from typing import Any
 
 from django.forms import BooleanField
@@ -17,7 +16,6 @@ from planner.core.formatting import (
     pluralize,
     storage_size,
 )
-from planner.core.grouping import by_key
 from planner.core.labels import lower_first, version_name
 from planner.core.plan import Plan
 from planner.designer.answering import answers_of
@@ -32,7 +30,7 @@ from planner.web.wizard.fields import Choice
 from planner.web.wizard.nodes import NodesForm, server_cells
 from planner.web.wizard.step_form import StepForm
 
-IN_PHRASES = re.compile(  # the fields that have a phrase of their own
+FIELDS_WITH_PHRASES = re.compile(  # Any other field is described by its label.
     r"windows_server|storage|capacity|ports|held|(nodes|failures|growth|vm_|card_).*"
 )
 
@@ -52,21 +50,23 @@ def describe_changes(draft: Draft, after: Answers, *, is_first: bool) -> list[st
         for form, name in draft.changed_fields
         if not _has_phrase(form, name)
     ]
-    first, *others = phrases or ["answers confirmed" if draft.is_changed else "design completed"]
+    if not phrases:
+        return ["Answers confirmed" if draft.is_changed else "Design completed"]
+    first, *others = phrases
     return [first if first.startswith("iSCSI") else first[0].upper() + first[1:], *others]
 
 
 def _has_phrase(form: StepForm, name: str) -> bool:
     if isinstance(form, NodesForm) and name in form.table.names:
         return True
-    return bool(IN_PHRASES.fullmatch(name)) and not isinstance(form, AddressesForm)
+    return bool(FIELDS_WITH_PHRASES.fullmatch(name)) and not isinstance(form, AddressesForm)
 
 
 def _about_field(form: StepForm, name: str) -> str:
     label = lower_first(form.label(name))
     if isinstance(form.fields[name], BooleanField):
         return f"“{form.label(name)}” {'selected' if form.value(name) else 'cleared'}"
-    if not form.entered(name):
+    if not form.text(name):
         return f"{label} cleared"
     if isinstance(form.fields[name], Choice) or isinstance(form, AddressesForm):
         return f"{label} set to “{form.describe(name, form.data[name])}”"
@@ -82,9 +82,8 @@ def _about_vms(before: Answers, after: Answers, *, is_first: bool) -> list[str]:
 def _about_workload(before: Answers, after: Answers, *, is_first: bool) -> Iterator[str]:
     changed = after.changed_from(before)
     if after.windows_server != before.windows_server:
-        yield " instead of ".join(
-            version_name(answers.windows_server) for answers in (after, before)
-        )
+        old_version = version_name(before.windows_server)
+        yield f"{version_name(after.windows_server)} instead of {old_version}"
     if "vms" in changed:
         yield from _about_vms(before, after, is_first=is_first)
     if "growth_percent" in changed:
@@ -98,43 +97,49 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
     if after.nodes != before.nodes:
         yield f"{pluralize(after.nodes, 'node')} instead of {before.nodes}"
     if after.storage != before.storage:
-        yield " instead of ".join(
-            choice(answers.storage, "Storage.type") for answers in (after, before)
-        )
+        old_type = choice(before.storage, "Storage.type")
+        yield f"{choice(after.storage, 'Storage.type')} instead of {old_type}"
     if "usable_gib" in changed and after.usable_gib:
         yield f"{storage_size(after.usable_gib)} of usable capacity"
     elif "usable_gib" in changed and after.storage == before.storage:
         yield "capacity sized for the VMs"
     if "cards" in changed:
-        yield from list(_about_cards(before.cards, after.cards)) or ["network cards changed"]
-    if after.ports != before.ports and (
-        "cards" not in changed or not (before.ports and after.ports)
-    ):
+        yield from _about_cards(before.cards, after.cards)
+    layout_follows_cards = "cards" in changed and before.ports and after.ports
+    if after.ports != before.ports and not layout_follows_cards:
         yield "port layout changed" if after.ports else "suggested port layout"
 
 
-def _about_cards(before: Sequence[Card], after: Sequence[Card]) -> Iterator[str]:
-    old_count, now = (sum(card.ports for card in cards) for cards in (before, after))
-    if now != old_count:
-        yield f"{pluralize(now, 'NIC port')} per node instead of {old_count}"
-    old, new = (
-        dict.fromkeys((card.speed_gbps, card.rdma) for card in cards) for cards in (before, after)
-    )
-    if new != old:
-        yield f"NICs with {and_list(map(_about_nic, new))}"
+def _about_cards(before: Sequence[Card], after: Sequence[Card]) -> list[str]:
+    phrases = []
+    old_count = sum(card.ports for card in before)
+    new_count = sum(card.ports for card in after)
+    if new_count != old_count:
+        phrases.append(f"{pluralize(new_count, 'NIC port')} per node instead of {old_count}")
+    old_kinds = dict.fromkeys((card.speed_gbps, card.rdma) for card in before)
+    new_kinds = dict.fromkeys((card.speed_gbps, card.rdma) for card in after)
+    if new_kinds != old_kinds:
+        phrases.append(f"NICs with {and_list(map(_about_nic, new_kinds))}")
+    return phrases or ["network cards changed"]
 
 
 def _about_servers(before: Plan, after: Plan) -> Iterator[str]:
     """Describe what was entered about the servers, and name the nodes unless it applies to all."""
-    old, new = ([*map(server_cells, answers_of(plan).servers)] for plan in (before, after))
-    changes = by_key(
-        (_about_cell(column, value), node.name)
-        for node, old_cells, now in zip(after.nodes, chain(old, repeat(None)), new, strict=False)
-        for column, value in now.items()
-        if (value != old_cells[column] if old_cells else value and now not in old)
-    )
-    for phrase, names in changes.items():
-        yield f"{phrase} in {'each node' if len(names) == len(new) else join_names(names)}"
+    old_rows = [server_cells(server) for server in answers_of(before).servers]
+    new_rows = [server_cells(server) for server in answers_of(after).servers]
+    nodes_by_phrase: dict[str, list[str]] = {}
+    for index, (node, row) in enumerate(zip(after.nodes, new_rows, strict=False)):
+        if index < len(old_rows):
+            columns = [column for column in row if row[column] != old_rows[index][column]]
+        elif row in old_rows:
+            continue  # The added node is like an existing one.
+        else:
+            columns = [column for column in row if row[column]]
+        for column in columns:
+            nodes_by_phrase.setdefault(_about_cell(column, row[column]), []).append(node.name)
+    for phrase, names in nodes_by_phrase.items():
+        nodes = "each node" if len(names) == len(new_rows) else join_names(names)
+        yield f"{phrase} in {nodes}"
 
 
 def _about_cell(column: str, value: Any) -> str:

@@ -2,7 +2,7 @@
 
 import datetime
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from planner.core.formatting import and_list, pluralize
@@ -11,7 +11,7 @@ from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
 from planner.offers.pieces import pieces, with_times_sign
-from planner.offers.schema import Offer
+from planner.offers.schema import Offer, Piece
 from planner.services.move_overview import calendar_of_draft
 from planner.services.offer_defaults import find_list_price
 from planner.services.offers.released import released_calendar
@@ -54,14 +54,14 @@ class PriceChange:
 
 @dataclass(frozen=True, slots=True)
 class DateChange:
-    """The project's end date in the current release (``was``) and in a new release (``now``)."""
+    """The project's end date in the current release and in a new one."""
 
-    was: datetime.date
-    now: datetime.date
+    old_end: datetime.date
+    new_end: datetime.date
 
     @property
     def text(self) -> str:
-        days = (self.now - self.was).days
+        days = (self.new_end - self.old_end).days
         return f"project ends {pluralize(abs(days), 'day')} {'later' if days > 0 else 'earlier'}"
 
 
@@ -87,7 +87,8 @@ class ChangeSummary:
 
     @property
     def headline(self) -> str:
-        return f"{self.asked}: {self.effect}{f', {self.dates.text}' if self.dates else ''}"
+        text = f"{self.asked}: {self.effect}"
+        return f"{text}, {self.dates.text}" if self.dates else text
 
 
 def summarize_change(
@@ -99,7 +100,8 @@ def summarize_change(
     the change. Price and dates are only for team members, and are included only if ``with_price``
     is true.
     """
-    before, after = preview.before.plan, preview.after.plan
+    before = preview.before.plan
+    after = preview.after.plan
     price = dates = None
     if with_price:
         price = _price_change(row, before, after)
@@ -122,15 +124,14 @@ def _date_change(row: PlanRow) -> DateChange | None:
     """
     if status_of(row.project).stage not in ("sent", "asked"):
         return None
-    old_calendar, now = released_calendar(row), calendar_of_draft(row)
-    return (
-        DateChange(old_calendar.end, now.end)
-        if old_calendar and now and old_calendar.end != now.end
-        else None
-    )
+    old_calendar = released_calendar(row)
+    new_calendar = calendar_of_draft(row)
+    if old_calendar and new_calendar and old_calendar.end != new_calendar.end:
+        return DateChange(old_calendar.end, new_calendar.end)
+    return None
 
 
-def _prices(row: PlanRow, plan: Plan) -> Offer:
+def _offer_for(row: PlanRow, plan: Plan) -> Offer:
     """Return the proposal's offer with a price line for each item that ``plan`` needs.
 
     If no offer has been saved for the plan ``row``, start from an empty offer.
@@ -142,38 +143,50 @@ def _prices(row: PlanRow, plan: Plan) -> Offer:
 def _price_change(row: PlanRow, old: Plan, new: Plan) -> PriceChange | None:
     """Return the net price difference between two plans, or None if no price was ever entered.
 
-    Prices come from the proposal, or else from the team's price list. An offer line priced at 0
-    means that the client already owns the item. That price is not used for additional units,
-    because they have to be bought.
+    Prices come from the proposal, or else from the team's price list.
     """
-    offer, list_prices = _prices(row, old), price_list(row.team)
-    entered = [
-        *(price.unit_price_cents for price in offer.prices or ()),
-        *(listed_price.cents for listed_price in list_prices),
-    ]
-    if all(cents is None for cents in entered):
+    offer = _offer_for(row, old)
+    list_prices = price_list(row.team)
+    has_offer_price = any(line.unit_price_cents is not None for line in offer.prices or ())
+    has_list_price = any(price.cents is not None for price in list_prices)
+    if not has_offer_price and not has_list_price:
         return None
-    before, after = Counter(pieces(old)), Counter(pieces(new))
-    piece_by_displayed = {with_times_sign(piece): piece for piece in (*before, *after)}
-    currency = offer.currency or next((listed_price.currency for listed_price in list_prices), "")
-    lines = [line for line in offer.prices or () if not line.is_extra]
-    owned = {line.piece for line in lines if line.unit_price_cents == 0}
-    offer_prices = {line.piece: line.unit_price_cents for line in lines if line.unit_price_cents}
-    cents, missing = 0, []
+    currency = offer.currency or next((price.currency for price in list_prices), "")
+
+    total_cents = 0
+    unpriced_names = []
+    for piece, name, difference in _quantity_changes(old, new):
+        unit_cents = _price_in_offer(offer, piece, is_removed=difference < 0)
+        if unit_cents is None and not piece.lacks:
+            list_price = find_list_price(list_prices, piece, currency)
+            unit_cents = list_price.cents if list_price else None
+        if unit_cents is None:
+            unpriced_names.append(name)
+        else:
+            total_cents += difference * unit_cents
+    return PriceChange(None if unpriced_names else total_cents, currency, tuple(unpriced_names))
+
+
+def _quantity_changes(old: Plan, new: Plan) -> Iterator[tuple[Piece, str, int]]:
+    """Yield each price item whose quantity changes, with its name and the difference."""
+    old_counts = Counter(pieces(old))
+    new_counts = Counter(pieces(new))
+    piece_by_displayed = {with_times_sign(piece): piece for piece in (*old_counts, *new_counts)}
     for displayed, name in TEXTS.price_names(piece_by_displayed).items():
         piece = piece_by_displayed[displayed]
-        number = after[piece] - before[piece]
-        if not number:
-            continue
-        price = offer_prices.get(piece, 0 if number < 0 and piece in owned else None)
-        if (
-            price is None
-            and not piece.lacks
-            and (entry := find_list_price(list_prices, piece, currency))
-        ):
-            price = entry.cents
-        if price is None:
-            missing.append(name)
-        else:
-            cents += number * price
-    return PriceChange(None if missing else cents, currency, tuple(missing))
+        if difference := new_counts[piece] - old_counts[piece]:
+            yield piece, name, difference
+
+
+def _price_in_offer(offer: Offer, piece: Piece, *, is_removed: bool) -> int | None:
+    """Return an item's unit price in cents.
+
+    A price of 0 means that the client already owns the item. It does not apply to additional
+    units, because they have to be bought.
+    """
+    lines = [line for line in offer.prices or () if line.piece == piece and not line.is_extra]
+    for line in reversed(lines):
+        if line.unit_price_cents:
+            return line.unit_price_cents
+    is_owned = any(line.unit_price_cents == 0 for line in lines)
+    return 0 if is_owned and is_removed else None

@@ -19,7 +19,8 @@ from planner.web.wizard import passed_checks
 from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
 from planner.web.wizard.steps import LAST, Step
 
-USUAL_LINES, MAX_FAULTS = 3, 5
+USUAL_LINES = 3
+MAX_FAULTS = 5
 NOUNS = {  # by the name of the plan's list
     "nodes": "node",
     "nics": "NIC port",
@@ -41,7 +42,7 @@ class Check:
     remedy: str = ""
     fix: FixButton | None = None
     pin: Pin | None = None  # only for a risk or worse
-    is_guess: bool = False
+    is_guess: bool = False  # whether it asks to confirm assumed values of the client's hardware
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,41 +62,42 @@ class Checks:
 
 
 def checks_for(step: Step, report: Report) -> Checks:
-    """Return a step's checks. The last step, which also stands for all steps at once, has all."""
+    """Return a step's checks. The last step shows those of the whole plan."""
     plan = report.plan
-    groups = [
-        group
-        for group in open_findings(report)
-        if step is LAST or step_of(group[0].rule, plan) == step.slug
-    ]
+    groups = open_findings(report)
+    if step is not LAST:
+        groups = [group for group in groups if step_of(group[0].rule, plan) == step.slug]
     step_problems = as_problems(plan, chain.from_iterable(groups))
     faults = [problem for problem in step_problems if problem.is_fault]
+    minor_problems = [problem for problem in step_problems if not problem.is_fault]
     questions = [group for group in groups if group[0].missing]
+    # The most urgent lines come first, and only those that fit are worked out.
     lines = chain(
-        _numbered(faults),
-        (_guess(group[0].rule) for group in questions if is_guess(group[0])),
-        (_problem(problem) for problem in step_problems if not problem.is_fault),
-        (_question(group, plan) for group in questions if not is_guess(group[0])),
+        _pinned_lines(faults),
+        (_guess_line(group[0].rule) for group in questions if is_guess(group[0])),
+        (_problem_line(problem) for problem in minor_problems),
+        (_question_line(group, plan) for group in questions if not is_guess(group[0])),
         _other_lines(step, report),
     )
     max_lines = max(USUAL_LINES, min(len(faults), MAX_FAULTS))
-    return Checks(list(islice(lines, max_lines)), max(0, len(groups) - max_lines))
+    return Checks(list(islice(lines, max_lines)), more=max(0, len(groups) - max_lines))
 
 
 def worst_faults(report: Report) -> Checks:
     """Return only the problems that are a risk or worse, for the plan's overview."""
     faults = [problem for problem in problems(report.plan, report) if problem.is_fault]
-    return Checks(list(_numbered(faults[:USUAL_LINES])), len(faults[USUAL_LINES:]))
+    return Checks(list(_pinned_lines(faults[:USUAL_LINES])), len(faults[USUAL_LINES:]))
 
 
-def _numbered(faults: Iterable[Problem]) -> Iterator[Check]:
+def _pinned_lines(faults: Iterable[Problem]) -> Iterator[Check]:
     for number, problem in enumerate(faults, start=1):
-        yield _problem(problem, Pin(number, problem.level, problem.parts))
+        yield _problem_line(problem, Pin(number, problem.level, problem.parts))
 
 
-def _problem(problem: Problem, pin: Pin | None = None) -> Check:
-    first, plan = problem.findings[0], problem.plan
-    text = first.message + _elsewhere(
+def _problem_line(problem: Problem, pin: Pin | None = None) -> Check:
+    first = problem.findings[0]
+    plan = problem.plan
+    text = first.message + _other_subjects_text(
         [finding for finding in problem.findings if finding.rule is first.rule]
     )
     headline, *others = dict.fromkeys(finding.rule.title for finding in problem.findings)
@@ -103,41 +105,47 @@ def _problem(problem: Problem, pin: Pin | None = None) -> Check:
         text = f"{'; '.join([headline, *map(lower_first, others)])}."
     if plan.environment == "lab" and first.level is Level.UNSUPPORTED and first.policy != "refused":
         text += " This is acceptable for a lab."
-    fix = _fix(problem.findings, plan)
+    fix = _first_fix(problem.findings, plan)
     return Check(problem.level, text, f"{problem.title}.", problem.remedy, fix, pin)
 
 
-def _guess(rule: Rule) -> Check:
+def _guess_line(rule: Rule) -> Check:
     return Check(Level.UNKNOWN, rule.remedy, f"{rule.title}.", is_guess=True)
 
 
-def _question(findings: list[Finding], plan: Plan) -> Check:
+def _question_line(findings: list[Finding], plan: Plan) -> Check:
     first = findings[0]
     text = question_sentence(first.subject, first.missing or "")
-    if places := subjects_label(finding.subject for finding in findings if "/" in finding.subject):
-        text += f" ({places})"
-    return Check(Level.UNKNOWN, text, fix=_fix(findings, plan))
+    part_paths = [finding.subject for finding in findings if len(names_in(finding.subject)) > 1]
+    if label := subjects_label(part_paths):
+        text += f" ({label})"
+    return Check(Level.UNKNOWN, text, fix=_first_fix(findings, plan))
 
 
-def _fix(findings: Iterable[Finding], plan: Plan) -> FixButton | None:
+def _first_fix(findings: Iterable[Finding], plan: Plan) -> FixButton | None:
     return next(iter(fix_buttons_for(findings, plan)), None)
 
 
-def _elsewhere(findings: list[Finding]) -> str:
-    others = len({finding.subject for finding in findings}) - 1
-    return f" The same applies to {pluralize(others, _other(findings))}." if others else ""
+def _other_subjects_text(findings: list[Finding]) -> str:
+    other_count = len({finding.subject for finding in findings}) - 1
+    if not other_count:
+        return ""
+    noun = common(_noun_for(finding.subject) for finding in findings) or "item"
+    return f" The same applies to {pluralize(other_count, f'other {noun}')}."
 
 
-def _other(findings: list[Finding]) -> str:
-    """Return what to call one more of the objects that the findings are about."""
-    lists = (
-        [name for name in names_in(finding.subject)[:-1] if name in NOUNS] for finding in findings
-    )
-    kind = common(names[-1] if names else "" for names in lists)
-    return f"other {NOUNS.get(kind or '', 'item')}"
+def _noun_for(subject: str) -> str:
+    """Return the noun for the innermost list in a path, such as "NIC port"."""
+    *parent_names, _ = names_in(subject)
+    for name in reversed(parent_names):
+        if name in NOUNS:
+            return NOUNS[name]
+    return "item"
 
 
 def _other_lines(step: Step, report: Report) -> Iterator[Check]:
     if step.shows_certification and (text := passed_checks.unchecked(report.plan)):
         yield Check(Level.UNKNOWN, text)
-    yield from (Check("", text) for text in (step.passed(report) if step.passed else ()))
+    if step.passed:
+        for text in step.passed(report):
+            yield Check("", text)

@@ -26,26 +26,28 @@ def describe_design(before: Plan, after: Plan) -> list[str]:
 
 def _edition(before: Plan, after: Plan) -> Iterator[str]:
     if before.edition and after.edition and before.edition != after.edition:
-        old_edition, now = (choice(plan.edition, "Plan.edition") for plan in (before, after))
-        yield f"Change the edition from {old_edition} to {now}."
+        old_edition = choice(before.edition, "Plan.edition")
+        new_edition = choice(after.edition, "Plan.edition")
+        yield f"Change the edition from {old_edition} to {new_edition}."
 
 
 def _networks(before: Plan, after: Plan) -> Iterator[str]:
-    """Describe the changed networks. The LAN's numbers are answers, so they are left out."""
+    """Describe the changed networks. The LAN's VLAN and subnet are listed among the answers."""
     for new in after.networks:
         old = before.network_by_name.get(new.name.casefold())
-        is_lan = {"management", "vm"}.intersection(new.purposes)
+        is_lan = "management" in new.purposes or "vm" in new.purposes
         if old is None:
             numbers = f" on {_numbers(new)}" if new.vlan or new.subnet else ""
             yield f"Add the network {new.name}{numbers}."
         elif not is_lan and old.subnet and _numbers(old) != _numbers(new):
             yield f"Renumber {new.name} from {_numbers(old)} to {_numbers(new)}."
-    if removed := [
-        network.name
-        for network in before.networks
-        if network.name.casefold() not in after.network_by_name
-    ]:
-        yield f"Remove the network{'s' * (len(removed) > 1)} {and_list(removed)}."
+    old_names = [network.name for network in before.networks]
+    if removed := [name for name in old_names if name.casefold() not in after.network_by_name]:
+        yield f"Remove the {_noun_for(removed, 'network')} {and_list(removed)}."
+
+
+def _noun_for(names: list[str], singular: str) -> str:
+    return singular if len(names) == 1 else f"{singular}s"
 
 
 def _moved_addresses(before: Plan, after: Plan) -> Iterator[str]:
@@ -77,21 +79,27 @@ def _ports(before: Plan, after: Plan) -> Iterator[str]:
     """Describe the first node's NICs that join another team or carry other networks."""
     if not (before.nodes and after.nodes):
         return
-    old_duties, now = (
-        {
-            nic: team or and_list(sorted(networks)) or "VM traffic"
-            for nic, (team, networks) in duties(plan, plan.nodes[0]).items()
-        }
-        for plan in (before, after)
+    old_uses = _use_by_nic(before)
+    new_uses = _use_by_nic(after)
+    nics_by_move = by_key(
+        ((old_uses.get(nic.name), new_uses.get(nic.name)), nic.name) for nic in after.nodes[0].nics
     )
-    moves = by_key(
-        ((old_duties.get(nic.name), now.get(nic.name)), nic.name) for nic in after.nodes[0].nics
-    )
-    for (old, new), names in moves.items():
-        if old and new and old != new:
-            yield f"Move {and_list(names)} from {old} to {new}."
-        elif old != new:
-            yield f"Use {and_list(names)} for {new}." if new else f"Leave {and_list(names)} unused."
+    for (old_use, new_use), names in nics_by_move.items():
+        if old_use == new_use:
+            continue
+        if old_use and new_use:
+            yield f"Move {and_list(names)} from {old_use} to {new_use}."
+        elif new_use:
+            yield f"Use {and_list(names)} for {new_use}."
+        else:
+            yield f"Leave {and_list(names)} unused."
+
+
+def _use_by_nic(plan: Plan) -> dict[str, str]:
+    return {
+        nic: team or and_list(sorted(networks)) or "VM traffic"
+        for nic, (team, networks) in duties(plan, plan.nodes[0]).items()
+    }
 
 
 def _numbers(network: Network) -> str:
@@ -104,9 +112,9 @@ def _numbers(network: Network) -> str:
 def _volumes(before: Plan, after: Plan) -> Iterator[str]:
     former = {volume.name: volume for volume in before.storage.volumes}
     if added := [volume.name for volume in after.storage.volumes if volume.name not in former]:
-        yield f"Add the volume{'s' * (len(added) > 1)} {join_names(added)}."
+        yield f"Add the {_noun_for(added, 'volume')} {join_names(added)}."
     if removed := [name for name in former if name.casefold() not in after.volume_by_name]:
-        yield f"Remove the volume{'s' * (len(removed) > 1)} {join_names(removed)}."
+        yield f"Remove the {_noun_for(removed, 'volume')} {join_names(removed)}."
     changes = by_key(
         (change, volume.name)
         for volume in after.storage.volumes
@@ -118,13 +126,12 @@ def _volumes(before: Plan, after: Plan) -> Iterator[str]:
 
 
 def _volume_changes(old: Volume, new: Volume) -> Iterator[tuple[str, str, str]]:
+    """Yield the verb, the old value and the new value of each change."""
     if old.size_gib and new.size_gib and old.size_gib != new.size_gib:
-        old_text, now = (
-            storage_size(size_gib, with_gib=True) for size_gib in (old.size_gib, new.size_gib)
-        )
-        yield "Resize", old_text, now
+        old_size = storage_size(old.size_gib, with_gib=True)
+        new_size = storage_size(new.size_gib, with_gib=True)
+        yield "Resize", old_size, new_size
     if old.resiliency and new.resiliency and old.resiliency != new.resiliency:
-        old_text, now = (
-            lower_first(choice(volume.resiliency, "Volume.resiliency")) for volume in (old, new)
-        )
-        yield "Change the resiliency of", old_text, now
+        old_resiliency = lower_first(choice(old.resiliency, "Volume.resiliency"))
+        new_resiliency = lower_first(choice(new.resiliency, "Volume.resiliency"))
+        yield "Change the resiliency of", old_resiliency, new_resiliency

@@ -1,6 +1,6 @@
 """What a user has entered on a page of the wizard, and the plan that would result from it."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from typing import Any, NamedTuple, TypeVar
@@ -15,7 +15,7 @@ from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import WITH_QUESTIONS, Step
 
 Form = TypeVar("Form", bound=StepForm)
-FOLLOWING = ("nodes", "card_1_rdma")  # the choices whose defaults depend on earlier steps
+DEPENDENT_CHOICES = ("nodes", "card_1_rdma")  # Their defaults depend on earlier steps.
 
 
 class Correction(NamedTuple):
@@ -38,7 +38,8 @@ class Draft:
         sent: Mapping[str, Any],
         others: tuple[Plan, ...] = (),
     ) -> None:
-        self.steps, self.base = steps, base
+        self.steps = steps
+        self.base = base
         self.forms = [step.form(base, sent) for step in steps if step.form]
         self.before = replace(answers_of(base), others=others)
         self.general_errors: list[str] = []
@@ -49,16 +50,19 @@ class Draft:
     @property
     def answers(self) -> Answers | None:
         """Return the plan's answers with the changes applied, or None if any is invalid."""
-        return self._result[0]
+        answers, _ = self._result
+        return answers
 
     @property
     def plan(self) -> Plan | None:
         """Return the changed plan, or None if there is something to correct."""
-        return self._result[1]
+        _, plan = self._result
+        return plan
 
     @cached_property
     def _result(self) -> tuple[Answers | None, Plan | None]:
-        if [form for form in self.forms if not form.is_valid()]:
+        invalid_forms = [form for form in self.forms if not form.is_valid()]  # validates them all
+        if invalid_forms:
             return None, None
         answers = self.before
         try:
@@ -91,38 +95,43 @@ class Draft:
                 form.add_error(name, error.message)
                 return
         message = f"{self._where_asked(error.field)} {error.message}".lstrip()
-        for form, name in self.changed_fields:
+        if self.changed_fields:
+            form, name = self.changed_fields[0]
             form.add_error(name, message)
-            return
-        self.general_errors.append(message)
+        else:
+            self.general_errors.append(message)
 
     def _where_asked(self, answer: str) -> str:
         """Return a sentence that names the other step that asks for an answer, or ""."""
         for step in WITH_QUESTIONS:
-            form = step.form(self.base, {}) if step.form and step not in self.steps else None
-            if form and (name := form.field_for(answer)):
+            if step.form is None or step in self.steps:
+                continue
+            form = step.form(self.base, {})
+            if name := form.field_for(answer):
                 return f"First change “{form.label(name)}” on the {step.title} step."
         return ""
 
     @property
-    def changed_fields(self) -> Iterator[tuple[StepForm, str]]:
-        return ((form, name) for form in self.forms for name in form.shown if form.has(name))
+    def changed_fields(self) -> list[tuple[StepForm, str]]:
+        return [(form, name) for form in self.forms for name in form.changed_names]
 
     @property
     def is_changed(self) -> bool:
-        return any(self.changed_fields)
+        return any(form.changed_names for form in self.forms)
 
     def followed_defaults(self, plan: Plan) -> list[str]:
         """Return a phrase for each untouched choice that has another value in the new ``plan``."""
+        if len(self.steps) == 1:
+            return []
         phrases = []
-        for form in self.forms if len(self.steps) > 1 else ():
-            after = type(form)(plan, {})
-            phrases += [
-                f"{form.label(name)} is now {after.describe(name, text)}"
-                for name, text in after.shown.items()
-                if name in FOLLOWING and name in form.shown and text != form.entered(name)
-                if form.is_asked(name) and not form.has(name, f"{name}_other")
-            ]
+        for form in self.forms:
+            new_form = type(form)(plan, {})
+            for name in DEPENDENT_CHOICES:
+                if not form.is_visible(name) or form.is_changed(name, f"{name}_other"):
+                    continue
+                new_text = new_form.initial_texts.get(name)
+                if new_text is not None and new_text != form.text(name):
+                    phrases.append(f"{form.label(name)} is now {new_form.describe(name, new_text)}")
         return phrases
 
     @property

@@ -43,11 +43,12 @@ class Choice(forms.ChoiceField):
         style: Literal["segments", "row", "list"] = "segments",
         help_text: str = "",
     ) -> None:
-        self.options, self.style = list(options), style
+        self.options = list(options)
+        self.style = style
         super().__init__(
             label=label,
             help_text=help_text,
-            choices=[option[:2] for option in self.options],
+            choices=[(option.value, option.label) for option in self.options],
             required=False,
             widget=forms.RadioSelect,
             error_messages={"invalid_choice": "Select one of the options"},
@@ -87,8 +88,11 @@ def number_options(
     usual: Iterable[float], current: float | None, label: str = "{}"
 ) -> list[Option]:
     """Return an option for each usual number, and for the plan's own if it is not among them."""
-    numbers = sorted({*usual, *([] if current is None else [current])})
-    return [Option(plain_text(number), label.format(plain_text(number))) for number in numbers]
+    numbers = set(usual)
+    if current is not None:
+        numbers.add(current)
+    texts = [plain_text(number) for number in sorted(numbers)]
+    return [Option(text, label.format(text)) for text in texts]
 
 
 def select(label: str, choices: Iterable[tuple[str, str]]) -> forms.ChoiceField:
@@ -116,8 +120,11 @@ class TextField(forms.CharField):
         placeholder: str = "",
         max_length: int = 200,
     ) -> None:
-        self.read, self.needed = read, needed
-        attrs = {"autocomplete": "off"} | ({"placeholder": placeholder} if placeholder else {})
+        self.read = read
+        self.needed = needed
+        attrs = {"autocomplete": "off"}
+        if placeholder:
+            attrs["placeholder"] = placeholder
         super().__init__(
             label=label,
             help_text=help_text,
@@ -145,7 +152,8 @@ class AmountField(forms.CharField):
     def __init__(
         self, label: str, quantity: Quantity, help_text: str = "", *, needed: bool = False
     ) -> None:
-        self.quantity, self.needed = quantity, needed
+        self.quantity = quantity
+        self.needed = needed
         mode = "numeric" if quantity.amounts.integer else "decimal"
         attrs = {"class": "form-control", "inputmode": mode, "autocomplete": "off"}
         super().__init__(
@@ -174,7 +182,7 @@ class AmountField(forms.CharField):
 
 def read_interface(text: str) -> IPv4Interface | IPv6Interface:
     """Parse a subnet, which may be given by one of its addresses."""
-    text = _checked(typed_addresses.with_prefix_length, text)
+    text = _parse(typed_addresses.with_prefix_length, text)
     try:
         interface = ip_interface(text)
     except ValueError:
@@ -185,7 +193,7 @@ def read_interface(text: str) -> IPv4Interface | IPv6Interface:
 
 
 def read_full_domain(text: str) -> str:
-    name = _checked(typed_addresses.read_domain, text).lower().removesuffix(".")
+    name = _parse(typed_addresses.read_domain, text).lower().removesuffix(".")
     if not DOMAIN.fullmatch(name):
         raise ValidationError(WRONG_DOMAIN)
     return name
@@ -194,12 +202,10 @@ def read_full_domain(text: str) -> str:
 def read_dns_servers(text: str) -> tuple[str, ...]:
     """Parse a list of IP addresses and drop duplicates."""
     entries = re.findall(r"[^\s,;]+", text)
-    return tuple(
-        dict.fromkeys(_checked(typed_addresses.read_dns_server, entry) for entry in entries)
-    )
+    return tuple(dict.fromkeys(_parse(typed_addresses.read_dns_server, entry) for entry in entries))
 
 
-def _checked(read: Callable[[str], str], text: str) -> str:
+def _parse(read: Callable[[str], str], text: str) -> str:
     try:
         return read(text)
     except ValueError as error:

@@ -9,7 +9,7 @@ from planner.rules import Finding, Level, Report
 from planner.rules.causes import group_by_cause
 from planner.web.findings.change_preview import ChangePreview
 
-NOUNS = {
+FAULT_NOUNS = {
     Level.BLOCKER: "blocker",
     Level.UNSUPPORTED: "unsupported configuration",
     Level.RISK: "risk",
@@ -31,36 +31,50 @@ class FindingEffects:
     @property
     def text(self) -> str:
         """Return a phrase such as "1 new blocker and 2 new risks, 1 risk resolved"."""
-        new = [_count(self.new, "new ")] if self.new else []
-        resolved = [f"{_count(self.resolved)} resolved"] if self.resolved else []
-        return ", ".join([*new, *resolved]) or "no new risks"
+        phrases = []
+        if self.new:
+            phrases.append(_describe_counts(self.new, "new "))
+        if self.resolved:
+            phrases.append(f"{_describe_counts(self.resolved)} resolved")
+        return ", ".join(phrases) or "no new risks"
 
 
 def finding_effects(preview: ChangePreview) -> FindingEffects:
-    old_groups, now = (
-        group_by_cause(report.plan, report.findings) for report in (preview.before, preview.after)
-    )
-    new, spread = [], []
-    for cause, findings in now.items():
+    # Each group starts with its worst finding.
+    old_groups = group_by_cause(preview.before.plan, preview.before.findings)
+    new_groups = group_by_cause(preview.after.plan, preview.after.findings)
+    new = []
+    spread = []
+    for cause, findings in new_groups.items():
         worst = findings[0]
-        if worst.level not in NOUNS:
+        if worst.level not in FAULT_NOUNS:
             continue
-        if cause not in old_groups or worst.level.rank < old_groups[cause][0].level.rank:
+        old_findings = old_groups.get(cause)
+        if not old_findings or worst.level.rank < old_findings[0].level.rank:
             new.append(worst)
-        elif _per_rule(findings) - _per_rule(old_groups[cause]):
+        elif _count_by_rule(findings) - _count_by_rule(old_findings):
             spread.append(worst)
-    # A finding that has given way to an open question about the same object is not resolved.
-    questioned_subjects = {
-        subject for subject, _ in _questions(preview.after) - _questions(preview.before)
-    }
-    changed = {level_change.rule.id for level_change in preview.changed}
-    resolved = [
-        findings[0]
-        for cause, findings in old_groups.items()
-        if cause not in now and findings[0].rule.id not in changed and findings[0].level in NOUNS
-        if questioned_subjects.isdisjoint(finding.subject for finding in findings)
+    vanished_groups = [
+        findings for cause, findings in old_groups.items() if cause not in new_groups
     ]
-    return FindingEffects(new, spread, resolved)
+    return FindingEffects(new, spread, _resolved_findings(vanished_groups, preview))
+
+
+def _resolved_findings(
+    vanished_groups: list[list[Finding]], preview: ChangePreview
+) -> list[Finding]:
+    """Return each group's worst finding, unless it only changed its level or became a question."""
+    new_questions = _questions(preview.after) - _questions(preview.before)
+    questioned_subjects = {subject for subject, _ in new_questions}
+    rules_with_new_level = {level_change.rule.id for level_change in preview.changed}
+    resolved = []
+    for findings in vanished_groups:
+        worst = findings[0]
+        if worst.level not in FAULT_NOUNS or worst.rule.id in rules_with_new_level:
+            continue
+        if not any(finding.subject in questioned_subjects for finding in findings):
+            resolved.append(worst)
+    return resolved
 
 
 def _questions(report: Report) -> set[tuple[str, str]]:
@@ -72,10 +86,12 @@ def _questions(report: Report) -> set[tuple[str, str]]:
     }
 
 
-def _per_rule(findings: Iterable[Finding]) -> Counter[str]:
-    return Counter(finding.rule.id for finding in findings if finding.level in NOUNS)
+def _count_by_rule(findings: Iterable[Finding]) -> Counter[str]:
+    return Counter(finding.rule.id for finding in findings if finding.level in FAULT_NOUNS)
 
 
-def _count(findings: Iterable[Finding], adjective: str = "") -> str:
+def _describe_counts(findings: Iterable[Finding], adjective: str = "") -> str:
     counts = Counter(finding.level for finding in findings)
-    return and_list(pluralize(count, adjective + NOUNS[level]) for level, count in counts.items())
+    return and_list(
+        pluralize(count, adjective + FAULT_NOUNS[level]) for level, count in counts.items()
+    )

@@ -1,6 +1,5 @@
 """Assigns each finding to the one step of the wizard on which the user can resolve it."""
 
-from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.subject_labels import field_at
 from planner.rules import Finding, Report, Rule
@@ -38,13 +37,13 @@ EXCEPTIONS = {
     "certification": "certification",
 }
 BY_RULE = {name: slug for slug, names in EXCEPTIONS.items() for name in names.split()}
-ABOUT_PATHS = ("paths", "reach")  # HBAs are chosen with the storage, but iSCSI ports are not.
+PATH_MODULES = ("paths", "reach")  # HBAs are chosen with the storage, but iSCSI ports are not.
 
 
 def step_of(rule: Rule, plan: Plan) -> str:
     """Return the slug of the step that shows a rule's findings."""
     *_, package, module = rule.check.__module__.split(".")
-    if module in ABOUT_PATHS and plan.has_storage("iscsi"):
+    if module in PATH_MODULES and plan.has_storage("iscsi"):
         return "networking"
     return BY_RULE.get(rule.id) or BY_RULE.get(module) or BY_PACKAGE[package]
 
@@ -55,17 +54,15 @@ def open_findings(report: Report) -> list[list[Finding]]:
     The questions about certification are left out, because the wizard asks them by model.
     """
     findings = [finding for finding in report.findings if not finding.is_waived]
-    questions = by_key(
-        (
-            finding.rule.id if is_guess(finding) else field_at(finding.subject, finding.missing),
-            finding,
-        )
-        for finding in findings
-        if finding.missing and not finding.rule.id.startswith("certification.")
-    )
+    questions: dict[object, list[Finding]] = {}
+    for finding in findings:
+        if not finding.missing or finding.rule.id.startswith("certification."):
+            continue
+        topic = finding.rule.id if is_guess(finding) else field_at(finding.subject, finding.missing)
+        questions.setdefault(topic, []).append(finding)
     return [*group_by_cause(report.plan, findings).values(), *questions.values()]
 
 
 def is_guess(finding: Finding) -> bool:
-    """Return whether a finding asks for the client's hardware in place of a suggestion."""
+    """Return whether a finding is about assumed values of hardware that the client owns."""
     return finding.rule.id.startswith("owned.")

@@ -7,12 +7,12 @@ from planner.models import Plan as PlanRow
 from planner.web.http import PageRequest
 
 SESSION_KEY = "wizard_first_runs"
-MAX_KEPT = 20
+MAX_PLANS = 20
 
 
 def begin(request: PageRequest, row: PlanRow) -> None:
     codes = [*request.session.get(SESSION_KEY, ()), str(row.code)]
-    request.session[SESSION_KEY] = codes[-MAX_KEPT:]
+    request.session[SESSION_KEY] = codes[-MAX_PLANS:]
 
 
 def is_on(request: PageRequest, row: PlanRow) -> bool:

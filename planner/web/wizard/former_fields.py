@@ -55,10 +55,10 @@ def translate_former_fields(sent: Mapping[str, str], plan: Plan) -> dict[str, st
 
 
 def _translate_servers(fields: dict[str, str], form: NodesForm) -> None:
-    if fields.get("servers") == "sized":  # which hid these fields
+    if fields.get("servers") == "sized":  # That choice hid the server fields.
         for name in SERVER_COLUMNS:
             fields.pop(name, None)
-    elif fields.get("servers") == "known" and len(form.kinds) == 1:
+    elif fields.get("servers") == "known" and len(form.nodes_by_row) == 1:
         cells = {column: fields.pop(name, "") for name, column in SERVER_COLUMNS.items()}
         vendor = VENDORS.get(fields.pop("processor_vendor", ""), "")
         cells["processor"] = cells["processor"] or vendor
@@ -76,8 +76,11 @@ def _translate_ports(fields: dict[str, str], plan: Plan) -> None:
     form = NetworkingForm(plan, {"nics": fields["nics"]})  # adds a card for any further ports
     if not form.has_tables or fields.get("nics_2") or fields.get("nics_3"):
         return
-    table, cards = form.cards, form.answers.cards
-    if len(table.keys) > len(cards) or fields["nics"] == str(sum(card.ports for card in cards)):
+    table = form.cards
+    cards = form.answers.cards
+    has_added_card = len(table.keys) > len(cards)
+    has_same_port_count = fields["nics"] == str(sum(card.ports for card in cards))
+    if has_added_card or has_same_port_count:  # A lower number stays, and is shown as left over.
         del fields["nics"]
     fields.update({name: form.data[name] for name in table.names})
     stored = {

@@ -18,6 +18,7 @@ from planner.core.formatting import (
     storage_size,
     tb,
 )
+from planner.core.grouping import by_key
 from planner.core.hardware import model_name
 from planner.core.plan import Plan
 from planner.documents.proposal.english.pieces import SWITCHES, price_name
@@ -27,37 +28,44 @@ from planner.offers.schema import Piece
 from planner.schema import Hba, Nic, Node, StorageArray
 
 Part = TypeVar("Part", bound=Node | StorageArray)
-Parts = Counter[str]  # the number of parts with each description
+PartCounts = Counter[str]  # the number of parts with each description
 
 
 def describe_hardware(before: Plan, after: Plan) -> list[str]:
     """Return a sentence for each difference in servers, arrays and switches."""
-    return [*_servers(before, after), *_arrays(before, after), *_switches(before, after)]
+    return [
+        *_server_changes(before, after),
+        *_array_changes(before, after),
+        *_switch_changes(before, after),
+    ]
 
 
 def describe_licenses(before: Plan, after: Plan) -> list[str]:
     """Return a sentence for each difference in the licenses that the two plans need."""
-    old_counts, new_counts = _license_counts(before), _license_counts(after)
+    old_counts = _license_counts(before)
+    new_counts = _license_counts(after)
     if old_counts == new_counts:
         return []
     if any(piece.lacks for piece in new_counts):
         return ["The number of Windows Server licenses is not yet known."]
     if any(piece.lacks for piece in old_counts):
         return [f"The design needs {_licenses(new_counts)}."] if new_counts else []
-    added, removed = new_counts - old_counts, old_counts - new_counts
+    added = new_counts - old_counts
+    removed = old_counts - new_counts
     if added and removed:
         return [f"Replace {_licenses(removed)} with {_licenses(added)}."]
     return [f"{'Add' if added else 'Remove'} {_licenses(added or removed)}."]
 
 
 def _licenses(counts: Counter[Piece]) -> str:
-    def describe(piece: Piece, count: int) -> str:
+    phrases = []
+    for piece, count in counts.items():
         if piece.model == DESKTOPS:
-            return f"Windows desktop licenses for {_join(*piece.inside)}"
-        unit = f"{TIMES} {CORES_IN_A_PACK}-core license" if is_pack(piece) else "license"
-        return f"{pluralize(count, unit)} for {price_name(piece)}"
-
-    return and_list(describe(*item) for item in counts.items())
+            phrases.append(f"Windows desktop licenses for {_join(*piece.inside)}")
+        else:
+            unit = f"{TIMES} {CORES_IN_A_PACK}-core license" if is_pack(piece) else "license"
+            phrases.append(f"{pluralize(count, unit)} for {price_name(piece)}")
+    return and_list(phrases)
 
 
 def _license_counts(plan: Plan) -> Counter[Piece]:
@@ -75,15 +83,14 @@ def _match(
 
     Parts are matched by name and then in order, so that renaming one does not replace it.
     """
-    old, new = ({part.name: part for part in parts} for parts in (before, after))
-    removed = [part for part in before if part.name not in new]
-    added = [part for part in after if part.name not in old]
-    pairs = [(part, new[part.name]) for part in before if part.name in new]
-    return (
-        [*pairs, *zip(removed, added, strict=False)],
-        added[len(removed) :],
-        removed[len(added) :],
-    )
+    old_names = {part.name for part in before}
+    new_by_name = {part.name: part for part in after}
+    pairs = [(part, new_by_name[part.name]) for part in before if part.name in new_by_name]
+    removed = [part for part in before if part.name not in new_by_name]
+    added = [part for part in after if part.name not in old_names]
+    while removed and added:
+        pairs.append((removed.pop(0), added.pop(0)))
+    return pairs, added, removed
 
 
 def _join(*details: str | None, separator: str = ", ") -> str:
@@ -110,38 +117,49 @@ def _resize_verb(old_size: float | None, new_size: float | None) -> str:
     return "Increase" if (new_size or 0) > (old_size or 0) else "Reduce"
 
 
-def _servers(before: Plan, after: Plan) -> Iterator[str]:
+def _server_changes(before: Plan, after: Plan) -> Iterator[str]:
     pairs, added, removed = _match(before.nodes, after.nodes)
-    yield from _add_or_remove("Add", "server", (_server(after, node) for node in added))
+    yield from _add_or_remove("Add", "server", (_server_text(after, node) for node in added))
     if removed:
         names = and_list(node.name for node in removed)
         yield f"Remove {pluralize(len(removed), 'server')} ({names})."
 
-    def changes(old: Node, new: Node, count: int, where: str) -> Iterator[str]:
-        yield from _change(f"the model of {where}", model_name(old), model_name(new))
-        yield from _change(f"the processors in {where}", _processors(old), _processors(new))
+    def describe(old: Node, new: Node, count: int = 1, servers: str = "") -> Iterator[str]:
+        yield from _change(f"the model of {servers}", model_name(old), model_name(new))
+        yield from _change(f"the processors in {servers}", _processors(old), _processors(new))
         verb = _resize_verb(old.memory_gib, new.memory_gib)
-        yield from _change(f"the memory in {where}", _memory(old), _memory(new), verb)
-        yield from _ports("NIC", old.nics, new.nics, count, where)
-        yield from _ports("HBA", old.hbas, new.hbas, count, where)
-        yield from _parts("drive", _drives(before, old), _drives(after, new), count, where)
+        yield from _change(f"the memory in {servers}", _memory(old), _memory(new), verb)
+        yield from _port_changes("NIC", old.nics, new.nics, count, servers)
+        yield from _port_changes("HBA", old.hbas, new.hbas, count, servers)
+        yield from _part_changes(
+            "drive", _drive_counts(before, old), _drive_counts(after, new), count, servers
+        )
 
-    pairs_by_change: dict[tuple[str, ...], list[tuple[Node, Node]]] = {}
-    for old, new in pairs:
-        pairs_by_change.setdefault(tuple(changes(old, new, 1, "")), []).append((old, new))
+    if added:
+        all_servers = f"the {len(pairs)} existing servers"
+    elif removed:
+        all_servers = f"the {len(pairs)} remaining servers"
+    else:
+        all_servers = f"the {len(pairs)} servers"
+
+    # Servers that change in the same way are described together.
+    pairs_by_change = by_key((tuple(describe(old, new)), (old, new)) for old, new in pairs)
     for group in pairs_by_change.values():
-        servers = and_list(new.name for _, new in group)
-        if len(group) == len(pairs) > 1:
-            adjective = "existing " if added else "remaining " if removed else ""
-            servers = f"the {len(group)} {adjective}servers"
-        yield from changes(*group[0], len(group), f"each of {servers}" if group[1:] else servers)
+        old, new = group[0]
+        if len(group) == 1:
+            servers = new.name
+        elif len(group) == len(pairs):
+            servers = f"each of {all_servers}"
+        else:
+            servers = f"each of {and_list(node.name for _, node in group)}"
+        yield from describe(old, new, len(group), servers)
 
 
-def _server(plan: Plan, node: Node) -> str:
+def _server_text(plan: Plan, node: Node) -> str:
     counts = {
         "NIC port": len(node.nics),
         "HBA port": len(node.hbas),
-        "drive": _drives(plan, node).total(),
+        "drive": _drive_counts(plan, node).total(),
     }
     return _join(
         model_name(node),
@@ -165,16 +183,21 @@ def _memory(node: Node) -> str:
     return gib(node.memory_gib) if node.memory_gib else ""
 
 
-def _drives(plan: Plan, node: Node) -> Parts:
-    counts: Parts = Counter()
-    for drive in node.drives if has_pool(plan) else ():
-        size = tb(drive.size_gib, 2) if drive.size_gib else ""
-        media = BUSES.get(drive.bus or ""), MEDIA.get(drive.media or "")
-        counts[_join(size, *media, drive.model, separator=" ") or "drive"] += drive.count or 0
-    return +counts
+def _drive_counts(plan: Plan, node: Node) -> PartCounts:
+    counts: PartCounts = Counter()
+    if not has_pool(plan):
+        return counts
+    for drive in node.drives:
+        if drive.count:
+            size = tb(drive.size_gib, 2) if drive.size_gib else ""
+            bus = BUSES.get(drive.bus or "")
+            media = MEDIA.get(drive.media or "")
+            description = _join(size, bus, media, drive.model, separator=" ") or "drive"
+            counts[description] += drive.count
+    return counts
 
 
-def _port(port: Nic | Hba) -> str:
+def _port_text(port: Nic | Hba) -> str:
     if isinstance(port, Nic):
         protocol = "" if port.rdma in (None, "none") else choice(port.rdma, "Nic.rdma")
     else:
@@ -183,74 +206,84 @@ def _port(port: Nic | Hba) -> str:
     return _join(speed, protocol, port.model, separator=" ") or "port"
 
 
-def _ports(
-    card: str, old: Sequence[Nic | Hba], new: Sequence[Nic | Hba], servers: int, where: str
+def _port_changes(
+    card: str, old: Sequence[Nic | Hba], new: Sequence[Nic | Hba], server_count: int, servers: str
 ) -> Iterator[str]:
-    """Describe how the ports of each of ``servers`` identical servers change.
-
-    Entering a model that was not set only names the card, unless the card was not certified.
-    """
-    old_counts, new_counts = Counter(map(_port, old)), Counter(map(_port, new))
-    named_ports = [
-        port if _is_identified(port) else replace(port, model=other.model)
-        for port, other in zip(old, new, strict=False)
-    ]
-    if (
-        old_counts != new_counts
-        and len(old) == len(new)
-        and Counter(map(_port, named_ports)) == new_counts
-    ):
+    """Describe how the ports change in each of some identical servers."""
+    old_counts = Counter(map(_port_text, old))
+    new_counts = Counter(map(_port_text, new))
+    if old_counts != new_counts and _only_names_models(old, new):
         models = dict.fromkeys(
-            new_port.model or ""
+            new_port.model
             for old_port, new_port in zip(old, new, strict=True)
-            if not old_port.model
+            if new_port.model and not old_port.model
         )
-        yield f"Use {and_list(filter(None, models))} {card}s in {where}."
+        yield f"Use {and_list(models)} {card}s in {servers}."
     else:
-        yield from _parts(card, old_counts, new_counts, servers, where, unit=f"{card} port")
+        yield from _part_changes(
+            card, old_counts, new_counts, server_count, servers, unit=f"{card} port"
+        )
 
 
-def _is_identified(port: Nic | Hba) -> bool:
-    return bool(port.model or (port.certification and port.certification.status == "not_certified"))
+def _only_names_models(old: Sequence[Nic | Hba], new: Sequence[Nic | Hba]) -> bool:
+    """Return whether a change only fills in empty models. An uncertified card is replaced."""
+    if len(old) != len(new):
+        return False
+    named_ports = []
+    for old_port, new_port in zip(old, new, strict=True):
+        is_uncertified = old_port.certification and old_port.certification.status == "not_certified"
+        if old_port.model or is_uncertified:
+            named_ports.append(old_port)
+        else:
+            named_ports.append(replace(old_port, model=new_port.model))
+    return Counter(map(_port_text, named_ports)) == Counter(map(_port_text, new))
 
 
-def _parts(
-    noun: str, old: Parts, new: Parts, servers: int, where: str, *, unit: str = ""
+def _part_changes(
+    noun: str, old: PartCounts, new: PartCounts, server_count: int, servers: str, *, unit: str = ""
 ) -> Iterator[str]:
-    added, removed = new - old, old - new
+    added = new - old
+    removed = old - new
     if added and removed:
-        yield f"Replace the {noun}s in {where}: {_list(added)} instead of {_list(removed)}."
-    elif parts := added or removed:
-        total = pluralize(parts.total() * servers, unit or noun)
-        verb, preposition = ("Add", "in") if added else ("Remove", "from")
-        yield f"{verb} {total}: {_list(parts)} {preposition} {where}."
+        yield f"Replace the {noun}s in {servers}: {_list(added)} instead of {_list(removed)}."
+    elif added:
+        total = pluralize(added.total() * server_count, unit or noun)
+        yield f"Add {total}: {_list(added)} in {servers}."
+    elif removed:
+        total = pluralize(removed.total() * server_count, unit or noun)
+        yield f"Remove {total}: {_list(removed)} from {servers}."
 
 
-def _list(parts: Parts) -> str:
+def _list(parts: PartCounts) -> str:
     return and_list(f"{count} {TIMES} {name}" for name, count in parts.items())
 
 
-def _arrays(before: Plan, after: Plan) -> Iterator[str]:
+def _array_changes(before: Plan, after: Plan) -> Iterator[str]:
     pairs, added, removed = _match(before.storage.arrays, after.storage.arrays)
     for array in added:
-        yield f"Add {_array(after, array)}."
+        yield f"Add {_array_text(after, array)}."
     for array in removed:
-        yield f"Remove {_array(before, array)}."
+        yield f"Remove {_array_text(before, array)}."
     for old, new in pairs:
         if _array_noun(before, old) != _array_noun(after, new):
-            yield f"Replace {_array(before, old)} with {_array(after, new)}."
+            yield f"Replace {_array_text(before, old)} with {_array_text(after, new)}."
             continue
         name = f"the {_array_noun(after, new)}" if len(after.storage.arrays) == 1 else new.name
-        types = _array_type(before, old), _array_type(after, new)
-        yield from _change(name if all(types) else f"the type of {name}", *types)
+        old_type = _array_type(before, old)
+        new_type = _array_type(after, new)
+        subject = name if old_type and new_type else f"the type of {name}"
+        yield from _change(subject, old_type, new_type)
         yield from _change(f"the model of {name}", model_name(old), model_name(new))
         verb = _resize_verb(old.usable_gib, new.usable_gib)
         yield from _change(f"the usable capacity of {name}", _capacity(old), _capacity(new), verb)
-        old_ports, now = (str(len(array.ports) or "") for array in (old, new))
-        yield from _change(f"the number of ports on {name}", old_ports, now)
+        yield from _change(f"the number of ports on {name}", _port_count(old), _port_count(new))
 
 
-def _array(plan: Plan, array: StorageArray) -> str:
+def _port_count(array: StorageArray) -> str:
+    return str(len(array.ports)) if array.ports else ""
+
+
+def _array_text(plan: Plan, array: StorageArray) -> str:
     usable = f"{storage_size(array.usable_gib)} usable" if array.usable_gib else ""
     details = _join(model_name(array), _array_type(plan, array), usable)
     return _with_details(f"1 {_array_noun(plan, array)}", details)
@@ -269,30 +302,33 @@ def _capacity(array: StorageArray) -> str:
     return storage_size(array.usable_gib, with_gib=True) if array.usable_gib else ""
 
 
-def _switches(before: Plan, after: Plan) -> Iterator[str]:
-    owned = {switch.name for switch in before.switches} & {
-        switch.name for switch in after.switches if switch.owned
-    }
-    (
-        old_counts,
-        now,
-    ) = (  # The client's switches stay as they are, however many ports the design uses.
-        Counter(switch_piece(plan, switch) for switch in plan.switches if switch.name not in owned)
-        for plan in (before, after)
-    )
-    for kind in dict.fromkeys(piece.type for piece in (*now, *old_counts)):
-        added, removed = (
-            [(piece.model, *piece.inside) for piece in counts.elements() if piece.type == kind]
-            for counts in (now - old_counts, old_counts - now)
-        )
+def _switch_changes(before: Plan, after: Plan) -> Iterator[str]:
+    # The client's switches stay as they are, however many ports the design uses.
+    owned_names = {switch.name for switch in after.switches if switch.owned}
+    owned_names &= {switch.name for switch in before.switches}
+    old_counts = _switch_counts(before, owned_names)
+    new_counts = _switch_counts(after, owned_names)
+    for kind in dict.fromkeys(piece.type for piece in (*new_counts, *old_counts)):
         noun = SWITCHES.get(kind, "switch")
-        for pair, count in Counter(zip(removed, added, strict=False)).items():
+        added = _specifications(new_counts - old_counts, kind)
+        removed = _specifications(old_counts - new_counts, kind)
+        replacements = []
+        while removed and added:
+            replacements.append((removed.pop(0), added.pop(0)))
+        for (old, new), count in Counter(replacements).items():
             subject = f"the specification of {pluralize(count, noun)}"
-            old, new = (_join(*details, separator=" at ") for details in pair)
-            yield from _change(subject, old, new)
-        yield from _add_or_remove(
-            "Add", noun, (_join(*details) for details in added[len(removed) :])
-        )
-        yield from _add_or_remove(
-            "Remove", noun, (_join(*details) for details in removed[len(added) :])
-        )
+            yield from _change(
+                subject, _join(*old, separator=" at "), _join(*new, separator=" at ")
+            )
+        yield from _add_or_remove("Add", noun, (_join(*details) for details in added))
+        yield from _add_or_remove("Remove", noun, (_join(*details) for details in removed))
+
+
+def _switch_counts(plan: Plan, ignored_names: set[str]) -> Counter[Piece]:
+    return Counter(
+        switch_piece(plan, switch) for switch in plan.switches if switch.name not in ignored_names
+    )
+
+
+def _specifications(switches: Counter[Piece], kind: str) -> list[tuple[str, ...]]:
+    return [(piece.model, *piece.inside) for piece in switches.elements() if piece.type == kind]

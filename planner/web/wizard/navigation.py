@@ -9,7 +9,7 @@ from planner.core.plan import Plan
 from planner.rules import Finding, Level, Report
 from planner.rules.report import GRAVE
 from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
-from planner.web.wizard.steps import LAST, STEPS, Step
+from planner.web.wizard.steps import STEPS, Step
 
 FAULT_NOUNS = {  # worst first
     Level.BLOCKER: ("blocker", "blockers"),
@@ -19,7 +19,7 @@ FAULT_NOUNS = {  # worst first
 
 
 class Stop(NamedTuple):
-    """A step in the list. ``level`` is that of the findings that ``note`` counts, if it does."""
+    """A step in the list. Its ``note`` is a summary, or the number of findings at ``level``."""
 
     step: Step
     note: str = ""
@@ -29,32 +29,39 @@ class Stop(NamedTuple):
 
 def navigation(step: Step, report: Report, *, is_first_run: bool) -> dict[str, Any]:
     """Return the template context for a step's place in the wizard."""
-    plan, index = report.plan, STEPS.index(step)
-    answered = STEPS[:index] if is_first_run else [other for other in STEPS if other is not step]
-    findings = by_key((step_of(group[0].rule, plan), group[0]) for group in open_findings(report))
+    plan = report.plan
+    index = STEPS.index(step)
+    earlier_steps = STEPS[:index]
+    later_steps = STEPS[index + 1 :]
+    answered_steps = earlier_steps if is_first_run else earlier_steps + later_steps
+    worst_findings = [group[0] for group in open_findings(report)]
+    findings_by_slug = by_key((step_of(finding.rule, plan), finding) for finding in worst_findings)
+    stops = []
+    for other in STEPS:
+        findings = findings_by_slug.get(other.slug, [])
+        stops.append(_stop(other, plan, findings, is_answered=other in answered_steps))
     return {
         "step": step,
         "number": index + 1,
         "lesson": step.lesson_for(plan),
-        "previous": STEPS[index - 1] if index else None,
-        "next": STEPS[index + 1] if step is not LAST else None,
-        "stops": [
-            _stop(other, plan, findings.get(other.slug, ()), is_answered=other in answered)
-            for other in STEPS
-        ],
+        "previous": earlier_steps[-1] if earlier_steps else None,
+        "next": later_steps[0] if later_steps else None,
+        "stops": stops,
     }
 
 
 def _stop(step: Step, plan: Plan, findings: Sequence[Finding], *, is_answered: bool) -> Stop:
     """Mark a step that has a fault even if it is still ahead, and sum it up once it is answered."""
-    for level, nouns in FAULT_NOUNS.items():
+    for level, (singular, plural) in FAULT_NOUNS.items():
         if count := sum(finding.level is level for finding in findings):
-            return Stop(step, pluralize(count, *nouns), level)
+            return Stop(step, pluralize(count, singular, plural), level)
     if not (is_answered and step.summary):
         return Stop(step)
-    if count := sum(
-        is_guess(finding) or finding.rule.worst in GRAVE for finding in findings if finding.missing
-    ):
+    if count := sum(_is_important_question(finding) for finding in findings):
         return Stop(step, pluralize(count, "question"), Level.UNKNOWN)
     summary = step.summary(plan)
     return Stop(step, summary.brief, is_done=not summary.is_open)
+
+
+def _is_important_question(finding: Finding) -> bool:
+    return bool(finding.missing) and (is_guess(finding) or finding.rule.worst in GRAVE)

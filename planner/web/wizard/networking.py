@@ -16,13 +16,10 @@ from planner.designer.stages.switches import switch_names
 from planner.designer.teaming import teaming_of, usual_teaming
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.fields import Checkbox, Choice, Option
-from planner.web.wizard.owned_checkbox import owned_checkbox
-from planner.web.wizard.row_table import Values
-from planner.web.wizard.step_form import (
+from planner.web.wizard.layout import (
     Include,
     Live,
     MoreOptions,
-    StepForm,
     checkbox,
     choice,
     note,
@@ -30,6 +27,9 @@ from planner.web.wizard.step_form import (
     side_by_side,
     stacked,
 )
+from planner.web.wizard.owned_checkbox import owned_checkbox
+from planner.web.wizard.row_table import Values
+from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.suggested_choice import SuggestedChoice
 from planner.web.wizard.traffic_table import TrafficTable
 
@@ -59,20 +59,18 @@ class NetworkingForm(StepForm):
             self.ask_to_suggest("teaming", "Use the suggested teaming")
 
     def _ask_for_switches(self, *, has_hbas: bool) -> None:
-        count = len(switch_names(self.plan))
-        offered = {1, 2, count or 2, *[4] * (not has_hbas and not self.answers.storage_cabling)}
-        options = (
-            Option(str(number), SWITCHES.get(number, str(number))) for number in sorted(offered)
-        )
+        stored_count = len(switch_names(self.plan)) or None
+        counts = {1, 2}
+        if stored_count:
+            counts.add(stored_count)
+        if not has_hbas and not self.answers.storage_cabling:  # The storage uses Ethernet switches.
+            counts.add(4)
+        options = [Option(str(count), SWITCHES.get(count, str(count))) for count in sorted(counts)]
         field = Choice("Ethernet switches" if has_hbas else "Switches", options)
-        self.ask(
-            "switches", field, None if "switches" in guessed_topics(self.plan) else count or None
-        )
-        self.ask(
-            "owns_switches",
-            owned_checkbox("Already owned", self.plan.switches),
-            self.answers.owns_switches,
-        )
+        is_guess = "switches" in guessed_topics(self.plan)
+        self.ask("switches", field, None if is_guess else stored_count)
+        owned = owned_checkbox("Already owned", self.plan.switches)
+        self.ask("owns_switches", owned, self.answers.owns_switches)
 
     def _teamings(self) -> Iterator[Option]:
         version = self.version
@@ -118,27 +116,28 @@ class NetworkingForm(StepForm):
     def change(self, answers: Answers) -> Answers:
         if not self.has_tables:
             return answers
-        changes = {name: self.value(name) for name in ("teaming", "stacked") if self.has(name)}
-        if self.cards.is_changed or (self.has("ports") and not self.answers.cards):
+        changes = {
+            name: self.value(name) for name in ("teaming", "stacked") if self.is_changed(name)
+        }
+        if self.cards.is_changed or (self.is_changed("ports") and not self.answers.cards):
             changes["cards"] = self.cards.cards
-        if self.cards.is_changed or self.has("ports"):
+        if self.cards.is_changed or self.is_changed("ports"):
             changes["ports"] = self.traffic.ports
-        if self.has("owns_switches"):
+        if self.is_changed("owns_switches"):
             changes["owns_switches"] = self.value("owns_switches") or None
-        if self.has("switches", "owns_switches", "stacked") and self.value("switches"):
+        if self.is_changed("switches", "owns_switches", "stacked") and self.value("switches"):
             changes["switches"] = int(self.value("switches"))
         return answers.given(**changes)
 
     def suggestions(self, result: Plan) -> Values:
         if not self.has_tables:
             return {}
-        return dict(
-            self.cards.suggestions(self.cards.cards if self.cards.is_changed else cards(result))
-        )
+        table = self.cards
+        return dict(table.suggestions(table.cards if table.is_changed else cards(result)))
 
-    def follow(self, result: Plan) -> None:
-        super().follow(result)
+    def show_result(self, result: Plan) -> None:
+        super().show_result(result)
         if self.has_tables:
-            self.traffic.follow(result)
-            self.other_cards = self.cards.describe_other(cards(result))
+            self.traffic.show_result(result)
+            self.other_cards = self.cards.describe_redesign(cards(result))
             self.teaming.suggest(teaming_of(result) or usual_teaming(result))

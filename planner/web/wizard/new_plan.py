@@ -20,15 +20,15 @@ from planner.web.plan_access import recoverable_form_page
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.navigation import navigation
-from planner.web.wizard.outdated_form import read_outdated_form, refuse_live_checks
+from planner.web.wizard.outdated_form import OutdatedForm, read_outdated_form, refuse_live_checks
 from planner.web.wizard.page import live_parts
 from planner.web.wizard.project import ProjectForm
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.steps import FIRST, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
 
-STARTED = "wizard_plans"  # in the session: the key of each first step, and its plan's code
-MAX_STARTED = 20
+CREATED_PLANS = "wizard_plans"  # the session's list of (visit key, plan code)
+MAX_CREATED_PLANS = 20
 
 
 @recoverable_form_page
@@ -44,7 +44,7 @@ def first_step(request: PageRequest) -> HttpResponse:
         query = request.GET.copy()
         query["start"] = secrets.token_urlsafe(6)
         return redirect(f"{request.path}?{query.urlencode()}")
-    code = dict(request.session.get(STARTED, ())).get(key)
+    code = dict(request.session.get(CREATED_PLANS, ())).get(key)
     if code and PlanRow.objects.visible_to(request.user).filter(code=code).exists():
         return redirect("plan-wizard", code, FIRST.slug, preserve_request=True)
     return _page(request, [FIRST], key)
@@ -72,42 +72,53 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     ).order_by("name")
     if not teams:
         return redirect("plan-new")  # which explains how to get a team
+
+    # The defaults depend on the team, and the user may have selected another one on the page.
     sent = read_input(request)
     team_by_id = {str(team.pk): team for team in teams}
-    team, shown_team = (
-        team_by_id.get(sent.get(name, ""), teams[0]) for name in ("team", "defaults_of")
-    )
+    team = team_by_id.get(sent.get("team", ""), teams[0])
+    shown_team = team_by_id.get(sent.get("defaults_of", ""), teams[0])
     base = _default_plan(team)
-    shown_plan = (
-        base if team == shown_team else _default_plan(shown_team)
-    )  # the defaults that the page showed
+    shown_plan = base if team == shown_team else _default_plan(shown_team)
     if outdated := read_outdated_form(request, steps, shown_plan, sent):
         if request.htmx:
             return refuse_live_checks()
-        steps, sent = outdated.steps, outdated.sent
+        steps = outdated.steps
+        sent = outdated.sent
     if team != shown_team:
         sent = rebase(steps, sent, shown_plan, base).sent
+
     draft = Draft(steps, base, sent)
     cast(ProjectForm, draft.form(ProjectForm)).ask_for_team(teams)
     if draft.plan and wants_to_save(request) and not outdated:
         row = saving.create(request, draft, draft.plan, team)
         first_run.begin(request, row)
         if key:
-            started = [*request.session.get(STARTED, ()), (key, str(row.code))]
-            request.session[STARTED] = started[-MAX_STARTED:]
+            _remember_visit(request, key, row)
         return redirect(destination(request, row.code, steps))
+    return _render(request, draft, team, key, outdated)
+
+
+def _remember_visit(request: PageRequest, key: str, row: PlanRow) -> None:
+    visits = [*request.session.get(CREATED_PLANS, ()), (key, str(row.code))]
+    request.session[CREATED_PLANS] = visits[-MAX_CREATED_PLANS:]
+
+
+def _render(
+    request: PageRequest, draft: Draft, team: Team, key: str, outdated: OutdatedForm | None
+) -> HttpResponse:
     plan = draft.plan or draft.base
     report = check(plan, *verdict_terms(PlanRow(team=team), plan))
     context = {"is_default": plan == draft.base, **live_parts(draft, report, is_first_run=True)}
-    if len(steps) == 1:
+    if len(draft.steps) == 1:
         context |= navigation(FIRST, report, is_first_run=True)
     if wants_fragment(request):
         return render(request, "wizard/_live.html", context)
     context |= {
         "sections": list(zip(draft.steps, draft.forms, strict=True)),
         "defaults_of": team.pk,
-        "version": 1,  # of the plan that a repeated submission is passed on to
-        "action": _form_action(steps, key),
+        "version": 1,  # Submitting the page again edits the new plan's first revision.
+        "action": _form_action(draft.steps, key),
         "outdated": outdated,
         "restored": "restore" in request.GET,
     }

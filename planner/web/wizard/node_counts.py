@@ -1,6 +1,7 @@
 """The numbers of nodes that the wizard offers, each with the server size that it needs."""
 
 from dataclasses import replace
+from math import ceil
 
 from planner.analysis.capacity.licenses import licenses_in_a_set
 from planner.analysis.capacity.memory import memory_after_failures
@@ -26,28 +27,36 @@ def counts_to_offer(plan: Plan, answers: Answers) -> list[int]:
 
     For a plan that spans sites, they give every site the same number of nodes.
     """
-    step, most = site_count(plan), max_cluster_nodes(plan)
-    usual = usual_node_count(plan) if answers.memory_gib is None else answers.nodes
-    if step > 1 and answers.memory_gib is None:
-        usual = nodes_needed(plan, [usual - answers.failures])
-    first = max(min(usual - step, most - 2 * step), answers.failures + 1, 2)
-    first += -first % step
-    return sorted({*range(first, most + 1, step)[:3], answers.nodes})
+    increment = site_count(plan)
+    min_nodes = max(2, answers.failures + 1)
+    max_nodes = max_cluster_nodes(plan)
+    middle = min(_best_count(plan, answers), max_nodes - increment)
+    smallest = max(middle - increment, min_nodes)
+    smallest = increment * ceil(smallest / increment)
+    counts = range(smallest, max_nodes + 1, increment)[:3]
+    return sorted({*counts, answers.nodes})
+
+
+def _best_count(plan: Plan, answers: Answers) -> int:
+    if answers.memory_gib is not None:  # The size of the servers was entered.
+        return answers.nodes
+    count = usual_node_count(plan)
+    if site_count(plan) > 1:
+        return nodes_needed(plan, [count - answers.failures])
+    return count
 
 
 def _node_for(plan: Plan, count: int) -> Node:
     """Return a node as the designer would size it in a cluster of ``count`` nodes."""
     node = plan.nodes[0]
-    if (
-        count == len(plan.nodes)
-        or plan.is_existing
-        or not (plan.vms and node.memory_gib and node.processor.cores)
-    ):
+    can_be_sized = plan.vms and node.memory_gib and node.processor.cores
+    if count == len(plan.nodes) or plan.is_existing or not can_be_sized:
         return node
     return sized_node(plan, without_open_sizes(node, Edit(plan, plan)), count)
 
 
 def count_card(plan: Plan, count: int) -> Option:
+    """Return the option for a number of nodes, with their size and the cores to license."""
     card = Option(str(count), pluralize(count, "node"))
     if not plan.nodes:
         return card
@@ -55,17 +64,18 @@ def count_card(plan: Plan, count: int) -> Option:
     if not (node.processor.cores and node.memory_gib):
         return card
     detail = f"{pluralize(node.processor.cores, 'core')}\n{gib(node.memory_gib)} each"
-    copies = _with_copies(plan, node, count)
-    down = count - nodes_up(plan, count)
-    copies = replace(copies, capacity=replace(plan.capacity, node_failures_to_tolerate=down))
-    if (memory_after_failures(copies).spare_gib or 0) < 0:
-        return card._replace(detail=detail, badge="Too little memory", is_warning=True)
-    cores = at_least(plan.windows_server, "2016") and licenses_in_a_set(node, plan.windows_server)
-    return card._replace(
-        detail=detail, badge=f"{count * cores:,} cores to license" if cores else ""
-    )
+    card = card._replace(detail=detail)
+    if _lacks_memory(plan, node, count):
+        return card._replace(badge="Too little memory", is_warning=True)
+    is_licensed_by_core = at_least(plan.windows_server, "2016")
+    if is_licensed_by_core and (cores := licenses_in_a_set(node, plan.windows_server)):
+        return card._replace(badge=f"{count * cores:,} cores to license")
+    return card
 
 
-def _with_copies(plan: Plan, node: Node, count: int) -> Plan:
-    nodes = (replace(node, name=str(number)) for number in range(count))
-    return replace(plan, nodes=in_sites(plan, nodes))
+def _lacks_memory(plan: Plan, node: Node, count: int) -> bool:
+    """Return whether ``count`` copies of a node cannot run the VMs after the tolerated failures."""
+    copies = (replace(node, name=str(number)) for number in range(count))
+    capacity = replace(plan.capacity, node_failures_to_tolerate=count - nodes_up(plan, count))
+    cluster = replace(plan, nodes=in_sites(plan, copies), capacity=capacity)
+    return (memory_after_failures(cluster).spare_gib or 0) < 0

@@ -1,7 +1,6 @@
 """The wizard's Nodes step: a number of nodes to size, or the servers that the user knows."""
 
 from collections import Counter
-from collections.abc import Iterator
 from functools import cached_property
 from typing import Any, cast
 
@@ -20,20 +19,20 @@ from planner.designer.questions.servers import Server
 from planner.schema import Node
 from planner.sizing.node_count import max_cluster_nodes
 from planner.web.wizard.fields import AmountField, Choice, Option, TextField
-from planner.web.wizard.node_counts import count_card, counts_to_offer
-from planner.web.wizard.owned_checkbox import owned_checkbox
-from planner.web.wizard.row_table import Column, RowTable, Values
-from planner.web.wizard.step_form import (
+from planner.web.wizard.layout import (
     Include,
     Live,
     MoreOptions,
-    StepForm,
     checkbox,
     choice,
     rows,
     side_by_side,
     stacked,
 )
+from planner.web.wizard.node_counts import count_card, counts_to_offer
+from planner.web.wizard.owned_checkbox import owned_checkbox
+from planner.web.wizard.row_table import Column, RowTable, Values
+from planner.web.wizard.step_form import StepForm
 
 SERVERS = (
     Option("sized", "Size them for me", "Compare three sizes."),
@@ -56,25 +55,36 @@ COLUMNS = (
     Column("cores", AmountField("Cores per socket", quantities.CORES), "xs"),
     Column("memory", AmountField("Memory (GiB)", quantities.NODE_MEMORY), "xs"),
 )
-ABOUT_SIZING = ("nodes", "nodes_other", "suggest_nodes", "processor_vendor")
-GRAY = "Gray values are suggestions. Type a value to confirm or replace one."
-MAX_KINDS = 16
+SIZING_FIELDS = ("nodes", "nodes_other", "suggest_nodes", "processor_vendor")
+SUGGESTION_HINT = "Gray values are suggestions. Type a value to confirm or replace one."
+MAX_ROWS = 16
 
 
 class NodesForm(StepForm):
+    """Shows one of two sets of fields, depending on the choice ``servers``.
+
+    With "sized", the user selects a number of nodes, and the designer sizes them. With "known", the
+    user fills in a table that has one row for each group of identical servers.
+    """
+
     def questions(self) -> None:
         servers = self.answers.servers
-        self.server_of = {
-            node.name: server for node, server in zip(self.plan.nodes, servers, strict=True)
-        }
-        kinds = by_key(
-            (tuple(server_cells(server).values()), name) for name, server in self.server_of.items()
+        node_names = [node.name for node in self.plan.nodes]
+        self.server_by_node = dict(zip(node_names, servers, strict=True))
+        nodes_by_cells = by_key(
+            (tuple(server_cells(server).values()), name)
+            for name, server in self.server_by_node.items()
         )
-        self.kinds = dict(enumerate(kinds.values(), 1))  # the names of each stored row's nodes
+        self.nodes_by_row = dict(enumerate(nodes_by_cells.values(), 1))
+        self.has_mixed_servers = len(self.nodes_by_row) > 1
+
+        has_entered_details = any(
+            server != Server(processor_vendor=server.processor_vendor) for server in servers
+        )
         is_known = (
-            len(kinds) > 1
+            self.has_mixed_servers
             or self.answers.owns_servers
-            or any(server != Server(processor_vendor=server.processor_vendor) for server in servers)
+            or has_entered_details
             or not all(node.memory_gib for node in self.plan.nodes)
         )
         self.ask("servers", Choice("Servers", SERVERS, "row"), "known" if is_known else "sized")
@@ -91,40 +101,47 @@ class NodesForm(StepForm):
             "Another number of nodes", quantities.NODES.between(2, max_nodes), f"2 to {max_nodes}"
         )
         self.ask("nodes_other", other)
-        if NAMES in assumed_fields(plan) and len(self.kinds) == 1:
+        if NAMES in assumed_fields(plan) and len(self.nodes_by_row) == 1:
             self.ask_to_suggest("nodes", "Let the number of nodes follow the workload")
-        vendors = [*(Option(*item) for item in VENDORS.items()), Option("open", "Not decided")]
+        vendors = [Option(value, label) for value, label in VENDORS.items()]
+        vendors.append(Option("open", "Not decided"))
         vendor = common(node.processor.vendor for node in plan.nodes)
         self.ask("processor_vendor", Choice("Processor vendor", vendors), vendor or "open")
 
     def _ask_for_servers(self) -> None:
         answers = self.answers
-        is_counted = "nodes" not in answers.defaults or len(self.kinds) > 1
-        stored = [
-            {"count": len(names) if is_counted else None, **server_cells(self.server_of[names[0]])}
-            for names in self.kinds.values()
-        ]
-        self.table = RowTable(self, "server", COLUMNS, stored, max_rows=MAX_KINDS)
-        if "servers" not in self.sent and self.shown["servers"] == "known":
+        shows_counts = "nodes" not in answers.defaults or self.has_mixed_servers
+        stored_rows = []
+        for key, names in self.nodes_by_row.items():
+            count = len(names) if shows_counts else None
+            stored_rows.append({"count": count, **server_cells(self._stored_server(key))})
+        self.table = RowTable(self, "server", COLUMNS, stored_rows, max_rows=MAX_ROWS)
+        if "servers" not in self.sent and self.initial_texts["servers"] == "known":
             self._preset_quantity(self.sent.get("nodes", ""))
+
         owned = owned_checkbox("The client already owns these servers", self.plan.nodes)
         self.ask("owns_servers", owned, answers.owns_servers)
-        texts = {value: text for text, value in IS_CONFIRMED.items()}
+        option_by_value = {value: option for option, value in IS_CONFIRMED.items()}
         for name, label in FEATURES.items():
-            confirmation = common(texts[getattr(server, name)] for server in answers.servers)
-            self.ask(name, Choice(label, CONFIRMATION), confirmation)
+            selection = common(option_by_value[getattr(server, name)] for server in answers.servers)
+            self.ask(name, Choice(label, CONFIRMATION), selection)
+
+    def _stored_server(self, key: int) -> Server:
+        """Return what the plan says about a row's servers, which is nothing for a new row."""
+        names = self.nodes_by_row.get(key)
+        return self.server_by_node[names[0]] if names else Server()
 
     def _preset_quantity(self, total: str) -> None:
         """Make the last row add up to the number of nodes that a link asks for."""
         *others, last = self.table.keys
-        if total.isdecimal() and len(total) <= 2 and total != self.shown["nodes"]:
-            count = int(total) - sum(len(self.kinds.get(key, ())) for key in others)
-            self.sent = {**self.sent, self.table.field(last, "count"): str(count)}
+        if total.isdecimal() and len(total) <= 2 and total != self.initial_texts["nodes"]:
+            count = int(total) - sum(len(self.nodes_by_row.get(key, ())) for key in others)
+            self.override_input(self.table.field(last, "count"), str(count))
 
     def layout(self) -> Layout:
         counts = Live("node-counts", choice("nodes"))
         table = rows(self.table, "Nodes", "Add a different server")
-        hint = Include("wizard/_hint.html", text=GRAY)
+        hint = Include("wizard/_hint.html", text=SUGGESTION_HINT)
         return stacked(
             choice("servers"),
             Div(
@@ -141,10 +158,14 @@ class NodesForm(StepForm):
 
     @property
     def is_known(self) -> bool:
-        return self.entered("servers") == "known"
+        return self.text("servers") == "known"
 
     def is_asked(self, name: str) -> bool:
-        return name == "servers" or (name in ABOUT_SIZING) != self.is_known
+        if name == "servers":
+            return True
+        if name in SIZING_FIELDS:
+            return not self.is_known
+        return self.is_known
 
     def field_for(self, answer: str) -> str | None:
         if answer == "nodes" and self.is_known:
@@ -159,100 +180,113 @@ class NodesForm(StepForm):
         return self.cleaned_data
 
     def change(self, answers: Answers) -> Answers:
-        if not self.has(*self.shown):
+        if not self.changed_names:
             return answers
         if self.is_known:
             return self._with_known_servers(answers)
         if count := self.new_number("nodes"):
             answers = answers.given(nodes=int(count))
-        if not self.has("servers", "processor_vendor"):
+        if not self.is_changed("servers", "processor_vendor"):
             return answers
         vendor = self.value("processor_vendor")
         server = Server(processor_vendor=vendor if vendor in VENDORS else None)
-        answers = answers.given(owns_servers=None) if answers.owns_servers else answers
+        if answers.owns_servers:
+            answers = answers.given(owns_servers=None)
         return _with_servers(answers, [server] * answers.nodes)
 
     def _with_known_servers(self, answers: Answers) -> Answers:
-        if self.has("owns_servers"):
+        if self.is_changed("owns_servers"):
             answers = answers.given(owns_servers=self.value("owns_servers") or None)
-        servers = [
-            old_server._replace(**dict(self._changes(key, old_server)))
-            for key, old_server in self._nodes
-        ]
-        counts = [self.table.field(key, "count") for key in self.table.keys]
-        if len(servers) != answers.nodes or any(
-            self.has(name) and self.value(name) for name in counts
-        ):
-            answers = answers.given(nodes=len(servers), leaving=self._leaving())
-        elif self.has(*counts):
+        servers = [self._apply_row(key, server) for key, server in self._resulting_nodes]
+        count_fields = [self.table.field(key, "count") for key in self.table.keys]
+        has_entered_count = any(self.is_changed(name) and self.value(name) for name in count_fields)
+        if has_entered_count or len(servers) != answers.nodes:
+            answers = answers.given(nodes=len(servers), leaving=self._removed_nodes())
+        elif self.is_changed(*count_fields):  # The quantity was cleared.
             answers = answers.handed_back("nodes")
         return _with_servers(answers, servers)
 
     def _quantities(self) -> Counter[int]:
-        """Return each row's number of nodes. If it is empty, it stays, or is 1 in a new row."""
-        usual = {key: len(names) for key, names in self.kinds.items()}
-        if len(usual) <= 1:
-            usual[1] = int(self.number("nodes") or self.answers.nodes)
-        table = self.table
-        return Counter({key: table.values(key)["count"] or usual.get(key, 1) for key in table.keys})
+        """Return each row's number of nodes. An empty cell means no change, or 1 in a new row."""
+        if self.has_mixed_servers:
+            old_counts = {key: len(names) for key, names in self.nodes_by_row.items()}
+        else:
+            old_counts = {1: int(self.number("nodes") or self.answers.nodes)}
+        counts: Counter[int] = Counter()
+        for key in self.table.keys:
+            counts[key] = self.table.values(key)["count"] or old_counts.get(key, 1)
+        return counts
 
-    def _leaving(self) -> tuple[str, ...]:
-        """Return the nodes of a removed or shrunken row. Among like nodes, the designer chooses."""
-        counts, kinds = self._quantities(), self.kinds if len(self.kinds) > 1 else {}
-        return tuple(name for key, names in kinds.items() for name in names[counts[key] :])
+    def _removed_nodes(self) -> tuple[str, ...]:
+        """Return the nodes beyond each row's quantity. If all are alike, the designer chooses."""
+        if not self.has_mixed_servers:
+            return ()
+        counts = self._quantities()
+        removed_names = []
+        for key, names in self.nodes_by_row.items():
+            removed_names += names[counts[key] :]
+        return tuple(removed_names)
 
     @cached_property
-    def _nodes(self) -> list[tuple[int, Server]]:
-        """Return each resulting node's row and former server. Nodes keep their row if they can."""
-        vacancies, nodes = self._quantities(), self.plan.nodes
-        total = vacancies.total()
-        if len(self.kinds) > 1:
-            nodes = with_node_count(self.plan, total, (), self._leaving()).nodes
-        row_of = {name: key for key, names in self.kinds.items() for name in names}
-        staying_nodes = {}
-        for index, node in enumerate(nodes[:total]):
-            if (key := row_of.get(node.name)) and vacancies[key]:
-                staying_nodes[index] = key, self.server_of[node.name]
-                vacancies[key] -= 1
-        first = {key: self.server_of[names[0]] for key, names in self.kinds.items()}
-        new_nodes = ((key, first.get(key, Server())) for key in vacancies.elements())
-        return [staying_nodes.get(index) or next(new_nodes) for index in range(total)]
+    def _resulting_nodes(self) -> list[tuple[int, Server]]:
+        """Return the row key and the stored server for each node that the plan will have.
 
-    def _changes(self, key: int, old_server: Server) -> Iterator[tuple[str, Any]]:
-        """Yield the values of a ``Server`` that the user changed in a row, or for all rows."""
-        for column, value in self.table.values(key).items():
-            if not self.has(self.table.field(key, column)):
-                continue
+        An existing node stays in its row while that has a vacancy. The remaining vacancies then go
+        to the other nodes, in order.
+        """
+        vacancies = self._quantities()
+        total = vacancies.total()
+        nodes = self.plan.nodes
+        if self.has_mixed_servers:
+            nodes = with_node_count(self.plan, total, (), self._removed_nodes()).nodes
+        row_by_node = {name: key for key, names in self.nodes_by_row.items() for name in names}
+
+        by_position = {}
+        for position, node in enumerate(nodes[:total]):
+            key = row_by_node.get(node.name)
+            if key and vacancies[key]:
+                by_position[position] = (key, self.server_by_node[node.name])
+                vacancies[key] -= 1
+        free_positions = [position for position in range(total) if position not in by_position]
+        for position, key in zip(free_positions, vacancies.elements(), strict=True):
+            by_position[position] = (key, self._stored_server(key))
+        return [by_position[position] for position in range(total)]
+
+    def _apply_row(self, key: int, server: Server) -> Server:
+        """Return a server with the changes to its row, and those to the features of all rows."""
+        cells = self.table.values(key)
+        changes: dict[str, Any] = {}
+        for column in self.table.changed_columns(key):
+            value = cells[column]
             if column in SIZES:
-                yield SIZES[column], value
+                changes[SIZES[column]] = value
             elif column == "product":
-                yield from zip(
-                    ("server_vendor", "server_model"), split_vendor(value or ""), strict=True
-                )
+                changes["server_vendor"], changes["server_model"] = split_vendor(value or "")
             elif column == "processor":
-                yield from zip(
-                    ("processor_vendor", "processor"),
-                    _read_processor(value, old_server),
-                    strict=True,
-                )
+                changes["processor_vendor"], changes["processor"] = _read_processor(value, server)
+        is_new_row = key not in self.nodes_by_row
         for name in FEATURES:
-            if self.has(name) or key not in self.kinds:
-                yield name, IS_CONFIRMED.get(self.value(name))
+            if is_new_row or self.is_changed(name):
+                changes[name] = IS_CONFIRMED.get(self.value(name))
+        return server._replace(**changes)
 
     def suggestions(self, result: Plan) -> Values:
-        keys = self.table.keys
-        is_mixed = len(keys) > 1 and self.is_valid() and self.is_known
-        row_of_node = [key for key, _ in self._nodes] if is_mixed else keys[:1] * len(result.nodes)
-        suggested: dict[str, float | None] = {}
-        for key, nodes in by_key(zip(row_of_node, result.nodes, strict=False)).items():
-            processor = nodes[0].processor
-            sizes = (len(nodes), processor.sockets, processor.cores_per_socket, nodes[0].memory_gib)
-            names = (self.table.field(key, column) for column in ("count", *SIZES))
-            suggested |= dict(zip(names, sizes, strict=True))
-        return suggested
+        table = self.table
+        if len(table.keys) > 1 and self.is_valid() and self.is_known:
+            row_keys = [key for key, _ in self._resulting_nodes]
+        else:
+            row_keys = [table.keys[0]] * len(result.nodes)
+        values: dict[str, float | None] = {}
+        for key, nodes in by_key(zip(row_keys, result.nodes, strict=False)).items():
+            node = nodes[0]
+            values[table.field(key, "count")] = len(nodes)
+            values[table.field(key, "sockets")] = node.processor.sockets
+            values[table.field(key, "cores")] = node.processor.cores_per_socket
+            values[table.field(key, "memory")] = node.memory_gib
+        return values
 
-    def follow(self, result: Plan) -> None:
-        super().follow(result)
+    def show_result(self, result: Plan) -> None:
+        super().show_result(result)
         if not self.is_known:
             cast(Choice, self.fields["nodes"]).options = [
                 count_card(result, count) for count in self.counts
@@ -260,23 +294,22 @@ class NodesForm(StepForm):
 
 
 def server_cells(server: Server) -> Values:
-    vendor = None if processor_vendor(server.processor) else server.processor_vendor
-    return {
-        "product": model_name(
-            Node(name="", vendor=server.server_vendor, model=server.server_model)
-        ),
-        "processor": f"{VENDORS.get(vendor or '', '')} {server.processor or ''}".strip(),
-        **{column: getattr(server, name) for column, name in SIZES.items()},
-    }
+    """Return a server's row. The processor's vendor is added unless its model reveals it."""
+    processor = server.processor or ""
+    if server.processor_vendor in VENDORS and not processor_vendor(server.processor):
+        processor = f"{VENDORS[server.processor_vendor]} {processor}"
+    node = Node(name="", vendor=server.server_vendor, model=server.server_model)
+    sizes = {column: getattr(server, name) for column, name in SIZES.items()}
+    return {"product": model_name(node), "processor": processor.strip(), **sizes}
 
 
 def _read_processor(text: str | None, old_server: Server) -> tuple[str | None, str | None]:
-    """Return the vendor and the model. Unless a vendor was entered, it follows from the model."""
+    """Return the vendor and the model for the text in a Processor cell."""
     if text is None or text.lower() in VENDORS:
         return processor_vendor(text), None
-    return old_server.processor_vendor and (
-        processor_vendor(text) or old_server.processor_vendor
-    ), text
+    if not old_server.processor_vendor:
+        return None, text  # The designer assumes the vendor from the model.
+    return processor_vendor(text) or old_server.processor_vendor, text
 
 
 def _with_servers(answers: Answers, servers: list[Server]) -> Answers:

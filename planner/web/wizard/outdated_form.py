@@ -17,7 +17,7 @@ from planner.web.wizard.draft import Draft
 from planner.web.wizard.former_fields import former_label, translate_former_fields
 from planner.web.wizard.steps import WITH_QUESTIONS, Step
 from planner.web.wizard.submission import CARRIED, PREVIEWS
-from planner.web.wizard.traffic_table import BOX
+from planner.web.wizard.traffic_table import BOX_PREFIX
 
 # The buttons and hidden fields that are posted along with the answers.
 CONTROLS = frozenset(
@@ -48,9 +48,10 @@ def read_outdated_form(
     fields = translate_former_fields(sent, plan)
     draft = Draft(steps, plan, fields)
     if unread := _unread_fields(draft, fields):
+        # A question may have moved to another step. If it was answered, all steps are shown.
         draft = Draft(WITH_QUESTIONS, plan, fields)
-        has_moved_answer = any(name in unread for _, name in draft.changed_fields)
-        steps = WITH_QUESTIONS if has_moved_answer else steps
+        if any(name in unread for _, name in draft.changed_fields):
+            steps = WITH_QUESTIONS
     lost_fields = _unread_fields(draft, fields)
     for form in draft.forms:
         lost_fields.update(form.ambiguous_fields())
@@ -72,12 +73,14 @@ def refuse_live_checks() -> HttpResponse:
 def _is_outdated(
     request: PageRequest, steps: Sequence[Step], plan: Plan, sent: Mapping[str, str]
 ) -> bool:
-    if request.method != "POST" and ("restore" not in request.GET or "version" not in sent):
+    is_posted = request.method == "POST"
+    is_restored = not is_posted and "restore" in request.GET and "version" in sent
+    if not is_posted and not is_restored:
         return False  # A link can preset answers, but it is not a form.
     if "app_version" in sent:
         return sent["app_version"] != planner.__version__
     # Pages up to 1.2.0 did not name their version. Nor does a script, which sends only some fields.
-    is_from_page = "csrfmiddlewaretoken" in sent or request.method != "POST"
+    is_from_page = "csrfmiddlewaretoken" in sent or is_restored
     return is_from_page or bool(_unread_fields(Draft(steps, plan, sent), sent))
 
 
@@ -85,10 +88,10 @@ def _unread_fields(draft: Draft, sent: Mapping[str, str]) -> set[str]:
     """Return the names of the answers in ``sent`` that the draft's forms would ignore."""
     read_fields = set(CONTROLS)
     for form in draft.forms:
-        for name, stored_text in form.shown.items():
+        for name, stored_text in form.initial_texts.items():
             if form.is_asked(name) or form.data[name] == stored_text:
                 read_fields.add(name)
             read_fields.add(f"{name}_suggested")
     if "ports" in read_fields:
-        read_fields.update(name for name in sent if name.startswith(BOX))
+        read_fields.update(name for name in sent if name.startswith(BOX_PREFIX))
     return sent.keys() - read_fields

@@ -10,8 +10,6 @@ from planner.web.wizard.fields import Checkbox
 def owned_checkbox(label: str, devices: Sequence[Node | Switch | StorageArray]) -> Checkbox:
     """Return a checkbox that names the devices to buy, if the client owns only the others."""
     names_to_buy = [device.name for device in devices if not device.owned]
-    return Checkbox(
-        f"{label}, except {join_names(names_to_buy)}"
-        if 0 < len(names_to_buy) < len(devices)
-        else label
-    )
+    if 0 < len(names_to_buy) < len(devices):
+        return Checkbox(f"{label}, except {join_names(names_to_buy)}")
+    return Checkbox(label)

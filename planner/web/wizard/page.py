@@ -19,7 +19,7 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
     plan = report.plan
     step = draft.steps[0] if len(draft.steps) == 1 else LAST
     for form in draft.forms:
-        form.follow(plan)
+        form.show_result(plan)
     return {
         "app_version": planner.__version__,
         "draft": draft,

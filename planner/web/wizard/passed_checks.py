@@ -19,9 +19,9 @@ from planner.core.lifecycle import SUPPORT
 from planner.core.plan import Plan
 from planner.diagrams.cluster.ports import node_ports
 from planner.rules import RULES, Report
-from planner.web.wizard.certification import Model, models_of
+from planner.web.wizard.certification import HardwareModel, models_of
 
-PARTS = {
+COMPONENT_NOUNS = {
     "node": "node",
     "nic": "NIC",
     "hba": "HBA",
@@ -40,12 +40,14 @@ NAME_RULES = (
 def _passed(report: Report, *rules: str) -> bool:
     """Return whether these rules, or the rules of these modules, ran and found nothing.
 
-    An open question counts against them, because a value that is not set is never a pass.
+    An open question counts against them, because an empty value is never a pass.
     """
-    ids = {rule_id for rule_id in RULES if rule_id in rules or rule_id.partition(".")[0] in rules}
-    return not ids.isdisjoint(report.passed) and ids.isdisjoint(
-        finding.rule.id for finding in report.all_findings
-    )
+    rule_ids = {
+        rule_id for rule_id in RULES if rule_id in rules or rule_id.partition(".")[0] in rules
+    }
+    if rule_ids.isdisjoint(report.passed):
+        return False
+    return not any(finding.rule.id in rule_ids for finding in report.all_findings)
 
 
 def _is_known(plan: Plan, *topics: Topic) -> bool:
@@ -64,12 +66,14 @@ def of_project(report: Report) -> Iterator[str]:
 
 
 def of_nodes(report: Report) -> Iterator[str]:
-    plan, memory = report.plan, memory_after_failures(report.judged)
+    plan = report.plan
+    memory = memory_after_failures(report.judged)
     fits = _is_known(plan, "memory") and _passed(report, "capacity", "fitting")
     if fits and memory.demand_gib and memory.supply_left_gib:
         down = memory.failures_to_tolerate
         when = f"{_nodes_are(down)} down" if down else "all nodes are running"
-        need, supply = round(memory.demand_gib), gib(round(memory.supply_left_gib))
+        need = round(memory.demand_gib)
+        supply = gib(round(memory.supply_left_gib))
         yield f"When {when}, the VMs need {need:,} of {supply}, including growth."
     vendor = common(node.processor.vendor for node in plan.nodes)
     owned = (node.name for node in plan.nodes if node.owned)
@@ -80,22 +84,31 @@ def of_nodes(report: Report) -> Iterator[str]:
 
 def of_storage(report: Report) -> Iterator[str]:
     plan = report.plan
-    shared = sum(volume.purpose == "csv" for volume in plan.storage.volumes)
-    are_sized = plan.vms and all(
-        vm.disks and all(disk.size_gib for disk in vm.disks) for vm in plan.vms
-    )
-    capacity = ("space", "pool", "storage.array-too-small", "storage.luns-beyond-array")
-    fits = _passed(report, *capacity, "disks.not-on-cluster-storage")
-    if shared and are_sized and fits and _is_known(plan, "drives", "capacity"):
-        name = "file share" if plan.storage.type == "smb" else "Cluster Shared Volume"
-        holds = f"{pluralize(shared, name)} {'holds' if shared == 1 else 'hold'}"
+    volume_count = sum(volume.purpose == "csv" for volume in plan.storage.volumes)
+    if volume_count and _all_disks_fit(report):
+        noun = "file share" if plan.storage.type == "smb" else "Cluster Shared Volume"
+        volumes = pluralize(volume_count, noun)
+        verb = "holds" if volume_count == 1 else "hold"
         free = percent(report.judged.capacity.volume_free_percent)
-        yield f"{holds} all virtual disks, with at least {free} free."
-    witness, down = plan.quorum.witness.type, plan.capacity.node_failures_to_tolerate
+        yield f"{volumes} {verb} all virtual disks, with at least {free} free."
+
+    witness = plan.quorum.witness.type
+    failures = plan.capacity.node_failures_to_tolerate
     keeps_quorum = _passed(report, "quorum", "voters", "witness", "witness_place")
-    if witness and 0 < down < len(plan.nodes) and keeps_quorum:
+    if witness and 0 < failures < len(plan.nodes) and keeps_quorum:
         kind = "no" if witness == "none" else f"a {choice(witness, 'Witness.type').lower()}"
-        yield f"With {kind} witness, the cluster keeps quorum when {_nodes_are(down)} down."
+        yield f"With {kind} witness, the cluster keeps quorum when {_nodes_are(failures)} down."
+
+
+def _all_disks_fit(report: Report) -> bool:
+    plan = report.plan
+    if not plan.vms or not _is_known(plan, "drives", "capacity"):
+        return False
+    for vm in plan.vms:
+        if not vm.disks or not all(disk.size_gib for disk in vm.disks):
+            return False
+    capacity_rules = ("space", "pool", "storage.array-too-small", "storage.luns-beyond-array")
+    return _passed(report, *capacity_rules, "disks.not-on-cluster-storage")
 
 
 def of_networking(report: Report) -> Iterator[str]:
@@ -167,25 +180,30 @@ def unchecked(plan: Plan) -> str:
     )
 
 
-def _names(models: list[Model]) -> str:
-    if len({model.like.kind for model in models}) < len(
-        models
-    ):  # Their labels are too long to list.
+def _names(models: list[HardwareModel]) -> str:
+    """Return the subject of a sentence, such as "The server and the HBA" or "3 models"."""
+    kinds = {model.like.kind for model in models}
+    if len(kinds) < len(models):  # Models of the same kind have labels that are too long to list.
         return pluralize(len(models), "model")
-    return "T" + and_list(f"the {lower_first(model.label)}" for model in models)[1:]
+    first, *others = [lower_first(model.label) for model in models]
+    return and_list([f"The {first}", *(f"the {label}" for label in others)])
 
 
 def of_whole_plan(report: Report) -> Iterator[str]:
-    """Yield a sentence on the kinds of component of which any one can fail."""
+    """Yield a sentence that lists the components whose failure the cluster survives."""
     if not report.acceptable or not report.plan.vms or guessed_topics(report.plan):
         return
-    worst: dict[str, int] = {}
-    for row in failure_matrix(report.plan).singles:
-        kind = row.parts[0].kind
-        worst[kind] = max(worst.get(kind, 0), RANKS[row.loss.effect])
-    survived = [
-        noun for kind, noun in PARTS.items() if kind in worst and worst[kind] <= RANKS[FAILOVER]
+    tested_kinds = set()
+    critical_kinds = set()
+    for failure in failure_matrix(report.plan).singles:
+        kind = failure.parts[0].kind
+        tested_kinds.add(kind)
+        if RANKS[failure.loss.effect] > RANKS[FAILOVER]:
+            critical_kinds.add(kind)
+    nouns = [
+        noun for kind, noun in COMPONENT_NOUNS.items() if kind in tested_kinds - critical_kinds
     ]
-    if survived:
-        names = " or ".join(filter(None, (", ".join(survived[:-1]), survived[-1])))
-        yield f"Any one {names} can fail, and all VMs keep running or restart."
+    if nouns:
+        *others, last = nouns
+        listing = f"{', '.join(others)} or {last}" if others else last
+        yield f"Any one {listing} can fail, and all VMs keep running or restart."

@@ -10,7 +10,8 @@ from planner.designer.questions.answers import Answers
 from planner.models import Team
 from planner.web.forms.team_choice import TeamChoice
 from planner.web.wizard.fields import Choice, Option, TextField, select
-from planner.web.wizard.step_form import MoreOptions, StepForm, choice, note, side_by_side, stacked
+from planner.web.wizard.layout import MoreOptions, choice, note, side_by_side, stacked
+from planner.web.wizard.step_form import StepForm
 
 ENVIRONMENTS = (
     Option("production", "Production", "Every component must be certified."),
@@ -37,7 +38,7 @@ class ProjectForm(StepForm):
     def ask_for_team(self, teams: QuerySet[Team]) -> None:
         """Add the choice of team, which only a new plan needs."""
         self.ask("team", TeamChoice(teams), teams[0].pk)
-        self.data = {**self.data, "team": self.sent.get("team", self.shown["team"])}
+        self.data = {**self.data, "team": self.sent.get("team", self.initial_texts["team"])}
 
     def layout(self) -> Layout:
         has_teams = "team" in self.fields and not self["team"].is_hidden
@@ -54,10 +55,12 @@ class ProjectForm(StepForm):
         )
 
     def change(self, answers: Answers) -> Answers:
-        texts = {name: self.value(name) or "" for name in ("client", "title") if self.has(name)}
+        texts = {
+            name: self.value(name) or "" for name in ("client", "title") if self.is_changed(name)
+        }
         choices = {
             name: self.value(name)
             for name in ("windows_server", "environment")
-            if self.has(name) and self.value(name)
+            if self.is_changed(name) and self.value(name)
         }
         return answers.given(**texts, **choices)

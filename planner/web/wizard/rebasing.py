@@ -1,7 +1,10 @@
-"""Moves what a user entered onto a newer revision of the plan, which a colleague has saved."""
+"""Moves what a user entered onto a newer revision of the plan, which a colleague has saved.
+
+This is a three-way merge of form fields. A field that the user changed keeps the user's text, and
+every other field takes its text from the newer plan.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import product
 from typing import Any, NamedTuple
 
 from planner.core.formatting import and_list
@@ -24,7 +27,8 @@ class Rebased(NamedTuple):
 
     def message(self, author: str) -> str:
         """Return what the user must know before saving, or "" if the changes do not overlap."""
-        if not (phrases := self.conflicts + self.lost):
+        phrases = self.conflicts + self.lost
+        if not phrases:
             return ""
         advice = (
             "Answers for what is no longer in the plan cannot be saved. Check the answers below, "
@@ -37,55 +41,86 @@ class Rebased(NamedTuple):
 
 
 def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan) -> Rebased:
-    """Move input that was entered for the plan ``old`` onto ``new``.
+    """Move input that was entered for the plan ``old`` onto ``new``."""
+    merged_input = dict(sent)
+    conflicts: list[str] = []
+    lost_answers = []
+    for step in steps:
+        if step.form is None:
+            continue
+        merge = _FormMerge(user_form=step.form(old, sent), colleague_form=step.form(new, {}))
+        merged_input |= merge.merged_texts()
+        merged_form = step.form(new, merged_input)
 
-    The fields that the user left alone take the colleague's values.
-    """
-    merged_input, conflicts, lost = dict(sent), list[str](), list[str]()
-    for kind in (step.form for step in steps if step.form):
-        user_form, colleague_form = kind(old, sent), kind(new, {})
-        changed = list(filter(user_form.has, user_form.shown))
-        renamed = user_form.renamed_fields(new)
-        merged_input |= (
-            user_form.shown
-            | colleague_form.shown
-            | {renamed.get(name, name): user_form.data[name] for name in changed}
-        )
-        for table, newer in _tables_to_keep(user_form, colleague_form):
-            merged_input |= {name: user_form.data[name] for name in table.names}
-            changed = [name for name in changed if name not in table.names]
-            if newer.stored != table.stored:
-                conflicts.append(f"The list of {table.noun}s has changed")
-        both = kind(new, merged_input)
-        for name in changed:
-            if (now := renamed.get(name, name)) in both.shown and both.is_asked(now):
-                conflicts += _conflicts(name, user_form, colleague_form, renamed)
+        conflicts += merge.table_conflicts()
+        for name in merge.changed_single_fields():
+            if merged_form.is_visible(merge.new_name(name)):
+                conflicts += merge.field_conflicts(name)
             else:
-                text = user_form.describe(name, user_form.data[name])
-                lost.append(
-                    f"{user_form.label(name)} is no longer part of the plan (you entered {text})"
-                )
-        conflicts += user_form.list_conflicts(colleague_form.answers)
-    merged_input.pop("add_size", None)  # its row is among the kept fields now
-    return Rebased(merged_input, list(dict.fromkeys(conflicts)), lost)
+                lost_answers.append(merge.describe_lost_answer(name))
+        conflicts += merge.user_form.list_conflicts(merge.colleague_form.answers)
+
+    merged_input.pop("add_size", None)  # The VM row that this button adds is already merged.
+    return Rebased(merged_input, list(dict.fromkeys(conflicts)), lost_answers)
 
 
-def _tables_to_keep(mine: StepForm, theirs: StepForm) -> Iterator[tuple[RowTable, RowTable]]:
-    """Yield each changed table that cannot be merged cell by cell, with the colleague's version.
+class _FormMerge:
+    """Compares one step's form as the user submitted it with the same form for the newer plan."""
 
-    Among several rows, the same position may now describe something else.
-    """
-    for table, newer in product(mine.tables, theirs.tables):
-        is_one_row = {*table.keys, *table.stored, *newer.stored} == {1}
-        if table.name == newer.name and table.is_changed and not is_one_row:
-            yield table, newer
+    def __init__(self, user_form: StepForm, colleague_form: StepForm) -> None:
+        self.user_form = user_form
+        self.colleague_form = colleague_form
+        self.renamed_fields = user_form.renamed_fields(colleague_form.plan)
+        self.colleague_tables = {table.name: table for table in colleague_form.tables}
+        self.whole_tables = [table for table in user_form.tables if self._must_stay_whole(table)]
 
+    def _must_stay_whole(self, table: RowTable) -> bool:
+        """Return whether the user's table replaces the colleague's, instead of merging by cell.
 
-def _conflicts(
-    name: str, mine: StepForm, theirs: StepForm, renamed: Mapping[str, str]
-) -> Iterator[str]:
-    for field in mine.contested_by(name):
-        if (now := renamed.get(field, field)) in theirs.shown and theirs.is_asked(now):
-            text = theirs.shown[now]
-            if text not in (mine.shown[field], mine.entered(field)):
-                yield f"{mine.label(field)} is now {theirs.describe(now, text)}"
+        Rows are identified by position. If there are several, they may no longer correspond.
+        """
+        colleague_table = self.colleague_tables.get(table.name)
+        if colleague_table is None or not table.is_changed:
+            return False
+        row_keys = {*table.keys, *table.stored, *colleague_table.stored}
+        return len(row_keys) > 1
+
+    def new_name(self, name: str) -> str:
+        """Return a field's name in the newer plan, where its VM may have been renamed."""
+        return self.renamed_fields.get(name, name)
+
+    def merged_texts(self) -> dict[str, str]:
+        texts = self.user_form.initial_texts | self.colleague_form.initial_texts
+        for name in self.user_form.changed_names:
+            texts[self.new_name(name)] = self.user_form.data[name]
+        for table in self.whole_tables:
+            for name in table.names:
+                texts[name] = self.user_form.data[name]
+        return texts
+
+    def changed_single_fields(self) -> list[str]:
+        """Return the fields that the user changed outside the tables that stay whole."""
+        table_fields = {name for table in self.whole_tables for name in table.names}
+        return [name for name in self.user_form.changed_names if name not in table_fields]
+
+    def table_conflicts(self) -> Iterator[str]:
+        for table in self.whole_tables:
+            if self.colleague_tables[table.name].stored != table.stored:
+                yield f"The list of {table.noun}s has changed"
+
+    def field_conflicts(self, changed_name: str) -> Iterator[str]:
+        """Describe the colleague's changes that conflict with one of the user's."""
+        for name in self.user_form.conflicting_fields(changed_name):
+            new_name = self.new_name(name)
+            if not self.colleague_form.is_visible(new_name):
+                continue
+            original_text = self.user_form.initial_texts[name]
+            user_text = self.user_form.text(name)
+            colleague_text = self.colleague_form.initial_texts[new_name]
+            if colleague_text not in (original_text, user_text):
+                value = self.colleague_form.describe(new_name, colleague_text)
+                yield f"{self.user_form.label(name)} is now {value}"
+
+    def describe_lost_answer(self, name: str) -> str:
+        value = self.user_form.describe(name, self.user_form.data[name])
+        return f"{self.user_form.label(name)} is no longer part of the plan (you entered {value})"

@@ -40,7 +40,7 @@ _recommend = lru_cache(maxsize=4)(recommend)  # Each click on a checkbox needs t
 
 
 class Line(NamedTuple):
-    """A recommended change. One that is selected is not applied if it depends on another."""
+    """A recommended change. It is applied if it is selected, along with all that it depends on."""
 
     number: int
     change: RecommendedChange
@@ -51,9 +51,10 @@ class Line(NamedTuple):
 @plan_page
 @require_safe
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the result. With ``selected``, only the changes that ``change`` names are checked."""
+    """Show the result. All changes are selected, unless the query has ``selected=1&change=KEY``."""
     opened = open_plan(request, code)
-    row, report = opened.row, opened.report
+    row = opened.row
+    report = opened.report
     first_run.end(request, row)
     context = {
         **navigation(LAST, report, is_first_run=False),
@@ -70,10 +71,10 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context["notes"] = recommendation.notes if recommendation else ()
     if not (recommendation and recommendation.changes):
         return render(request, "wizard/build_plan.html", context)
-    keys = (
-        set(request.GET.getlist("change")) if "selected" in request.GET else _keys(recommendation)
-    )
-    context |= _selection(recommendation, keys & _keys(recommendation))
+    keys = _keys(recommendation)
+    if "selected" in request.GET:
+        keys &= set(request.GET.getlist("change"))
+    context |= _selection_context(recommendation, keys)
     context["letter"] = letter_to_add(row) if opened.edits_for_team else ""
     return render(request, "wizard/changes.html", context)
 
@@ -86,18 +87,18 @@ def _keys(recommendation: Recommendation) -> set[str]:
     return {change.key for change in recommendation.changes}
 
 
-def _selection(recommendation: Recommendation, keys: Collection[str]) -> dict[str, Any]:
+def _selection_context(recommendation: Recommendation, keys: Collection[str]) -> dict[str, Any]:
     selection = recommendation.select(keys)
-    applied = {change.key: change for change in selection.changes}
-    lines = [
-        Line(number, applied.get(change.key, change), change.key in keys, change.key in applied)
-        for number, change in enumerate(recommendation.changes, 1)
-    ]
-    pins = (
-        Pin(line.number, "change", tuple(path(*names) for names in line.change.parts))
-        for line in lines
-        if line.is_applied
-    )
+    applied_by_key = {change.key: change for change in selection.changes}
+    lines = []
+    pins = []
+    for number, change in enumerate(recommendation.changes, 1):
+        if applied_change := applied_by_key.get(change.key):
+            lines.append(Line(number, applied_change, is_selected=True, is_applied=True))
+            part_paths = tuple(path(*names) for names in applied_change.parts)
+            pins.append(Pin(number, "change", part_paths))
+        else:
+            lines.append(Line(number, change, is_selected=change.key in keys, is_applied=False))
     return {
         "lines": lines,
         "chosen": selection,
@@ -110,7 +111,8 @@ def _selection(recommendation: Recommendation, keys: Collection[str]) -> dict[st
 @require_http_methods(["GET", "HEAD", "POST"])
 def changes(request: PageRequest, code: UUID) -> HttpResponse:
     """Apply the selected changes or save them as an option, and return to the result."""
-    opened, keys = open_plan(request, code), request.POST.getlist("change")
+    opened = open_plan(request, code)
+    keys = request.POST.getlist("change")
     if "preview" in request.POST:
         return redirect(
             reverse("plan-wizard-result", args=[code], query={"selected": 1, "change": keys})
@@ -122,11 +124,10 @@ def changes(request: PageRequest, code: UUID) -> HttpResponse:
 def _save(request: PageRequest, opened: OpenedPlan, keys: Collection[str]) -> PlanRow | None:
     as_option = "as_option" in request.POST
     if as_option:
-        open_plan(request, opened.row.code, for_team=True)
+        open_plan(request, opened.row.code, for_team=True)  # Guests may not add options.
     recommendation = _recommendation(request, opened)
-    if read_version(request, opened.row) != opened.row.version or not _keys(
-        recommendation
-    ).issuperset(keys):
+    has_new_revision = read_version(request, opened.row) != opened.row.version
+    if has_new_revision or not _keys(recommendation).issuperset(keys):
         messages.warning(request, OUTDATED)
         return None
     selection = recommendation.select(keys)
@@ -135,10 +136,8 @@ def _save(request: PageRequest, opened: OpenedPlan, keys: Collection[str]) -> Pl
             request, "Nothing was applied. Select a change, along with any that it depends on."
         )
         return None
-    summary = (
-        "Recommended changes: "
-        f"{join_names(lower_first(change.title) for change in selection.changes)}"
-    )
+    titles = join_names(lower_first(change.title) for change in selection.changes)
+    summary = f"Recommended changes: {titles}"
     try:
         saved = save_from_button(
             request,

@@ -63,7 +63,8 @@ class Review:
 
     @cached_property
     def preview(self) -> ChangePreview:
-        before, after = (check(plan, *self.opened.terms) for plan in (self.opened.plan, self.plan))
+        before = check(self.opened.plan, *self.opened.terms)
+        after = check(self.plan, *self.opened.terms)
         return preview_changes(before, after, self.opened.row.code)
 
     @cached_property
@@ -83,26 +84,24 @@ class Review:
     @cached_property
     def options(self) -> list[PlanChange]:
         """Return the existing options whose workload would change along with this plan's."""
-        row, old = self.opened.row, self.opened.plan
-        if has_same_workload(old, self.plan):
+        opened = self.opened
+        if has_same_workload(opened.plan, self.plan):
             return []
-        rows = [option for option in open_options(row, self.request.user) if option != row]
-        plans = {
-            option: load_stored_plan(option) for option in [*[row] * self.is_for_option, *rows]
-        }
-        changes = (
-            PlanChange(
-                option, plan, follow_workload(plan, old, self.plan, resize=not is_committed(option))
-            )
-            for option, plan in plans.items()
-        )
-        return [change for change in changes if change.old != change.new]
+        rows = [row for row in open_options(opened.row, self.request.user) if row != opened.row]
+        if self.is_for_option:  # The opened plan then follows the new option, like the others.
+            rows.insert(0, opened.row)
+        changes = []
+        for row in rows:
+            old = load_stored_plan(row)
+            new = follow_workload(old, opened.plan, self.plan, resize=not is_committed(row))
+            if new != old:
+                changes.append(PlanChange(row, old, new))
+        return changes
 
     def _effect_on(self, option: PlanChange) -> str:
         row = option.row
-        before, after = (
-            check(plan, *verdict_terms(row, plan)) for plan in (option.old, option.new)
-        )
+        before = check(option.old, *verdict_terms(row, option.old))
+        after = check(option.new, *verdict_terms(row, option.new))
         preview = preview_changes(before, after, row.code)
         return summarize_change((), row, preview, with_price=not self.opened.is_guest).effect
 
@@ -112,13 +111,13 @@ class Review:
 
         A new option replaces nothing, so it needs a review only if it changes the workload too.
         """
-        if self.is_for_option or (
-            "new_option" in self.request.POST and self.opened.row.version == 1
-        ):
+        is_fresh_option = "new_option" in self.request.POST and self.opened.row.version == 1
+        if self.is_for_option or is_fresh_option:
             return self.opened.edits_for_team and bool(self.options)
         if self.has_nothing_to_lose and not self.options:
             return False
-        changed, summary = self.answers.changed_from(self.draft.before), self.summary
+        changed = self.answers.changed_from(self.draft.before)
+        summary = self.summary
         is_redesign = bool(changed & REDESIGNS) or "vms" in changed
         is_worse = summary.findings.new or summary.findings.spread
         has_effects = summary.hardware or summary.licenses or summary.design

@@ -56,26 +56,37 @@ class RowTable:
         *,
         max_rows: int,
     ) -> None:
-        self.form, self.noun, self.columns = form, noun, columns
-        self.name, self.max_rows = f"{noun}_rows", max(max_rows, len(stored))
-        self.stored = dict(enumerate(stored or [{}], 1))
-        before = self._read(form.sent.get(self.name, "")) or list(self.stored)
-        button, _, requested_keys = form.sent.get("check", "").partition("=")
-        self.keys = self._read(requested_keys if button == self.name else "") or before
-        self.has_lost_row = len(self.keys) < len(before)
-        form.sent = {**form.sent, self.name: _listed(self.keys)}
+        self.form = form
+        self.noun = noun
+        self.columns = columns
+        self.name = f"{noun}_rows"  # of the hidden field
+        self.max_rows = max(max_rows, len(stored))
+        self.stored = dict(enumerate(stored or [{}], 1))  # There is always at least one row.
+
+        keys_on_page = self._parse_keys(form.sent.get(self.name, "")) or list(self.stored)
+        self.keys = self._keys_from_button() or keys_on_page
+        self.has_lost_row = len(self.keys) < len(keys_on_page)
+        form.override_input(self.name, _join_keys(self.keys))
+
         listing = forms.CharField(
             label=f"List of {noun}s", required=False, widget=forms.HiddenInput
         )
-        form.ask(self.name, listing, _listed(list(self.stored)))
+        form.ask(self.name, listing, _join_keys(list(self.stored)))
         form.tables.append(self)
         for number, key in enumerate(self.keys, 1):
-            self._ask_for_row(number, key, is_new=key not in before)
+            self._ask_for_row(number, key, is_new=key not in keys_on_page)
 
-    def _read(self, text: str) -> list[int]:
-        return [int(key) for key in dict.fromkeys(text.split()) if KEY.fullmatch(key)][
-            : self.max_rows
-        ]
+    def _button_value(self, keys: Sequence[int]) -> str:
+        """Return the value of a button that asks for these rows, such as "card_rows=1 3"."""
+        return f"{self.name}={_join_keys(keys)}"
+
+    def _keys_from_button(self) -> list[int]:
+        table_name, _, keys = self.form.sent.get("check", "").partition("=")
+        return self._parse_keys(keys) if table_name == self.name else []
+
+    def _parse_keys(self, text: str) -> list[int]:
+        keys = [int(word) for word in dict.fromkeys(text.split()) if KEY.fullmatch(word)]
+        return keys[: self.max_rows]
 
     def _ask_for_row(self, number: int, key: int, *, is_new: bool) -> None:
         row = f"{self.noun.capitalize()} {number}"
@@ -90,24 +101,32 @@ class RowTable:
         return f"{self.noun}_{key}_{column}"
 
     def values(self, key: int) -> dict[str, Any]:
-        """Return a row's parsed values by column. An unchanged cell keeps even an invalid value."""
-        form, stored = self.form, self.stored.get(key, {})
-        names = {column.name: self.field(key, column.name) for column in self.columns}
-        return {
-            column: form.value(name) if name in form.cleaned_data else stored.get(column)
-            for column, name in names.items()
-        }
+        """Return a row's parsed values by column. An invalid cell gives its stored value."""
+        values = {}
+        for column in self.columns:
+            name = self.field(key, column.name)
+            if name in self.form.cleaned_data:
+                values[column.name] = self.form.value(name)
+            else:
+                values[column.name] = self.stored.get(key, {}).get(column.name)
+        return values
 
-    @property
-    def names(self) -> list[str]:
+    def changed_columns(self, key: int) -> list[str]:
         return [
-            self.name,
-            *(self.field(key, column.name) for key in self.keys for column in self.columns),
+            column.name
+            for column in self.columns
+            if self.form.is_changed(self.field(key, column.name))
         ]
 
     @property
+    def names(self) -> list[str]:
+        """Return the names of the hidden field and of all cells."""
+        cells = [self.field(key, column.name) for key in self.keys for column in self.columns]
+        return [self.name, *cells]
+
+    @property
     def is_changed(self) -> bool:
-        return self.form.has(*self.names)
+        return self.form.is_changed(*self.names)
 
     @property
     def listing(self) -> forms.BoundField:
@@ -116,15 +135,18 @@ class RowTable:
     @property
     def add(self) -> str:
         """Return the value of the Add button, or "" if the table is full."""
-        keys = [*self.keys, max(*self.keys, *self.stored) + 1]
-        return f"{self.name}={_listed(keys)}" if len(keys) <= self.max_rows else ""
+        if len(self.keys) >= self.max_rows:
+            return ""
+        new_key = max(*self.keys, *self.stored) + 1
+        return self._button_value([*self.keys, new_key])
 
     @property
     def rows(self) -> Iterator[Row]:
         for number, key in enumerate(self.keys, 1):
             cells = [(column, self.form[self.field(key, column.name)]) for column in self.columns]
-            other_keys = _listed([other for other in self.keys if other != key])
-            yield Row(f"{self.noun} {number}", cells, other_keys and f"{self.name}={other_keys}")
+            other_keys = [other for other in self.keys if other != key]
+            remove = self._button_value(other_keys) if other_keys else ""
+            yield Row(f"{self.noun} {number}", cells, remove)
 
 
 def cell_field(row: str, column: Column) -> forms.Field:
@@ -134,5 +156,5 @@ def cell_field(row: str, column: Column) -> forms.Field:
     return field
 
 
-def _listed(keys: Sequence[int]) -> str:
+def _join_keys(keys: Sequence[int]) -> str:
     return " ".join(map(str, keys))

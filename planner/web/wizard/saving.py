@@ -22,7 +22,7 @@ from planner.web.wizard import first_run
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.review import Review
 
-MEANWHILE = (
+CONCURRENT_SAVE = (
     "Nothing was saved because someone saved the plan at the same moment. Your answers are still "
     "here, so try again."
 )
@@ -55,8 +55,10 @@ def save(request: PageRequest, review: Review) -> PlanRow:
     Raise ``NotSavedError``, or ``ClientQuestionError`` if the user must first say what a new client
     name means.
     """
-    opened, plan = review.opened, review.plan
-    if _model_names(plan) - _model_names(opened.plan) and not opened.is_guest:
+    opened = review.opened
+    plan = review.plan
+    new_models = _model_names(plan) - _model_names(opened.plan)
+    if new_models and not opened.is_guest:
         plan = with_known_certifications(plan, opened.row.team)
     summary = WIZARD + join_names(review.phrases)
     try:
@@ -65,7 +67,7 @@ def save(request: PageRequest, review: Review) -> PlanRow:
         else:
             row = _save_revision(request, review, plan, summary)
     except StaleSaveError:
-        raise NotSavedError(MEANWHILE) from None
+        raise NotSavedError(CONCURRENT_SAVE) from None
     except InvalidPlanError as error:
         raise NotSavedError(
             f"Nothing was saved because the plan would be invalid: {error}"
@@ -104,7 +106,7 @@ def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: st
 
 def _save_as_option(request: PageRequest, review: Review, plan: Plan, summary: str) -> PlanRow:
     row = review.opened.row
-    open_plan(request, row.code, for_team=True)
+    open_plan(request, row.code, for_team=True)  # Guests may not add options.
     if review.has_other_client:
         raise NotSavedError(OTHER_CLIENT)
     option = save_as_option(

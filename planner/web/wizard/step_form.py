@@ -1,24 +1,22 @@
-"""The base class of the wizard's forms, and the crispy layout objects that they share."""
+"""The base class of the wizard's forms."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from functools import cached_property
 from typing import Any, ClassVar
 
 from crispy_forms.helper import FormHelper
-from crispy_forms.layout import Div, Field, Layout, LayoutObject
+from crispy_forms.layout import Layout
 from django import forms
-from django.template import Context
-from django.template.loader import render_to_string
-from django.utils.html import format_html
 
 from planner.core.formatting import plain_text
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.answering import answers_of
 from planner.designer.questions.answers import Answers
 from planner.schema.fields import Version
+from planner.web.wizard.layout import live_objects
 from planner.web.wizard.row_table import RowTable, Values
 
-SUGGEST = "suggest_"
+SUGGEST_PREFIX = "suggest_"
 
 
 class StepField(forms.BoundField):
@@ -29,7 +27,7 @@ class StepField(forms.BoundField):
     @property
     def selected(self) -> str:
         is_other_invalid = f"{self.name}_other" in self.form.errors
-        return str(self.value()) if is_other_invalid else self.form.entered(self.name)
+        return str(self.value()) if is_other_invalid else self.form.text(self.name)
 
     @property
     def aria_describedby(self) -> str:
@@ -45,6 +43,10 @@ class StepForm(forms.Form):
 
     A subclass declares its fields in ``questions`` and arranges them in ``layout``. It applies
     them either as answers, in ``change``, or to the plan itself, in ``edit``.
+
+    The form is always bound. ``data`` holds each field's text from the request (``sent``), or else
+    its text from the plan (``initial_texts``). A choice of numbers may have a companion field,
+    ``NAME_other``, in which the user can type another number.
     """
 
     # The field that shows an error about an answer, where their names differ.
@@ -54,28 +56,35 @@ class StepForm(forms.Form):
 
     def __init__(self, plan: Plan, sent: Mapping[str, Any]) -> None:
         super().__init__({})
-        self.plan, self.answers, self.sent = plan, answers_of(plan), sent
-        self.shown: dict[str, str] = {}
-        self.suggested: dict[str, str] = {}
+        self.plan = plan
+        self.answers = answers_of(plan)
+        self.sent = sent
+        self.initial_texts: dict[str, str] = {}
+        self.suggested: dict[str, str] = {}  # the assumed values, shown as placeholders
         self.plain_labels: dict[str, str] = {}
         self.tables: list[RowTable] = []
         self.questions()
-        self.data = {name: self.sent.get(name, text) for name, text in self.shown.items()}
+        self.data = {name: self.sent.get(name, text) for name, text in self.initial_texts.items()}
         for name, field in self.fields.items():
             if f"{name}_other" in self.fields and isinstance(field, forms.ChoiceField):
                 self._move_to_other(name, field)
 
     def _move_to_other(self, name: str, field: forms.ChoiceField) -> None:
         """Move a number that is not among a choice's options to its "Another number" field."""
-        value, other = self.data[name], f"{name}_other"
+        value = self.data[name]
+        other = f"{name}_other"
         if value and not field.valid_value(value):
-            self.data = {**self.data, name: self.shown[name], other: self.data[other] or value}
+            self.data = {
+                **self.data,
+                name: self.initial_texts[name],
+                other: self.data[other] or value,
+            }
 
     def ask(
         self,
         name: str,
         field: forms.Field,
-        value: str | float | None = None,
+        value: str | float | bool | None = None,
         *,
         plain_label: str = "",
     ) -> None:
@@ -85,12 +94,22 @@ class StepForm(forms.Form):
         """
         self.fields[name] = field
         self.plain_labels[name] = plain_label
-        self.shown[name] = ("on" if value else "") if isinstance(value, bool) else plain_text(value)
+        if isinstance(value, bool):
+            value = "on" if value else ""
+        self.initial_texts[name] = plain_text(value)
+
+    def override_input(self, name: str, text: str) -> None:
+        """Treat a field as if it had been sent with this text. Call this from ``questions``."""
+        self.sent = {**self.sent, name: text}
+
+    def bind_added_fields(self) -> None:
+        """Give their initial texts to the fields that were added after ``questions``."""
+        self.data = {**self.initial_texts, **self.data}
 
     def ask_to_suggest(self, answer: str, label: str) -> None:
-        """Add a checkbox that hands back a choice, if the user made it. A choice has no blank."""
+        """Add a checkbox that resets an entered choice, since radio buttons cannot be cleared."""
         if self.plan.assumed and answer not in self.answers.defaults:
-            self.ask(f"{SUGGEST}{answer}", forms.BooleanField(label=label, required=False))
+            self.ask(f"{SUGGEST_PREFIX}{answer}", forms.BooleanField(label=label, required=False))
 
     @property
     def version(self) -> Version:
@@ -103,12 +122,16 @@ class StepForm(forms.Form):
 
     @property
     def suggest_fields(self) -> list[str]:
-        return [name for name in self.shown if name.startswith(SUGGEST)]
+        return [name for name in self.initial_texts if name.startswith(SUGGEST_PREFIX)]
 
     @property
     def handed_back(self) -> list[str]:
         """Return the answers that are to get their defaults again."""
-        return [name.removeprefix(SUGGEST) for name in self.suggest_fields if self.has(name)]
+        return [
+            name.removeprefix(SUGGEST_PREFIX)
+            for name in self.suggest_fields
+            if self.is_changed(name)
+        ]
 
     def questions(self) -> None:
         """Add the step's fields with ``ask``. Every subclass implements this."""
@@ -130,29 +153,38 @@ class StepForm(forms.Form):
         """Return the values in ``result`` for the fields that the designer fills in if empty."""
         return {}
 
-    def follow(self, result: Plan) -> None:
+    def show_result(self, result: Plan) -> None:
         """Prepare the suggestions and the ``Live`` parts for the plan that the input results in.
 
         While the input is invalid, ``result`` is the unchanged plan.
         """
         for name, value in self.suggestions(result).items():
-            text = "" if self.entered(name) else plain_text(value)
+            text = "" if self.text(name) else plain_text(value)
             self.suggested[name] = self.fields[name].widget.attrs["placeholder"] = text
 
     def is_asked(self, name: str) -> bool:
-        """Return whether a field is visible, given the other fields. See also ``wizard.css``."""
+        """Return whether a field applies, given the others. If not, ``wizard.css`` hides it."""
         return True
 
-    def has(self, *names: str) -> bool:
+    def is_visible(self, name: str) -> bool:
+        """Return whether the form has a field, and the other fields do not hide it."""
+        return name in self.fields and self.is_asked(name)
+
+    @property
+    def changed_names(self) -> list[str]:
+        """Return the names of the visible fields that the user changed."""
+        return [name for name in self.fields if self.is_changed(name)]
+
+    def is_changed(self, *names: str) -> bool:
         """Return whether the user changed any of these fields."""
         return any(
-            name in self.shown
-            and self.data[name].strip() != self.shown[name].strip()
+            name in self.initial_texts
+            and self.data[name].strip() != self.initial_texts[name].strip()
             and self.is_asked(name)
             for name in names
         )
 
-    def contested_by(self, name: str) -> tuple[str, ...]:
+    def conflicting_fields(self, name: str) -> tuple[str, ...]:
         """Return the fields in which a colleague's change conflicts with an answer in this one."""
         return (name.removesuffix("_other"),)
 
@@ -168,7 +200,7 @@ class StepForm(forms.Form):
         """Describe the changes in the ``newer`` answers that a replaced list would overwrite."""
         return []
 
-    def entered(self, name: str) -> str:
+    def text(self, name: str) -> str:
         """Return a field's text. For a choice, its "Another number" field takes precedence."""
         return str(self.data.get(f"{name}_other", "").strip() or self.data[name].strip())
 
@@ -190,13 +222,14 @@ class StepForm(forms.Form):
 
     def new_number(self, name: str) -> float | None:
         """Return a choice's ``number`` if the user changed it, and otherwise None."""
-        return self.number(name) if self.has(name, f"{name}_other") else None
+        return self.number(name) if self.is_changed(name, f"{name}_other") else None
 
     def field_for(self, answer: str) -> str | None:
         """Return the visible field that shows an error about an answer, if the form has one."""
         name = self.field_of_answer.get(answer, answer)
-        name = f"{name}_other" if self.has(f"{name}_other") else name
-        return name if name in self.fields and self.is_asked(name) else None
+        if self.is_changed(f"{name}_other"):
+            return f"{name}_other"
+        return name if self.is_visible(name) else None
 
     def field_for_part(self, answer: str, part: tuple[Any, str]) -> str | None:
         """Return the field that shows an error about one ``AnswersError.part`` of an answer."""
@@ -209,8 +242,8 @@ class StepForm(forms.Form):
 
     def clean(self) -> dict[str, Any]:
         """Drop the errors of the fields that are hidden or unchanged."""
-        for name in self.shown:
-            if not self.has(name):
+        for name in self.initial_texts:
+            if not self.is_changed(name):
                 self.errors.pop(name, None)
         return self.cleaned_data
 
@@ -221,93 +254,13 @@ class StepForm(forms.Form):
     @cached_property
     def live_helper(self) -> FormHelper:
         """Return a helper that renders only the ``Live`` parts."""
-        return _helper(Layout(*_live_parts(self.layout())))
+        return _helper(Layout(*live_objects(self.layout())))
 
 
 def _helper(layout: Layout) -> FormHelper:
     helper = FormHelper()
-    helper.form_tag, helper.disable_csrf, helper.include_media = False, True, False
+    helper.form_tag = False
+    helper.disable_csrf = True
+    helper.include_media = False
     helper.layout = layout
     return helper
-
-
-def choice(name: str) -> Field:
-    """Lay out a ``Choice`` field."""
-    return Field(name, template="wizard/_choice.html")
-
-
-def checkbox(name: str) -> Field:
-    """Lay out a ``Checkbox`` field."""
-    return Field(name, template="wizard/_checkbox.html")
-
-
-def side_by_side(*fields: Any, only: str = "") -> Div:
-    """Lay out fields in a row. ``only`` names the answer that they depend on in ``wizard.css``."""
-    return Div(*fields, css_class=f"row-of {only}".strip())
-
-
-def stacked(*parts: Any) -> Layout:
-    """Lay out the parts that are not None, one below the other."""
-    return Layout(*(part for part in parts if part is not None))
-
-
-class Include(LayoutObject):
-    """A template inside a form's layout, which renders the fields ``names`` itself."""
-
-    def __init__(self, template: str, *names: str, **values: Any) -> None:
-        self.template, self.fields, self.values = template, list(names), values
-
-    def render(self, form: Any, context: Context, **options: Any) -> str:
-        form.rendered_fields.update(self.fields)
-        return render_to_string(self.template, {**context.flatten(), **self.values})  # type: ignore[dict-item]  # the keys are names
-
-
-class Live(LayoutObject):
-    """A part of a layout that is updated while the user types. See ``StepForm.follow``."""
-
-    def __init__(self, html_id: str, *fields: Any) -> None:
-        self.html_id, self.fields = html_id, list(fields)
-
-    def render(self, form: Any, context: Context, **options: Any) -> str:
-        return format_html(
-            '<div id="{}" hx-swap-oob="innerHTML" data-live>{}</div>',
-            self.html_id,
-            self.get_rendered_fields(form, context, **options),  # type: ignore[no-untyped-call]
-        )
-
-
-def _live_parts(layout: Any) -> Iterator[Live]:
-    for part in getattr(layout, "fields", ()):
-        yield from [part] if isinstance(part, Live) else _live_parts(part)
-
-
-def rows(table: RowTable, title: str, add: str) -> Include:
-    """Lay out a table under a title, with a button labeled ``add``."""
-    return Include("wizard/_row_table.html", *table.names, table=table, title=title, add=add)
-
-
-def note(text: str, page: str, link: str) -> Include:
-    """Describe what a step cannot express, with a link to the plan's page that can."""
-    return Include("wizard/_note.html", text=text, page=page, link=link)
-
-
-class MoreOptions(LayoutObject):
-    """The step's teaching note, followed by its less common fields.
-
-    They are folded unless one has changed, or holds an earlier answer (``is_answered``).
-    """
-
-    def __init__(self, *fields: Any, is_answered: bool = False) -> None:
-        self.is_answered = is_answered
-        self.fields = [field for field in fields if field is not None]
-
-    def render(self, form: Any, context: Context, **options: Any) -> str:
-        names = [field.name for field in self.get_field_names()]  # type: ignore[no-untyped-call]
-        values = {
-            **context.flatten(),
-            "fields": self.get_rendered_fields(form, context, **options),  # type: ignore[no-untyped-call]
-            "is_open": self.is_answered
-            or form.has(*names)
-            or any(name in form.errors for name in names),
-        }
-        return render_to_string("wizard/_more_options.html", values)  # type: ignore[arg-type]  # the keys are names

@@ -184,4 +184,5 @@ STEPS = (
 )
 BY_SLUG = {step.slug: step for step in STEPS}
 WITH_QUESTIONS = tuple(step for step in STEPS if step.form)
-FIRST, LAST = STEPS[0], STEPS[-1]
+FIRST = STEPS[0]
+LAST = STEPS[-1]

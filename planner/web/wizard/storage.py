@@ -1,7 +1,6 @@
 """The wizard's fourth step: the array or the drives, their cables, and the quorum witness."""
 
-from collections.abc import Iterator
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
 from crispy_forms.layout import Div, Layout
 
@@ -31,21 +30,30 @@ from planner.web.wizard.fields import (
     number_options,
     select,
 )
-from planner.web.wizard.owned_checkbox import owned_checkbox
-from planner.web.wizard.row_table import Values
-from planner.web.wizard.step_form import (
+from planner.web.wizard.layout import (
     Include,
     Live,
     MoreOptions,
-    StepForm,
     checkbox,
     choice,
     note,
     side_by_side,
     stacked,
 )
+from planner.web.wizard.owned_checkbox import owned_checkbox
+from planner.web.wizard.row_table import Values
+from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.storage_need import describe_need
 from planner.web.wizard.suggested_choice import SuggestedChoice
+
+
+class DriveFields(NamedTuple):
+    """The names of the fields that describe one kind of drive."""
+
+    quantity: str
+    size: str
+    media: str
+
 
 TYPES = (
     Option(
@@ -65,10 +73,10 @@ TYPES = (
 CONTROLLERS = {"1": "One", "2": "Two", "standby": "Two, one on standby"}
 CABLING = (Option("switches", "Through switches"), Option("direct", "Direct"))
 SUBNETS = (Option("separate", "One for each port"), Option("single", "One for all ports"))
-DRIVES = ("drive_count", "drive_size", "drive_media")
-CACHE = ("cache_count", "cache_size", "cache_media")
+DRIVES = DriveFields("drive_count", "drive_size", "drive_media")
+CACHE = DriveFields("cache_count", "cache_size", "cache_media")
 HBAS = ("hba_ports", "hba_cards", "fabrics")
-ASKED_FOR: dict[str, tuple[str, ...]] = {  # the storage types for which a field is shown
+TYPES_BY_FIELD: dict[str, tuple[str, ...]] = {  # the storage types for which a field is shown
     **dict.fromkeys(("capacity", "array", "controllers", "owns_storage"), (*BLOCK_STORAGE, "smb")),
     **dict.fromkeys((*DRIVES, *CACHE, "resiliency"), (POOL,)),
     **dict.fromkeys(HBAS, OVER_HBAS),
@@ -76,7 +84,9 @@ ASKED_FOR: dict[str, tuple[str, ...]] = {  # the storage types for which a field
     "subnets": ("iscsi",),
     "storage_cabling": CAN_BE_DIRECT,
 }
-SEVERAL = "This storage spans several types, arrays or sites, so its type cannot be changed here."
+FIXED_TYPE_NOTE = (
+    "This storage spans several types, arrays or sites, so its type cannot be changed here."
+)
 
 
 class StorageForm(StepForm):
@@ -91,186 +101,182 @@ class StorageForm(StepForm):
 
     def questions(self) -> None:
         plan = self.plan
-        self.kind: str | None = plan.storage.type
-        if has_simple_storage(plan):
-            self.kind = self.sent.get("storage", self.kind)
-            types = (
-                self._since(FIRST_VERSION[option.value], option, option.label) for option in TYPES
-            )
+        self.storage_type: str | None = plan.storage.type
+        self.can_change_type = has_simple_storage(plan)
+        if self.can_change_type:
+            self.storage_type = self.sent.get("storage", plan.storage.type)
+            types = [self._require_version(option, FIRST_VERSION[option.value]) for option in TYPES]
             self.ask("storage", Choice("Storage type", types), plan.storage.type)
             self._ask_for_hbas()
         self._ask_for_array()
         if has_simple_drives(plan):
-            self._ask_for_drives()
+            self._ask_for_pool()
         if fits_one_table(plan):
-            self.ask(
-                "storage_cabling",
-                Choice("Cabling", CABLING),
-                self.answers.storage_cabling or "switches",
-            )
+            cabling = self.answers.storage_cabling or "switches"
+            self.ask("storage_cabling", Choice("Cabling", CABLING), cabling)
         self._ask_for_witness()
 
-    def _since(self, first: Any, option: Option, subject: str) -> Option:
-        reason = f"{subject} requires {version_name(first)} or later."
-        return option if at_least(self.version, first) else option._replace(unavailable=reason)
+    def _require_version(self, option: Option, first_version: Any, subject: str = "") -> Option:
+        """Disable an option if the selected version of Windows Server is too old for it."""
+        if at_least(self.version, first_version):
+            return option
+        reason = f"{subject or option.label} requires {version_name(first_version)} or later."
+        return option._replace(unavailable=reason)
 
     def _ask_for_array(self) -> None:
-        arrays, answers = self.plan.storage.arrays, self.answers
+        """Ask about all arrays at once, leaving out a capacity or model in which they differ."""
+        arrays = self.plan.storage.arrays
+        answers = self.answers
         if len({array.usable_gib for array in arrays}) <= 1:
-            label = "Usable capacity per array (TB)" if arrays[1:] else "Usable capacity (TB)"
-            self.ask(
-                "capacity",
-                AmountField(label, in_terabytes(quantities.CAPACITY)),
-                _in_tb(answers.usable_gib),
-            )
-        if len(set(map(model_name, arrays))) <= 1:
-            model = common(map(model_name, arrays))
-            self.ask("array", TextField("Array model (optional)"), model, plain_label="Array model")
-        is_guess = any(has_guessed_controllers(self.plan, array) for array in arrays)
-        count = "" if is_guess else str(controllers(self.plan) or ("" if arrays else 2))
-        options = (
-            Option(value, CONTROLLERS.get(value, value))
-            for value in dict.fromkeys((*CONTROLLERS, count))
-            if value
-        )
-        self.ask(
-            "controllers", Choice("Controllers", options), "standby" if answers.standby else count
-        )
-        self.ask(
-            "owns_storage",
-            owned_checkbox("The client already owns this storage", arrays),
-            answers.owns_storage,
-        )
-        subnets = None if answers.single_subnet is None else SUBNETS[answers.single_subnet].value
+            label = "Usable capacity per array (TB)" if len(arrays) > 1 else "Usable capacity (TB)"
+            capacity = AmountField(label, in_terabytes(quantities.CAPACITY))
+            self.ask("capacity", capacity, _in_tb(answers.usable_gib))
+        models = {model_name(array) for array in arrays}
+        if len(models) <= 1:
+            model = TextField("Array model (optional)")
+            self.ask("array", model, common(models), plain_label="Array model")
+        self._ask_for_controllers()
+        owned = owned_checkbox("The client already owns this storage", arrays)
+        self.ask("owns_storage", owned, answers.owns_storage)
+        subnets = {True: "single", False: "separate", None: None}[answers.single_subnet]
         self.subnets = SuggestedChoice(self, "subnets", Choice("iSCSI subnets", SUBNETS), subnets)
 
+    def _ask_for_controllers(self) -> None:
+        """Preselect the stored number, unless it is a guess about the client's array."""
+        arrays = self.plan.storage.arrays
+        if not arrays:
+            count = "2"
+        elif any(has_guessed_controllers(self.plan, array) for array in arrays):
+            count = ""
+        else:
+            count = str(controllers(self.plan) or "")
+        options = [Option(value, label) for value, label in CONTROLLERS.items()]
+        if count and count not in CONTROLLERS:
+            options.append(Option(count, count))
+        selection = "standby" if self.answers.standby else count
+        self.ask("controllers", Choice("Controllers", options), selection)
+
     def _ask_for_hbas(self) -> None:
-        """Preselect the present numbers, unless they are a guess about the client's servers."""
+        """Preselect the stored numbers. For the client's servers, preselect only entered ones."""
         plan = self.plan
-        usual = None if plan.storage.type in OVER_HBAS and not hba_ports(plan) else 2
-        for name, label, offered, present in (
+        lacks_hbas = plan.storage.type in OVER_HBAS and not hba_ports(plan)
+        default_count = None if lacks_hbas else 2
+        for name, label, usual_counts, stored_count in (
             ("hba_ports", "HBA ports per node", (1, 2, 4), hba_ports(plan)),
             ("hba_cards", "HBA cards per node", (1, 2), hba_cards(plan)),
             ("fabrics", "Fibre Channel switches", (1, 2), len(switch_names(plan, "fibre_channel"))),
         ):
-            preselected = (
-                getattr(self.answers, name) if self.answers.owns_servers else present or usual
-            )
-            self.ask(name, Choice(label, number_options(offered, preselected)), preselected)
+            if self.answers.owns_servers:
+                count = getattr(self.answers, name)
+            else:
+                count = stored_count or default_count
+            self.ask(name, Choice(label, number_options(usual_counts, count)), count)
 
-    def _ask_for_drives(self) -> None:
-        answers, present = self.answers, drive_of(self.plan)
-        capacity = (*(answers.drives or (None, None)), present.media if present else "nvme")
-        for names, role, (count, size_gib, media) in (
-            (DRIVES, "Capacity", capacity),
-            (CACHE, "Cache", answers.cache or (None, None, "nvme")),
-        ):
-            kinds = (
-                MEDIA
-                if media in MEDIA
-                else MEDIA
-                | {media or "": choice_label(media, "Drive.media") if media else "Not set"}
-            )
-            self.ask(
-                names[0],
-                AmountField(
-                    f"{role} drives per node", quantities.DRIVES.between(1, 4 * MAX_DRIVES)
-                ),
-                count,
-            )
-            size = AmountField(f"{role} drive size (TB)", in_terabytes(quantities.DRIVE_SIZE))
-            self.ask(names[1], size, _in_tb(size_gib))
-            self.ask(names[2], select(f"{role} drive type", kinds.items()), media)
-        possible = (
-            *Pool(len(self.plan.nodes), self.version).possible_resiliencies,
-            answers.resiliency,
-        )
-        labels = {"": "Automatic"} | {
-            resiliency: choice_label(resiliency, "Volume.resiliency")
-            for resiliency in possible
-            if resiliency
-        }
+    def _ask_for_pool(self) -> None:
+        answers = self.answers
+        drive = drive_of(self.plan)
+        count, size_gib = answers.drives or (None, None)
+        self._ask_for_drives(DRIVES, "Capacity", count, size_gib, drive.media if drive else "nvme")
+        count, size_gib, media = answers.cache or (None, None, "nvme")
+        self._ask_for_drives(CACHE, "Cache", count, size_gib, media)
+
+        pool = Pool(len(self.plan.nodes), self.version)
+        labels = {"": "Automatic"}
+        for resiliency in (*pool.possible_resiliencies, answers.resiliency):
+            if resiliency:
+                labels[resiliency] = choice_label(resiliency, "Volume.resiliency")
         self.ask("resiliency", select("Resiliency", labels.items()), answers.resiliency)
 
+    def _ask_for_drives(
+        self,
+        fields: DriveFields,
+        role: str,
+        count: int | None,
+        size_gib: float | None,
+        media: str | None,
+    ) -> None:
+        count_limits = quantities.DRIVES.between(1, 4 * MAX_DRIVES)
+        self.ask(fields.quantity, AmountField(f"{role} drives per node", count_limits), count)
+        size = AmountField(f"{role} drive size (TB)", in_terabytes(quantities.DRIVE_SIZE))
+        self.ask(fields.size, size, _in_tb(size_gib))
+        media_labels = dict(MEDIA)
+        if not media:
+            media_labels[""] = "Not set"
+        elif media not in media_labels:
+            media_labels[media] = choice_label(media, "Drive.media")
+        self.ask(fields.media, select(f"{role} drive type", media_labels.items()), media)
+
     def _ask_for_witness(self) -> None:
-        entered, has_disks = (
-            self.answers.witness,
-            self.kind in BLOCK_STORAGE or "storage" not in self.fields,
-        )
+        entered_type = self.answers.witness
+        disk = Option("disk", "Disk")
+        if self.can_change_type and self.storage_type not in BLOCK_STORAGE:
+            disk = disk._replace(unavailable="A disk witness requires a storage array.")
+            has_new_type = self.storage_type != self.plan.storage.type
+            if has_new_type and self.sent.get("witness", entered_type) == "disk":
+                self.override_input("witness", "")  # The disk is removed along with the array.
         options = [
-            Option(
-                "disk",
-                "Disk",
-                unavailable="" if has_disks else "A disk witness requires a storage array.",
-            ),
+            disk,
             Option("file_share", "File share"),
-            self._since("2016", Option("cloud", "Cloud"), "A cloud witness"),
+            self._require_version(Option("cloud", "Cloud"), "2016", "A cloud witness"),
             Option("none", "None"),
         ]
-        if entered and entered not in (option.value for option in options):
-            options.append(Option(entered, choice_label(entered, "Witness.type")))
-        if (
-            not has_disks
-            and self.kind != self.plan.storage.type
-            and self.sent.get("witness", entered) == "disk"
-        ):
-            self.sent = {**self.sent, "witness": ""}  # The disk goes with the array.
-        self.witness = SuggestedChoice(self, "witness", Choice("Quorum witness", options), entered)
+        if entered_type and entered_type not in (option.value for option in options):
+            options.append(Option(entered_type, choice_label(entered_type, "Witness.type")))
+        field = Choice("Quorum witness", options)
+        self.witness = SuggestedChoice(self, "witness", field, entered_type)
         path = TextField("Share path", r"Example: \\fileserver\witness")
         self.ask("witness_path", path, self.answers.witness_path)
-        if entered:
+        if entered_type:
             self.ask_to_suggest("witness", "Use the suggested witness")
 
     def layout(self) -> Layout:
         hbas = self._row(*HBAS)
-        is_owned = self.answers.owns_servers
+        owns_servers = self.answers.owns_servers
         return stacked(
-            Live(
-                "storage-type",
-                choice("storage"),
-                Include("wizard/_storage_types.html", types=TYPES),
-            )
-            if "storage" in self.fields
-            else note(SEVERAL, "storage/", "Edit the storage"),
+            self._type_layout(),
             self._row("capacity", "array"),
             self._row(*DRIVES),
             self._row(*CACHE),
             Live("storage-need", Include("wizard/_storage_need.html")),
             self._row("controllers", "storage_cabling"),
-            hbas if is_owned else None,
+            hbas if owns_servers else None,
             self.witness.layout(),
             side_by_side("witness_path", only="if-file-share"),
             self._row("owns_storage"),
             MoreOptions(
                 self._row("subnets"),
-                None if is_owned else hbas,
+                None if owns_servers else hbas,
                 self._row("resiliency"),
                 *self.suggest_fields,
                 is_answered=bool(self.answers.single_subnet or self.answers.resiliency),
             ),
         )
 
-    def _row(self, *names: str) -> Div | None:
-        """Lay out fields that depend on the type. If that is fixed, the others are left out."""
-        visible_names = [
-            name
-            for name in names
-            if name in self.fields and ("storage" in self.fields or self.is_asked(name))
-        ]
-        cells = (Div(self._part(name), css_class=_shown_for(name)) for name in visible_names)
-        return side_by_side(*cells, only=_shown_for(*visible_names)) if visible_names else None
+    def _type_layout(self) -> Live | Include:
+        if not self.can_change_type:
+            return note(FIXED_TYPE_NOTE, "storage/", "Edit the storage")
+        descriptions = Include("wizard/_storage_types.html", types=TYPES)
+        return Live("storage-type", choice("storage"), descriptions)
 
-    def _part(self, name: str) -> Any:
+    def _row(self, *names: str) -> Div | None:
+        """Lay out fields that depend on the storage type. If that can change, CSS hides them."""
+        if self.can_change_type:
+            row_names = [name for name in names if name in self.fields]
+        else:
+            row_names = [name for name in names if self.is_visible(name)]
+        if not row_names:
+            return None
+        cells = [Div(self._field_layout(name), css_class=_type_classes(name)) for name in row_names]
+        return side_by_side(*cells, only=_type_classes(*row_names))
+
+    def _field_layout(self, name: str) -> Any:
         if name == "subnets":
             return self.subnets.layout()
-        field = self.fields[name]
-        return (
-            choice(name)
-            if isinstance(field, Choice)
-            else checkbox(name)
-            if isinstance(field, Checkbox)
-            else name
-        )
+        if isinstance(self.fields[name], Choice):
+            return choice(name)
+        if isinstance(self.fields[name], Checkbox):
+            return checkbox(name)
+        return name
 
     def is_asked(self, name: str) -> bool:
         if name == "witness_path":
@@ -279,67 +285,84 @@ class StorageForm(StepForm):
             return False
         if name in ("fabrics", "hba_cards") and self.data.get("hba_ports") == "1":
             return False
-        return name not in ASKED_FOR or self.kind in ASKED_FOR[name]
+        return name not in TYPES_BY_FIELD or self.storage_type in TYPES_BY_FIELD[name]
 
     def clean(self) -> dict[str, Any]:
         """Require both the number and the size of some drives, or neither."""
         super().clean()
         for count, size, _ in (DRIVES, CACHE):
-            is_half = bool(self.value(count)) != bool(self.value(size))
-            if is_half and self.has(count, size) and not self.errors:
+            is_incomplete = bool(self.value(count)) != bool(self.value(size))
+            if is_incomplete and self.is_changed(count, size) and not self.errors:
                 message = "Enter both the number and the size of the drives, or leave both blank"
                 self.add_error(size if self.value(count) else count, message)
         return self.cleaned_data
 
     def change(self, answers: Answers) -> Answers:
-        if not self.has(*self.shown):
+        if not self.changed_names:
             return answers
-        plain = ("resiliency", "witness", "witness_path", "owns_storage")
-        changes = {name: self.value(name) or None for name in plain if self.has(name)}
+        changes = {
+            name: self.value(name) or None
+            for name in ("resiliency", "witness", "witness_path", "owns_storage")
+            if self.is_changed(name)
+        }
+        changes |= self._type_changes(answers)
+        changes |= self._array_changes()
+        changes |= self._hba_changes()
+        changes |= self._drive_changes()
+        return answers.given(**changes)
+
+    def _type_changes(self, answers: Answers) -> dict[str, Any]:
+        """Return the type and the cabling, and clear the answers that no longer apply."""
+        changes = {}
         if self.value("storage"):
             changes["storage"] = self.value("storage")
-        if self.has("storage") and POOL in (self.value("storage"), answers.storage):
-            changes |= {"usable_gib": None, "drives": None}
-        if self.has("storage", "storage_cabling"):
-            is_direct = (
-                self.is_asked("storage_cabling") and self.value("storage_cabling") == "direct"
-            )
-            changes |= (
-                {"storage_cabling": "direct", "single_subnet": None}
-                if is_direct
-                else {"storage_cabling": None}
-            )
-        return answers.given(**changes | dict(self._array_changes()) | dict(self._drive_changes()))
+        if self.is_changed("storage") and POOL in (self.value("storage"), answers.storage):
+            changes.update(usable_gib=None, drives=None)
+        if self.is_changed("storage", "storage_cabling"):
+            if self.is_asked("storage_cabling") and self.value("storage_cabling") == "direct":
+                changes.update(storage_cabling="direct", single_subnet=None)
+            else:
+                changes["storage_cabling"] = None
+        return changes
 
-    def _array_changes(self) -> Iterator[tuple[str, Any]]:
-        if self.has("capacity"):
-            yield "usable_gib", self.value("capacity")
-        if self.has("array"):
-            yield from zip(
-                ("array_vendor", "array_model"),
-                split_vendor(self.value("array") or ""),
-                strict=True,
-            )
-        if (selection := self.value("controllers")) and (
-            self.has("controllers") or (self.has("owns_storage") and selection in CONTROLLERS)
-        ):
-            yield "standby", selection == "standby"
-            yield "controllers", 2 if selection == "standby" else int(selection)
-        if self.has("subnets") and self.value("subnets"):
-            yield "single_subnet", self.value("subnets") == "single"
-        yield from ((name, int(count)) for name in HBAS if (count := self.new_number(name)))
-        if self.new_number("hba_ports") == 1:
-            yield from (("hba_cards", 1), ("fabrics", 1))
+    def _array_changes(self) -> dict[str, Any]:
+        changes = {}
+        if self.is_changed("capacity"):
+            changes["usable_gib"] = self.value("capacity")
+        if self.is_changed("array"):
+            vendor, model = split_vendor(self.value("array") or "")
+            changes.update(array_vendor=vendor, array_model=model)
+        selection = self.value("controllers")
+        # Saying who owns the storage also confirms the preselected controllers.
+        is_confirmed = self.is_changed("owns_storage") and selection in CONTROLLERS
+        if selection and (self.is_changed("controllers") or is_confirmed):
+            changes["standby"] = selection == "standby"
+            changes["controllers"] = 2 if selection == "standby" else int(selection)
+        if self.is_changed("subnets") and self.value("subnets"):
+            changes["single_subnet"] = self.value("subnets") == "single"
+        return changes
 
-    def _drive_changes(self) -> Iterator[tuple[str, Any]]:
-        count, size, media = map(self.value, DRIVES)
-        if self.has(*DRIVES[:2]):
-            yield "drives", (count, size) if count else None
-        if self.has("drive_media"):
-            yield "drive_media", media
-        count, size, media = map(self.value, CACHE)
-        if self.has(*CACHE):
-            yield "cache", Cache(count, size, media or "nvme") if count else None
+    def _hba_changes(self) -> dict[str, int]:
+        changes = {}
+        for name in HBAS:
+            if count := self.new_number(name):
+                changes[name] = int(count)
+        if changes.get("hba_ports") == 1:
+            changes.update(hba_cards=1, fabrics=1)
+        return changes
+
+    def _drive_changes(self) -> dict[str, Any]:
+        changes: dict[str, Any] = {}
+        if self.is_changed(DRIVES.quantity, DRIVES.size):
+            count = self.value(DRIVES.quantity)
+            changes["drives"] = (count, self.value(DRIVES.size)) if count else None
+        if self.is_changed(DRIVES.media):
+            changes["drive_media"] = self.value(DRIVES.media)
+        if self.is_changed(*CACHE):
+            count = self.value(CACHE.quantity)
+            media = self.value(CACHE.media) or "nvme"
+            changes["cache"] = Cache(count, self.value(CACHE.size), media) if count else None
+        return changes
 
     def suggestions(self, result: Plan) -> Values:
         drive = drive_of(result) or NVME
@@ -352,16 +375,17 @@ class StorageForm(StepForm):
         }
         return {name: value for name, value in values.items() if name in self.fields}
 
-    def follow(self, result: Plan) -> None:
-        super().follow(result)
+    def show_result(self, result: Plan) -> None:
+        super().show_result(result)
         self.need = describe_need(result)
         self.witness.suggest(result.quorum.witness.type)
-        self.subnets.suggest(SUBNETS[any(map(uses_single_subnet, result.storage.arrays))].value)
+        has_single_subnet = any(uses_single_subnet(array) for array in result.storage.arrays)
+        self.subnets.suggest("single" if has_single_subnet else "separate")
 
 
-def _shown_for(*names: str) -> str:
+def _type_classes(*names: str) -> str:
     """Return the classes with which ``wizard.css`` hides fields for other storage types."""
-    kinds = dict.fromkeys(kind for name in names for kind in ASKED_FOR[name])
+    kinds = dict.fromkeys(kind for name in names for kind in TYPES_BY_FIELD[name])
     return " ".join(("by-type", *(f"for-{kind}" for kind in kinds)))
 
 

@@ -7,7 +7,7 @@ from planner.core.formatting import percent, storage_size
 from planner.core.grouping import common
 from planner.core.plan import Plan
 
-NOTABLE_REST = 0.1  # the share of an array from which its unassigned capacity is mentioned
+MIN_SPARE_SHARE = 0.1  # the share of an array from which its unassigned capacity is mentioned
 
 
 def describe_need(plan: Plan) -> str:
@@ -20,13 +20,14 @@ def describe_need(plan: Plan) -> str:
     needed_gib = sum(space.taken_gib + space.growth_gib for space in spaces) / (1 - free)
     return (
         f"The VMs need {storage_size(needed_gib)}, including growth and free space."
-        f"{_describe_resiliency(plan)}{''.join(map(_describe_rest, array_spaces(plan)))}"
+        f"{_describe_resiliency(plan)}{''.join(map(_describe_spare, array_spaces(plan)))}"
     )
 
 
-def _describe_rest(space: ArraySpace) -> str:
-    usable_gib, spare_gib = space.array.usable_gib, space.spare_gib
-    if not (usable_gib and spare_gib) or spare_gib < NOTABLE_REST * usable_gib:
+def _describe_spare(space: ArraySpace) -> str:
+    usable_gib = space.array.usable_gib
+    spare_gib = space.spare_gib
+    if not (usable_gib and spare_gib) or spare_gib < MIN_SPARE_SHARE * usable_gib:
         return ""
     share = percent(round(100 * spare_gib / usable_gib))
     return (

@@ -20,9 +20,9 @@ PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
 
 def read_input(request: PageRequest) -> dict[str, Any]:
     """Return the posted or recovered answers, or those that a link presets in its query."""
-    is_posted = request.method == "POST"
-    data = request.POST if is_posted else take_input(request) or request.GET
-    return data.dict()
+    if request.method == "POST":
+        return request.POST.dict()
+    return (take_input(request) or request.GET).dict()
 
 
 def wants_to_save(request: PageRequest) -> bool:
@@ -35,14 +35,16 @@ def wants_to_save(request: PageRequest) -> bool:
 
 def destination(request: PageRequest, code: UUID, steps: Sequence[Step]) -> str:
     """Return the page that the selected button leads to, which is the next step by default."""
-    plan = reverse("plan", args=[code])
+    plan_url = reverse("plan", args=[code])
     if fix := request.POST.get("fix"):
-        query = urlencode({"fix": fix, "back": plan + (steps[0] if len(steps) == 1 else LAST).path})
+        return_step = steps[0] if len(steps) == 1 else LAST
+        query = urlencode({"fix": fix, "back": plan_url + return_step.path})
         return f"{reverse('plan-findings', args=[code])}?{query}#preview"
     if "import_vms" in request.POST:
         origin = "workload" if len(steps) == 1 else "wizard"
         return reverse("plan-requirements-import", args=[code], query={"from": origin})
     path = request.POST.get("goto")
     if path is None or not PATH_IN_PLAN.fullmatch(path):
-        path = STEPS[STEPS.index(steps[-1]) + 1].path
-    return plan + path
+        next_step = STEPS[STEPS.index(steps[-1]) + 1]
+        path = next_step.path
+    return plan_url + path

@@ -1,7 +1,8 @@
 """Radio buttons that follow the designer's suggestion until the user selects another option."""
 
 from planner.web.wizard.fields import Choice
-from planner.web.wizard.step_form import Include, Live, StepForm, choice
+from planner.web.wizard.layout import Include, Live, choice
+from planner.web.wizard.step_form import StepForm
 
 
 class SuggestedChoice:
@@ -11,16 +12,18 @@ class SuggestedChoice:
     """
 
     def __init__(self, form: StepForm, name: str, field: Choice, entered: str | None) -> None:
-        self.form, self.name, self.suggestion = form, name, ""
+        self.form = form
+        self.name = name
+        self.suggestion = ""
         form.ask(name, field, entered)
         if name in form.sent and form.sent[name] == form.sent.get(f"{name}_suggested"):
-            form.sent = {**form.sent, name: ""}
+            form.override_input(name, "")
 
     def suggest(self, value: str | None) -> None:
-        """Select an option, unless the user has."""
+        """Preselect the designer's value, unless the user has selected an option."""
         form = self.form
-        if not form.entered(self.name):
-            form.shown[self.name] = self.suggestion = value or ""
+        if not form.text(self.name):
+            form.initial_texts[self.name] = self.suggestion = value or ""
             form.data = {**form.data, self.name: self.suggestion}
 
     def layout(self) -> Live:

@@ -47,17 +47,22 @@ def project(plan: Plan) -> Summary:
 def workload(plan: Plan) -> Summary:
     if not plan.vms:
         return Summary("No VMs", "No VMs yet", is_open=True)
-    memory_gib = sum(vm.count * (vm.memory_gib or 0) for vm in plan.vms)
-    vms = pluralize(sum(vm.count for vm in plan.vms), "VM")
-    brief = _join(vms, memory_gib and gib(round(memory_gib)))
-    per_year, total = plan.capacity.growth_percent_per_year, plan.capacity.growth_percent
-    is_rate = per_year and per_year == round(per_year, 1)  # and not worked out from the total
-    growth = (
-        f"{percent(per_year)} growth per year"
-        if is_rate or not total
-        else f"{percent(total)} growth"
-    )
-    return Summary(brief, _join(brief, growth if total or per_year else "no growth"))
+    brief = pluralize(sum(vm.count for vm in plan.vms), "VM")
+    if memory_gib := sum(vm.count * (vm.memory_gib or 0) for vm in plan.vms):
+        brief = _join(brief, gib(round(memory_gib)))
+    return Summary(brief, _join(brief, _growth(plan)))
+
+
+def _growth(plan: Plan) -> str:
+    per_year = plan.capacity.growth_percent_per_year
+    total = plan.capacity.growth_percent
+    if not per_year and not total:
+        return "no growth"
+    # A rate with more decimals was derived from the total.
+    is_round_rate = per_year and per_year == round(per_year, 1)
+    if is_round_rate or not total:
+        return f"{percent(per_year)} growth per year"
+    return f"{percent(total)} growth"
 
 
 def nodes(plan: Plan) -> Summary:
@@ -86,33 +91,42 @@ def _size(node: Node) -> str:
 def storage(plan: Plan) -> Summary:
     if plan.storage.type is None:
         return Summary(NOT_SET, NOT_SET, is_open=True)
-    shared = [volume for volume in plan.storage.volumes if volume.purpose == "csv"]
+    type_name = choice(plan.storage.type, "Storage.type")
+    brief = SHORT_NAMES.get(plan.storage.type, type_name)
+    details = [type_name]
+
+    volumes = [volume for volume in plan.storage.volumes if volume.purpose == "csv"]
     usable_gib = usable_storage_gib(plan)
-    size_gib = usable_gib or sum(volume.size_gib or 0 for volume in shared)
-    name, size = choice(plan.storage.type, "Storage.type"), size_gib and storage_size(size_gib)
-    brief = _join(SHORT_NAMES.get(plan.storage.type, name), size)
-    measure = " usable" if usable_gib else " allocated" * bool(size_gib)
-    volumes = shared and pluralize(len(shared), "share" if plan.storage.type == "smb" else "CSV")
-    kind = plan.quorum.witness.type
-    witness = "no" if kind == "none" else kind and choice(kind, "Witness.type").lower()
-    return Summary(
-        brief, _join(_join(name, size) + measure, volumes, witness and f"{witness} witness")
-    )
+    allocated_gib = sum(volume.size_gib or 0 for volume in volumes)
+    if usable_gib or allocated_gib:
+        size = storage_size(usable_gib or allocated_gib)
+        brief = _join(brief, size)
+        details.append(f"{size} usable" if usable_gib else f"{size} allocated")
+    if volumes:
+        details.append(pluralize(len(volumes), "share" if plan.storage.type == "smb" else "CSV"))
+
+    witness = plan.quorum.witness.type
+    if witness == "none":
+        details.append("no witness")
+    elif witness:
+        details.append(f"{choice(witness, 'Witness.type').lower()} witness")
+    return Summary(brief, _join(*details))
 
 
 def networking(plan: Plan) -> Summary:
-    speeds = Counter(nic.speed_gbps for node in plan.nodes[:1] for nic in node.nics)
-    ports = " + ".join(
-        f"{count} {TIMES} {gbps(speed)}" if speed else pluralize(count, "port")
-        for speed, count in speeds.items()
-    )
-    count = sum(switch.kind != "fibre_channel" for switch in plan.switches)
-    switches = count and pluralize(count, "switch")
-    networks = plan.networks and pluralize(len(plan.networks), "network")
+    switch_count = sum(switch.kind != "fibre_channel" for switch in plan.switches)
+    switches = pluralize(switch_count, "switch") if switch_count else ""
+    networks = pluralize(len(plan.networks), "network") if plan.networks else ""
     if not has_like_nics(plan):
         return Summary("Different NICs", _join("Different NICs", switches, networks))
-    brief = _join(pluralize(speeds.total(), "port"), switches) if len(speeds) > 1 else ports
-    return Summary(brief or NOT_SET, _join(ports or NOT_SET, switches, networks))
+    nics = plan.nodes[0].nics if plan.nodes else ()
+    port_counts = [
+        f"{count} {TIMES} {gbps(speed)}" if speed else pluralize(count, "port")
+        for speed, count in Counter(nic.speed_gbps for nic in nics).items()
+    ]
+    ports = " + ".join(port_counts) or NOT_SET
+    brief = _join(pluralize(len(nics), "port"), switches) if len(port_counts) > 1 else ports
+    return Summary(brief, _join(ports, switches, networks))
 
 
 def addresses(plan: Plan) -> Summary:
@@ -123,7 +137,8 @@ def addresses(plan: Plan) -> Summary:
 
 def certification(plan: Plan) -> Summary:
     counts = Counter(model.status or "mixed" for model in models_of(plan))
-    total, certified = counts.total(), counts["certified"]
+    total = counts.total()
+    certified = counts["certified"]
     if counts["unknown"] == total:
         return Summary("Not checked", "Not checked yet", is_open=True)
     brief = f"{certified} of {total} certified"

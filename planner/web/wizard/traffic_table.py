@@ -1,6 +1,6 @@
 """The checkboxes for what each port carries, on the wizard's Networking step."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
@@ -13,9 +13,10 @@ from planner.designer.questions.cards import Card, card_ports
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.step_form import StepForm
 
-BOX = "port_"
+BOX_PREFIX = "port_"
 NOTHING = "nothing"  # the user cleared every checkbox
-RESET, KEEP = "suggested-layout", "own-layout"  # the values of the buttons
+RESET_BUTTON = "suggested-layout"
+KEEP_BUTTON = "own-layout"
 
 
 class Column(NamedTuple):
@@ -48,7 +49,7 @@ class Line(NamedTuple):
 
 
 class Run(NamedTuple):
-    """Adjacent ports with the same note, such as "Team" or "Spare"."""
+    """A single port or adjacent members of a team, with a note such as "Spare" or "Team"."""
 
     note: str
     is_team: bool
@@ -56,104 +57,116 @@ class Run(NamedTuple):
 
 
 class TrafficTable:
-    """Adds the field ``ports``, which lists the checked boxes or is empty for the suggestion.
+    """A table with a line for each port, and a checkbox for each kind of traffic.
 
-    A box is named after its card's row, so it stays with its port when the ports are renumbered.
-    The page sends back which boxes it showed as checked, and any difference is the user's.
+    The checkboxes are not form fields. Instead, the hidden field ``ports`` lists the checked ones,
+    and it is empty for as long as the layout is assumed. The page also sends ``ports_shown``, the
+    boxes that it rendered as checked. Any difference means that the user entered a layout.
     """
 
-    def __init__(self, form: StepForm, cards: CardTable, storage: Plan) -> None:
-        self.form, self.cards = form, cards
-        is_iscsi = storage.storage.type == "iscsi"
-        self.columns = [
-            column._replace(label="iSCSI") if is_iscsi and column.traffic == "storage" else column
-            for column in COLUMNS
-            if column.traffic in traffic_types(storage)
-        ]
+    def __init__(self, form: StepForm, card_table: CardTable, plan: Plan) -> None:
+        """``plan`` is the form's plan with the storage type that is selected on the page."""
+        self.form = form
+        self.card_table = card_table
+        self.columns = _columns_for(plan)
         self.runs: list[Run] = []
-        starts = self._starts(list(cards.present), list(cards.present.values()))
         field = forms.CharField(
             label="What each port carries", required=False, widget=forms.HiddenInput
         )
-        form.ask(
-            "ports",
-            field,
-            _listed(
-                f"{starts[name]}{kind}" for name, traffic in form.answers.ports for kind in traffic
-            ),
-        )
-        checked = _listed(
-            name for name, value in form.sent.items() if name.startswith(BOX) and value
-        )
-        button = form.sent.get("check")
-        self.has_focus = button in (RESET, KEEP)
-        if button == RESET:
-            form.sent = {**form.sent, "ports": ""}
-        elif button == KEEP or checked != form.sent.get("ports_shown", checked):
-            form.sent = {**form.sent, "ports": checked or NOTHING}
+        form.ask("ports", field, _join_boxes(self._stored_boxes()))
 
-    def _starts(self, keys: Sequence[int], cards: Sequence[Card]) -> dict[str, str]:
-        """Map each port's name to the start of its boxes' names."""
+        checked_boxes = _join_boxes(
+            name for name, value in form.sent.items() if name.startswith(BOX_PREFIX) and value
+        )
+        has_changed_boxes = checked_boxes != form.sent.get("ports_shown", checked_boxes)
+        button = form.sent.get("check")
+        self.has_focus = button in (RESET_BUTTON, KEEP_BUTTON)
+        if button == RESET_BUTTON:
+            form.override_input("ports", "")
+        elif button == KEEP_BUTTON or has_changed_boxes:
+            form.override_input("ports", checked_boxes or NOTHING)
+
+    def _stored_boxes(self) -> Iterator[str]:
+        cards = self.card_table.stored_cards
+        prefixes = self._box_prefixes(list(cards), list(cards.values()))
+        for port, traffic in self.form.answers.ports:
+            for kind in traffic:
+                yield prefixes[port] + kind
+
+    def _box_prefixes(self, row_keys: Sequence[int], cards: Sequence[Card]) -> dict[str, str]:
+        """Map each port's name to a prefix such as ``port_2_1_``, for port 1 of the card in row 2.
+
+        Unlike a name such as NIC3, this stays the same when other cards are added or removed.
+        """
         ports = card_ports(self.form.plan, cards)
-        return {port.name: f"{BOX}{keys[port.row]}_{port.number + 1}_" for port in ports}
+        return {port.name: f"{BOX_PREFIX}{row_keys[port.row]}_{port.number + 1}_" for port in ports}
 
     @property
     def ports(self) -> Ports:
-        """Return the user's table for the entered cards, or nothing for the suggestion."""
-        checked = self.form.entered("ports").split()
-        starts = self._starts(self.cards.keys, self.cards.cards) if checked else {}
-        return tuple(
-            (
-                name,
-                frozenset(
-                    column.traffic for column in self.columns if start + column.traffic in checked
-                ),
-            )
-            for name, start in starts.items()
-        )
+        """Return each port's name and entered traffic, or nothing if the layout is assumed."""
+        checked_boxes = self.form.text("ports").split()
+        if not checked_boxes:
+            return ()
+        kinds = [column.traffic for column in self.columns]
+        ports = []
+        for name, prefix in self._box_prefixes(self.card_table.keys, self.card_table.cards).items():
+            traffic = frozenset(kind for kind in kinds if prefix + kind in checked_boxes)
+            ports.append((name, traffic))
+        return tuple(ports)
 
     @property
     def may_keep(self) -> bool:
-        """Return whether to offer keeping the suggestion, which may match the client's layout."""
-        return any("card" not in card.suggested for card in self.cards.cards)
+        """Return whether the user may confirm the assumed layout, which needs an entered card."""
+        return any("card" not in card.suggested for card in self.card_table.cards)
 
     @property
     def shown(self) -> str:
-        return _listed(
-            box.name
-            for run in self.runs
-            for line in run.lines
-            for box in line.boxes
-            if box.is_checked
-        )
+        """Return the value of ``ports_shown``."""
+        lines = [line for run in self.runs for line in run.lines]
+        return _join_boxes(box.name for line in lines for box in line.boxes if box.is_checked)
 
-    def follow(self, result: Plan) -> None:
-        """Arrange the lines. The teams are those of ``result``, if it has this table."""
-        cards, designed = self.cards.cards, dict(ports_of(result))
-        starts, traffic = self._starts(self.cards.keys, cards), dict(self.ports) or designed
-        teams = {
-            nic.name: nic.team for nic in result.nodes[0].nics if nic.team and traffic == designed
-        }
-        names = list(dict.fromkeys(teams.values()))
-        lines = []
-        for name, row, _ in card_ports(self.form.plan, cards):
-            card, port_traffic = cards[row], traffic.get(name, frozenset())
-            detail = filter(
-                None, (card.name, f"{plain_text(card.speed_gbps)}G" * bool(card.speed_gbps))
-            )
+    def show_result(self, result: Plan) -> None:
+        """Arrange the lines. Teams are marked only if ``result`` has the layout in the table."""
+        result_traffic = dict(ports_of(result))
+        traffic_by_port = dict(self.ports) or result_traffic
+        team_by_port = {}
+        if traffic_by_port == result_traffic:
+            team_by_port = {nic.name: nic.team for nic in result.nodes[0].nics if nic.team}
+        teams = list(dict.fromkeys(team_by_port.values()))
+
+        self.runs = []
+        all_lines = self._lines(traffic_by_port)
+        for team, lines in groupby(all_lines, lambda line: team_by_port.get(line.name)):
+            if team:
+                note = f"Team {teams.index(team) + 1}" if len(teams) > 1 else "Team"
+                self.runs.append(Run(note, is_team=True, lines=list(lines)))
+            else:
+                for line in lines:
+                    note = "" if traffic_by_port.get(line.name) else "Spare"
+                    self.runs.append(Run(note, is_team=False, lines=[line]))
+
+    def _lines(self, traffic_by_port: Mapping[str, frozenset[str]]) -> Iterator[Line]:
+        cards = self.card_table.cards
+        prefixes = self._box_prefixes(self.card_table.keys, cards)
+        for port in card_ports(self.form.plan, cards):
+            card = cards[port.row]
+            speed = f"{plain_text(card.speed_gbps)}G" if card.speed_gbps else ""
+            traffic = traffic_by_port.get(port.name, frozenset())
             boxes = [
-                Box(starts[name] + column.traffic, column, column.traffic in port_traffic)
+                Box(prefixes[port.name] + column.traffic, column, column.traffic in traffic)
                 for column in self.columns
             ]
-            lines.append(Line(name, ", ".join(detail), boxes))
-        self.runs = []
-        for key, members in groupby(lines, lambda line: teams.get(line.name) or line.name):
-            if key in names:
-                note = f"Team {names.index(key) + 1}" if names[1:] else "Team"
-            else:
-                note = "" if traffic.get(key) else "Spare"
-            self.runs.append(Run(note, key in names, list(members)))
+            yield Line(port.name, ", ".join(filter(None, (card.name, speed))), boxes)
 
 
-def _listed(names: Iterable[str]) -> str:
+def _columns_for(plan: Plan) -> list[Column]:
+    columns = []
+    for column in COLUMNS:
+        if column.traffic in traffic_types(plan):
+            is_iscsi = column.traffic == "storage" and plan.storage.type == "iscsi"
+            columns.append(column._replace(label="iSCSI") if is_iscsi else column)
+    return columns
+
+
+def _join_boxes(names: Iterable[str]) -> str:
     return " ".join(sorted(names))

@@ -37,16 +37,16 @@ def step(request: PageRequest, code: UUID, slug: str) -> HttpResponse:
     """Show a step, update its drawing and checks for htmx, or save it and go on."""
     if slug not in BY_SLUG:
         raise Http404
-    return _questions(request, open_plan(request, code), [BY_SLUG[slug]])
+    return _handle_steps(request, open_plan(request, code), [BY_SLUG[slug]])
 
 
 @recoverable_form_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def all_steps(request: PageRequest, code: UUID) -> HttpResponse:
-    return _questions(request, open_plan(request, code), WITH_QUESTIONS)
+    return _handle_steps(request, open_plan(request, code), WITH_QUESTIONS)
 
 
-def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) -> HttpResponse:
+def _handle_steps(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) -> HttpResponse:
     if not opened.editable:
         if request.method == "POST":  # ``open_plan`` has already refused those who may not edit
             raise ClosedOptionError
@@ -55,7 +55,7 @@ def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) 
     if outdated and request.htmx:
         return refuse_live_checks()
     context: dict[str, Any] = {"outdated": outdated}
-    if draft.steps != steps:
+    if draft.steps != steps:  # An outdated form had answers that now belong to other steps.
         context["action"] = reverse("plan-wizard-all", args=[opened.row.code])
     if conflict and not request.htmx:
         draft.general_errors.append(conflict)
@@ -63,10 +63,7 @@ def _questions(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step]) 
         if draft.plan == opened.plan and "as_option" not in request.POST:
             return redirect(destination(request, opened.row.code, steps))
         review = Review(request, opened, draft, draft.answers, draft.plan)
-        result = _save_or_ask(request, review)
-        if isinstance(result, HttpResponse):
-            return result
-        context = result
+        return _save_or_ask(request, review)
     return _render(request, opened, draft, context)
 
 
@@ -77,42 +74,49 @@ def _read_draft(
 
     The last value is None unless the input comes from another version's form.
     """
-    row, sent, conflict = opened.row, read_input(request), ""
+    row = opened.row
+    sent = read_input(request)
+    conflict = ""
     others = other_clusters(row, request.user)
 
-    def designed(plan: Plan) -> Plan:
+    def base_for(plan: Plan) -> Plan:
         # Renaming an empty plan must not fill it with the default design.
         return plan if list(steps) == [BY_SLUG["project"]] else with_design(plan, others)
 
-    base = designed(opened.plan)
+    base = base_for(opened.plan)
     version = version_seen(request, row, sent.get("version", ""))
-    shown_plan = base if version == row.version else designed(plan_as_of(row, version, opened.plan))
+    shown_plan = base if version == row.version else base_for(plan_as_of(row, version, opened.plan))
     if outdated := read_outdated_form(request, steps, shown_plan, sent):
-        steps, sent = outdated.steps, outdated.sent
+        steps = outdated.steps
+        sent = outdated.sent
     if version != row.version:
         rebased = rebase(steps, sent, shown_plan, base)
-        sent, conflict = rebased.sent, rebased.message(str(row.changed_by or "someone"))
+        sent = rebased.sent
+        conflict = rebased.message(str(row.changed_by or "someone"))
     return Draft(steps, base, sent, others), conflict, outdated
 
 
-def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse | dict[str, Any]:
-    """Save the change and redirect, or return the context for what the user must decide first."""
+def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse:
+    """Save the change and redirect, or show what the user must review or decide first."""
+    opened = review.opened
+    draft = review.draft
     carried_fields = [(name, request.POST[name]) for name in CARRIED if name in request.POST]
+    context: dict[str, Any]
     if review.is_needed and "reviewed" not in request.POST:
-        answer_fields = [field for form in review.draft.forms for field in form.data.items()]
-        return {
-            "review": review.context(),
-            "carried": [*answer_fields, *carried_fields, ("reviewed", "yes")],
-        }
+        answer_fields = [field for form in draft.forms for field in form.data.items()]
+        carried_fields = [*answer_fields, *carried_fields, ("reviewed", "yes")]
+        context = {"review": review.context(), "carried": carried_fields}
+        return _render(request, opened, draft, context)
     try:
         row = saving.save(request, review)
     except ClientQuestionError as question:
         is_unanswered = "client-asked" in request.POST
-        return {"question": question, "unanswered": is_unanswered, "carried": carried_fields}
+        context = {"question": question, "unanswered": is_unanswered, "carried": carried_fields}
+        return _render(request, opened, draft, context)
     except saving.NotSavedError as error:
-        review.draft.general_errors.append(str(error))
-        return {}
-    return redirect(destination(request, row.code, review.draft.steps))
+        draft.general_errors.append(str(error))
+        return _render(request, opened, draft, {})
+    return redirect(destination(request, row.code, draft.steps))
 
 
 def _render(

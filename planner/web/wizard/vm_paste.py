@@ -8,12 +8,19 @@ from planner.core.quantities import Quantity
 from planner.web.grid.lists import VMS
 from planner.web.grid.pasted_rows import PastedRows, read_pasted
 
-# The grid's key for each of the table's columns, and the reverse.
-KEYS = {column: column for column in ("name", "count", "vcpus", "memory_gib")} | {
-    "disk_gib": "disks.size_gib"
+# The grid's key for each of the table's columns.
+GRID_KEYS = {
+    "name": "name",
+    "count": "count",
+    "vcpus": "vcpus",
+    "memory_gib": "memory_gib",
+    "disk_gib": "disks.size_gib",
 }
-COLUMNS = {key: column for column, key in KEYS.items()}
-SPEC = replace(VMS, columns=tuple(column for column in VMS.columns if column.key in COLUMNS))
+
+SPEC = replace(
+    VMS, columns=tuple(column for column in VMS.columns if column.key in GRID_KEYS.values())
+)
+# A row's last cell, such as "80 GB" or "Disk (GiB)", then a space and the next row's first cell.
 ROW_END = re.compile(r"([0-9][0-9.,]*(?: ?[MGT]i?B)?+|\D+?\)) (.+)", re.IGNORECASE)
 
 
@@ -22,26 +29,39 @@ def has_several_cells(text: str) -> bool:
 
 
 def read_rows(text: str, start: str, quantities: Mapping[str, Quantity]) -> PastedRows:
-    """Return the texts by column, as the grids read them. Without headers, they begin at ``start``.
+    """Return each row's texts by column. Without headers, the rows begin in the column ``start``.
 
     The message of a ``ValueError`` completes the sentence "The pasted text …".
     """
     if "\n" not in text:
-        text = _with_line_breaks(text, width=len(KEYS) - list(KEYS).index(start))
-    fields = {"name": str, **{KEYS[column]: quantity for column, quantity in quantities.items()}}
-    pasted = read_pasted(text, SPEC, fields.get, KEYS[start])
-    single = {"count": "1"} if pasted.has_headers and pasted.named else {}
-    rows = [
-        single | {COLUMNS[key]: row[key] for key in COLUMNS if key in row} for row in pasted.rows
-    ]
+        column_count = len(GRID_KEYS) - list(GRID_KEYS).index(start)
+        text = _with_line_breaks(text, column_count)
+    fields = {
+        "name": str,
+        **{GRID_KEYS[column]: quantity for column, quantity in quantities.items()},
+    }
+    pasted = read_pasted(text, SPEC, fields.get, GRID_KEYS[start])
+    lists_single_vms = pasted.has_headers and pasted.named
+    rows = []
+    for grid_row in pasted.rows:
+        row = {column: grid_row[key] for column, key in GRID_KEYS.items() if key in grid_row}
+        if lists_single_vms:
+            row.setdefault("count", "1")
+        rows.append(row)
     return replace(pasted, rows=rows)
 
 
-def _with_line_breaks(text: str, width: int) -> str:
-    """Restore the line breaks that a browser without JavaScript has replaced with spaces."""
+def _with_line_breaks(text: str, column_count: int) -> str:
+    """Restore the line breaks that a browser without JavaScript has replaced with spaces.
+
+    The last cell of each row has then run together with the first cell of the next.
+    """
     cells = text.split("\t")
-    for index in range(width - 1, len(cells) - 1, max(1, width - 1)):
-        if not (end := ROW_END.fullmatch(cells[index])):
+    tabs_per_row = column_count - 1
+    for index in range(tabs_per_row, len(cells) - 1, max(1, tabs_per_row)):
+        match = ROW_END.fullmatch(cells[index])
+        if not match:
             raise ValueError("does not match the table's columns. Paste rows with the same columns")
-        cells[index] = f"{end[1]}\n{end[2]}"
+        last_cell, first_cell = match.groups()
+        cells[index] = f"{last_cell}\n{first_cell}"
     return "\t".join(cells)

@@ -18,18 +18,26 @@ class VmTotals(NamedTuple):
 
 def average_vms(totals: VmTotals) -> tuple[Vm, ...]:
     """Return rows that add up to exactly the totals, with sizes that differ by at most 1."""
-
-    def share(total: float, index: int) -> float:
-        even_share, remainder = divmod(total, totals.vms)
-        return round(even_share + min(1, max(0, remainder - index)), 2)
-
-    sizes = Counter(
-        tuple(share(total, index) for total in totals[1:]) for index in range(totals.vms)
+    sizes = zip(
+        _split(totals.vcpus, totals.vms),
+        _split(totals.memory_gib, totals.vms),
+        _split(totals.disk_gib, totals.vms),
+        strict=True,
     )
-    return tuple(
-        vm_row(name=_name(row), count=count, vcpus=int(vcpus), memory_gib=memory, disk_gib=disk)
-        for row, ((vcpus, memory, disk), count) in enumerate(sizes.items())
-    )
+    rows: list[Vm] = []
+    for (vcpus, memory, disk), count in Counter(sizes).items():
+        name = _name(len(rows))
+        rows.append(
+            vm_row(name=name, count=count, vcpus=int(vcpus), memory_gib=memory, disk_gib=disk)
+        )
+    return tuple(rows)
+
+
+def _split(total: float, count: int) -> list[float]:
+    """Split a total into equal whole shares, and hand out the remainder one unit at a time."""
+    share, remainder = divmod(total, count)
+    extras = (min(1, max(0, remainder - index)) for index in range(count))
+    return [round(share + extra, 2) for extra in extras]
 
 
 def entered_totals(vms: Sequence[Vm]) -> VmTotals | None:

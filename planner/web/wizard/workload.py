@@ -4,7 +4,6 @@ import hashlib
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import product
 from typing import Any, ClassVar
 
 from crispy_forms.layout import Layout
@@ -21,16 +20,9 @@ from planner.designer.stages.vms import vm_row
 from planner.schema import Vm
 from planner.sizing.vms import powered_off_note
 from planner.web.wizard.fields import AmountField, Choice, TextField, number_options
+from planner.web.wizard.layout import Include, MoreOptions, choice, note, side_by_side, stacked
 from planner.web.wizard.row_table import Values
-from planner.web.wizard.step_form import (
-    Include,
-    MoreOptions,
-    StepForm,
-    choice,
-    note,
-    side_by_side,
-    stacked,
-)
+from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.vm_paste import has_several_cells, read_rows
 from planner.web.wizard.vm_totals import VmTotals, average_vms, entered_totals
 
@@ -74,13 +66,20 @@ class Row:
         if vm is None:
             return dict.fromkeys(COLUMNS)
         sizes = {"count": vm.count, "vcpus": vm.vcpus, "memory_gib": vm.memory_gib}
-        return sizes | ({"disk_gib": vm.disks[0].size_gib} if len(vm.disks) == 1 else {})
+        if len(vm.disks) == 1:
+            sizes["disk_gib"] = vm.disks[0].size_gib
+        return sizes
 
 
 NEW_ROWS = tuple(Row(f"new{number}") for number in range(MAX_ROWS))
 
 
 class WorkloadForm(StepForm):
+    """Asks for the VMs as a table of sizes, or as four totals that replace the table.
+
+    The table's fields are named ``vm_KEY_COLUMN``. Spreadsheet rows can be pasted into any of them.
+    """
+
     field_of_answer: ClassVar = {"growth_percent": "growth"}
     pasted_at = ""
 
@@ -91,7 +90,7 @@ class WorkloadForm(StepForm):
         self.paste_remarks: list[str] = []
         if len(answers.vms) <= MAX_ROWS:
             self._spread_pasted_cells()
-            self.rows = self._rows()
+            self.rows = self._stored_rows() + self._new_rows()
         for row in self.rows:
             self._ask_for_row(row)
         if self.pasted_at in self.fields:
@@ -120,24 +119,35 @@ class WorkloadForm(StepForm):
         for name, (label, quantity) in TOTALS.items():
             self.ask(name, AmountField(label, quantity), entered.get(name))
 
-    def _rows(self) -> list[Row]:
-        """Return the plan's rows, and then new rows."""
-        added = sum(row.field("name") in self.sent for row in NEW_ROWS)
-        new = NEW_ROWS[: max(added, not self.plan.vms) + ("add_size" in self.sent)]
-        return [*(Row.named(vm.name, vm) for vm in self.plan.vms), *new]
+    def _stored_rows(self) -> list[Row]:
+        return [Row.named(vm.name, vm) for vm in self.plan.vms]
+
+    def _new_rows(self) -> list[Row]:
+        """Return the rows that the user is adding. An empty table starts with one."""
+        count = sum(row.field("name") in self.sent for row in NEW_ROWS)
+        if not self.plan.vms:
+            count = max(count, 1)
+        if "add_size" in self.sent:
+            count += 1
+        return list(NEW_ROWS[:count])
 
     def _spread_pasted_cells(self) -> None:
         """Fill the table from each cell that holds several, adding rows as needed."""
-        rows = [*(row for row in self._rows() if row.vm), *NEW_ROWS]
-        for index, column in product(range(len(rows)), CELLS):
-            if has_several_cells(self.sent.get(cell := rows[index].field(column), "")):
+        rows = [*self._stored_rows(), *NEW_ROWS]
+        for index, row in enumerate(rows):
+            for column in CELLS:
+                cell = row.field(column)
+                if not has_several_cells(self.sent.get(cell, "")):
+                    continue
                 try:
                     self._paste(rows[index:], column)
                 except ValueError as error:
                     self.paste_errors[cell] = f"The pasted text {error}"
 
     def _paste(self, rows: Sequence[Row], start: str) -> None:
-        sent, cell = dict(self.sent), rows[0].field(start)
+        """Spread the text in the first row's ``start`` column over the input of these rows."""
+        sent = dict(self.sent)
+        cell = rows[0].field(start)
         pasted = read_rows(sent.pop(cell), start, COLUMNS)
         if len(pasted.rows) > len(rows):
             raise ValueError(
@@ -148,11 +158,13 @@ class WorkloadForm(StepForm):
                 sent.setdefault(row.field("name"), "")
             elif texts.get("name", row.vm.name) != row.vm.name and not self._may_rename:
                 raise ValueError(f"would overwrite {row.vm.name}. Add a size, and paste it there")
-            elif "disk_gib" in texts.keys() - row.sizes.keys():
+            elif "disk_gib" in texts and "disk_gib" not in row.sizes:
                 pasted.said.append(f"{row.vm.name} keeps its disks. Edit them in the VM list.")
             sent |= {row.field(column): text for column, text in texts.items()}
-        self.sent, self.pasted_at = sent, cell
-        if "check" in sent:
+        self.sent = sent
+        self.pasted_at = cell
+        is_preview = "check" in sent
+        if is_preview:
             self.paste_remarks += pasted.said
         elif pasted.said:  # Saving at once would hide them.
             self.paste_errors[cell] = " ".join([*pasted.said, "Check the rows, and then continue"])
@@ -219,19 +231,23 @@ class WorkloadForm(StepForm):
         return [self[name] for name in self.errors if name.startswith("vm_")]
 
     def is_asked(self, name: str) -> bool:
-        """Leave out the sizes of a removed row."""
+        """Leave out the other cells of a row whose quantity was cleared or set to 0."""
         if not name.startswith("vm_"):
             return True
-        count = f"{name[: name.index('_', len('vm_'))]}_count"
-        is_removed = self.data[count].strip() == "0" or (
-            self.shown[count] and not self.data[count].strip()
-        )
-        return name == count or not is_removed
+        _, row_key, column = name.split("_", 2)
+        if column == "count":
+            return True
+        count_field = Row(row_key).field("count")
+        count = self.text(count_field)
+        was_cleared = self.initial_texts[count_field] and not count
+        return count != "0" and not was_cleared
 
     def field_for(self, answer: str) -> str | None:
-        sizes = (row.field(column) for row in self.rows for column in COLUMNS)
-        changed = filter(self.has, (*TOTALS, *sizes))
-        return next(changed, None) if answer == "vms" else super().field_for(answer)
+        """Show an error about the VMs at the first total or size that was changed."""
+        if answer != "vms":
+            return super().field_for(answer)
+        size_fields = [row.field(column) for row in self.rows for column in COLUMNS]
+        return next((name for name in (*TOTALS, *size_fields) if self.is_changed(name)), None)
 
     def renamed_fields(self, newer: Plan) -> dict[str, str]:
         return {
@@ -241,72 +257,79 @@ class WorkloadForm(StepForm):
         }
 
     def list_conflicts(self, newer: Answers) -> list[str]:
-        if self.has(*TOTALS) and differing_vms(self.plan, replace(self.plan, vms=newer.vms)):
+        if self.is_changed(*TOTALS) and differing_vms(self.plan, replace(self.plan, vms=newer.vms)):
             return ["The VM list has changed"]
         return []
 
     def clean(self) -> dict[str, Any]:
-        """Require at least one VM, in complete rows with unique names."""
         super().clean()
-        for cell in self.paste_errors.keys() & self.fields.keys():
-            self.errors.pop(cell, None)
-            self.add_error(cell, self.paste_errors[cell])
+        for cell, message in self.paste_errors.items():
+            if cell in self.fields:
+                self.errors.pop(cell, None)
+                self.add_error(cell, message)
         if self._has_new_totals:
             self._check_totals()
-        if self.errors or not self._has_changed_rows:
-            return self.cleaned_data
+        if self._has_changed_rows and not self.errors:
+            self._check_rows()
+        return self.cleaned_data
+
+    def _check_rows(self) -> None:
+        """Require at least one VM, in complete rows with unique names."""
         for row in filter(self._is_added, self.rows):
             for column, quantity in COLUMNS.items():
                 if self.value(row.field(column)) is None:
                     self.add_error(row.field(column), quantity.advice)
-        names = Counter(self._name(row).casefold() for row in filter(self._is_kept, self.rows))
+        kept_rows = [row for row in self.rows if self._is_kept(row)]
+        name_counts = Counter(self._name(row).casefold() for row in kept_rows)
         for row in self.rows:
             name = self._name(row).casefold()
-            if name and names[name] > 1 and self.has(row.field("name")):
+            if name and name_counts[name] > 1 and self.is_changed(row.field("name")):
                 self.add_error(row.field("name"), "Enter a name that no other row has")
-        if not self.errors and not any(map(self._is_kept, self.rows)):
+        if not kept_rows and not self.errors:
             self.add_error(self.rows[0].field("count"), "Enter at least one VM")
-        return self.cleaned_data
 
     @property
     def _has_new_totals(self) -> bool:
-        return self.has(*TOTALS) and any(map(self.entered, TOTALS))
+        return self.is_changed(*TOTALS) and any(map(self.text, TOTALS))
 
     def _check_totals(self) -> None:
         """Require all four totals, which must give each VM a size that the table would accept."""
-        vms = self.value("total_vms")
+        vm_count = self.value("total_vms")
         for name, quantity in zip(TOTALS, COLUMNS.values(), strict=True):
-            total, most, unit = self.value(name), quantity.limits[1], quantity.amounts.unit
+            total = self.value(name)
+            _, max_per_vm = quantity.limits
             if total is None and name not in self.errors:
                 self.add_error(name, "Enter all four totals, or clear them")
-            elif total and vms and not vms <= total <= vms * most:
-                self.add_error(
-                    name, f"Enter a total that gives each VM 1 to {most:,} {unit or 'vCPUs'}"
-                )
+            elif total and vm_count and not 1 <= total / vm_count <= max_per_vm:
+                unit = quantity.amounts.unit or "vCPUs"
+                self.add_error(name, f"Enter a total that gives each VM 1 to {max_per_vm:,} {unit}")
         if self._has_changed_rows and not self.errors:
             self.add_error("total_vms", "Clear the totals, or undo your changes to the VM sizes")
 
     @property
     def _has_changed_rows(self) -> bool:
-        return self.has(*(name for name in self.shown if name.startswith("vm_")))
+        return self.is_changed(*(name for name in self.initial_texts if name.startswith("vm_")))
 
     def _is_added(self, row: Row) -> bool:
-        is_filled_in = row.vm is None and self.has(*map(row.field, CELLS))
+        is_filled_in = row.vm is None and self.is_changed(*map(row.field, CELLS))
         return is_filled_in and self.value(row.field("count")) != 0
 
     def _is_kept(self, row: Row) -> bool:
         """Return whether a row stays in the plan. A quantity of 0, or none, removes it."""
         count = row.field("count")
-        return bool(self.value(count) if self.has(count) else row.vm)
+        if self.is_changed(count):
+            return bool(self.value(count))
+        return row.vm is not None
 
     def change(self, answers: Answers) -> Answers:
         if self._has_new_totals:
             answers = answers.given(vms=average_vms(VmTotals(*map(self.value, TOTALS))))
         elif self._has_changed_rows:
-            answers = answers.given(vms=tuple(map(self._vm, filter(self._is_kept, self.rows))))
-        elif self.has(*TOTALS):
+            vms = tuple(self._vm(row) for row in self.rows if self._is_kept(row))
+            answers = answers.given(vms=vms)
+        elif self.is_changed(*TOTALS):  # The totals were cleared.
             answers = answers.handed_back("vms")
-        if self.has(RATIO):
+        if self.is_changed(RATIO):
             ratio = self.value(RATIO)
             answers = answers.given(**{RATIO: ratio}) if ratio else answers.handed_back(RATIO)
         if (growth := self.new_number("growth")) is not None:
@@ -316,7 +339,7 @@ class WorkloadForm(StepForm):
         return answers
 
     def _name(self, row: Row) -> str:
-        if row.vm and not self.has(row.field("name")):
+        if row.vm and not self.is_changed(row.field("name")):
             return row.vm.name
         return self.value(row.field("name")) or ""
 
@@ -324,7 +347,7 @@ class WorkloadForm(StepForm):
         sizes = {
             column: self.value(row.field(column))
             for column in row.sizes
-            if self.has(row.field(column))
+            if self.is_changed(row.field(column))
         }
         if row.vm is None:
             return vm_row(name=self._name(row), **sizes)

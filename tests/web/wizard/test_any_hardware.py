@@ -92,10 +92,10 @@ def submit(plan, slug, typed):
         assert all(map(form.is_asked, form.errors))
         return plan
     reopened = type(form)(draft.plan, {})
-    entered = {e: form.entered(e) for e in typed if e in form.shown and form.is_asked(e)}
+    entered = {e: form.text(e) for e in typed if e in form.initial_texts and form.is_asked(e)}
     if not draft.plan.teams:
         entered.pop("teaming", None)
-    assert {name: reopened.shown.get(name) for name in entered} == entered
+    assert {name: reopened.initial_texts.get(name) for name in entered} == entered
     return draft.plan
 
 
