@@ -33,8 +33,8 @@ def recommend(
 ) -> Recommendation:
     """Return the changes that resolve the plan's blockers, unsupported findings and risks.
 
-    The arguments are those of ``check``, and the project's other clusters, whose node names and
-    addresses are not reused.
+    The arguments are those of ``check``, and the project's other clusters, whose node names, switch
+    names, VLANs, subnets and addresses are not reused.
     """
     original = respell_references(plan)
     start = Trial(

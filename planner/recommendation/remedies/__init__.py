@@ -18,11 +18,12 @@ from planner.recommendation.remedies import (
 
 
 def all_remedies(others: Sequence[Plan]) -> tuple[Remedy, ...]:
+    """Return the remedies. What they add does not clash with the project's other clusters."""
     return (
         *settings.REMEDIES,
         *replacement.REMEDIES,
-        *storage_paths.REMEDIES,
-        *network.REMEDIES,
+        storage_paths.remedy(others),
+        *network.remedies(others),
         capacity.remedy(others),
         *space.REMEDIES,
     )

@@ -49,11 +49,11 @@ PORT_RULES = (
 )
 
 
-def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+def _options(others: Sequence[Plan], plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     cabling: Option = [
         unstack_switches,
         partial(spread_cables, "ethernet"),
-        partial(add_partner_switches, "ethernet"),
+        partial(add_partner_switches, "ethernet", others),
     ]
     yield cabling
     if all(fault.rule.id == "aggregation.one-card" for fault in faults):
@@ -61,7 +61,7 @@ def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     if not plan.nodes or not all(node.nics for node in plan.nodes):
         return
     is_iscsi_shared = any(fault.rule.id.startswith(SHARED_ISCSI_RULES) for fault in faults)
-    for rewiring in rewirings(plan, isolates_iscsi=is_iscsi_shared):
+    for rewiring in rewirings(plan, others, isolates_iscsi=is_iscsi_shared):
         if _fits_same_switches(plan, rewiring):
             yield [*cabling, rewiring]  # New cables then go straight to their final switch.
         yield [rewiring, *cabling]
@@ -98,7 +98,9 @@ def _move_live_migration(plan: Plan) -> Outcome | None:
     return with_live_migration_on(plan, names), RecommendedChange("live-migration", title)
 
 
-REMEDIES = (
-    Remedy((*SWITCH_RULES, *PORT_RULES), _options),
-    Remedy(("roles.live-migration-beside-vms",), _live_migration_options),
-)
+def remedies(others: Sequence[Plan]) -> tuple[Remedy, ...]:
+    """Return the remedies. ``others`` are the project's other clusters."""
+    return (
+        Remedy((*SWITCH_RULES, *PORT_RULES), partial(_options, others)),
+        Remedy(("roles.live-migration-beside-vms",), _live_migration_options),
+    )

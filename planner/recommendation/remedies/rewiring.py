@@ -119,11 +119,13 @@ class Rewiring:
         return tuple(nodes)
 
 
-def rewirings(plan: Plan, *, isolates_iscsi: bool) -> Iterator[Rewiring]:
+def rewirings(plan: Plan, others: Sequence[Plan], *, isolates_iscsi: bool) -> Iterator[Rewiring]:
     """Yield the most robust layout for each purchase, unless a cheaper one was as robust."""
     drafts = []
     for converged in _convergence_levels(plan):
-        draft_layout = partial(_draft_layout, converged=converged, isolates_iscsi=isolates_iscsi)
+        draft_layout = partial(
+            _draft_layout, converged=converged, others=others, isolates_iscsi=isolates_iscsi
+        )
         if draft := draft_layout(plan):
             drafts.append((draft_layout, draft))
 
@@ -145,9 +147,11 @@ def _convergence_levels(plan: Plan) -> list[frozenset[str]]:
     return [frozenset(), frozenset({"management"})]
 
 
-def _draft_layout(plan: Plan, converged: frozenset[str], *, isolates_iscsi: bool) -> Plan | None:
+def _draft_layout(
+    plan: Plan, converged: frozenset[str], others: Sequence[Plan], *, isolates_iscsi: bool
+) -> Plan | None:
     try:
-        return redundant_layout(plan, converged, isolates_iscsi=isolates_iscsi)
+        return redundant_layout(plan, converged, others, isolates_iscsi=isolates_iscsi)
     except RangeTooSmallError:  # The problem is then listed as remaining.
         return None
 

@@ -1,6 +1,6 @@
 """Adds an HBA, an array controller or a Fibre Channel fabric."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -40,10 +40,10 @@ PATH_RULES = (
 )
 
 
-def _options(*_: object) -> Iterator[Option]:
+def _options(others: Sequence[Plan], *_: object) -> Iterator[Option]:
     fabric_steps = [
         partial(spread_cables, "fibre_channel"),
-        partial(add_partner_switches, "fibre_channel"),
+        partial(add_partner_switches, "fibre_channel", others),
     ]
     yield [_add_second_controller, _add_second_hba, *fabric_steps]
     yield [_add_second_hba, *fabric_steps]
@@ -180,4 +180,6 @@ def host_port_instructions(before: Plan, after: Plan) -> list[str]:
     ]
 
 
-REMEDIES = (Remedy(PATH_RULES, _options),)
+def remedy(others: Sequence[Plan]) -> Remedy:
+    """Return the remedy. ``others`` are the project's other clusters."""
+    return Remedy(PATH_RULES, partial(_options, others))

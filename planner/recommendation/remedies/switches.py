@@ -1,13 +1,14 @@
 """Spreads cables that back each other up over two independent switches, called partners."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from planner.analysis.connections.cable_counts import switch_port_counts
 from planner.analysis.connections.storage_paths import stack_of
+from planner.analysis.network_layout.networks import free_name
 from planner.core.copies import copy_as
 from planner.core.formatting import and_list, gbps, join_names, pluralize
 from planner.core.grouping import by_key
@@ -105,14 +106,20 @@ def _end_link_aggregation(plan: Plan) -> tuple[Plan, tuple[str, ...]]:
     return change_items(plan, "teams/*", names, mode="switch_independent"), (action,)
 
 
-def add_partner_switches(kind: str, plan: Plan) -> Outcome | None:
-    """Add a switch beside each one that has all the ports of a group."""
+def add_partner_switches(kind: str, others: Sequence[Plan], plan: Plan) -> Outcome | None:
+    """Add a switch beside each one that has all the ports of a group.
+
+    Its name is also unique among ``others``, the project's other clusters.
+    """
     switches = list(plan.switches)
+    names_elsewhere = [switch.name for cluster in others for switch in cluster.switches]
     partners = {}  # by the name of the existing switch
     for switch, groups in groups_on_one_switch(plan, kind).items():
         has_separate_networks = all(group.has_several_networks for group in groups)
         is_linked = kind == "ethernet" and not has_separate_networks
-        partner = _new_partner(switch, switches, is_linked=is_linked)
+        local_names = [other.name for other in switches]
+        name = free_name(second_name(switch.name, local_names), local_names + names_elsewhere)
+        partner = _new_partner(switch, name, switches, is_linked=is_linked)
         if is_linked:
             links = (*switch.connected_to, partner.name)
             switches[switches.index(switch)] = replace(
@@ -137,9 +144,8 @@ def add_partner_switches(kind: str, plan: Plan) -> Outcome | None:
     )
 
 
-def _new_partner(switch: Switch, existing: list[Switch], *, is_linked: bool) -> Switch:
-    """Return a copy of a switch whose name and fabric differ from all ``existing`` ones."""
-    name = second_name(switch.name, [other.name for other in existing])
+def _new_partner(switch: Switch, name: str, existing: list[Switch], *, is_linked: bool) -> Switch:
+    """Return a copy of a switch in a fabric that none of the ``existing`` ones is in."""
     partner = replace(copy_as(switch, name), stacked_with=None, connected_to=(), link_cables=None)
     fabric = switch.fabric
     if fabric:
