@@ -54,22 +54,12 @@ def _count_on(network: str, interfaces: Iterable[Interface]) -> int:
     return sum(interface.network == network for interface in interfaces)
 
 
-def keeps_identity(before: Plan, after: Plan) -> bool:
-    """Return whether every name, address, subnet and VLAN that the user entered is still there."""
-    replaced = (
-        change
-        for change in changes(before, after)
-        if change.old and change.names[-1] in IDENTITY_FIELDS
-    )
-    return all(is_assumed(before, *change.names) for change in replaced)
-
-
-def is_storable(before: Plan, after: Plan) -> bool:
-    """Return whether the changed plan is a valid plan file.
-
-    A sum of valid sizes may be too large, and teaming NICs may make two interfaces the same.
-    """
-    if reference_faults(after, before):
-        return False
-    values = (change.new for change in changes(before, after))
-    return all(value <= MAX_NUMBER for value in values if isinstance(value, int | float))
+def is_safe_to_save(before: Plan, after: Plan) -> bool:
+    """Return whether a changed plan is valid, and keeps the entered names and addresses."""
+    for change in changes(before, after):
+        replaces_identity = change.old and change.names[-1] in IDENTITY_FIELDS
+        if replaces_identity and not is_assumed(before, *change.names):
+            return False
+        if isinstance(change.new, int | float) and change.new > MAX_NUMBER:
+            return False  # A sum of valid sizes can be too large for a plan file.
+    return not reference_faults(after, before)  # Teaming NICs can make two interfaces the same.

@@ -7,7 +7,10 @@ from itertools import islice
 from planner.core.plan import Plan
 from planner.core.renaming import respell_references
 from planner.recommendation.change import Remedy, Step
-from planner.recommendation.completion import complete_change, is_storable, keeps_identity
+from planner.recommendation.completion import (
+    complete_change,
+    is_safe_to_save,
+)
 from planner.recommendation.explanation import explain_changes
 from planner.recommendation.remedies import all_remedies
 from planner.recommendation.result import Recommendation
@@ -114,14 +117,10 @@ def _faults_for(trial: Trial, remedy: Remedy) -> list[Finding]:
 
 
 def _is_acceptable(before: Trial, after: Trial) -> bool:
-    keys = [change.key for change in after.changes.values()]
-    is_repeated = len(set(keys)) < len(keys)
-    return (
-        not is_repeated
-        and keeps_identity(before.plan, after.plan)
-        and is_storable(before.plan, after.plan)
-        and after.improves(before)
-    )
+    keys = {change.key for change in after.changes.values()}
+    if len(keys) < len(after.changes):  # Changes are selected by key, so none may repeat.
+        return False
+    return is_safe_to_save(before.plan, after.plan) and after.improves(before)
 
 
 def _without_needless_changes(start: Trial, trial: Trial) -> Trial:

@@ -9,7 +9,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.paths import map_parts
 from planner.core.value_changes import changes
 from planner.recommendation import recommend
-from planner.recommendation.completion import is_storable
+from planner.recommendation.completion import is_safe_to_save
 from planner.rules import Level
 from planner.sizing import quick_start
 from tests.designs import DESIGNS
@@ -107,4 +107,4 @@ def test_change_that_duplicates_an_interface_is_not_storable():
 
     doubled = map_parts(plan, "nodes/*/interfaces", lambda _, each: (*each, each[0]))
 
-    assert (is_storable(plan, plan), is_storable(plan, doubled)) == (True, False)
+    assert (is_safe_to_save(plan, plan), is_safe_to_save(plan, doubled)) == (True, False)
