@@ -150,11 +150,25 @@ class StorageForm(StepForm):
             count = ""
         else:
             count = str(controllers(self.plan) or "")
-        options = [Option(value, label) for value, label in CONTROLLERS.items()]
+        reasons = {}
+        if self.storage_type == "smb":
+            reasons["standby"] = "A standby controller requires a storage array."
+            self._deselect_standby()
+        options = [
+            Option(value, label, unavailable=reasons.get(value, ""))
+            for value, label in CONTROLLERS.items()
+        ]
         if count and count not in CONTROLLERS:
             options.append(Option(count, count))
         selection = "standby" if self.answers.standby else count
         self.ask("controllers", Choice("Controllers", options), selection)
+
+    def _deselect_standby(self) -> None:
+        """Select two active controllers if standby is left over from another storage type."""
+        stored_selection = "standby" if self.answers.standby else ""
+        is_unchanged = self.answers.standby and self.storage_type == self.plan.storage.type
+        if self.sent.get("controllers", stored_selection) == "standby" and not is_unchanged:
+            self.override_input("controllers", "2")
 
     def _ask_for_hbas(self) -> None:
         """Preselect the stored numbers. For the client's servers, preselect only entered ones."""
@@ -272,6 +286,8 @@ class StorageForm(StepForm):
     def _field_layout(self, name: str) -> Any:
         if name == "subnets":
             return self.subnets.layout()
+        if name == "controllers":
+            return Live("controllers-choice", choice(name))
         if isinstance(self.fields[name], Choice):
             return choice(name)
         if isinstance(self.fields[name], Checkbox):

@@ -93,7 +93,7 @@ def storage(step):
     else:
         step.pick("capacity", 2.5, 200)
         if step.pick("controllers") == "standby" and kind == "smb":
-            del step.typed["controllers"]  # The step refuses this for a file server.
+            del step.typed["controllers"]  # Selecting a file server disables this option.
         parts = [step.pick("array", "HPE MSA 2060"), step.changed("capacity", "{} TB")]
         is_standby = step["controllers"] == "standby"
         text = "2 controllers, standby" if is_standby else "{} controllers"

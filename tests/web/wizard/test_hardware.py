@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+import pytest
 from django.urls import reverse
 
 from planner.core.paths import replace_at
@@ -72,3 +73,23 @@ def test_status_can_be_set_back_to_not_checked(web, store):
     open_step(web, row, "certification").apply(server_1_status="unknown")
 
     assert now(row) == quick_start({})
+
+
+def test_standby_controller_is_offered_only_for_an_array(web, store):
+    page = open_step(web, store(quick_start({"storage": "SMB"})), "storage")
+
+    update = page.type(storage="iscsi")
+
+    assert page.offered("controllers") == ["1", "2"]
+    enabled = update.tree.xpath("//input[@name='controllers'][not(@disabled)]/@value")
+    assert enabled == ["1", "2", "standby"]
+
+
+@pytest.mark.parametrize("storage", ["iSCSI", "iSCSI, standby"])
+def test_selecting_smb_makes_a_standby_controller_active(web, store, storage):
+    row = store(quick_start({"storage": storage}))
+
+    open_step(web, row, "storage").apply(storage="smb", controllers="standby")
+
+    values = open_step(web, row, "storage").values
+    assert (values["storage"], values["controllers"]) == ("smb", "2")
