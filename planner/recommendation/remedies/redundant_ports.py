@@ -1,7 +1,7 @@
 """Finds the ports that back each other up, and the switch that can back up another."""
 
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from planner.analysis.connections.storage_paths import fabric_of, network_of
 from planner.analysis.connections.switch_networks import switches_by_network, uplinked
@@ -10,6 +10,8 @@ from planner.core.grouping import by_key
 from planner.core.paths import Names
 from planner.core.plan import Plan
 from planner.schema import Node, StorageArray, Switch
+
+Role = Literal["lan", "storage"]
 
 
 class CabledPort(NamedTuple):
@@ -104,30 +106,44 @@ def partner_of(plan: Plan, name: str | None) -> str | None:
     switch = _find_switch(plan, name)
     if switch is None:
         return None
-    groups = list(redundant_groups(plan))
-    used_switches = {port.switch for group in groups for port in group.ports}
-    lan_switches = {
-        port.switch for group in groups if not group.is_for_storage for port in group.ports
-    }
-    bmc_switches = {node.management_switch for node in plan.nodes}
-    carries_lan = name in lan_switches
-
-    def has_same_role(other: Switch) -> bool:
-        if other.name in used_switches:
-            return (other.name in lan_switches) == carries_lan
-        return other.model == switch.model and other.name not in bmc_switches
-
+    roles = _switch_roles(plan)
     peers = _peers(plan, switch)
     independent = [peer for peer in peers if fabric_of(plan, peer.name) != fabric_of(plan, name)]
-    candidates = [peer for peer in independent if has_same_role(peer)]
-    if switch.kind == "ethernet" and carries_lan:  # A team needs the same LAN on both switches.
-        candidates = [peer for peer in candidates if _share_lan(plan, switch, peer)]
-    candidates += [
-        peer for peer in independent if _are_linked(switch, peer) and peer.name in used_switches
-    ]
-    if switch.kind == "ethernet":
-        candidates += [peer for peer in peers if peer not in independent]
-    return candidates[0].name if candidates else None
+    for peer in independent:
+        if _can_share_role(plan, switch, peer, roles):
+            return peer.name
+    for peer in independent:
+        if _are_linked(switch, peer) and peer.name in roles:
+            return peer.name
+    for peer in peers:
+        if peer.kind == "ethernet" and peer not in independent:
+            return peer.name
+    return None
+
+
+def _switch_roles(plan: Plan) -> dict[str | None, Role]:
+    """Return the role of each switch that is in use. A storage switch carries nothing else."""
+    roles: dict[str | None, Role] = {}
+    for group in redundant_groups(plan):
+        for name in group.switches:
+            if group.is_for_storage:
+                roles.setdefault(name, "storage")
+            else:
+                roles[name] = "lan"
+    return roles
+
+
+def _can_share_role(
+    plan: Plan, switch: Switch, peer: Switch, roles: dict[str | None, Role]
+) -> bool:
+    """Return whether a peer has the switch's role, or is an unused switch of the same model."""
+    role = roles.get(switch.name, "storage")
+    if switch.kind == "ethernet" and role == "lan" and not _share_lan(plan, switch, peer):
+        return False  # A team needs the same LAN on both switches.
+    if peer.name in roles:
+        return roles[peer.name] == role
+    is_for_bmcs = any(node.management_switch == peer.name for node in plan.nodes)
+    return peer.model == switch.model and not is_for_bmcs
 
 
 def _find_switch(plan: Plan, name: str | None) -> Switch | None:
