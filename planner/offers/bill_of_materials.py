@@ -90,13 +90,13 @@ def bill_of_materials(plan: Plan) -> tuple[Material, ...]:
     if len(clusters := clusters_of(plan)) > 1:
         return tuple(
             replace(line, cluster=name, piece=line.piece and replace(line.piece, cluster=name))
-            for name, own in clusters
-            for line in bill_of_materials(own)
+            for name, cluster in clusters
+            for line in bill_of_materials(cluster)
         )
     priced = [
-        (each.piece.kind, _unless_added(plan, _hardware_line(plan, each), each))
-        for each in hardware(plan)
-        if each.piece.kind != "upgrade"
+        (part.piece.kind, _unless_added(plan, _hardware_line(plan, part), part))
+        for part in hardware(plan)
+        if part.piece.kind != "upgrade"
     ]
     lines = (
         *(line for kind, line in priced if kind == "server"),
@@ -117,8 +117,8 @@ def _unless_added(plan: Plan, line: Material, item: Hardware) -> Material:
 
 def _upgrades(plan: Plan) -> Iterator[Material]:
     """Yield what is added to the client's servers and arrays, apart from cards and drives."""
-    for each in hardware(plan):
-        piece, device = each.piece, each.device
+    for part in hardware(plan):
+        piece, device = part.piece, part.device
         if piece.kind != "upgrade" or piece.type not in UPGRADE_REMARKS or device is None:
             continue
         amount = join_details(
@@ -143,7 +143,7 @@ def _by_owner(
     """Move a line out of the order if the client owns its device. ``topics`` may be guesses."""
     if device is None or not device.owned:
         return line
-    guesses = (each.subject for each in guessed_hardware(plan) if each.topic in topics)
+    guesses = (guess.subject for guess in guessed_hardware(plan) if guess.topic in topics)
     remark = ""
     if any(not subject or names_in(subject)[-1] == device.name for subject in guesses):
         remark = GUESSED
@@ -159,15 +159,15 @@ def not_included(plan: Plan) -> tuple[str, ...]:
         *(["storage"] if physical_arrays(plan) else ()),
     ]
     arrays = physical_arrays(plan)
-    off_lan = [each.name for each in plan.arrays_of("smb") if needs_lan_connection(plan, each)]
+    off_lan = [array.name for array in plan.arrays_of("smb") if needs_lan_connection(plan, array)]
     has_drives = any(node.drives for node in plan.nodes)
     has_servers = any(node.owned for node in plan.nodes)
-    buys_devices = any(each.kind in ("server", "storage", "switch") for each in pieces(plan))
+    buys_devices = any(piece.kind in ("server", "storage", "switch") for piece in pieces(plan))
     items = (
         "Remote console licenses for any BMCs that lack one" if has_servers else "",
         "Rack rails and power cords" if buys_devices else "",
         "Cables for array replication, and a host for the mediator if the vendor requires one"
-        if any(e.replicates_to and e.replicated_by != "storage_replica" for e in arrays)
+        if any(array.replicates_to and array.replicated_by != "storage_replica" for array in arrays)
         else "",
         "The drives that the storage software uses in the servers"
         if hosted_arrays(plan) and not has_drives
@@ -189,12 +189,12 @@ def not_included(plan: Plan) -> tuple[str, ...]:
     return tuple(filter(None, items))
 
 
-def _hardware_line(plan: Plan, each: Hardware) -> Material:
-    piece, device = each.piece, each.device
+def _hardware_line(plan: Plan, part: Hardware) -> Material:
+    piece, device = part.piece, part.device
     if piece.kind == "drive":
-        line = _drives(each)
+        line = _drives(part)
         if "SSD" in piece.type or "NVMe" in piece.type:
-            cache = _is_cache(each) and "at least 3 drive writes per day (cache drive)"
+            cache = _is_cache(part) and "at least 3 drive writes per day (cache drive)"
             details = join_details(line.specification, "power-loss protection", cache)
             return replace(line, specification=details)
         return line
@@ -241,13 +241,15 @@ def _server(plan: Plan, piece: Piece, node: Node) -> Material:
 
 
 def _processors(node: Node) -> str:
-    each = node.processor
-    name = each.model or (choice(each.vendor, "Processor.vendor") if each.vendor else "")
-    cores = f"{each.cores_per_socket}-core" if each.cores_per_socket else ""
-    if not (each.sockets or name or cores):
+    processor = node.processor
+    name = processor.model or (
+        choice(processor.vendor, "Processor.vendor") if processor.vendor else ""
+    )
+    cores = f"{processor.cores_per_socket}-core" if processor.cores_per_socket else ""
+    if not (processor.sockets or name or cores):
         return ""
-    count = f"{each.sockets} {TIMES}" if each.sockets else ""
-    return " ".join(filter(None, (count, cores, name, "" if each.model else "CPU")))
+    count = f"{processor.sockets} {TIMES}" if processor.sockets else ""
+    return " ".join(filter(None, (count, cores, name, "" if processor.model else "CPU")))
 
 
 def _chassis(plan: Plan) -> Iterator[Material]:
@@ -279,39 +281,47 @@ def _adapters(plan: Plan, node: Node) -> Iterator[Material]:
 
 
 def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = "") -> Material:
-    nics = [each for each in members if isinstance(each, Nic)]
-    hbas = [each for each in members if isinstance(each, Hba)]
-    kinds = and_list(dict.fromkeys(choice(each.kind, "Hba.kind") for each in hbas if each.kind))
+    nics = [member for member in members if isinstance(member, Nic)]
+    hbas = [member for member in members if isinstance(member, Hba)]
+    kinds = and_list(dict.fromkeys(choice(hba.kind, "Hba.kind") for hba in hbas if hba.kind))
     item = "Converged network adapter" if hbas else "Network adapter"
-    model = next((each.model for each in members if each.model), "")
-    speed = max(each.speed_gbps or 0 for each in members)
+    model = next((member.model for member in members if member.model), "")
+    speed = max(member.speed_gbps or 0 for member in members)
     whole = nics if len(nics) == len(set(map(physical_port, nics))) else []  # not partitions
-    speeds = sorted({each.speed_gbps for each in whole if each.speed_gbps})
-    teams = (plan.nics_below(node, each.name)[0] for each in plan.teams if each.kind == "set")
-    partners = [nic for team in teams if any(e in nics for e in team) for nic in team]
-    is_old = all(is_owned(node, each) for each in members)
+    speeds = sorted({nic.speed_gbps for nic in whole if nic.speed_gbps})
+    teams = (plan.nics_below(node, team.name)[0] for team in plan.teams if team.kind == "set")
+    partners = [nic for team in teams if any(member in nics for member in team) for nic in team]
+    is_old = all(is_owned(node, member) for member in members)
     must_match = not (model or is_old) and any(nic not in nics for nic in partners)
     is_same_card = must_match and not (scope or node.owned)  # Upgrades are priced by their ports.
     cards = {nic.card.casefold() for nic in partners if nic.card and is_same_card}
-    matched = ([e for e in ports(node) if (e.card or "").casefold() == card] for card in cards)
-    count = pluralize(max(len(set(map(physical_port, e))) for e in (members, *matched)), "port")
-    rdma = dict.fromkeys(choice(e.rdma, "Nic.rdma") for e in nics if e.rdma not in (None, "none"))
+    matched = (
+        [port for port in ports(node) if (port.card or "").casefold() == card] for card in cards
+    )
+    count = pluralize(
+        max(len(set(map(physical_port, card))) for card in (members, *matched)), "port"
+    )
+    rdma = dict.fromkeys(
+        choice(nic.rdma, "Nic.rdma") for nic in nics if nic.rdma not in (None, "none")
+    )
     specification = join_details(
         model,
         f"{'at least ' * (not is_old)}{count}{f' at {gbps(speed)}' if speed else ''}{scope}",
         len(speeds) > 1 and f"support for mixed port speeds ({and_list(map(gbps, speeds))})",
         rdma and f"RDMA ({and_list(rdma)})",
-        any(each.sr_iov for each in nics) and "SR-IOV",
+        any(nic.sr_iov for nic in nics) and "SR-IOV",
         nics and kinds,
-        any(each.npiv for each in hbas) and "NPIV",
+        any(hba.npiv for hba in hbas) and "NPIV",
     )
     versions = (plan.version_of(node),)
-    statuses = [certification_status(plan, replace(e, model=model), versions) for e in members]
+    statuses = [
+        certification_status(plan, replace(member, model=model), versions) for member in members
+    ]
     teaming = "Adapters in the same SET team must be identical." * must_match
     if must_match and node.owned:
         names = and_list(nic.name for nic in partners if nic not in nics)
         teaming = f"For teaming, it must have the same controller and driver as {names}."
-    worst = min(statuses, key=lambda each: (each != NOT_CERTIFIED, each == CERTIFIED))
+    worst = min(statuses, key=lambda status: (status != NOT_CERTIFIED, status == CERTIFIED))
     line = Material(
         "Servers",
         item if nics else f"{kinds} HBA".strip(),
@@ -326,8 +336,8 @@ def _adapter(plan: Plan, node: Node, members: Sequence[Nic | Hba], scope: str = 
     return _by_owner(plan, line, node, "cards" if nics else "hbas")
 
 
-def _drives(each: Hardware) -> Material:
-    piece = each.piece
+def _drives(drives: Hardware) -> Material:
+    piece = drives.piece
     values = {
         "media type": piece.type,
         "size": piece.size_gib,
@@ -336,28 +346,28 @@ def _drives(each: Hardware) -> Material:
     return Material(
         "Storage",
         "Drive",
-        None if piece.lacks else each.count,
+        None if piece.lacks else drives.count,
         join_details(piece.model, piece.type, piece.size_gib and tb(piece.size_gib, 2)),
         not_set({"drives": None} if piece.lacks == "drives" else values),
         "Confirm with the server vendor",
-        (each.device.name,) if each.device else (),
+        (drives.device.name,) if drives.device else (),
         piece,
     )
 
 
-def _is_cache(each: Hardware) -> bool:
-    if not isinstance(node := each.device, Node):
+def _is_cache(part: Hardware) -> bool:
+    if not isinstance(node := part.device, Node):
         return False
     cache = drives_of(replace(node, drives=drive_roles(node).cache))
-    return any(drives.piece == each.piece for drives in cache)
+    return any(drives.piece == part.piece for drives in cache)
 
 
 def _other_drives(plan: Plan) -> Iterator[Material]:
     """Yield the local drives of a plan without Storage Spaces Direct, which no proposal counts."""
     for node in () if has_pool(plan) else plan.nodes:
-        for each in drives_of(node):
-            if not each.is_added:
-                yield _by_owner(plan, replace(_drives(each), piece=None), node, "drives")
+        for drives in drives_of(node):
+            if not drives.is_added:
+                yield _by_owner(plan, replace(_drives(drives), piece=None), node, "drives")
 
 
 def _array(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
@@ -381,9 +391,9 @@ def _array(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
         values |= {"controllers": controllers, "ports": array.ports}
     partner = plan.array_by_name.get((array.replicates_to or "").casefold())
     is_target = any(
-        (each.replicates_to or "").casefold() == array.name.casefold()
-        and each.replicated_by != "storage_replica"
-        for each in plan.storage.arrays
+        (source.replicates_to or "").casefold() == array.name.casefold()
+        and source.replicated_by != "storage_replica"
+        for source in plan.storage.arrays
     )
     replicates = is_target or (partner and array.replicated_by != "storage_replica")
     power = len(array.power_feeds) > 1 and not is_hosted(plan, array) and "redundant power supplies"
@@ -400,7 +410,7 @@ def _file_server(plan: Plan, array: StorageArray) -> Iterator[str]:
     if array.ports:
         lan = " for storage plus redundant LAN ports" if needs_lan_connection(plan, array) else ""
         yield pluralize(len(array.ports), "Ethernet port") + lan
-    if any(each.continuously_available for each in plan.volumes_on("smb")):
+    if any(volume.continuously_available for volume in plan.volumes_on("smb")):
         yield "continuously available shares"
 
 
@@ -423,8 +433,8 @@ def _license(plan: Plan, piece: Piece, count: int) -> Material:
         cores = single_licenses(plan)[piece]
         specification = f"{CORES_IN_A_PACK}-core license pack"
         remark = f"The servers need {number(cores)} core licenses."
-        if rest := cores % CORES_IN_A_PACK:
-            packs = pluralize((rest + 1) // 2, "two-core pack")
+        if remaining_cores := cores % CORES_IN_A_PACK:
+            packs = pluralize((remaining_cores + 1) // 2, "two-core pack")
             remark += f" You can replace the last pack with {packs}."
     elif piece.type != "2008r2":
         specification = "License for two processors"
@@ -442,9 +452,11 @@ def _license_basis(plan: Plan, piece: Piece) -> str:
     """Say how many VMs a node may run with licenses that do not cover an unlimited number."""
     nodes = licenses(plan, plan.capacity.node_failures_to_tolerate).nodes
     today = max(max_guests_by_node(plan).values(), default=0)
-    growth = " The quantity includes the planned growth." * any(e.guests > today for e in nodes)
+    growth = " The quantity includes the planned growth." * any(
+        node.guests > today for node in nodes
+    )
     sets = {node.sets for node in nodes}
-    is_uniform = len(sets) == 1 == sum(each.model != DESKTOPS for each in license_pieces(plan))
+    is_uniform = len(sets) == 1 == sum(other.model != DESKTOPS for other in license_pieces(plan))
     allowed = guests_per_license_set(plan.edition, oldest_license_version(plan))
     if not is_uniform or not allowed or plan.host.other_roles:
         return f"The licenses depend on the number of Windows Server VMs.{growth}"

@@ -28,7 +28,7 @@ def plan_of_clusters(plans: Mapping[str, Plan]) -> Plan:
     first, *others = plans.values()
     if not others:
         return first
-    values = {each.name: getattr(first, each.name) for each in fields(Plan)}
+    values = {field.name: getattr(first, field.name) for field in fields(Plan)}
     values["vms"] = tuple(vm for plan in plans.values() for vm in plan.vms)
     return PlanOfClusters(**values, by_cluster=tuple(plans.items()))
 
@@ -38,7 +38,7 @@ def as_texts(plan: Plan) -> list[list[str]]:
 
     In this form, the plan can be passed to another process.
     """
-    return [[name, plan_json.dumps(own)] for name, own in clusters_of(plan)]
+    return [[name, plan_json.dumps(cluster)] for name, cluster in clusters_of(plan)]
 
 
 def from_texts(texts: list[list[str]]) -> Plan:

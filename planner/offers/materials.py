@@ -48,7 +48,7 @@ class Material:
 
 def merge_identical(lines: Iterable[Material]) -> list[Material]:
     """Combine the lines that differ only in their quantity and devices."""
-    alike = by_key(
+    identical_lines = by_key(
         (replace(line, quantity=line.quantity and 1, devices=()), line) for line in lines
     )
     return [
@@ -57,7 +57,7 @@ def merge_identical(lines: Iterable[Material]) -> list[Material]:
             quantity=key.quantity and sum(line.quantity or 0 for line in group),
             devices=tuple(dict.fromkeys(name for line in group for name in line.devices)),
         )
-        for key, group in alike.items()
+        for key, group in identical_lines.items()
     ]
 
 
@@ -67,7 +67,7 @@ def in_group_order(lines: Iterable[Material]) -> tuple[Material, ...]:
 
 def join_details(*details: object) -> str:
     """Join the details that are set. The first is a name, such as a model, and keeps its case."""
-    text = ", ".join(str(each) for each in details if each)
+    text = ", ".join(str(detail) for detail in details if detail)
     is_name = details[0] or text.startswith("iSCSI")
     return text if is_name else text[:1].upper() + text[1:]
 
@@ -82,15 +82,19 @@ def certification_status(
     plan: Plan, part: Node | Nic | Hba | StorageArray, versions: Iterable[Version]
 ) -> str:
     """Return a part's status in the Windows Server Catalog for the ``versions`` that it runs."""
-    found = part.certification
-    if found is None or found.status in (None, "unknown"):
+    certification = part.certification
+    if certification is None or certification.status in (None, "unknown"):
         return "Not checked"
-    named = found.windows_server
+    certified_version = certification.windows_server
     relevant = set(plan.node_versions if plan.is_upgrading else versions)
-    if found.status == "not_certified":
-        return NOT_CERTIFIED if named is None or named in relevant else "Not checked"
-    if named is None:
+    if certification.status == "not_certified":
+        return (
+            NOT_CERTIFIED
+            if certified_version is None or certified_version in relevant
+            else "Not checked"
+        )
+    if certified_version is None:
         return "Version not checked"
-    if relevant == {named} or (plan.is_upgrading and named in relevant):
+    if relevant == {certified_version} or (plan.is_upgrading and certified_version in relevant):
         return CERTIFIED if part.model else f"{CERTIFIED} (confirm the model)"
-    return f"Certified only for {version_name(named)}"
+    return f"Certified only for {version_name(certified_version)}"

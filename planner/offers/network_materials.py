@@ -87,7 +87,8 @@ def switch_line(plan: Plan, piece: Piece, switch: Switch | None) -> Material:
         switch.kind == "ethernet" and _has_mixed_speeds(counts) and "speed configurable per port",
         mtu and f"jumbo frames of at least {number(frame_bytes(mtu))} bytes",
         needs_flow_control(plan, switch.name) and "Data Center Bridging (DCB)",
-        any(e.stacked and switch.name in (e.a, e.b) for e in switch_links(plan)) and "stackable",
+        any(link.stacked and switch.name in (link.a, link.b) for link in switch_links(plan))
+        and "stackable",
         len(switch.power_feeds) > 1 and "redundant power supplies",
     )
     unlinked = _without_link(plan) | _in_split_fabrics(plan)
@@ -134,23 +135,36 @@ def _ports(counts: Mapping[CableKind, int], piece: Piece) -> str:
 
 def _has_mixed_speeds(kinds: Iterable[CableKind]) -> bool:
     """Return whether servers and storage connect to a switch at more than one speed."""
-    return len({e.speed_gbps for e in kinds if e.speed_gbps and e.purpose in ("node", "array")}) > 1
+    return (
+        len(
+            {
+                kind.speed_gbps
+                for kind in kinds
+                if kind.speed_gbps and kind.purpose in ("node", "array")
+            }
+        )
+        > 1
+    )
 
 
 def _without_link(plan: Plan) -> set[str]:
-    apart = (each for each in plan.networks if lacks_link(plan, each))
-    return {name for each in apart for name in switches_by_network(plan)[each.name]}
+    unlinked_networks = (network for network in plan.networks if lacks_link(plan, network))
+    return {
+        name for network in unlinked_networks for name in switches_by_network(plan)[network.name]
+    }
 
 
 def _in_split_fabrics(plan: Plan) -> set[str]:
     """Return the switches of each SAN fabric that the plan's links do not hold together."""
-    fabrics = by_key((each.fabric.casefold(), each.name) for each in plan.switches if each.fabric)
+    fabrics = by_key(
+        (switch.fabric.casefold(), switch.name) for switch in plan.switches if switch.fabric
+    )
     split = (names for names in fabrics.values() if not {*names} <= linked_groups(plan)[names[0]])
     return {name for names in split for name in names}
 
 
 def _without_uplink(plan: Plan) -> set[str]:
-    return {name for each in plan.networks for name in lacking_uplink(plan, each)}
+    return {name for network in plan.networks for name in lacking_uplink(plan, network)}
 
 
 def cable_lines(plan: Plan) -> Iterator[Material]:
@@ -194,7 +208,9 @@ def _joins_owned(plan: Plan, port: CabledPort) -> bool:
     if partner := direct_partners(plan).get(port.subject):
         return _is_owned_port(plan, partner)
     is_uplink = isinstance(port.device, Switch)
-    return is_uplink or all(e.owned for e in powered_components(plan))  # The other end is unknown.
+    return is_uplink or all(
+        component.owned for component in powered_components(plan)
+    )  # The other end is unknown.
 
 
 def _is_owned_port(plan: Plan, port: CabledPort) -> bool:
@@ -205,16 +221,22 @@ def _is_owned_port(plan: Plan, port: CabledPort) -> bool:
 
 
 def _owned_switches(plan: Plan) -> set[str]:
-    return {each.name for each in plan.switches if each.owned}
+    return {switch.name for switch in plan.switches if switch.owned}
 
 
 def _omitted_links(plan: Plan) -> Counter[CableKind]:
     """Count the links that would join the switches of each network and of each SAN fabric."""
-    apart = {switches_by_network(plan)[e.name] for e in plan.networks if lacks_link(plan, e)}
-    groups = [names for names in apart if not any(names < other for other in apart)]
+    unlinked_sets = {
+        switches_by_network(plan)[network.name]
+        for network in plan.networks
+        if lacks_link(plan, network)
+    }
+    groups = [names for names in unlinked_sets if not any(names < other for other in unlinked_sets)]
     split = _in_split_fabrics(plan)
     fabrics = by_key(
-        ((e.fabric or "").casefold(), e.name) for e in plan.switches if e.name in split
+        ((switch.fabric or "").casefold(), switch.name)
+        for switch in plan.switches
+        if switch.name in split
     )
     by_medium: dict[Medium, Iterable[Iterable[str]]] = {
         "ethernet": groups,

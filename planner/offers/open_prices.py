@@ -45,14 +45,14 @@ def open_prices(offer: Offer, plans: Mapping[str, Plan]) -> tuple[OpenPrice, ...
     If an option has none, its total covers everything that its plan needs.
     """
     return tuple(
-        each
+        open_price
         for key, plan in plans.items()
-        for each in (*_hardware(offer.prices or (), key, plan), *_work(offer, key))
+        for open_price in (*_hardware(offer.prices or (), key, plan), *_work(offer, key))
     )
 
 
 def _work(offer: Offer, key: str) -> Iterator[OpenPrice]:
-    if offer.day_rate_cents is None and any(each.days.get(key) for each in offer.phases or ()):
+    if offer.day_rate_cents is None and any(phase.days.get(key) for phase in offer.phases or ()):
         yield OpenPrice(key=key, reason="price")
     is_promised = offer.phases or (offer.duties and offer.duties.provider)
     if is_promised and "services" not in sums(offer, key):
@@ -62,64 +62,66 @@ def _work(offer: Offer, key: str) -> Iterator[OpenPrice]:
 def _hardware(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice]:
     needed = pieces(plan)
     bought = {
-        index: each
-        for index, each in enumerate(lines)
-        if each.quantity.get(key) and not (each.is_extra or each.is_client_hardware)
+        index: price
+        for index, price in enumerate(lines)
+        if price.quantity.get(key) and not (price.is_extra or price.is_client_hardware)
     }
     former = {
-        index: each for index, each in bought.items() if each.piece and each.piece not in needed
+        index: price for index, price in bought.items() if price.piece and price.piece not in needed
     }
-    others = {index: each for index, each in bought.items() if each.piece is None}
+    others = {index: price for index, price in bought.items() if price.piece is None}
     replaced = {  # prices of items that the design no longer has
-        index: each
-        for index, each in enumerate(lines)
-        if each.counts == DESIGN and not each.quantity and each.unit_price_cents is not None
+        index: price
+        for index, price in enumerate(lines)
+        if price.counts == DESIGN and not price.quantity and price.unit_price_cents is not None
     }
     priced = dict(bought)  # lines whose quantity is correct
     for piece, count in needed.items():
-        own = tuple(index for index, each in bought.items() if each.piece == piece)
-        number = sum(bought[index].quantity[key] for index in own)
+        indexes = tuple(index for index, price in bought.items() if price.piece == piece)
+        number = sum(bought[index].quantity[key] for index in indexes)
         if number == count and not piece.lacks:
             continue
-        was = None if own else _former_line(piece, former, others, replaced)
-        own = own if was is None else (was,)
+        former_index = None if indexes else _former_line(piece, former, others, replaced)
+        indexes = indexes if former_index is None else (former_index,)
         yield OpenPrice(
             key=key,
-            reason="plan" if piece.lacks else _reason(own, was),
-            name=lines[own[0]].name if own else "",
+            reason="plan" if piece.lacks else _reason(indexes, former_index),
+            name=lines[indexes[0]].name if indexes else "",
             piece=piece,
-            lines=own,
-            was=None if was is None else lines[was].piece,
-            in_offer=sum(lines[index].quantity.get(key, 0) for index in own),
+            lines=indexes,
+            was=None if former_index is None else lines[former_index].piece,
+            in_offer=sum(lines[index].quantity.get(key, 0) for index in indexes),
             in_plan=count,
         )
-        for index in own:
+        for index in indexes:
             for group in (former, others, priced):
                 group.pop(index, None)
-    for index, each in former.items():
+    for index, price in former.items():
         number = priced.pop(index).quantity[key]
-        yield OpenPrice(key=key, reason="quantity", name=each.name, lines=(index,), in_offer=number)
+        yield OpenPrice(
+            key=key, reason="quantity", name=price.name, lines=(index,), in_offer=number
+        )
     for changed in _find_quantity_mismatches(lines, key, plan):
         if changed.lines[0] in others:
             priced.pop(changed.lines[0])
             yield changed
-    for index, each in priced.items():
-        if each.unit_price_cents is None:
-            was = _former_line(each.piece, {}, {}, replaced) if each.piece else None
+    for index, price in priced.items():
+        if price.unit_price_cents is None:
+            former_index = _former_line(price.piece, {}, {}, replaced) if price.piece else None
             yield OpenPrice(
                 key=key,
                 reason="price",
-                name=each.name,
-                piece=each.piece,
+                name=price.name,
+                piece=price.piece,
                 lines=(index,),
-                was=None if was is None else lines[was].piece,
+                was=None if former_index is None else lines[former_index].piece,
             )
 
 
-def _reason(own: tuple[int, ...], was: int | None) -> Reason:
+def _reason(indexes: tuple[int, ...], was: int | None) -> Reason:
     if was is not None:
         return "configuration"
-    return "quantity" if own else "line"
+    return "quantity" if indexes else "line"
 
 
 def _former_line(
@@ -134,14 +136,14 @@ def _former_line(
     that the plan no longer needs, ``others`` those not linked to an item, and ``replaced`` those
     that kept a price but have no quantity. A line for the same model is preferred.
     """
-    same, alike = _alike(piece, former)
+    same_model, same_kind = _alike(piece, former)
     before, older = _alike(piece, replaced)
     unknown = [
         index
-        for index, each in others.items()
-        if each.counts and each.group == group_of(piece) and is_counted(piece, each.counts)
+        for index, price in others.items()
+        if price.counts and price.group == group_of(piece) and is_counted(piece, price.counts)
     ]
-    return next(iter((*same, *alike, *unknown, *before, *older)), None)
+    return next(iter((*same_model, *same_kind, *unknown, *before, *older)), None)
 
 
 def _alike(piece: Piece, lines: Mapping[int, Price]) -> tuple[list[int], list[int]]:
@@ -151,13 +153,13 @@ def _alike(piece: Piece, lines: Mapping[int, Price]) -> tuple[list[int], list[in
     item, such as servers. Both list the newest line first.
     """
     kind = piece.kind, piece.cluster
-    alike = {
-        index: e.piece
-        for index, e in lines.items()
-        if e.piece and (e.piece.kind, e.piece.cluster) == kind
+    same_kind = {
+        index: price.piece
+        for index, price in lines.items()
+        if price.piece and (price.piece.kind, price.piece.cluster) == kind
     }
-    same = [index for index, each in alike.items() if each.model == piece.model]
-    return same[::-1], [*alike][::-1]
+    same_model = [index for index, other in same_kind.items() if other.model == piece.model]
+    return same_model[::-1], [*same_kind][::-1]
 
 
 def changed_quantities(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[OpenPrice]:
@@ -179,41 +181,45 @@ def _find_quantity_mismatches(lines: Sequence[Price], key: str, plan: Plan) -> I
     for index, price in enumerate(lines):
         if price.counts in (None, DESIGN) or (price.piece and not price.is_extra):
             continue
-        typed = price.quantity.get(key, 0)
+        in_offer = price.quantity.get(key, 0)
         # The client's own servers also need work, licenses and support.
-        there = count_of(plan, price.counts, with_owned=price.group != "hardware")
-        alike = (e for e in lines if e.counts == price.counts and e.piece == price.piece)
-        if there not in (typed, sum(each.quantity.get(key, 0) for each in alike)):
+        in_plan = count_of(plan, price.counts, with_owned=price.group != "hardware")
+        similar_lines = (
+            line for line in lines if line.counts == price.counts and line.piece == price.piece
+        )
+        if in_plan not in (in_offer, sum(line.quantity.get(key, 0) for line in similar_lines)):
             yield OpenPrice(
                 key=key,
                 reason="quantity",
                 name=price.name,
                 lines=(index,),
-                in_offer=typed,
-                in_plan=there,
+                in_offer=in_offer,
+                in_plan=in_plan,
             )
 
 
 def with_open_lines(
-    offer: Offer, open_ones: Sequence[OpenPrice], line_of: Callable[[Piece], Price]
+    offer: Offer, missing_prices: Sequence[OpenPrice], line_of: Callable[[Piece], Price]
 ) -> Offer:
-    """Return the offer for display, with an unpriced line for each entry in ``open_ones``.
+    """Return the offer for display, with an unpriced line for each entry in ``missing_prices``.
 
-    ``open_ones`` lists the missing or outdated prices. Each added line has the quantity from the
-    plan. ``line_of`` returns a line with the name and unit for a hardware or license item.
+    ``missing_prices`` lists the missing or outdated prices. Each added line has the quantity from
+    the plan. ``line_of`` returns a line with the name and unit for a hardware or license item.
     """
     lines = list(offer.prices or ())
     added: dict[Piece | tuple[int, ...], Price] = {}
-    for each in open_ones:
-        if each.reason in ("price", "work"):
+    for open_price in missing_prices:
+        if open_price.reason in ("price", "work"):
             continue
-        line = line_of(each.piece) if each.piece else lines[each.lines[0]]
-        for index in each.lines:
-            lines[index] = replace(lines[index], quantity=_without(lines[index].quantity, each.key))
-        same = each.piece or each.lines
-        quantity = added[same].quantity if same in added else {}
-        quantity = {**quantity, each.key: each.in_plan or each.in_offer}
-        added[same] = replace(line, unit_price_cents=None, quantity=quantity)
+        line = line_of(open_price.piece) if open_price.piece else lines[open_price.lines[0]]
+        for index in open_price.lines:
+            lines[index] = replace(
+                lines[index], quantity=_without(lines[index].quantity, open_price.key)
+            )
+        line_key = open_price.piece or open_price.lines
+        quantity = added[line_key].quantity if line_key in added else {}
+        quantity = {**quantity, open_price.key: open_price.in_plan or open_price.in_offer}
+        added[line_key] = replace(line, unit_price_cents=None, quantity=quantity)
     return replace(offer, prices=(*lines, *added.values()))
 
 

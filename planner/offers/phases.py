@@ -49,12 +49,12 @@ class Work:
 
     def is_in(self, offer: Offer) -> bool:
         phases = offer.phases or ()
-        texts = [text for each in phases for text in (each.name, each.result)]
-        written = (*own_texts(texts), *_services(offer))
+        texts = [text for phase in phases for text in (phase.name, phase.result)]
+        user_texts = (*own_texts(texts), *_services(offer))
         return (
-            any(self.kind in (each.explicit_kinds or ()) for each in phases)
+            any(self.kind in (phase.explicit_kinds or ()) for phase in phases)
             or any(clause_of(text) in self.clauses for text in texts)
-            or any(re.search(self.keywords, text, re.IGNORECASE) for text in written)
+            or any(re.search(self.keywords, text, re.IGNORECASE) for text in user_texts)
         )
 
 
@@ -75,14 +75,14 @@ HANDING_OVER = Work(
 
 def are_existing(plans: Mapping[str, Plan]) -> bool:
     """Return whether every cluster in every option is already running."""
-    return all(each.is_existing for plan in plans.values() for _, each in clusters_of(plan))
+    return all(cluster.is_existing for plan in plans.values() for _, cluster in clusters_of(plan))
 
 
 def default_phases(plans: Mapping[str, Plan]) -> tuple[Phase, ...]:
     if are_existing(plans):
         return _phase(Clause.IMPLEMENTATION, Clause.IMPLEMENTED), HANDOVER
     has_delivery = any(map(buys_hardware, plans.values()))
-    return tuple(each for each in PHASES if has_delivery or not each.is_for("delivery"))
+    return tuple(phase for phase in PHASES if has_delivery or not phase.is_for("delivery"))
 
 
 def default_payments(plans: Mapping[str, Plan]) -> tuple[Payment, ...]:
@@ -131,10 +131,10 @@ def with_vm_phase(
     """Return ``phases`` with the default phase for VMs as a migration or as a deployment."""
     old, new = (DEPLOYMENT, MIGRATION) if migrates(offer, plans) else (MIGRATION, DEPLOYMENT)
     return tuple(
-        replace(each, name=new.name, result=new.result, kinds=new.kinds)
-        if _clauses(each) == _clauses(old)
-        else each
-        for each in phases
+        replace(phase, name=new.name, result=new.result, kinds=new.kinds)
+        if _clauses(phase) == _clauses(old)
+        else phase
+        for phase in phases
     )
 
 
@@ -156,5 +156,7 @@ def _promises_migration(phase: Phase) -> bool:
 
 def _services(offer: Offer) -> list[str]:
     """Return the names of the services that the offer's price includes."""
-    lines = (e for e in offer.prices or () if e.group == "services" and not e.optional)
-    return [each.name for each in lines if any(each.quantity.values())]
+    lines = (
+        price for price in offer.prices or () if price.group == "services" and not price.optional
+    )
+    return [price.name for price in lines if any(price.quantity.values())]

@@ -52,10 +52,14 @@ class Sale:
         planned: Counter[Piece | None] = Counter()
         for piece, count in pieces(self.plan).items():
             planned[self._sold_as(piece)] += count
-        sold = {e.piece: e for e in self.lines if e.piece and not (e.piece.lacks or e.piece.owned)}
+        sold = {
+            price.piece: price
+            for price in self.lines
+            if price.piece and not (price.piece.lacks or price.piece.owned)
+        }
         changed = set()
         for piece, line in sold.items():
-            accepted = sum(e.quantity[self.key] for e in self.lines if e.piece == piece)
+            accepted = sum(price.quantity[self.key] for price in self.lines if price.piece == piece)
             if accepted != planned[piece]:
                 changed.add(piece.kind)
                 yield (
@@ -64,23 +68,35 @@ class Sale:
                 )
         if self._unlinked:  # a line that was entered manually may cover anything
             return
-        for each in bill_of_materials(self.plan):
-            is_unsold = each.piece and not (each.piece.kind in changed or self._sold_as(each.piece))
-            if is_unsold and each.quantity:
-                yield f"The accepted order does not include {each.quantity} {TIMES} {each.item}."
+        for material in bill_of_materials(self.plan):
+            is_unsold = material.piece and not (
+                material.piece.kind in changed or self._sold_as(material.piece)
+            )
+            if is_unsold and material.quantity:
+                yield (
+                    f"The accepted order does not include {material.quantity} {TIMES} "
+                    f"{material.item}."
+                )
 
     @property
     def _unlinked(self) -> list[Price]:
-        return [each for each in self.lines if each.piece is None]
+        return [price for price in self.lines if price.piece is None]
 
     def _sold_as(self, piece: Piece) -> Piece | None:
         """Return the accepted item for one in the design, which may have been named since."""
-        sold = {each.piece for each in self.lines}
-        return next((e for e in (piece, *unnamed_pieces(self.plan, piece)) if e in sold), None)
+        sold = {price.piece for price in self.lines}
+        return next(
+            (
+                candidate
+                for candidate in (piece, *unnamed_pieces(self.plan, piece))
+                if candidate in sold
+            ),
+            None,
+        )
 
     def _with_owned(self, line: Material) -> Material:
         piece = line.piece and self._sold_as(line.piece)
-        owned = sum(each.owned or 0 for each in self.lines if piece and each.piece == piece)
+        owned = sum(price.owned or 0 for price in self.lines if piece and price.piece == piece)
         if not owned:
             return line
         remark = f"Deduct the {owned} that the client already owns. {line.remark}"

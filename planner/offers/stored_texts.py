@@ -9,7 +9,9 @@ from planner.offers.clauses import Clause
 from planner.offers.placeholders import map_standard_texts
 from planner.offers.schema import Migration, Offer
 
-CLAUSES = {text: Clause[key] for text, key in CLAUSE_KEYS.items()} | {e.value: e for e in Clause}
+CLAUSES = {text: Clause[key] for text, key in CLAUSE_KEYS.items()} | {
+    clause.value: clause for clause in Clause
+}
 
 
 def clause_of(text: str | None) -> Clause | None:
@@ -27,7 +29,9 @@ def with_current_wording(offer: Offer) -> Offer:
         return CLAUSES[text].value if text in CLAUSES else text
 
     offer = map_standard_texts(offer, lambda _, text: current(text))
-    phases = offer.phases and tuple(replace(e, name=current(e.name)) for e in offer.phases)
+    phases = offer.phases and tuple(
+        replace(phase, name=current(phase.name)) for phase in offer.phases
+    )
     return replace(offer, phases=phases)
 
 
@@ -38,9 +42,11 @@ def method_of(migration: Migration) -> str:
 
 def without_former_costs(migration: Migration) -> Migration:
     """Remove the cost lines in which earlier versions stored the offer's own prices."""
-    renews = any(e.item == FORMER_SERVER_COSTS and e.amounts_cents[0] for e in migration.costs)
+    renews = any(
+        cost.item == FORMER_SERVER_COSTS and cost.amounts_cents[0] for cost in migration.costs
+    )
     return replace(
         migration,
-        costs=tuple(each for each in migration.costs if each.item not in FORMER_COSTS),
+        costs=tuple(cost for cost in migration.costs if cost.item not in FORMER_COSTS),
         replaces_hosts=migration.replaces_hosts or renews,
     )

@@ -70,8 +70,8 @@ class Tailoring:
         clause = clause_of(text)
         if clause is None:
             return text
-        for each in self.changes:
-            clause = each.get(clause, clause) if clause else None
+        for change in self.changes:
+            clause = change.get(clause, clause) if clause else None
         return clause.value if clause else None
 
     def apply(self, offer: Offer) -> Offer:
@@ -81,7 +81,7 @@ class Tailoring:
         duties = offer.duties
         offer = replace(
             offer,
-            goals=offer.goals and tuple(each for each in offer.goals if self.printed(each.goal)),
+            goals=offer.goals and tuple(goal for goal in offer.goals if self.printed(goal.goal)),
             duties=duties and Duties(provider=kept(duties.provider), client=kept(duties.client)),
             assumptions=offer.assumptions and kept(offer.assumptions),
             exclusions=offer.exclusions and kept(offer.exclusions),
@@ -100,8 +100,8 @@ def tailor(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     if ALL_HARDWARE_OWNED in tailoring.changes:
         offer = replace(offer, hardware_support_years=None)
     excluded = offer.exclusions or ()
-    written = own_texts((*(offer.duties or Duties()).provider, *excluded))
-    if NO_MIGRATION in tailoring.changes and not any(map(MIGRATION_WORDS.search, written)):
+    user_texts = own_texts((*(offer.duties or Duties()).provider, *excluded))
+    if NO_MIGRATION in tailoring.changes and not any(map(MIGRATION_WORDS.search, user_texts)):
         return replace(offer, exclusions=(*dict.fromkeys((Clause.NO_MIGRATION.value, *excluded)),))
     return offer
 
@@ -124,8 +124,10 @@ def _for_hardware(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
     if not any(map(owned_pieces, plans.values())):
         return
     yield SOME_HARDWARE_OWNED
-    lines = (e for e in offer.prices or () if e.group == "hardware" and e.piece is None)
+    lines = (
+        price for price in offer.prices or () if price.group == "hardware" and price.piece is None
+    )
     if not any(map(buys_hardware, plans.values())) and not any(
-        any(e.quantity.values()) for e in lines
+        any(price.quantity.values()) for price in lines
     ):
         yield ALL_HARDWARE_OWNED

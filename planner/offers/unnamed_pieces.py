@@ -20,12 +20,17 @@ def unnamed_pieces(plan: Plan, piece: Piece) -> Iterator[Piece]:
 
     Items that lack fewer names tend to come first.
     """
-    wanted = replace(piece, cluster="")
-    for cluster, own in clusters_of(plan):
+    plain_piece = replace(piece, cluster="")
+    for cluster, cluster_plan in clusters_of(plan):
         if piece.cluster not in ("", cluster):
             continue
-        if found := next((each for each in hardware(own) if each.piece == wanted), None):
-            yield from (replace(each, cluster=piece.cluster) for each in _variants(own, found))
+        if match := next(
+            (part for part in hardware(cluster_plan) if part.piece == plain_piece), None
+        ):
+            yield from (
+                replace(variant, cluster=piece.cluster)
+                for variant in _variants(cluster_plan, match)
+            )
 
 
 def _variants(plan: Plan, item: Hardware) -> Iterator[Piece]:
@@ -53,4 +58,6 @@ def _adapters(node: Node) -> Iterator[tuple[str, ...]]:
 
 
 def _without_models(adapters: tuple[Port, ...], models: list[str]) -> tuple[Port, ...]:
-    return tuple(replace(each, model=None) if each.model in models else each for each in adapters)
+    return tuple(
+        replace(adapter, model=None) if adapter.model in models else adapter for adapter in adapters
+    )

@@ -42,11 +42,11 @@ def card_piece(card: Sequence[Nic | Hba]) -> Piece:
     """Return the item to price for the card with these ports."""
     kind = "nic" if isinstance(card[0], Nic) else card[0].kind or "hba"
     count = pluralize(len(set(map(physical_port, card))), "port")
-    speed = max(each.speed_gbps or 0 for each in card)
+    speed = max(port.speed_gbps or 0 for port in card)
     return Piece(
         kind="upgrade",
         type=kind if kind in UPGRADES else "hba",
-        model=next((each.model for each in card if each.model), ""),
+        model=next((port.model for port in card if port.model), ""),
         inside=(count, f"{number(speed)} Gbit/s") if speed else (count,),
     )
 

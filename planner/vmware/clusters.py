@@ -43,8 +43,8 @@ def group_names(by: SplitBy, pools: Pools) -> Callable[[SourceVm], str]:
         return lambda vm: vm.site or NOWHERE[by]
 
     def purpose(vm: SourceVm) -> str:
-        found = DATABASE.search(vm.name) or DATABASE.search(vm.group)
-        return DATABASES if found or pools.has(vm.name, "database") else OTHERS
+        looks_like_database = DATABASE.search(vm.name) or DATABASE.search(vm.group)
+        return DATABASES if looks_like_database or pools.has(vm.name, "database") else OTHERS
 
     return purpose
 
@@ -55,7 +55,11 @@ def possible_splits(vms: Iterable[SourceVm], pools: Pools) -> tuple[SplitBy, ...
     A criterion is included if it divides the VMs into more than one group.
     """
     vms = [*vms]
-    return tuple(by for by in get_args(SplitBy) if len({*map(group_names(by, pools), vms)}) > 1)
+    return tuple(
+        criterion
+        for criterion in get_args(SplitBy)
+        if len({*map(group_names(criterion, pools), vms)}) > 1
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +98,7 @@ def split_vms(
         )
         for name, members in parts.items()
     )
-    return tuple(sorted(clusters, key=lambda each: (-each.number, each.name.casefold())))
+    return tuple(sorted(clusters, key=lambda part: (-part.number, part.name.casefold())))
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,24 +139,24 @@ class ClusterComparison:
     @property
     def is_complete(self) -> bool:
         """Return whether a server was found for each of the separate clusters."""
-        return all(each.choice for each in self.apart)
+        return all(cluster.choice for cluster in self.apart)
 
     @property
     def nodes(self) -> int:
         """Return the total number of nodes in the separate clusters."""
-        return sum(each.choice.nodes for each in self.apart if each.choice)
+        return sum(cluster.choice.nodes for cluster in self.apart if cluster.choice)
 
     @property
     def spare(self) -> int:
-        return sum(each.spare for each in self.apart)
+        return sum(cluster.spare for cluster in self.apart)
 
     @property
     def licenses_cost(self) -> int:
-        return sum(each.choice.licenses_cost for each in self.apart if each.choice)
+        return sum(cluster.choice.licenses_cost for cluster in self.apart if cluster.choice)
 
     @property
     def total(self) -> int:
-        return sum(each.choice.total for each in self.apart if each.choice)
+        return sum(cluster.choice.total for cluster in self.apart if cluster.choice)
 
 
 def size_cluster(
@@ -170,32 +174,36 @@ def size_cluster(
     policy = plan.capacity
     if pools.ratio(plan.vms) == policy.vcpus_per_core_limit:  # unless a user changed it
         policy = replace(policy, vcpus_per_core_limit=pools.ratio(part.vms))
-    own = replace(plan, vms=part.vms, capacity=policy)
-    found = compare_servers(own, Workload.of_vms(part.vms), servers, prices) if servers else None
-    return best_of(own, part, found)
+    cluster_plan = replace(plan, vms=part.vms, capacity=policy)
+    comparison = (
+        compare_servers(cluster_plan, Workload.of_vms(part.vms), servers, prices)
+        if servers
+        else None
+    )
+    return best_of(cluster_plan, part, comparison)
 
 
-def best_of(plan: Plan, part: ClusterPart, found: ServerComparison | None) -> SizedCluster:
+def best_of(plan: Plan, part: ClusterPart, comparison: ServerComparison | None) -> SizedCluster:
     """Return a ``SizedCluster`` that pairs the VMs in ``part`` with their best server choice.
 
-    ``found`` is the server comparison for those VMs, or None if there are no candidate servers. In
-    that case, the servers are sized as in the wizard, without prices.
+    ``comparison`` is the server comparison for those VMs, or None if there are no candidate
+    servers. In that case, the servers are sized as in the wizard, without prices.
     """
-    if found is None:
+    if comparison is None:
         choice = standard_servers(replace(plan, vms=part.vms))
         if isinstance(choice, str):
             return SizedCluster(part, None, 0, choice)
         return SizedCluster(part, choice, plan.capacity.node_failures_to_tolerate)
-    if not found.choices:
-        return SizedCluster(part, None, 0, found.others[0].why)
-    return SizedCluster(part, found.choices[0], plan.capacity.node_failures_to_tolerate)
+    if not comparison.choices:
+        return SizedCluster(part, None, 0, comparison.others[0].why)
+    return SizedCluster(part, comparison.choices[0], plan.capacity.node_failures_to_tolerate)
 
 
 def plan_of_cluster(plan: Plan, part: ClusterPart) -> Plan:
     """Return a new plan for one cluster's VMs, without any nodes, networks or volumes yet."""
-    more = f", {part.name}"
-    alone = Plan(
-        title=f"{plan.title[: LONGEST_TITLE - len(more)]}{more}",
+    suffix = f", {part.name}"
+    cluster_plan = Plan(
+        title=f"{plan.title[: LONGEST_TITLE - len(suffix)]}{suffix}",
         client=plan.client,
         environment=plan.environment,
         scenario=None if plan.is_existing else plan.scenario,
@@ -210,7 +218,9 @@ def plan_of_cluster(plan: Plan, part: ClusterPart) -> Plan:
         vms=part.vms,
         notes=plan.notes,
     )
-    return remove_references(alone, tuple(each.place for each in reference_faults(alone)))
+    return remove_references(
+        cluster_plan, tuple(fault.place for fault in reference_faults(cluster_plan))
+    )
 
 
 def split_export(
@@ -243,7 +253,9 @@ def split_export(
         replace(
             inventory,
             machines=tuple(machines[name]),
-            hosts=tuple(e for e in inventory.hosts if owners.get(e.cluster, names[0]) == name),
+            hosts=tuple(
+                host for host in inventory.hosts if owners.get(host.cluster, names[0]) == name
+            ),
         )
         for name in names
     )

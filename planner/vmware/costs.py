@@ -111,14 +111,14 @@ class CostFacts:
 
 def sum_of_facts(facts: Iterable[CostFacts]) -> CostFacts:
     """Return the combined cost facts of several clusters that are migrated at the same time."""
-    each = [*facts]
-    watts = [one.watts for one in each]
+    clusters = [*facts]
+    watts = [cluster.watts for cluster in clusters]
     return CostFacts(
-        nodes=sum(one.nodes for one in each),
-        vmware_cores=sum(one.vmware_cores for one in each),
-        new_vmware_cores=sum(one.new_vmware_cores for one in each),
-        months_until_moved=max(one.months_until_moved for one in each),
-        months_together=max(one.months_together for one in each),
+        nodes=sum(cluster.nodes for cluster in clusters),
+        vmware_cores=sum(cluster.vmware_cores for cluster in clusters),
+        new_vmware_cores=sum(cluster.new_vmware_cores for cluster in clusters),
+        months_until_moved=max(cluster.months_until_moved for cluster in clusters),
+        months_together=max(cluster.months_together for cluster in clusters),
         watts=sum(watts) if all(watts) else 0,
     )
 
@@ -161,7 +161,9 @@ class RunningCosts:
 
         If a VMware subscription term is selected, only multiples of that term are returned.
         """
-        return tuple(each for each in self.periods if not each % (self.settings.term or each))
+        return tuple(
+            period for period in self.periods if not period % (self.settings.term or period)
+        )
 
     @property
     def quoted(self) -> "RunningCosts | None":
@@ -172,7 +174,7 @@ class RunningCosts:
         """
         final = replace(self, with_estimates=False)
         amounts = dict(zip(final.years, final.vmware.amounts, strict=True))
-        years = tuple(each for each in final.years if amounts[each])
+        years = tuple(period for period in final.years if amounts[period])
         return replace(final, periods=years) if years else None
 
     @property
@@ -191,8 +193,8 @@ class RunningCosts:
         entered, currency = self.settings.prices.get(key), self.settings.currency
         if entered and entered.currency == currency:
             return entered
-        if listed := find_listed_cost(self.listed, ITEMS[key].title, ITEMS[key].unit, currency):
-            return listed
+        if list_price := find_listed_cost(self.listed, ITEMS[key].title, ITEMS[key].unit, currency):
+            return list_price
         shipped = SHIPPED.get(key) if self.with_estimates else None
         return shipped if shipped and shipped.currency == currency else None
 
@@ -208,13 +210,17 @@ class RunningCosts:
         An example is ``"backup": ("backup", "old_backup")``. The categories are backup, support and
         power, unless the settings exclude them.
         """
-        own = self.settings.replaces_hosts
+        replaces_hosts = self.settings.replaces_hosts
         prices = {
             "backup": ("backup", "old_backup"),
-            "support": ("support",) if own else ("support", "old_support"),
+            "support": ("support",) if replaces_hosts else ("support", "old_support"),
             "power": ("power",),
         }
-        return {key: each for key, each in prices.items() if key not in self.settings.left_out}
+        return {
+            key: price_keys
+            for key, price_keys in prices.items()
+            if key not in self.settings.left_out
+        }
 
     @property
     def items(self) -> tuple[str, ...]:
@@ -253,7 +259,7 @@ class RunningCosts:
                 yield CostRow(LINES[key], "", none, open=and_list(missing))
                 continue
             yearly[key] = stay, move
-            amounts = tuple((_cents(stay * e), _cents(move * e)) for e in self.years)
+            amounts = tuple((_cents(stay * years), _cents(move * years)) for years in self.years)
             yield CostRow(LINES[key], note, amounts, source=self._sources(prices))
         yield from self._together(yearly)
         for key in OPTIONAL:
@@ -280,7 +286,7 @@ class RunningCosts:
         """
         new, old = self._amount(prices[0]), self._amount(prices[-1])
         if key == "power":
-            stay, move = (new * exact(each) * HOURS_PER_YEAR / 1000 for each in self.watts)
+            stay, move = (new * exact(watts) * HOURS_PER_YEAR / 1000 for watts in self.watts)
             sides = zip(self.watts, ("stay", "migrate"), strict=True)
             return stay, move, ", ".join(f"{watts:,g} W if you {side}" for watts, side in sides)
         if key == "support":
@@ -294,14 +300,16 @@ class RunningCosts:
         ``prices`` holds the keys of the prices that the category needs.
         """
         yield from (
-            f"the price for “{ITEMS[e].title}” is missing" for e in prices if self.price(e) is None
+            f"the price for “{ITEMS[price_key].title}” is missing"
+            for price_key in prices
+            if self.price(price_key) is None
         )
         if key == "power":
             sides = zip(("existing", "new"), self.watts, strict=True)
             yield from (
                 f"the power consumption of the {side} hosts is unknown"
-                for side, each in sides
-                if not each
+                for side, watts in sides
+                if not watts
             )
 
     @property
@@ -315,39 +323,45 @@ class RunningCosts:
             self.billable_cores(self.facts.new_vmware_cores),
         )
         staying = new if self.settings.replaces_hosts else old
-        renewal, more = self.settings.renewal, self.renewed_years
-        left = 0 if self.settings.vmware_cores else self.facts.vms_left
-        if not old or not staying or left:
+        renewal, renewed_years = self.settings.renewal, self.renewed_years
+        vms_left = 0 if self.settings.vmware_cores else self.facts.vms_left
+        if not old or not staying or vms_left:
             lacks = "the number of cores licensed for VMware is unknown"
-            if left:
+            if vms_left:
                 lacks = (
-                    f"the existing hosts also run {pluralize(left, 'VM')} outside this migration, "
-                    "so enter the number of cores for the migrated VMs only"
+                    f"the existing hosts also run {pluralize(vms_left, 'VM')} outside "
+                    "this migration, so enter the number of cores for the migrated VMs only"
                 )
             return CostRow("VMware", "", (None,) * len(self.years), open=lacks)
         amounts: list[tuple[int, int] | None] = []
         missing: set[int] = set()
         for years in self.years:
-            terms = {self._term(years)} | ({1} if more else set())
-            if lacking := {e for e in terms if self.price(vmware_item(renewal, e)) is None}:
+            terms = {self._term(years)} | ({1} if renewed_years else set())
+            if lacking := {
+                term for term in terms if self.price(vmware_item(renewal, term)) is None
+            }:
                 missing |= lacking
                 amounts.append(None)
                 continue
             stay = staying * years * self._amount(vmware_item(renewal, self._term(years)))
-            move = old * min(more, years) * self._amount(vmware_item(renewal, 1))
+            move = old * min(renewed_years, years) * self._amount(vmware_item(renewal, 1))
             amounts.append((_cents(stay), _cents(move)))
         note = (
             f"{staying:,} cores{' on the new servers' * self.settings.replaces_hosts} if you stay"
         )
         if self.settings.term and len(self.years) > 1:
             note += ", renewed annually at today's price"
-        moving = f"{old:,} cores for {pluralize(more, 'year')}" if more else "no renewal"
+        moving = (
+            f"{old:,} cores for {pluralize(renewed_years, 'year')}"
+            if renewed_years
+            else "no renewal"
+        )
         note += f"; {moving} if you migrate"
         return CostRow(
             "VMware",
             note,
             tuple(amounts),
-            (None, 12 * more),
+            (None, 12 * renewed_years),
             self._sources(key for key in self.items if key in SHIPPED),
             (
                 f"{SOLD[renewal]} has not been priced for "
@@ -364,11 +378,11 @@ class RunningCosts:
         existing hosts would be replaced anyway, only the backup cost is included.
         """
         months = self.facts.months_together
-        kept = {"backup"} if self.settings.replaces_hosts else yearly.keys()
-        old = sum((stay for key, (stay, _) in yearly.items() if key in kept), Fraction(0))
+        parallel_keys = {"backup"} if self.settings.replaces_hosts else yearly.keys()
+        old = sum((stay for key, (stay, _) in yearly.items() if key in parallel_keys), Fraction(0))
         if months and old:
-            names = and_list(LINES[key].lower() for key in yearly if key in kept)
-            amounts = tuple((0, _cents(old * min(months, 12 * e) / 12)) for e in self.years)
+            names = and_list(LINES[key].lower() for key in yearly if key in parallel_keys)
+            amounts = tuple((0, _cents(old * min(months, 12 * years) / 12)) for years in self.years)
             note = f"{pluralize(months, 'month')} of {names}"
             yield CostRow("Existing platform during migration", note, amounts, (0, months))
 
@@ -381,12 +395,15 @@ class RunningCosts:
 
         Prices with the same unit, source and date are grouped.
         """
-        found: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+        texts_by_source: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
         for key in keys:
             if price := self.price(key):
-                names = found[ITEMS[key].per, price.origin]
+                names = texts_by_source[ITEMS[key].per, price.origin]
                 names.append(f"{ITEMS[key].title}: {price.amount_text}")
-        return "; ".join(f"{'; '.join(e)} {per} ({origin})" for (per, origin), e in found.items())
+        return "; ".join(
+            f"{'; '.join(texts)} {per} ({origin})"
+            for (per, origin), texts in texts_by_source.items()
+        )
 
     def others(self) -> Iterator[tuple[str, "RunningCosts"]]:
         """Yield (label, cost comparison) pairs for what-if variants of this comparison.
@@ -394,19 +411,19 @@ class RunningCosts:
         Each variant changes one assumption: the old hosts have to be replaced anyway, VMware's
         minimum order applies, or the other VMware product is renewed.
         """
-        now = self.settings
-        if not now.replaces_hosts:
+        settings = self.settings
+        if not settings.replaces_hosts:
             label = "The existing hosts need to be replaced anyway"
-            yield label, replace(self, settings=replace(now, replaces_hosts=True))
-        if 0 < self.facts.vmware_cores < MIN_CORES_PER_ORDER and not now.least_order:
+            yield label, replace(self, settings=replace(settings, replaces_hosts=True))
+        if 0 < self.facts.vmware_cores < MIN_CORES_PER_ORDER and not settings.least_order:
             label = f"VMware requires a minimum order of {MIN_CORES_PER_ORDER} cores"
-            yield label, replace(self, settings=replace(now, least_order=True))
-        other: Renewal = "vvf" if now.renewal == "vcf" else "vcf"
+            yield label, replace(self, settings=replace(settings, least_order=True))
+        other: Renewal = "vvf" if settings.renewal == "vcf" else "vcf"
         sold = {
             "vvf": "You can still buy VMware vSphere Foundation",
             "vcf": "You need VMware Cloud Foundation",
         }
-        yield sold[other], replace(self, settings=replace(now, renewal=other))
+        yield sold[other], replace(self, settings=replace(settings, renewal=other))
 
 
 def of_years(terms: Iterable[int]) -> str:

@@ -45,7 +45,7 @@ class CountRules:
 
     def hosts_of(self, inventory: Inventory) -> tuple[SourceHost, ...]:
         """Return the export's hosts, apart from those of the clusters that were not imported."""
-        return tuple(each for each in inventory.hosts if each.cluster not in self.other_clusters)
+        return tuple(host for host in inventory.hosts if host.cluster not in self.other_clusters)
 
     def appliances_of(self, inventory: Inventory) -> list[SourceVm]:
         """Return the running VMware appliances in the clusters that were imported."""
@@ -62,12 +62,18 @@ class CountRules:
 
     def after_import(self, inventory: Inventory, given: Iterable[ImportedVm]) -> Self:
         """Return the rules that describe which of an export's VMs have been imported."""
-        keys, vms = {each.key for each in given}, inventory.machines
-        taken = [vm for key, vm in zip(vm_keys(vms), vms, strict=True) if key in keys]
+        keys, vms = {imported_vm.key for imported_vm in given}, inventory.machines
+        imported_rows = [vm for key, vm in zip(vm_keys(vms), vms, strict=True) if key in keys]
         has_off = any(vm.power == "off" for vm in vms)
-        rules = replace(self, with_off=any(e.power == "off" for e in taken)) if has_off else self
-        why_out = exclusion_check(rules.choices)
-        others = {vm.cluster for vm in vms if not why_out(vm)} - {vm.cluster for vm in taken}
+        rules = (
+            replace(self, with_off=any(vm.power == "off" for vm in imported_rows))
+            if has_off
+            else self
+        )
+        exclusion_reason = exclusion_check(rules.choices)
+        others = {vm.cluster for vm in vms if not exclusion_reason(vm)} - {
+            vm.cluster for vm in imported_rows
+        }
         return replace(rules, other_clusters=tuple(sorted(others)))
 
 
@@ -86,39 +92,45 @@ def with_counted_vms(
     which identifies renamed VMs.
     """
     inventory = rules.apply(inventory)
-    names = {each.key: each.name.casefold() for each in given}
-    why_out = exclusion_check(rules.choices)
-    there = {vm.name.casefold(): vm for vm in plan.vms}
-    gone = {}
+    names = {imported_vm.key: imported_vm.name.casefold() for imported_vm in given}
+    exclusion_reason = exclusion_check(rules.choices)
+    vm_by_name = {vm.name.casefold(): vm for vm in plan.vms}
+    removed_names = {}
     for key, row in zip(vm_keys(inventory.machines), inventory.machines, strict=True):
-        vm = there.get(names.get(key, row.name.casefold()))
-        if vm and why_out(row) in BY_SWITCH and _size(vm) == _size(row):
-            gone[key] = vm.name
-    plan = _without_vms(plan, set(gone.values()))
-    kept = [each for each in given if each.key not in gone]
-    return with_powered_off(merge_inventory(plan, inventory, rules.choices, kept))
+        vm = vm_by_name.get(names.get(key, row.name.casefold()))
+        if vm and exclusion_reason(row) in BY_SWITCH and _size(vm) == _size(row):
+            removed_names[key] = vm.name
+    plan = _without_vms(plan, set(removed_names.values()))
+    remaining_imports = [
+        imported_vm for imported_vm in given if imported_vm.key not in removed_names
+    ]
+    return with_powered_off(merge_inventory(plan, inventory, rules.choices, remaining_imports))
 
 
 def without_other_vms(result: MergeResult) -> MergeResult:
     """Return the result of an import, with only the VMs that it imports left in the plan."""
     names = {line.name for line in result.lines}
     others = {vm.name for vm in result.plan.vms} - names
-    given = tuple(each for each in result.given if each.name not in others)
-    return replace(result, plan=_without_vms(result.plan, others), given=given, absent=())
+    remaining_imports = tuple(
+        imported_vm for imported_vm in result.given if imported_vm.name not in others
+    )
+    return replace(
+        result, plan=_without_vms(result.plan, others), given=remaining_imports, absent=()
+    )
 
 
 def _without_vms(plan: Plan, names: set[str]) -> Plan:
     if not names:
         return plan
     plan = replace(plan, vms=tuple(vm for vm in plan.vms if vm.name not in names))
-    return remove_references(plan, tuple(each.place for each in reference_faults(plan)))
+    return remove_references(plan, tuple(fault.place for fault in reference_faults(plan)))
 
 
 def with_powered_off(result: MergeResult) -> MergeResult:
     """Return the result of an import, with the powered-off VMs that it skips noted in its plan."""
-    known = {vm.name.casefold() for vm in result.plan.vms}
+    planned_names = {vm.name.casefold() for vm in result.plan.vms}
     skipped = (line.machine for line in result.lines if line.reason == POWERED_OFF)
-    count = sum(vm.count for vm in skipped if vm.name.casefold() not in known)
+    count = sum(vm.count for vm in skipped if vm.name.casefold() not in planned_names)
     if result.absent:  # the earlier count may come from another inventory
         count = max(count, result.plan.powered_off_vms or 0)
     return replace(result, plan=replace(result.plan, powered_off_vms=count or None))
@@ -160,23 +172,23 @@ def existing_vms(
     ``given`` holds the VMs as they were imported, so that a VM is found even if it has another name
     in the plan. ``rules`` supply the reason why a row was excluded.
     """
-    names = {each.key: each.name.casefold() for each in given}
-    there = {vm.name.casefold(): vm for vm in plan.vms}
-    why_out = exclusion_check(rules.choices)
-    counted: dict[str, SourceVm] = {}
+    names = {imported_vm.key: imported_vm.name.casefold() for imported_vm in given}
+    vm_by_name = {vm.name.casefold(): vm for vm in plan.vms}
+    exclusion_reason = exclusion_check(rules.choices)
+    row_by_name: dict[str, SourceVm] = {}
     left_out = []
     machines = rules.apply(inventory).machines
     for key, row in zip(vm_keys(machines), machines, strict=True):
         name = names.get(key, row.name.casefold())
-        vm = there.get(name)
-        why = why_out(row)
-        if vm is not None and name not in counted and not (row.template or row.left_out):
-            counted[name] = _as_planned(row, vm)
+        vm = vm_by_name.get(name)
+        why = exclusion_reason(row)
+        if vm is not None and name not in row_by_name and not (row.template or row.left_out):
+            row_by_name[name] = _as_planned(row, vm)
         else:
             left_out.append(LeftOutRow(row, why or REMOVED))
-    added = [_from_plan(vm) for name, vm in there.items() if name not in counted]
-    off = (each.vm for each in left_out if each.vm.power == "off" and each.why == POWERED_OFF)
-    return ExistingVms((*counted.values(), *added), tuple(left_out), len(added), tuple(off))
+    added = [_from_plan(vm) for name, vm in vm_by_name.items() if name not in row_by_name]
+    off = (row.vm for row in left_out if row.vm.power == "off" and row.why == POWERED_OFF)
+    return ExistingVms((*row_by_name.values(), *added), tuple(left_out), len(added), tuple(off))
 
 
 def _as_planned(row: SourceVm, vm: Vm) -> SourceVm:

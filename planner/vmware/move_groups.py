@@ -51,20 +51,27 @@ def propose_groups(
     """
     vms = list(vms)
     units = _group_inseparable_vms(vms)
-    separated = _Separation(vms)
+    separation = _Separation(vms)
     applications = tuple(applications)
-    taken = by_key(zip(_claims(units, applications), units, strict=True))
-    free = taken.pop(None, [])
-    named = (
+    units_by_application = by_key(zip(_claims(units, applications), units, strict=True))
+    unclaimed_units = units_by_application.pop(None, [])
+    user_groups = (
         replace(
-            _as_group(application.name, [vm for unit in taken[index] for vm in unit], separated),
+            _as_group(
+                application.name,
+                [vm for unit in units_by_application[index] for vm in unit],
+                separation,
+            ),
             criticality=application.criticality,
             is_pilot=application.is_pilot,
         )
         for index, application in enumerate(applications)
-        if index in taken
+        if index in units_by_application
     )
-    groups = (*named, *_suggest_groups(free, max_vms, separated, _port_groups(vms, max_vms)))
+    groups = (
+        *user_groups,
+        *_suggest_groups(unclaimed_units, max_vms, separation, _port_groups(vms, max_vms)),
+    )
     return tuple(map(_copied_in_advance, groups)) if changes_only else groups
 
 
@@ -73,36 +80,36 @@ def _copied_in_advance(group: MoveGroup) -> MoveGroup:
 
 
 def merge_applications(
-    listed: Iterable[ListedVm], groups: Iterable[MoveGroup], now: Sequence[Application]
+    listed: Iterable[ListedVm], groups: Iterable[MoveGroup], applications: Sequence[Application]
 ) -> tuple[Application, ...]:
     """Return the user-defined applications (VM groups), updated from an imported VM list.
 
-    ``now`` holds the current applications, and ``listed`` the imported rows, which assign VMs to
-    applications. An imported application is only added or replaced if its VMs or criticality differ
-    from the migration group of the same name in ``groups``. Otherwise that group stays as it is,
-    whether it was suggested or entered by the user.
+    ``applications`` holds the current applications, and ``listed`` the imported rows, which assign
+    VMs to applications. An imported application is only added or replaced if its VMs or criticality
+    differ from the migration group of the same name in ``groups``. Otherwise that group stays as it
+    is, whether it was suggested or entered by the user.
     """
-    rows = by_key((each.application.casefold(), each) for each in listed)
-    homes = {each.vm.casefold(): key for key, own in rows.items() for each in own}
-    known = {each.name.casefold(): each for each in groups}
+    rows = by_key((listed_vm.application.casefold(), listed_vm) for listed_vm in listed)
+    homes = {listed_vm.vm.casefold(): key for key, members in rows.items() for listed_vm in members}
+    group_by_name = {group.name.casefold(): group for group in groups}
     entered = {}
-    for each in now:
-        key = each.name.casefold()
-        vms = tuple(name for name in each.vms if homes.get(name.casefold(), key) == key)
+    for application in applications:
+        key = application.name.casefold()
+        vms = tuple(name for name in application.vms if homes.get(name.casefold(), key) == key)
         if vms:
-            entered[key] = replace(each, vms=vms)
-    for key, own in rows.items():
-        names = {each.vm.casefold(): each.vm for each in own}
-        before = known.get(key)
-        level = next((each.criticality for each in own if each.criticality), "")
+            entered[key] = replace(application, vms=vms)
+    for key, members in rows.items():
+        names = {listed_vm.vm.casefold(): listed_vm.vm for listed_vm in members}
+        before = group_by_name.get(key)
+        level = next((listed_vm.criticality for listed_vm in members if listed_vm.criticality), "")
         level = level or (before.criticality if before else "medium")
-        same = before and {*map(str.casefold, before.names)} == {*names}
-        if before and same and before.criticality == level:
+        has_same_vms = before and {*map(str.casefold, before.names)} == {*names}
+        if before and has_same_vms and before.criticality == level:
             continue
         entered[key] = Application(
-            name=own[0].application,
+            name=members[0].application,
             vms=tuple(names.values()),
-            criticality=next(each for each in ORDER if each == level),
+            criticality=next(criticality for criticality in ORDER if criticality == level),
             is_pilot=bool(before and before.is_pilot),
         )
     return tuple(entered.values())
@@ -138,7 +145,7 @@ class _Separation:
         for unit in units:
             halves = self.halves(unit)
             others = {(rule, 1 - half) for rule, half in halves}
-            fitting = (each for each in parts if others.isdisjoint(each[0]))
+            fitting = (part for part in parts if others.isdisjoint(part[0]))
             part = next(fitting, None)
             if part is None:
                 part = (set(), [])
@@ -168,9 +175,11 @@ def _claims(units: Iterable[Unit], applications: Sequence[Application]) -> Itera
                 patterns.append((index, re.compile(translate(name))))
     for unit in units:
         names = [vm.name.casefold() for vm in unit]
-        found = [places[name] for name in names if name in places]
-        found = found or [index for index, pattern in patterns if any(map(pattern.match, names))]
-        yield min(found, default=None)
+        indexes = [places[name] for name in names if name in places]
+        indexes = indexes or [
+            index for index, pattern in patterns if any(map(pattern.match, names))
+        ]
+        yield min(indexes, default=None)
 
 
 def _port_groups(vms: Sequence[SourceVm], max_vms: int) -> Callable[[SourceVm], str]:
@@ -185,8 +194,8 @@ def _port_groups(vms: Sequence[SourceVm], max_vms: int) -> Callable[[SourceVm], 
     max_users = min(max_vms, len(vms) // MIN_PORT_GROUPS)
 
     def port_group(vm: SourceVm) -> str:
-        own = (nic.network for nic in vm.nics if 0 < users[nic.network] <= max_users)
-        return min(own, key=lambda network: (users[network], network), default="")
+        networks = (nic.network for nic in vm.nics if 0 < users[nic.network] <= max_users)
+        return min(networks, key=lambda network: (users[network], network), default="")
 
     return port_group
 
@@ -194,7 +203,7 @@ def _port_groups(vms: Sequence[SourceVm], max_vms: int) -> Callable[[SourceVm], 
 def _suggest_groups(
     units: list[Unit],
     max_vms: int,
-    separated: _Separation,
+    separation: _Separation,
     port_group: Callable[[SourceVm], str],
 ) -> tuple[MoveGroup, ...]:
     groups = [(_name_of(unit), [unit]) for unit in units if _moves_last(unit)]
@@ -204,26 +213,26 @@ def _suggest_groups(
         for unit in units:
             by_name[kind(unit[0])].append(unit)
         units = []
-        for name, identical in by_name.items():
-            parts = separated.parts(identical)
+        for name, related_units in by_name.items():
+            parts = separation.parts(related_units)
             for number, part in enumerate(parts, 1):
-                together = [vm for unit in part for vm in unit]
-                if name and len(part) > 1 and _count(together) <= max_vms:
+                vms = [vm for unit in part for vm in unit]
+                if name and len(part) > 1 and _count(vms) <= max_vms:
                     groups.append((f"{name}, part {number}" if len(parts) > 1 else name, part))
                 else:
                     units += part
     groups += [(_name_of(unit), [unit]) for unit in units]
-    return tuple(join_groups(name, _pieces(part, separated)) for name, part in groups)
+    return tuple(join_groups(name, _pieces(part, separation)) for name, part in groups)
 
 
-def _pieces(units: Iterable[Unit], separated: _Separation) -> list[MoveGroup]:
+def _pieces(units: Iterable[Unit], separation: _Separation) -> list[MoveGroup]:
     """Return a group for each unit, or for each VM of a row that stands for several VMs."""
     pieces = []
     for unit in units:
         if len(unit) == 1 and unit[0].count > 1 and not any(_ties(unit[0])):
-            pieces += [_as_group("", [replace(unit[0], count=1)], separated)] * unit[0].count
+            pieces += [_as_group("", [replace(unit[0], count=1)], separation)] * unit[0].count
         else:
-            pieces.append(_as_group("", unit, separated))
+            pieces.append(_as_group("", unit, separation))
     return pieces
 
 
@@ -248,7 +257,11 @@ def _group_inseparable_vms(vms: Sequence[SourceVm]) -> list[Unit]:
                 small, unit = sorted((other, unit), key=len)
                 unit += small
                 del units[id(small)]
-                unit_of.update(dict.fromkeys([each for m in small for each in _ties(m)], unit))
+                unit_of.update(
+                    dict.fromkeys(
+                        [member_tie for member in small for member_tie in _ties(member)], unit
+                    )
+                )
             unit_of[tie] = unit
     return [*units.values()]
 
@@ -277,7 +290,7 @@ def _count(unit: Unit) -> int:
     return sum(vm.count for vm in unit)
 
 
-def _as_group(name: str, unit: Unit, separated: _Separation) -> MoveGroup:
+def _as_group(name: str, unit: Unit, separation: _Separation) -> MoveGroup:
     blockers = (
         f"{OBSTACLES[key].title}: {OBSTACLES[key].remedy}"
         for vm in unit
@@ -289,9 +302,9 @@ def _as_group(name: str, unit: Unit, separated: _Separation) -> MoveGroup:
         vms=_count(unit),
         data_gib=sum(vm.count * used_gib(vm) for vm in unit),
         memory_gib=sum(vm.count * (vm.memory_gib or 0) for vm in unit),
-        systems=frozenset(parse_guest_os(each.guest_os).family for each in unit if each.guest_os),
+        systems=frozenset(parse_guest_os(vm.guest_os).family for vm in unit if vm.guest_os),
         blockers=tuple(dict.fromkeys(blockers)),
         names=tuple(vm.name for vm in unit),
-        apart=separated.halves(unit),
+        apart=separation.halves(unit),
         moves_last=_moves_last(unit),
     )

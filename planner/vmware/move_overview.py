@@ -89,12 +89,12 @@ class MoveOverview:
     @cached_property
     def license_prices(self) -> LicensePrices:
         """Return the Windows Server prices, with None for a price in another currency."""
-        costs, known = self.settings.costs, self.known_licenses
+        costs, listed_prices = self.settings.costs, self.known_licenses
         amounts: list[float | None] = []
         for key, shipped in (("standard", STANDARD), ("datacenter", DATACENTER)):
             price = costs.prices.get(key)
-            if price is None and key in known:
-                amounts.append(known[key])
+            if price is None and key in listed_prices:
+                amounts.append(listed_prices[key])
                 continue
             price = price or shipped
             amounts.append(price.amount if price.currency == costs.currency else None)
@@ -125,10 +125,10 @@ class MoveOverview:
         """Return the alternative server choices that result from changing one assumption."""
         off = Workload.of_vms(vm for vm in self.existing.off if vm.memory_gib and vm.vcpus)
         guests, vms = self.work.windows_guests, self.existing.counted
-        counted = CountedVms(self.work, off, guests, 0, (), vms=vms)
+        counted_vms = CountedVms(self.work, off, guests, 0, (), vms=vms)
         if not self.found:
             return ()
-        return alternatives(self.to_size, counted, self.servers, self.license_prices)
+        return alternatives(self.to_size, counted_vms, self.servers, self.license_prices)
 
     @cached_property
     def by_use(self) -> tuple[SizedByUse, ...]:
@@ -153,11 +153,9 @@ class MoveOverview:
         If the chosen split criterion is not possible for these VMs, the first possible criterion is
         used.
         """
-        chosen = self.settings.clusters
+        split = self.settings.clusters
         return (
-            chosen
-            if chosen.by in self.splits
-            else replace(chosen, by=next(iter(self.splits), None))
+            split if split.by in self.splits else replace(split, by=next(iter(self.splits), None))
         )
 
     @cached_property
@@ -168,9 +166,9 @@ class MoveOverview:
     @cached_property
     def clusters(self) -> ClusterComparison:
         """Return the comparison of one cluster for all VMs with several separate clusters."""
-        plan, every = self.to_size, ClusterPart("", (), self.to_size.vms)
+        plan, all_vms = self.to_size, ClusterPart("", (), self.to_size.vms)
         return ClusterComparison(
-            best_of(plan, every, self.found),
+            best_of(plan, all_vms, self.found),
             tuple(
                 size_cluster(plan, part, self.servers, self.license_prices, self.settings.pools)
                 for part in self.parts
@@ -188,9 +186,9 @@ class MoveOverview:
     def blocked(self) -> int:
         """Return the number of VMs that are blocked by a migration issue."""
         return sum(
-            each.vms
-            for each in summarize_obstacles(self.existing.counted)
-            if each.obstacle.level is ObstacleLevel.BLOCKED
+            issue.vms
+            for issue in summarize_obstacles(self.existing.counted)
+            if issue.obstacle.level is ObstacleLevel.BLOCKED
         )
 
     @cached_property
@@ -245,8 +243,8 @@ class MoveOverview:
         A few VMs, such as VMware's own appliances, are expected to stay.
         """
         moved = sum(vm.count for vm in self.existing.counted)
-        left = sum(host.vms or 0 for host in self.hosts) - moved
-        return left if left > max(FEW_VMS, FEW_SHARE * moved) else 0
+        remaining_vms = sum(host.vms or 0 for host in self.hosts) - moved
+        return remaining_vms if remaining_vms > max(FEW_VMS, FEW_SHARE * moved) else 0
 
     @property
     def _months_to_renew(self) -> int:
@@ -263,9 +261,13 @@ class MoveOverview:
     @cached_property
     def running_costs(self) -> RunningCosts:
         """Return the running costs of staying and of migrating, excluding proposal prices."""
-        like = as_node(self.choice.server).processor if self.choice else Processor()
-        processors = [node.processor if node.processor.cores else like for node in self.nodes]
-        cores = vmware_cores((e.sockets or 0, e.cores_per_socket or 0) for e in processors)
+        default_processor = as_node(self.choice.server).processor if self.choice else Processor()
+        processors = [
+            node.processor if node.processor.cores else default_processor for node in self.nodes
+        ]
+        cores = vmware_cores(
+            (processor.sockets or 0, processor.cores_per_socket or 0) for processor in processors
+        )
         watts = [node.power_watts or 0 for node in self.nodes]
         return RunningCosts(
             self.settings.costs,

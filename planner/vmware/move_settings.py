@@ -52,7 +52,7 @@ class Pools:
         general = self.general or USUAL_RATIOS["general"]
         ratios: defaultdict[float, int] = defaultdict(int)
         for vm in vms:
-            pool = next((each for each in POOLS if self.has(vm.name, each)), "")
+            pool = next((name for name in POOLS if self.has(vm.name, name)), "")
             ratios[USUAL_RATIOS.get(pool, general)] += vm.count * (vm.vcpus or 0)
         return round(combined_ratio(ratios), 3) if any(ratios.values()) else general
 
@@ -62,7 +62,7 @@ class Pools:
         Case is ignored.
         """
         name = name.casefold()
-        return any(fnmatchcase(name, each.casefold()) for each in getattr(self, pool))
+        return any(fnmatchcase(name, pattern.casefold()) for pattern in getattr(self, pool))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

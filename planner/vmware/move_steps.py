@@ -32,11 +32,15 @@ def wave_steps(wave: ScheduledWave, method: MoveMethod) -> Iterator[MoveStep]:
     The times depend on the copy speed, which the pilot wave measures.
     """
     rules, groups = wave.wave.rules, wave.wave.groups
-    copied = wave.starts + _round_up_to_quarter_hour(sum(map(rules.last_copy_hours, groups)))
-    back = wave.ends - datetime.timedelta(minutes=rules.fixed_minutes)
-    before = wave.starts - datetime.timedelta(days=DAYS_OF_NOTICE)
-    yield MoveStep(before, "Agree on the downtime and assign a tester to each application", False)
-    yield from (MoveStep(before, f"Before the wave: {each}", False) for each in wave.wave.remarks)
+    copy_ends = wave.starts + _round_up_to_quarter_hour(sum(map(rules.last_copy_hours, groups)))
+    rollback_deadline = wave.ends - datetime.timedelta(minutes=rules.fixed_minutes)
+    notice_day = wave.starts - datetime.timedelta(days=DAYS_OF_NOTICE)
+    yield MoveStep(
+        notice_day, "Agree on the downtime and assign a tester to each application", False
+    )
+    yield from (
+        MoveStep(notice_day, f"Before the wave: {remark}", False) for remark in wave.wave.remarks
+    )
     if method.changes_only:
         duration = rules.copy_hours(wave.wave.data_gib)
         start = wave.starts - datetime.timedelta(days=1) - _round_up_to_quarter_hour(duration)
@@ -47,10 +51,10 @@ def wave_steps(wave: ScheduledWave, method: MoveMethod) -> Iterator[MoveStep]:
         "available",
     )
     yield MoveStep(wave.starts, method.last_step)
-    yield MoveStep(copied, "Start the VMs on the cluster and test the applications")
+    yield MoveStep(copy_ends, "Start the VMs on the cluster and test the applications")
     tools = ", and then reinstall VMware Tools on them" if method.removes_tools else ""
     yield MoveStep(
-        max(back, copied),
+        max(rollback_deadline, copy_ends),
         f"Rollback deadline: shut down the new VMs and start the source VMs{tools}",
         is_way_back=True,
     )

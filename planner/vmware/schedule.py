@@ -149,8 +149,8 @@ def _spread(
     If those are too few, the working days until ``completion`` are added. Waves share a day only if
     even that is not enough. ``with_weekends`` is for users who chose a weekend for the first wave.
     """
-    every = [first + number * DAY for number in range((completion - first).days + 1)]
-    usable = [day for day in every if with_weekends or day.weekday() < SATURDAY] or every
+    all_days = [first + number * DAY for number in range((completion - first).days + 1)]
+    usable = [day for day in all_days if with_weekends or day.weekday() < SATURDAY] or all_days
     in_phase = [day for day in usable if day <= last]
     days = in_phase if len(in_phase) >= count else usable[:count]
     return [days[index * (len(days) - 1) // max(1, count - 1)] for index in range(count)]
@@ -158,8 +158,8 @@ def _spread(
 
 def group_names(wave: Wave) -> str:
     """Return the first few groups of VMs in a wave as text."""
-    names = [each.name for each in wave.groups]
-    more = len(names) - MAX_NAMED
-    shown = names if more <= 1 else [*names[:MAX_NAMED], f"{more} more groups"]
-    names_text = and_list(shown)
+    names = [group.name for group in wave.groups]
+    other_count = len(names) - MAX_NAMED
+    labels = names if other_count <= 1 else [*names[:MAX_NAMED], f"{other_count} more groups"]
+    names_text = and_list(labels)
     return names_text[:1].upper() + names_text[1:]

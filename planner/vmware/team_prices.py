@@ -21,25 +21,25 @@ def servers_of(prices: Iterable[ListedPrice], currency: str = "") -> tuple[Serve
     same model get their size appended to the name.
     """
     offers = [
-        each
-        for each in prices
-        if each.kind == "server"
-        and each.cores
-        and each.memory_gib
-        and each.cents
-        and (not currency or each.currency in ("", currency))
+        price
+        for price in prices
+        if price.kind == "server"
+        and price.cores
+        and price.memory_gib
+        and price.cents
+        and (not currency or price.currency in ("", currency))
     ]
-    models = Counter(each.name for each in offers)
+    models = Counter(price.name for price in offers)
     return tuple(
         ServerOffer(
-            name=each.name if models[each.name] == 1 else f"{each.name}, {_size(each)}",
-            model=each.name,
-            cores=each.cores or 0,
-            memory_gib=each.memory_gib or 0,
-            price=(each.cents or 0) / 100,
-            currency=each.currency,
+            name=price.name if models[price.name] == 1 else f"{price.name}, {_size(price)}",
+            model=price.name,
+            cores=price.cores or 0,
+            memory_gib=price.memory_gib or 0,
+            price=(price.cents or 0) / 100,
+            currency=price.currency,
         )
-        for each in offers
+        for price in offers
     )
 
 
@@ -49,7 +49,7 @@ def _size(price: ListedPrice) -> str:
 
 def currency_of(servers: Sequence[ServerOffer]) -> str:
     """Return the most common currency among the servers, or "" if none has a currency."""
-    currencies = Counter(each.currency for each in servers if each.currency)
+    currencies = Counter(server.currency for server in servers if server.currency)
     return currencies.most_common(1)[0][0] if currencies else ""
 
 
@@ -62,14 +62,14 @@ def prices_from_settings(settings: MoveSettings) -> tuple[ListedPrice, ...]:
     servers = (
         ListedPrice(
             kind="server",
-            name=each.model or each.name,
-            cents=round(100 * each.price),
-            currency=each.currency or currency,
-            cores=each.cores,
-            memory_gib=each.memory_gib,
+            name=server.model or server.name,
+            cents=round(100 * server.price),
+            currency=server.currency or currency,
+            cores=server.cores,
+            memory_gib=server.memory_gib,
             priced_on=settings.servers_on,
         )
-        for each in settings.servers
+        for server in settings.servers
     )
     licenses = (
         ListedPrice(
@@ -93,11 +93,11 @@ def license_amounts(prices: Iterable[ListedPrice], currency: str) -> dict[str, f
     are skipped.
     """
     amounts: dict[str, float] = {}
-    for each in prices:
-        key = LICENSES.get(plain_name(each.name), "") if each.kind == "licences" else ""
-        is_pack = "core" not in each.unit or str(CORES_PRICED) in each.unit
-        if key and is_pack and each.cents is not None and each.currency in ("", currency):
-            amounts.setdefault(key, each.cents / 100)
+    for price in prices:
+        key = LICENSES.get(plain_name(price.name), "") if price.kind == "licences" else ""
+        is_pack = "core" not in price.unit or str(CORES_PRICED) in price.unit
+        if key and is_pack and price.cents is not None and price.currency in ("", currency):
+            amounts.setdefault(key, price.cents / 100)
     return amounts
 
 
@@ -108,23 +108,23 @@ def find_listed_cost(
 
     Entries in a different unit or currency are ignored. Return None if nothing matches.
     """
-    for each in prices:
+    for price in prices:
         if (
-            each.cents is not None
-            and each.kind not in HARDWARE
-            and each.currency in ("", currency)
-            and each.unit in ("", unit)
-            and plain_name(each.name) == plain_name(title)
+            price.cents is not None
+            and price.kind not in HARDWARE
+            and price.currency in ("", currency)
+            and price.unit in ("", unit)
+            and plain_name(price.name) == plain_name(title)
         ):
             return Price(
                 item=title,
-                amount=each.cents / 100,
+                amount=price.cents / 100,
                 currency=currency,
                 unit=unit,
-                date=each.priced_on.isoformat() if each.priced_on else "",
+                date=price.priced_on.isoformat() if price.priced_on else "",
                 source="price list",
                 kind="list",
                 confirmed=True,
-                valid_until=each.valid_until,
+                valid_until=price.valid_until,
             )
     return None

@@ -30,20 +30,20 @@ SPECIAL = re.compile(r"([\\;,])")
 
 
 def wave_tables(
-    waves: Sequence[ScheduledWave], vms: Iterable[SourceVm], chosen: MoveMethod
+    waves: Sequence[ScheduledWave], vms: Iterable[SourceVm], method: MoveMethod
 ) -> tuple[ExportTable, ...]:
     by_name = {vm.name: vm for vm in vms}
-    about = (
-        ("Method", chosen.title),
-        ("Downtime", chosen.downtime),
-        ("Limits", chosen.limits),
-        ("Warning", chosen.warning),
+    method_rows = (
+        ("Method", method.title),
+        ("Downtime", method.downtime),
+        ("Limits", method.limits),
+        ("Warning", method.warning),
     )
     return (
         ExportTable("Waves", WAVE_HEADS, map(_wave_row, waves)),
         ExportTable("VMs", VM_HEADS, _vm_rows(waves, by_name)),
-        ExportTable("Steps", STEP_HEADS, _step_rows(waves, chosen)),
-        ExportTable("Method", ("", ""), about),
+        ExportTable("Steps", STEP_HEADS, _step_rows(waves, method)),
+        ExportTable("Method", ("", ""), method_rows),
     )
 
 
@@ -87,9 +87,9 @@ def _vm_rows(
                 obstacles = [OBSTACLES[key] for key in obstacles_of(vm)]
                 blockers, others = (
                     "; ".join(
-                        f"{each.title}: {each.remedy}"
-                        for each in obstacles
-                        if (each.level is ObstacleLevel.BLOCKED) is is_blocked
+                        f"{obstacle.title}: {obstacle.remedy}"
+                        for obstacle in obstacles
+                        if (obstacle.level is ObstacleLevel.BLOCKED) is is_blocked
                     )
                     for is_blocked in (True, False)
                 )
@@ -121,7 +121,7 @@ def wave_calendar(waves: Sequence[ScheduledWave], uid: str, stamp: datetime.date
     lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Clusterwright//Waves//EN"]
     for wave in waves:
         groups = [group.name for group in wave.wave.groups]
-        about = [
+        description = [
             (
                 f"This wave migrates {and_list(groups)} ({pluralize(wave.wave.vms, 'VM')}, "
                 f"{format_rounded(wave.wave.data_gib)} GiB of data)."
@@ -137,7 +137,7 @@ def wave_calendar(waves: Sequence[ScheduledWave], uid: str, stamp: datetime.date
             f"DTSTART:{wave.starts:%Y%m%dT%H%M%S}",
             f"DTEND:{wave.ends:%Y%m%dT%H%M%S}",
             f"SUMMARY:{_escape_text(f'Wave {wave.number}: {wave.name}')}",
-            f"DESCRIPTION:{_escape_text(chr(10).join(about))}",
+            f"DESCRIPTION:{_escape_text(chr(10).join(description))}",
             "END:VEVENT",
         ]
     lines.append("END:VCALENDAR")

@@ -56,15 +56,15 @@ def join_groups(name: str, pieces: Sequence[MoveGroup]) -> MoveGroup:
     """Return one group of all the VMs in ``pieces``, into which it can be split again."""
     return MoveGroup(
         name=name,
-        vms=sum(each.vms for each in pieces),
-        data_gib=sum(each.data_gib for each in pieces),
-        memory_gib=sum(each.memory_gib for each in pieces),
-        systems=frozenset(system for each in pieces for system in each.systems),
-        changes_only=all(each.changes_only for each in pieces),
-        blockers=tuple(dict.fromkeys(text for each in pieces for text in each.blockers)),
-        names=tuple(dict.fromkeys(vm for each in pieces for vm in each.names)),
-        apart=frozenset(half for each in pieces for half in each.apart),
-        moves_last=any(each.moves_last for each in pieces),
+        vms=sum(piece.vms for piece in pieces),
+        data_gib=sum(piece.data_gib for piece in pieces),
+        memory_gib=sum(piece.memory_gib for piece in pieces),
+        systems=frozenset(system for piece in pieces for system in piece.systems),
+        changes_only=all(piece.changes_only for piece in pieces),
+        blockers=tuple(dict.fromkeys(text for piece in pieces for text in piece.blockers)),
+        names=tuple(dict.fromkeys(vm for piece in pieces for vm in piece.names)),
+        apart=frozenset(half for piece in pieces for half in piece.apart),
+        moves_last=any(piece.moves_last for piece in pieces),
         pieces=tuple(pieces) if len(pieces) > 1 else (),
     )
 
@@ -121,12 +121,12 @@ class Wave:
 
     @property
     def vms(self) -> int:
-        return sum(each.vms for each in self.groups)
+        return sum(group.vms for group in self.groups)
 
     @property
     def data_gib(self) -> float:
         """Return the total data to copy, whether before or during the cutover window."""
-        return sum(each.data_gib for each in self.groups)
+        return sum(group.data_gib for group in self.groups)
 
     @property
     def copy_hours(self) -> float:
@@ -143,7 +143,7 @@ class Wave:
     @property
     def is_blocked(self) -> bool:
         """Return whether a blocker must be resolved before the wave can start."""
-        return any(each.blockers for each in self.groups)
+        return any(group.blockers for group in self.groups)
 
 
 def plan_waves(groups: Iterable[MoveGroup], rules: MoveRules) -> tuple[Wave, ...]:
@@ -157,25 +157,27 @@ def plan_waves(groups: Iterable[MoveGroup], rules: MoveRules) -> tuple[Wave, ...
     them by itself is split, or gets its own wave and a remark if its VMs must stay together. If no
     group is marked as the pilot, one is chosen.
     """
-    given = _split_groups(sorted(groups, key=_by_rank), rules)
-    pilot = tuple(each for each in given if each.is_pilot and not each.blockers)
-    others = [each for each in given if not each.moves_last]
-    ready = [each for each in others if not each.blockers]
+    ranked_groups = _split_groups(sorted(groups, key=_by_rank), rules)
+    pilot = tuple(group for group in ranked_groups if group.is_pilot and not group.blockers)
+    others = [group for group in ranked_groups if not group.moves_last]
+    ready = [group for group in others if not group.blockers]
     pilot = pilot or _extend_pilot(_pilot(ready, rules), ready, rules)
     return (
         *([_wave(pilot, rules)] if pilot else []),
-        *_fill_waves((each for each in ready if each not in pilot), rules),
-        *_fill_waves((each for each in others if each.blockers), rules),
-        *_fill_waves((each for each in given if each.moves_last and each not in pilot), rules),
+        *_fill_waves((group for group in ready if group not in pilot), rules),
+        *_fill_waves((group for group in others if group.blockers), rules),
+        *_fill_waves(
+            (group for group in ranked_groups if group.moves_last and group not in pilot), rules
+        ),
     )
 
 
 def _split_groups(groups: Sequence[MoveGroup], rules: MoveRules) -> list[MoveGroup]:
     """Split the ranked groups that exceed a wave, and set a few VMs aside for the pilot."""
     source, sample = _pilot_sample(groups, rules)
-    parts = (_split(each, rules, sample if each is source else 0) for each in groups)
+    parts = (_split(group, rules, sample if group is source else 0) for group in groups)
     # A split group keeps its place, so that its parts migrate in order.
-    return [part for each in parts for part in each]
+    return [part for group_parts in parts for part in group_parts]
 
 
 def _pilot_sample(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup | None, int]:
@@ -184,20 +186,24 @@ def _pilot_sample(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGr
     A group of different VMs is probably an application. It is used only if it has to be split
     anyway, or if there would be no pilot otherwise.
     """
-    ready = [each for each in groups if not (each.blockers or each.moves_last)]
-    whole, size = _pilot(ready, rules), max(1, _pilot_size(ready))
+    ready = [group for group in groups if not (group.blockers or group.moves_last)]
+    unsplit_pilot, size = _pilot(ready, rules), max(1, _pilot_size(ready))
     sources = [
-        each
-        for each in ready
-        if len(each.pieces) > size
-        and each.criticality == ready[0].criticality
-        and (not whole or len(each.names) == 1 or any(_excess((each,), rules)))
+        group
+        for group in ready
+        if len(group.pieces) > size
+        and group.criticality == ready[0].criticality
+        and (not unsplit_pilot or len(group.names) == 1 or any(_excess((group,), rules)))
     ]
-    if not sources or any(each.is_pilot for each in ready):
+    if not sources or any(group.is_pilot for group in ready):
         return None, 0
-    source = min(sources, key=lambda each: each.data_gib / each.vms)
-    data_gib = sum(each.data_gib for each in source.pieces[:size])
-    return (None, 0) if whole and sum(e.data_gib for e in whole) <= data_gib else (source, size)
+    source = min(sources, key=lambda group: group.data_gib / group.vms)
+    data_gib = sum(group.data_gib for group in source.pieces[:size])
+    return (
+        (None, 0)
+        if unsplit_pilot and sum(group.data_gib for group in unsplit_pilot) <= data_gib
+        else (source, size)
+    )
 
 
 def _split(group: MoveGroup, rules: MoveRules, sample: int) -> Iterator[MoveGroup]:
@@ -241,7 +247,7 @@ def room_after_waves(waves: Sequence[Wave], room_gib: float, growth_percent: flo
     """
     rooms = []
     for wave in waves:
-        memory_gib = sum(each.memory_gib for each in wave.groups)
+        memory_gib = sum(group.memory_gib for group in wave.groups)
         room_gib -= memory_gib * (1 + growth_percent / 100)
         rooms.append(round(room_gib, 6))
     return rooms
@@ -260,34 +266,34 @@ def _pilot(ready: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup, ...
     rather than two.
     """
     candidates = (
-        [each for each in ready if each.criticality == ready[0].criticality] if ready else []
+        [group for group in ready if group.criticality == ready[0].criticality] if ready else []
     )
     small: dict[frozenset[str], MoveGroup] = {}  # first group for each set of guest systems
-    for each in candidates:
-        if each.vms <= MAX_IN_PILOT and not any(_excess((each,), rules)):
-            small.setdefault(each.systems, each)
+    for group in candidates:
+        if group.vms <= MAX_IN_PILOT and not any(_excess((group,), rules)):
+            small.setdefault(group.systems, group)
     choices = [
-        chosen
+        choice
         for number in range(1, GROUPS_IN_PILOT + 1)
-        for chosen in combinations(small.values(), number)
-        if sum(each.vms for each in chosen) <= MAX_IN_PILOT
-        and not any(_excess(chosen, rules))
-        and not any(one.is_separated_from(other) for one, other in combinations(chosen, 2))
+        for choice in combinations(small.values(), number)
+        if sum(group.vms for group in choice) <= MAX_IN_PILOT
+        and not any(_excess(choice, rules))
+        and not any(group.is_separated_from(other) for group, other in combinations(choice, 2))
     ]
     vms = Counter[str]()  # by operating system
-    for each in ready:
-        vms.update(dict.fromkeys(each.systems, each.vms))
+    for group in ready:
+        vms.update(dict.fromkeys(group.systems, group.vms))
     usual = {system: count for system, count in vms.items() if count >= USUAL_SHARE * vms.total()}
 
-    def usual_vms(chosen: tuple[MoveGroup, ...]) -> int:
-        systems = frozenset[str]().union(*(each.systems for each in chosen))
+    def usual_vms(choice: tuple[MoveGroup, ...]) -> int:
+        systems = frozenset[str]().union(*(group.systems for group in choice))
         return sum(usual.get(system, 0) for system in systems)
 
     return max(choices, key=usual_vms, default=())
 
 
 def _pilot_size(ready: Sequence[MoveGroup]) -> int:
-    return min(MAX_IN_PILOT, sum(each.vms for each in ready) // VMS_FOR_PILOT)
+    return min(MAX_IN_PILOT, sum(group.vms for group in ready) // VMS_FOR_PILOT)
 
 
 def _extend_pilot(
@@ -298,26 +304,33 @@ def _extend_pilot(
     Small, low-criticality groups are added from ``ready``, the ordered candidates, as long as the
     wave stays within the limits in ``rules``.
     """
-    wanted = _pilot_size(ready)
-    for each in ready if pilot else ():
-        more = (*pilot, each)
-        if sum(one.vms for one in pilot) >= wanted or each.criticality != pilot[0].criticality:
+    target_size = _pilot_size(ready)
+    for candidate in ready if pilot else ():
+        larger_pilot = (*pilot, candidate)
+        if (
+            sum(group.vms for group in pilot) >= target_size
+            or candidate.criticality != pilot[0].criticality
+        ):
             break
-        is_free = each not in pilot and not any(map(each.is_separated_from, pilot))
-        if is_free and sum(one.vms for one in more) <= MAX_IN_PILOT and not [*_excess(more, rules)]:
-            pilot = more
+        is_free = candidate not in pilot and not any(map(candidate.is_separated_from, pilot))
+        if (
+            is_free
+            and sum(group.vms for group in larger_pilot) <= MAX_IN_PILOT
+            and not [*_excess(larger_pilot, rules)]
+        ):
+            pilot = larger_pilot
     return pilot
 
 
 def _wave(groups: tuple[MoveGroup, ...], rules: MoveRules) -> Wave:
-    blockers = (blocker for each in groups for blocker in each.blockers)
+    blockers = (blocker for group in groups for blocker in group.blockers)
     return Wave(groups, rules, tuple(dict.fromkeys((*blockers, *_excess(groups, rules)))))
 
 
 def _excess(groups: Sequence[MoveGroup], rules: MoveRules) -> Iterator[str]:
     """Yield a remark for each wave limit that the groups exceed: VM count or window length."""
-    vms = sum(each.vms for each in groups)
-    hours = sum(rules.last_copy_hours(each) for each in groups)
+    vms = sum(group.vms for group in groups)
+    hours = sum(rules.last_copy_hours(group) for group in groups)
     max_vms = rules.most_vms or VMS_IN_WAVE
     if vms > max_vms:
         yield (
@@ -325,17 +338,17 @@ def _excess(groups: Sequence[MoveGroup], rules: MoveRules) -> Iterator[str]:
             "wave"
         )
     if rules.cutover_hours(groups) > rules.window_hours:
-        if all(each.changes_only for each in groups):
-            what = "Copying the changes"
+        if all(group.changes_only for group in groups):
+            activity = "Copying the changes"
             hint = "Synchronize the changes again shortly before the cutover"
         else:
-            what = "Copying the data"
+            activity = "Copying the data"
             hint = (
                 "Copy the data while the VMs are running, and then copy only the changes at cutover"
             )
         window = format_rounded(rules.window_hours)
         effect = "exceeds" if hours > rules.window_hours else "leaves too little time for tests in"
         yield (
-            f"{what} will take {format_rounded(hours)} hours, which {effect} the {window}-hour "
+            f"{activity} will take {format_rounded(hours)} hours, which {effect} the {window}-hour "
             f"cutover window. {hint}"
         )

@@ -74,7 +74,9 @@ class Room:
     @property
     def is_enough_today(self) -> bool:
         """Return whether today's VMs all run within the limits, whatever happens after growth."""
-        return not self.offline and all(each.today <= 1 for each in (self.memory, self.cpu) if each)
+        return not self.offline and all(
+            usage.today <= 1 for usage in (self.memory, self.cpu) if usage
+        )
 
 
 @once_per_plan
@@ -137,7 +139,7 @@ def storage_shortage(plan: Plan) -> Shortage:
     """Return the worst shortage of space on any volume, array or storage pool."""
     pool, volumes = pool_space(plan), volumes_by_array(plan)
     if (pool and not pool.undecided and pool.taken_gib > pool.raw_gib) or any(
-        sum(each.size_gib or 0 for each in volumes[array.name.casefold()]) > array.usable_gib
+        sum(volume.size_gib or 0 for volume in volumes[array.name.casefold()]) > array.usable_gib
         for array in plan.storage.arrays
         if array.usable_gib
     ):
@@ -149,10 +151,10 @@ def storage_shortage(plan: Plan) -> Shortage:
 def _shortage(space: VolumeSpace) -> Shortage:
     if space.spare_gib is None or space.spare_gib >= 0:
         return Shortage.NONE
-    left = round((space.volume.size_gib or 0) - space.taken_gib, 6)
-    if left < 0:
+    free_gib = round((space.volume.size_gib or 0) - space.taken_gib, 6)
+    if free_gib < 0:
         return Shortage.TODAY
-    return Shortage.GROWTH if left < space.growth_gib else Shortage.FREE_SPACE
+    return Shortage.GROWTH if free_gib < space.growth_gib else Shortage.FREE_SPACE
 
 
 def _usage(today: float | None, grown: float | None, available: float | None) -> Usage | None:

@@ -39,7 +39,7 @@ class PlanPrice:
     @property
     def open(self) -> tuple[str, ...]:
         """Return the names of the line items that have no price."""
-        return tuple(each.name for each in self.lines if each.price is None)
+        return tuple(line.name for line in self.lines if line.price is None)
 
     def as_json(self) -> dict[str, Any]:
         """Return the lines, the total and the items without a price as plain values."""
@@ -52,13 +52,13 @@ def price_plan(plan: Plan, price_list: Mapping[str, float | str]) -> PlanPrice:
     Amounts may be strings, as read from a CSV file. Raise ``ArgumentError`` for an invalid amount.
     """
     texts = LANGUAGES["en"].texts
-    listed = {name.casefold(): _cents(name, amount) for name, amount in price_list.items()}
+    cents_by_name = {name.casefold(): _cents(name, amount) for name, amount in price_list.items()}
 
     def apply_list_price(line: Price) -> Price:
         if line.piece is None or line.piece.lacks:
             return line
         names = map(str.casefold, (line.name, *former_price_names(line.name, line.piece)))
-        cents = next((listed[name] for name in names if name in listed), None)
+        cents = next((cents_by_name[name] for name in names if name in cents_by_name), None)
         return replace(line, unit_price_cents=cents)
 
     offer = Offer(prices=tuple(map(apply_list_price, plan_prices({ONLY: plan}, texts))))

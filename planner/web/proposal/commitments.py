@@ -35,22 +35,29 @@ def default_commitments(draft: Draft) -> list[Commitments]:
     proposal = draft.prepared.proposal
     offer, duties = proposal.offer, proposal.offer.duties or Duties()
     defaults = {text for place, text in standard_fields(offer) if place in draft.prepared.defaults}
-    is_usual = offer.payment_days == LANGUAGES["en"].texts.payment_days
+    has_default_payment_days = offer.payment_days == LANGUAGES["en"].texts.payment_days
     samples = Offer(
-        terms=tuple(each for each in offer.terms or () if each.text in defaults),
-        payment_days=offer.payment_days if is_usual else None,
+        terms=tuple(term for term in offer.terms or () if term.text in defaults),
+        payment_days=offer.payment_days if has_default_payment_days else None,
     )
-    ours = (*duties.provider, *(each.proof or each.goal for each in offer.goals or ()))
+    provider_texts = (*duties.provider, *(goal.proof or goal.goal for goal in offer.goals or ()))
     groups: dict[tuple[str, str], list[Line]] = {
-        ("Your work", "texts"): [*(e for e in ours if e in defaults), *_methods(draft)],
+        ("Your work", "texts"): [
+            *(text for text in provider_texts if text in defaults),
+            *_methods(draft),
+        ],
         ("Terms and payments", "terms"): [
             *(text for _, text in terms(samples)),
-            *(payment_name(each) for each in offer.payments or () if each.when in defaults),
+            *(
+                payment_name(payment)
+                for payment in offer.payments or ()
+                if payment.when in defaults
+            ),
         ],
         ("Schedule", "schedule"): [*_dates(draft, defaults)],
-        ("Client responsibilities", "texts"): [each for each in duties.client if each in defaults],
-        ("Assumptions", "texts"): [each for each in offer.assumptions or () if each in defaults],
-        ("Exclusions", "texts"): [each for each in offer.exclusions or () if each in defaults],
+        ("Client responsibilities", "texts"): [duty for duty in duties.client if duty in defaults],
+        ("Assumptions", "texts"): [text for text in offer.assumptions or () if text in defaults],
+        ("Exclusions", "texts"): [text for text in offer.exclusions or () if text in defaults],
     }
     return [
         Commitments(title, f"plan-proposal-edit-{tab}", texts)
@@ -61,9 +68,9 @@ def default_commitments(draft: Draft) -> list[Commitments]:
 
 def _methods(draft: Draft) -> Iterator[Line]:
     proposal = draft.prepared.proposal
-    yield from (each.text for each in approach(proposal))
+    yield from (paragraph.text for paragraph in approach(proposal))
     if len(proposal.offer.keys) == 1 and "resilience" not in draft.info.left_out:
-        tests = (promised_tests(each) for _, each in proposal.best.clusters)
+        tests = (promised_tests(facts) for _, facts in proposal.best.clusters)
         yield from dict.fromkeys(filter(None, tests))
 
 
@@ -72,10 +79,10 @@ def _dates(draft: Draft, defaults: set[str]) -> Iterator[str]:
     proposal = draft.prepared.proposal
     if proposal.phases and draft.offer.start_on != proposal.offer.start_on:
         yield f"Work starts on {date(proposal.calendar.start)}."
-    for each in proposal.phases:
-        phase = each.phase
+    for planned_phase in proposal.phases:
+        phase = planned_phase.phase
         if phase.weeks is None or phase.result in defaults:
-            yield f"{phase.name} ends on {date(each.end)}. {phase.result or ''}"
+            yield f"{phase.name} ends on {date(planned_phase.end)}. {phase.result or ''}"
 
 
 def unplanned_migrations(draft: Draft) -> Iterator[Hurdle]:

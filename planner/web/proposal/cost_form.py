@@ -40,7 +40,7 @@ class CostForm(forms.Form):
     )
     term = forms.TypedChoiceField(
         label="VMware subscription term",
-        choices=[("", "All"), *((each, pluralize(each, "year")) for each in TERMS)],
+        choices=[("", "All"), *((years, pluralize(years, "year")) for years in TERMS)],
         coerce=int,
         empty_value=None,
         required=False,
@@ -63,10 +63,10 @@ class CostForm(forms.Form):
         label="Existing hosts must be replaced in both scenarios", required=False
     )
 
-    def __init__(self, sent: QueryDict | None, overview: MoveOverview, costs: RunningCosts) -> None:
+    def __init__(self, data: QueryDict | None, overview: MoveOverview, costs: RunningCosts) -> None:
         settings, cores = costs.settings, cores_billed(overview.hosts)
-        chosen = {name: getattr(settings, name) for name in self.base_fields}
-        super().__init__(sent, initial=chosen)
+        initial = {name: getattr(settings, name) for name in self.base_fields}
+        super().__init__(data, initial=initial)
         self.costs = costs
         ends, today = overview.settings.waves.vmware_ends, overview.asked_on or overview.today
         start = "the end of the subscription" if ends and ends > today else date(today)
@@ -177,14 +177,14 @@ class CostForm(forms.Form):
         These are the assumptions, the prices and the lines excluded from the cost comparison. Call
         ``is_valid()`` first.
         """
-        given, prices = self.cleaned_data, dict(now.costs.prices)
+        values, prices = self.cleaned_data, dict(now.costs.prices)
         currency = self.costs.settings.currency
         for key in self.items:
-            amount, source = given[key], given[f"{key}_source"]
-            before = prices.pop(key, None)
-            shown = before.amount if before and before.currency == currency else None
-            if before and (amount, source) == (shown, before.source):
-                prices[key] = before
+            amount, source = values[key], values[f"{key}_source"]
+            old_price = prices.pop(key, None)
+            old_amount = old_price.amount if old_price and old_price.currency == currency else None
+            if old_price and (amount, source) == (old_amount, old_price.source):
+                prices[key] = old_price
             elif amount is not None:
                 prices[key] = Price(
                     item=ITEMS[key].title,
@@ -196,7 +196,7 @@ class CostForm(forms.Form):
                     kind="quote",
                     confirmed=True,
                 )
-        changes = {name: given[name] for name in ASSUMPTIONS}
+        changes = {name: values[name] for name in ASSUMPTIONS}
         ends = changes.pop("vmware_ends")
         if "vmware_ends" in self.data:  # a form from before this field existed keeps the date
             now = replace(now, waves=replace(now.waves, vmware_ends=ends))

@@ -91,18 +91,18 @@ class Comparison:
         keys = {title: key for key, title in LINES.items()}
         self.lines = [
             ShownLine(
-                each.item,
-                each.note
+                move_cost.item,
+                move_cost.note
                 or (
                     _warn_about_work_days(self.offer, overview)
-                    if each.item == OFFERED["services"]
+                    if move_cost.item == OFFERED["services"]
                     else ""
                 ),
-                [_round_to_currency_units(cents) for cents in each.amounts_cents],
-                each.open or "",
-                keys.get(each.item, ""),
+                [_round_to_currency_units(cents) for cents in move_cost.amounts_cents],
+                move_cost.open or "",
+                keys.get(move_cost.item, ""),
             )
-            for each in rows
+            for move_cost in rows
         ]
         self.left_out = [(key, LINES[key]) for key in costs.settings.left_out if key in LINES]
         self.periods = _periods(rows, costs.years)
@@ -119,18 +119,22 @@ class Comparison:
     @property
     def labeled_lines(self) -> list[tuple[ShownLine, list[tuple[str, int | None]]]]:
         """Return each line with its amounts, which are labeled for screens without columns."""
-        years = [pluralize(each.years, "year") for each in self.periods]
-        labels = [f"{way}, {each}" for each in years for way in ("Renew VMware", "Migrate")]
-        return [(each, list(zip(labels, each.amounts, strict=True))) for each in self.lines]
+        durations = [pluralize(period.years, "year") for period in self.periods]
+        labels = [
+            f"{scenario}, {duration}"
+            for duration in durations
+            for scenario in ("Renew VMware", "Migrate")
+        ]
+        return [(line, list(zip(labels, line.amounts, strict=True))) for line in self.lines]
 
     @property
     def open_lines(self) -> list[ShownLine]:
-        return [each for each in self.lines if each.open]
+        return [line for line in self.lines if line.open]
 
     @property
     def needs_input(self) -> bool:
         """Return whether a line lacks a value that is entered here and not in the proposal."""
-        return any(each.item not in OFFERED.values() for each in self.open_lines)
+        return any(line.item not in OFFERED.values() for line in self.open_lines)
 
     @property
     def open_keys(self) -> str:
@@ -139,7 +143,7 @@ class Comparison:
         They let the user exclude all these lines from the comparison at once. Return "" unless
         there are at least two.
         """
-        keys = [each.key for each in self.open_lines if each.key]
+        keys = [line.key for line in self.open_lines if line.key]
         return " ".join(keys) if len(keys) > 1 else ""
 
 
@@ -149,7 +153,7 @@ def _warn_about_work_days(offer: Offer, overview: MoveOverview) -> str:
     Otherwise return "". One hour per VM is the estimate that github.com/kubev2v/migration-planner
     uses.
     """
-    days = sum(each.days.get(offer.best, 0) for each in offer.phases or ())
+    days = sum(phase.days.get(offer.best, 0) for phase in offer.phases or ())
     vms = sum(vm.count for vm in overview.existing.counted)
     if not days or 8 * days >= vms:
         return ""
@@ -162,11 +166,13 @@ def _warn_about_work_days(offer: Offer, overview: MoveOverview) -> str:
 
 def _periods(rows: Sequence[MoveCost], years: Sequence[int]) -> list[Period]:
     periods = []
-    for index, each in enumerate(years):
+    for index, year_count in enumerate(years):
         stay, move = totals(rows, index)
         month = pays_off_in_month(rows, years, index)
         periods.append(
-            Period(each, _round_to_currency_units(stay), _round_to_currency_units(move), month)
+            Period(
+                year_count, _round_to_currency_units(stay), _round_to_currency_units(move), month
+            )
         )
     return periods
 
@@ -176,8 +182,8 @@ def cost_input(request: PageRequest) -> QueryDict | None:
 
     The data is either from this request or recovered after the session expired.
     """
-    sent = request.POST if request.method == "POST" else take_input(request)
-    return sent if sent and "renewal" in sent else None
+    form_data = request.POST if request.method == "POST" else take_input(request)
+    return form_data if form_data and "renewal" in form_data else None
 
 
 def has_cost_source(row: PlanRow) -> bool:
@@ -199,7 +205,7 @@ def _offer(
     if stored := current_offer(row):
         offer = read_offer(stored)
         rows = plans_of_options(row, offer, request.user)
-        plans = {key: plan_for_offer(each) for key, each in rows.items()}
+        plans = {key: plan_for_offer(plan) for key, plan in rows.items()}
     else:
         plan = load_stored_plan(opened.option)
         if overview.choice and not plan.nodes:
@@ -212,9 +218,15 @@ def _offer(
 def _as_designed(offer: Offer, plans: dict[str, Plan]) -> tuple[Offer, tuple[str, ...]]:
     """Return the offer for the current designs, and the prices that ``offer.best`` lacks."""
     language = LANGUAGES["en"]
-    offer, found = as_planned(with_pieces(offer, plans, language.texts), plans, language.texts)
-    own: list[OpenPrice] = [each for each in found if each.key == offer.best]
-    return offer, tuple(language.open_price(replace(offer, options=()), each) for each in own)
+    offer, open_prices = as_planned(
+        with_pieces(offer, plans, language.texts), plans, language.texts
+    )
+    prices_of_best: list[OpenPrice] = [
+        open_price for open_price in open_prices if open_price.key == offer.best
+    ]
+    return offer, tuple(
+        language.open_price(replace(offer, options=()), open_price) for open_price in prices_of_best
+    )
 
 
 def _round_to_currency_units(cents: int | None) -> int | None:

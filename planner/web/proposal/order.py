@@ -27,7 +27,7 @@ from planner.web.proposal.tabs import tab_links
 def order_page(request: PageRequest, opened: OpenedProposal, order: AcceptedOrder) -> HttpResponse:
     """Show the accepted option's price lines, whatever has happened to the draft since."""
     offer, key, exact = order.offer, order.key, has_cents(order.offer)
-    units = {each.name: unit_of(each) for each in offer.prices or () if each.piece}
+    units = {price.name: unit_of(price) for price in offer.prices or () if price.piece}
     groups = by_key(
         (
             line.group,
@@ -61,7 +61,7 @@ def order_page(request: PageRequest, opened: OpenedProposal, order: AcceptedOrde
         "editable": opened.editable,
         "tabs": tab_links(opened, "order"),
         "order": order,
-        "option": next((each for each in offer.options if each.key == key), None),
+        "option": next((option for option in offer.options if option.key == key), None),
         "total": amount(net, exact=exact),
         "groups": [(GROUPS[group], groups[group]) for group in IN_TOTAL if group in groups],
         "sums": sums,

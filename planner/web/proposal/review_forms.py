@@ -45,15 +45,17 @@ class ReviewRequestForm(forms.Form):
 class ReviewForm(forms.Form):
     """A reviewer's answer to an approval request. The clicked button supplies ``answer``."""
 
-    answer = forms.ChoiceField(choices=[(each, each.label) for each in Review.Answer if each])
+    answer = forms.ChoiceField(
+        choices=[(choice, choice.label) for choice in Review.Answer if choice]
+    )
     comment = forms.CharField(label="Comment", max_length=20000, required=False, widget=TEXT)
 
     def clean(self) -> dict[str, Any]:
         """Require a comment if the reviewer requests changes."""
-        found = super().clean() or self.cleaned_data
-        if found.get("answer") == Review.Answer.RETURNED and not found.get("comment"):
+        values = super().clean() or self.cleaned_data
+        if values.get("answer") == Review.Answer.RETURNED and not values.get("comment"):
             self.add_error("comment", "Describe the changes that are needed.")
-        return found
+        return values
 
 
 class WithdrawReleaseForm(forms.Form):

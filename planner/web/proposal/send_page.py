@@ -120,29 +120,33 @@ def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
 
 def _contents(proposal: Proposal, status: ProjectStatus, *, is_sold: bool) -> dict[str, object]:
     """Return the options and dates of the draft, or of the version that the client accepted."""
-    found = proposal.draft
+    current_draft = proposal.draft
     accepted = released_offer(proposal.first) if is_sold else None
-    offer = accepted or found.prepared.proposal.offer
-    totals = found.prepared.proposal.totals
-    marked = status.option if is_sold else offer.best
+    offer = accepted or current_draft.prepared.proposal.offer
+    totals = current_draft.prepared.proposal.totals
+    marked_key = status.option if is_sold else offer.best
     state = "Accepted" if is_sold else "Recommended"
     options = []
-    for each in offer.options:
-        cents = total(offer, each.key) if accepted else totals[each.key]
-        plans = clusters_of(found.plans[each.key]) if each.key in found.plans else ()
+    for option in offer.options:
+        cents = total(offer, option.key) if accepted else totals[option.key]
+        plans = (
+            clusters_of(current_draft.plans[option.key])
+            if option.key in current_draft.plans
+            else ()
+        )
         parts = (summaries.nodes, summaries.storage)
         options.append(
             OfferedOption(
-                key=each.key,
-                name=each.name or "",
-                row=found.rows.get(each.key),
+                key=option.key,
+                name=option.name or "",
+                row=current_draft.rows.get(option.key),
                 design=[part(plan).line for _, plan in plans for part in parts],
                 price="" if cents is None else money(cents, offer.currency, exact=has_cents(offer)),
-                state=state if each.key == marked and len(offer.options) > 1 else "",
+                state=state if option.key == marked_key and len(offer.options) > 1 else "",
             )
         )
     discount = percent(offer.discount_percent) if offer.discount_percent else ""
-    title = offer.title or ("" if accepted else default_title(found.prepared.proposal))
+    title = offer.title or ("" if accepted else default_title(current_draft.prepared.proposal))
     return {"offer": offer, "title": title, "options": options, "discount": discount}
 
 
@@ -181,29 +185,41 @@ def _approval(
 ) -> dict[str, object]:
     """Return the reviews of the proposal, or of the plan if there is no proposal left to send."""
     row, user = opened.row, request.user
-    priced = None if is_sold else proposal
-    revision = priced.revision if priced else row.revisions.get(number=row.version)
-    versions = priced.draft.versions if priced else None
+    unsold_proposal = None if is_sold else proposal
+    revision = (
+        unsold_proposal.revision if unsold_proposal else row.revisions.get(number=row.version)
+    )
+    versions = unsold_proposal.draft.versions if unsold_proposal else None
     reviews = approval.latest_reviews(revision, versions)
-    given = approval.approvals(revision, versions)
+    approvals = approval.approvals(revision, versions)
     readable = approval.all_reviews(row, guest=user if opened.is_guest else None)
     if opened.is_guest:  # Guests see who answered, but can read only the answers addressed to them.
-        own = set(readable.values_list("pk", flat=True))
-        for each in reviews:
-            each.comment = each.comment if each.pk in own else ""
-    numbers = {e for e in approval.approved_revision_numbers(row) if e >= first_revision(row)}
-    pending = sorted(pending_reviews(opened), key=lambda each: each.plan_id != row.pk)
-    is_lacking = approval.lacks_approval(given, row, user, with_prices=bool(priced))
-    askers = (each.asked_by for each in given if is_lacking and each.asked_by)
-    senders = (e for e in askers if not approval.needs_approval(row, e, with_prices=bool(priced)))
+        readable_ids = set(readable.values_list("pk", flat=True))
+        for review in reviews:
+            review.comment = review.comment if review.pk in readable_ids else ""
+    numbers = {
+        number
+        for number in approval.approved_revision_numbers(row)
+        if number >= first_revision(row)
+    }
+    pending = sorted(pending_reviews(opened), key=lambda review: review.plan_id != row.pk)
+    lacks_approval = approval.lacks_approval(
+        approvals, row, user, with_prices=bool(unsold_proposal)
+    )
+    askers = (review.asked_by for review in approvals if lacks_approval and review.asked_by)
+    senders = (
+        asker
+        for asker in askers
+        if not approval.needs_approval(row, asker, with_prices=bool(unsold_proposal))
+    )
     return {
-        "mine": next((each for each in pending if each.reviewer_id == user.pk), None),
+        "mine": next((review for review in pending if review.reviewer_id == user.pk), None),
         "pending": pending,
         "reviews": [*reviews, *pending],
-        "earlier": readable.exclude(pk__in=[each.pk for each in reviews])[:EARLIER],
-        "approved": bool(given),
-        "is_returned": bool(reviews) and not given,
-        "lacks_approval": is_lacking,
+        "earlier": readable.exclude(pk__in=[review.pk for review in reviews])[:EARLIER],
+        "approved": bool(approvals),
+        "is_returned": bool(reviews) and not approvals,
+        "lacks_approval": lacks_approval,
         "sender": next(senders, None),  # may publish with an approval that is not enough for user
         "may_ask": Action.EDIT in opened.may and approval.possible_reviewers(row, user).exists(),
         "build_questions": opened.report.for_stage("build").question_count,

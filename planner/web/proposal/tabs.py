@@ -92,7 +92,7 @@ def tab_links(opened: OpenedPlan, current: str) -> list[TabLink]:
     if has_order:
         pages.append(("order", "Accepted order", "plan-proposal"))
     if has_offer:
-        pages += [(each.slug, each.title, f"plan-proposal-edit-{each.slug}") for each in tabs]
+        pages += [(tab.slug, tab.title, f"plan-proposal-edit-{tab.slug}") for tab in tabs]
     marks = {current: "page"}
     if has_cost_source(opened.row):
         pages.append(("costs", "Cost comparison", "plan-proposal-costs"))

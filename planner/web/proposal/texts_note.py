@@ -16,15 +16,15 @@ SINGLE_LISTS = ("goals", "assumptions", "exclusions")  # parts that consist of o
 WITH_SAMPLES = (*SINGLE_LISTS, "duties", "terms")  # sample texts are printed while these are unset
 
 
-def describe_texts_origin(row: PlanRow, offer: Offer, found: Draft) -> str:
+def describe_texts_origin(row: PlanRow, offer: Offer, draft: Draft) -> str:
     """Return a note on whether the payment terms and texts are the team's standard ones."""
-    standard = standard_parts(row.team, next(iter(found.plans.values())))
-    ours, usual = map(with_current_wording, (offer, Offer(**standard)))
-    if ours.payment_days is None:  # older offers lack this field
-        usual = replace(usual, payment_days=None)
+    standard = standard_parts(row.team, next(iter(draft.plans.values())))
+    current_offer, standard_offer = map(with_current_wording, (offer, Offer(**standard)))
+    if current_offer.payment_days is None:  # older offers lack this field
+        standard_offer = replace(standard_offer, payment_days=None)
     states: dict[str, str] = {}  # by the label of a part, which can span several fields
     for name in standard:
-        if (value := getattr(ours, name)) == getattr(usual, name):
+        if (value := getattr(current_offer, name)) == getattr(standard_offer, name):
             continue
         state = "custom"
         if value is None and name in WITH_SAMPLES:
@@ -35,10 +35,13 @@ def describe_texts_origin(row: PlanRow, offer: Offer, found: Draft) -> str:
     if states:
         parts = by_key((state, part) for part, state in states.items())
         missing = (f"no {part}" for part in parts.pop("no", ()))
-        has = and_list([*(f"{state} {and_list(each)}" for state, each in parts.items()), *missing])
+        differences = and_list(
+            [*(f"{state} {and_list(labels)}" for state, labels in parts.items()), *missing]
+        )
         samples = " The samples are printed until you enter your own texts." * ("sample" in parts)
         return (
-            f"This proposal has {has}.{samples} All other content uses your team's standard texts."
+            f"This proposal has {differences}.{samples} All other content uses your team's "
+            "standard texts."
         )
     if texts_of(row.team)[1]:
         return "This proposal uses your team's standard payment schedule and texts."

@@ -39,21 +39,25 @@ class PrintedWording:
         """
         offer = map_standard_texts(edited, lambda _, text: self.general.get(text, text))
         unchanged = {
-            each.name: getattr(self.stored, each.name)
-            for each in fields(Offer)
-            if getattr(edited, each.name) == getattr(self.shown, each.name)
+            field.name: getattr(self.stored, field.name)
+            for field in fields(Offer)
+            if getattr(edited, field.name) == getattr(self.shown, field.name)
         }
         return replace(replace(self._with_omitted(offer), phases=edited.phases), **unchanged)
 
     def _with_omitted(self, offer: Offer) -> Offer:
         def merged(texts: tuple[str, ...], stored: tuple[str, ...] | None) -> tuple[str, ...]:
-            return (*texts, *(e for e in stored or () if e in self.omitted and e not in texts))
+            return (
+                *texts,
+                *(text for text in stored or () if text in self.omitted and text not in texts),
+            )
 
         stored, duties, before = self.stored, offer.duties, self.stored.duties or Duties()
-        goals = tuple(each for each in stored.goals or () if each.goal in self.omitted)
+        goals = tuple(goal for goal in stored.goals or () if goal.goal in self.omitted)
         return replace(
             offer,
-            goals=offer.goals and (*offer.goals, *(e for e in goals if e not in offer.goals)),
+            goals=offer.goals
+            and (*offer.goals, *(goal for goal in goals if goal not in offer.goals)),
             duties=duties
             and Duties(
                 provider=merged(duties.provider, before.provider),

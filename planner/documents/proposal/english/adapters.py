@@ -18,18 +18,20 @@ def adapters(nodes: Collection[Node]) -> str:
 
     Ports are counted only if the count is certain and the same for every server.
     """
-    counted = set(map(_counted_ports, nodes))
-    if len(counted) == 1 and all(counted):
+    descriptions = set(map(_counted_ports, nodes))
+    if len(descriptions) == 1 and all(descriptions):
         spread = f". {SPREAD}" if all(map(_mixes_port_types, nodes)) else ""
-        return f"{counted.pop()}{spread}"
+        return f"{descriptions.pop()}{spread}"
     nics = ["network adapters"] * any(node.nics for node in nodes)
     return and_list(nics + ["storage adapters"] * any(node.hbas for node in nodes))
 
 
 def _mixes_port_types(node: Node) -> bool:
     """Return whether redundancy depends on not ordering one card for each type of network port."""
-    cards = by_key((_port_type(nic), nic.card) for nic in node.nics).values()
-    return len(cards) > 1 and all(None not in each and len({*each}) > 1 for each in cards)
+    cards_per_type = by_key((_port_type(nic), nic.card) for nic in node.nics).values()
+    return len(cards_per_type) > 1 and all(
+        None not in names and len({*names}) > 1 for names in cards_per_type
+    )
 
 
 def _port_type(nic: Nic) -> tuple[float, bool]:

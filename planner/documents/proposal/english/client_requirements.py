@@ -34,31 +34,32 @@ def goals(proposal: Proposal) -> Iterator[Block]:
             Heading("Project objective", 43, "text"),
             Heading("How we demonstrate it", 57, "text"),
         )
-        rows = ((TableCell(each.goal, "strong"), TableCell(each.proof or "")) for each in offered)
+        rows = ((TableCell(goal.goal, "strong"), TableCell(goal.proof or "")) for goal in offered)
         yield replace(make_trimmed_table(headings, rows), dense=True)
 
 
 def requirements(proposal: Proposal) -> Iterator[Block]:
     """Yield a table of the client's requirements that shows whether each option meets them."""
-    options = [each for each in proposal.offer.options if each.key in proposal.facts]
+    options = [option for option in proposal.offer.options if option.key in proposal.facts]
     if not proposal.requirements or not options:
         return
     width = 60 // len(options)
-    headers = [f"Option {each.key}" if len(options) > 1 else "Our response" for each in options]
+    headers = [f"Option {option.key}" if len(options) > 1 else "Our response" for option in options]
     headings = (
         Heading("Requirement", 100 - width * len(options), "text"),
         *(Heading(header, width, "text") for header in headers),
     )
-    answers = zip(*(proposal.answers(each.key) for each in options), strict=True)
-    facts = [proposal.facts[each.key] for each in options]
+    answers = zip(*(proposal.answers(option.key) for option in options), strict=True)
+    facts = [proposal.facts[option.key] for option in options]
     rows = tuple(
         (
             TableCell(_format_attribution(row[0].requirement), lead=row[0].title),
             *(
                 TableCell(
-                    sentence(_explain_answer(each, of_option)), lead=_verdict(each, of_option)
+                    sentence(_explain_answer(answered, option_facts)),
+                    lead=_verdict(answered, option_facts),
                 )
-                for each, of_option in zip(row, facts, strict=True)
+                for answered, option_facts in zip(row, facts, strict=True)
             ),
         )
         for row in answers
@@ -66,10 +67,10 @@ def requirements(proposal: Proposal) -> Iterator[Block]:
     yield Table("", headings, rows)
 
 
-def _verdict(each: AnsweredRequirement, facts: Facts) -> str:
+def _verdict(answered: AnsweredRequirement, facts: Facts) -> str:
     """Return a label, such as "Not met", for how far an option meets a client requirement."""
-    has_conditions = _conditions(each, facts) or _proviso(each, facts)
-    return "Met with conditions" if has_conditions else each.answer.title
+    has_conditions = _conditions(answered, facts) or _proviso(answered, facts)
+    return "Met with conditions" if has_conditions else answered.answer.title
 
 
 def _proviso(answered: AnsweredRequirement, facts: Facts) -> str:
@@ -79,52 +80,54 @@ def _proviso(answered: AnsweredRequirement, facts: Facts) -> str:
     return site_proviso(*(cluster.plan for _, cluster in facts.clusters))
 
 
-def _conditions(each: AnsweredRequirement, facts: Facts) -> str:
+def _conditions(answered: AnsweredRequirement, facts: Facts) -> str:
     """Describe what a requirement that is met needs in addition to the cluster, or return ""."""
-    answer, demand = each.answer, each.requirement
-    is_calculated = demand.measure == "recovery" and answer.reason != demand.evidence
+    answer, requirement = answered.answer, answered.requirement
+    is_calculated = requirement.measure == "recovery" and answer.reason != requirement.evidence
     return recovery_conditions(facts.plan) if answer.is_met and is_calculated else ""
 
 
 def _format_attribution(requirement: Requirement) -> str:
     """Return who stated a requirement and when, such as "Requested by Petra Lang on 12 Nov"."""
-    who, day = requirement.said_by, requirement.said_on
-    details = " ".join(filter(None, (who and f"by {who}", day and f"on {short_date(day)}")))
+    author, day = requirement.said_by, requirement.said_on
+    details = " ".join(filter(None, (author and f"by {author}", day and f"on {short_date(day)}")))
     return details and f"Requested {details}"
 
 
-def _explain_answer(each: AnsweredRequirement, facts: Facts) -> str:
+def _explain_answer(answered: AnsweredRequirement, facts: Facts) -> str:
     """Explain in nontechnical terms why a plan does or does not meet a client requirement.
 
-    ``each`` holds the requirement and the result of checking the plan against it.
+    ``answered`` holds the requirement and the result of checking the plan against it.
     """
-    answer, demand = each.answer, each.requirement
-    if demand.met is False or answer.reason == demand.evidence:  # a user entered this result
-        return demand.evidence or ""
+    answer, requirement = answered.answer, answered.requirement
+    if (
+        requirement.met is False or answer.reason == requirement.evidence
+    ):  # a user entered this result
+        return requirement.evidence or ""
     if answer.is_met is None:
         return (
             "this will be verified by testing"
-            if not demand.measure
+            if not requirement.measure
             else "some details are still to be confirmed"
         )
-    if conditions := _conditions(each, facts):
+    if conditions := _conditions(answered, facts):
         return conditions
     if answer.failure is not None:
         part = answer.failure.parts[0]
         outcome = outcome_of(answer.failure)
         line = FailureLine((SUBJECTS[part.kind],), outcome, (part.last,))
-        is_general = demand.measure in ("component_failure", "redundancy")
+        is_general = requirement.measure in ("component_failure", "redundancy")
         failed = ""
         if is_general and outcome.effect != UNNOTICED:
             start = "for example, if" if answer.is_met else "if"
             failed = f"{start} {describe_failure(line, facts.servers)}, "
         impact = f"{failed}{describe_user_impact(outcome, facts, at_worst=not failed)}"
-        impact += _proviso(each, facts)
-        is_site = demand.measure == "site_failure" and answer.is_met
+        impact += _proviso(answered, facts)
+        is_site = requirement.measure == "site_failure" and answer.is_met
         if is_site and facts.site_loss and not facts.site_loss.fits:
             return f"{impact}, but the planned growth would require more capacity"
         return impact
-    if demand.measure == "growth":
+    if requirement.measure == "growth":
         room = (
             "the design has enough capacity for"
             if answer.is_met
@@ -133,7 +136,7 @@ def _explain_answer(each: AnsweredRequirement, facts: Facts) -> str:
         is_tight = bool(answer.is_met and facts.storage_shortage)
         but = ", but the storage will need to be expanded to keep enough space free" * is_tight
         return f"{room} growth of {growth(facts)}{but}"
-    if demand.measure == "supported":
+    if requirement.measure == "supported":
         rules = "our review against Microsoft's requirements found no support issues"
         return rules if answer.is_met else titles(facts, Level.UNSUPPORTED)
-    return ANSWERS[demand.measure or "", bool(answer.is_met)] + _proviso(each, facts)
+    return ANSWERS[requirement.measure or "", bool(answer.is_met)] + _proviso(answered, facts)

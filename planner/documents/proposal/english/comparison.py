@@ -61,18 +61,20 @@ class Row(NamedTuple):
 def comparison(proposal: Proposal, *, with_resilience: bool = True) -> Iterator[Block]:
     """Yield the comparison. Without resilience, it has only the failures behind the advice."""
     offer = proposal.offer
-    failures = (_failure(proposal, each) for each in (FAILURES if with_resilience else WHEN))
+    failures = (_failure(proposal, subject) for subject in (FAILURES if with_resilience else WHEN))
     rows = [*_facts(proposal), *filter(None, failures)]
-    yield _differences(proposal, [*(e for e in rows if len(e.cells) > 1), *_costs(proposal)])
+    yield _differences(proposal, [*(row for row in rows if len(row.cells) > 1), *_costs(proposal)])
     for key in (key for key in offer.keys if key != offer.best):
-        for each in warning(proposal.facts[key]):
-            yield replace(each, title=f"Option {key}: {each.title}")
+        for callout in warning(proposal.facts[key]):
+            yield replace(callout, title=f"Option {key}: {callout.title}")
     for text, keys in by_key((risks(proposal.facts[key]), key) for key in offer.keys).items():
         if text:
             yield Text((Strong(f"Risks in {options_named(keys)}: "), text))
     if with_resilience:
         headings = Heading("Common features", 30, "text"), Heading("Description", 70, "text")
-        common = ((TableCell(e.label, "strong"), *e.cells) for e in rows if len(e.cells) == 1)
+        common = (
+            (TableCell(row.label, "strong"), *row.cells) for row in rows if len(row.cells) == 1
+        )
         yield Table("", headings, tuple(common), dense=True)
         yield Text(f"We simulated each failure in a software model. {LIMITS}", "small")
 
@@ -82,10 +84,10 @@ def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:
     width = 35 if len(offer.options) == 2 else 27
     status = "recommended" if is_recommended(proposal) else "proposed"
     columns = [
-        Heading(f"{option_name(each)} ({status})", width, "chosen")
-        if each.key == offer.best
-        else Heading(option_name(each), width, "option")
-        for each in offer.options
+        Heading(f"{option_name(option)} ({status})", width, "chosen")
+        if option.key == offer.best
+        else Heading(option_name(option), width, "option")
+        for option in offer.options
     ]
     body = tuple(
         (
@@ -101,18 +103,24 @@ def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:
 def _facts(proposal: Proposal) -> Iterator[Row]:
     facts = [proposal.facts[key] for key in proposal.offer.keys]
     texts = {
-        "When to choose": [sentence(purpose(each)) for each in proposal.offer.options],
+        "When to choose": [sentence(purpose(option)) for option in proposal.offer.options],
         "Configuration": [*map(configuration, facts)],
         "Operating system": [*map(_systems, facts)],
         "Total memory": [*map(_memory, facts)],
-        "Storage for VMs": [storage_size(e.volumes_gib) if e.volumes_gib else "" for e in facts],
+        "Storage for VMs": [
+            storage_size(option.volumes_gib) if option.volumes_gib else "" for option in facts
+        ],
         "Load with one server down": [*_loads(facts)],
         "Capacity": [*map(capacity, facts)],
     }
-    for label, each in texts.items():
-        if any(each):
+    for label, values in texts.items():
+        if any(values):
             yield Row(
-                label, [TableCell(e or DASH) for e in (each if len({*each}) > 1 else each[:1])]
+                label,
+                [
+                    TableCell(text or DASH)
+                    for text in (values if len({*values}) > 1 else values[:1])
+                ],
             )
 
 
@@ -122,28 +130,29 @@ def _costs(proposal: Proposal) -> Iterator[Row]:
     rows = {"Annual costs (additional)": annual} if {*annual} != {0} else {}
     for label, amounts in (rows | {TOTAL: [*proposal.totals.values()]}).items():
         yield Row(
-            label, [TableCell(sentence(money(e, offer.currency, exact=exact))) for e in amounts]
+            label,
+            [TableCell(sentence(money(cents, offer.currency, exact=exact))) for cents in amounts],
         )
 
 
 def _failure(proposal: Proposal, subject: str) -> Row | None:
     """Return the row for a type of failure, or None if no option has such a component."""
     facts = {key: proposal.facts[key] for key in proposal.offer.keys}
-    lines = {key: line for key, each in facts.items() if (line := each.failure(subject))}
+    lines = {key: line for key, option in facts.items() if (line := option.failure(subject))}
     if not lines:
         return None
     label = sentence(FAILURES[subject])
-    cells = {key: _impact(each, subject) for key, each in facts.items()}
-    harms = {key: harm(each, subject) for key, each in facts.items()}
+    cells = {key: _impact(option, subject) for key, option in facts.items()}
+    harms = {key: harm(option, subject) for key, option in facts.items()}
     # Describing each outcome for the same cluster leaves only the differences that users notice.
     largest = max(lines, key=lambda key: facts[key].servers)
     impacts = {key: describe_line(line, facts[largest]) for key, line in lines.items()}
     for key, line in lines.items():
-        alike = (other for other in lines if impacts[other] == impacts[key])
-        better = [other for other in alike if harms[other][:2] < harms[key][:2]]
+        same_impact = (other for other in lines if impacts[other] == impacts[key])
+        better = [other for other in same_impact if harms[other][:2] < harms[key][:2]]
         if better and not line.outcome.is_open:
-            more = f"More VMs are affected than in {options_named(better)}."
-            cells[key] = replace(cells[key], text=f"{cells[key].text} {more}")
+            remark = f"More VMs are affected than in {options_named(better)}."
+            cells[key] = replace(cells[key], text=f"{cells[key].text} {remark}")
     results = {
         (impacts[key], describe_recovery(line, facts[key]), _is_slower(facts[key], subject))
         for key, line in lines.items()
@@ -179,19 +188,19 @@ def _is_slower(facts: Facts, subject: str) -> bool:
 
 
 def _systems(facts: Facts) -> str:
-    names = (system_name(each.version, each.plan.edition) for _, each in facts.clusters)
+    names = (system_name(cluster.version, cluster.plan.edition) for _, cluster in facts.clusters)
     return and_list([*dict.fromkeys(names)])
 
 
 def _memory(facts: Facts) -> str:
-    sizes = [node.memory_gib or 0 for _, each in facts.clusters for node in each.plan.nodes]
+    sizes = [node.memory_gib or 0 for _, cluster in facts.clusters for node in cluster.plan.nodes]
     return f"{format_rounded(sum(sizes))} GiB" if sizes and all(sizes) else ""
 
 
 def _loads(facts: Sequence[Facts]) -> Iterator[str]:
     """Yield each option's load with one server down, for every resource that limits an option."""
-    rooms = [next((room for room in each.rooms if room.down == 1), None) for each in facts]
-    by_cpu = [bool(e.cpu and e.cpu.grown > e.memory.grown) for e in rooms if e]
+    rooms = [next((room for room in option.rooms if room.down == 1), None) for option in facts]
+    by_cpu = [bool(room.cpu and room.cpu.grown > room.memory.grown) for room in rooms if room]
     for room in rooms:
         parts = []
         if room and not all(by_cpu):

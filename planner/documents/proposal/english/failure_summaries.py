@@ -30,8 +30,8 @@ def if_one_fails(facts: Facts) -> str:
     if outcome.is_open:
         return "The impact of a server failure is still to be confirmed."
     if outcome.effect == OUTAGE:
-        which, will = ("the", "will") if facts.servers == 1 else ("a", "may")
-        return f"If {which} server fails, your VMs {will} be unavailable until it is repaired."
+        article, will = ("the", "will") if facts.servers == 1 else ("a", "may")
+        return f"If {article} server fails, your VMs {will} be unavailable until it is repaired."
     if outcome.effect not in (FAILOVER, UNNOTICED) and not outcome.stopped:
         return f"If a server fails, {describe_user_impact(outcome, facts)}."
     others = "the remaining server" if facts.servers == 2 else "the remaining servers"
@@ -73,5 +73,5 @@ def when_one_fails(facts: Facts) -> str:
     when = f"but {MOVES}" if facts.needs_moves else SOON
     if facts.systems == 1:
         return f"{impact}, {when}. Any unsaved work is lost."
-    rest = OUTGROWN if line and line.is_outgrown else "All other VMs keep running"
-    return f"{impact}, {when}. Any unsaved work in those VMs is lost. {rest}."
+    other_vms = OUTGROWN if line and line.is_outgrown else "All other VMs keep running"
+    return f"{impact}, {when}. Any unsaved work in those VMs is lost. {other_vms}."

@@ -60,9 +60,9 @@ def _failure_table(facts: Facts) -> Table:
 
 def promised_tests(facts: Facts) -> str:
     """Return a sentence on which failures are also tested on the real hardware, or "" if none."""
-    lines = (e for e in facts.failures if e.outcome.is_survived or e.outcome.is_guess)
-    there = {each for line in lines for each in line.subjects}
-    texts = [TESTED[each] for each in TESTED if each in there & facts.tested]
+    lines = (line for line in facts.failures if line.outcome.is_survived or line.outcome.is_guess)
+    subjects = {subject for line in lines for subject in line.subjects}
+    texts = [TESTED[subject] for subject in TESTED if subject in subjects & facts.tested]
     if not texts or facts.plan.is_existing:
         return ""
     return f"Before go-live, we will test how the platform handles {and_list(texts)} failures."

@@ -79,15 +79,15 @@ def _conclusion(facts: Facts) -> str:
     """Return a sentence on the worst state in which all VMs keep running."""
     safe = [room for room in facts.rooms if room.runs_all_vms]
     grown = f" plus growth of {growth(facts)}" if facts.growth_percent else ""
-    has, lacks = (
+    servers_have, servers_do = (
         ("server has", "server does") if facts.servers == 1 else ("servers have", "servers do")
     )
     if text := _cpu_shortage(facts):
         return text
     if not safe:
-        return f"The {lacks} not have enough capacity for all VMs{grown}."
-    what = "computing capacity" if facts.storage_shortage else "capacity"
-    start = f"The {has} enough {what} for all VMs{grown}"
+        return f"The {servers_do} not have enough capacity for all VMs{grown}."
+    resource = "computing capacity" if facts.storage_shortage else "capacity"
+    start = f"The {servers_have} enough {resource} for all VMs{grown}"
     if facts.servers == 1:
         return f"{start}."
     if not safe[-1].down and facts.outgrows_spare_server:
@@ -142,24 +142,26 @@ def _site_conclusion(facts: Facts) -> str:
     loss, outcome = facts.site_loss, site_failure(facts.plan)
     if loss is None or outcome is None:
         return ""
-    lost = f"If site {loss.site} is lost, the remaining servers"
+    opening = f"If site {loss.site} is lost, the remaining servers"
     if loss.fits:
-        is_bound = any(each.stranded for each in site_losses(facts.plan))
+        is_bound = any(site_loss.stranded for site_loss in site_losses(facts.plan))
         vms = "the VMs that can run at either site" if is_bound else "all VMs"
         text = f"If a site is lost, the remaining servers have enough capacity for {vms}."
     elif site_lacks_only_cpu(facts.plan):
-        text = f"{lost} have enough memory for the VMs, but the VMs may run more slowly."
+        text = f"{opening} have enough memory for the VMs, but the VMs may run more slowly."
     elif loss.today.left_out:
-        text = f"{lost} cannot run all of your current VMs."
+        text = f"{opening} cannot run all of your current VMs."
     else:
-        text = f"{lost} have enough capacity for your current VMs, but not for the planned growth."
+        text = (
+            f"{opening} have enough capacity for your current VMs, but not for the planned growth."
+        )
     if outcome.is_open:
-        rows = [each for each in facts.failures if each.subjects == ("room",)]
-        names = [name for each in rows if each.outcome.is_open for name in each.names]
+        rows = [line for line in facts.failures if line.subjects == ("room",)]
+        names = [name for line in rows if line.outcome.is_open for name in line.names]
         site = f"site {names[0]}" if len(names) == 1 else "a site"
         is_storage = outcome.depends_on == "automatic_failover"
-        what = "the storage fails" if is_storage else "the VMs fail"
-        return f"{text} We have yet to confirm that {what} over automatically if {site} is lost."
+        subject = "the storage fails" if is_storage else "the VMs fail"
+        return f"{text} We have yet to confirm that {subject} over automatically if {site} is lost."
     if not outcome.is_survived or outcome.stopped > len(loss.today.left_out):
         return f"{text} Not all VMs fail over between sites automatically."
     return text

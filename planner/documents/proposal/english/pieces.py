@@ -57,15 +57,15 @@ def name_for_client(name: str, piece: Piece) -> str:
 
 def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:
     """Return a name for each item, adding details so that different configurations are distinct."""
-    alike = by_key((price_name(piece), piece) for piece in pieces)
+    pieces_by_name = by_key((price_name(piece), piece) for piece in pieces)
     names = {}
-    for name, group in alike.items():
-        common = set.intersection(*(set(_details(each)) for each in group))
+    for name, group in pieces_by_name.items():
+        common = set.intersection(*(set(_details(piece)) for piece in group))
         for piece in group:
-            own = [each for each in _details(piece) if each not in common]
+            distinctions = [detail for detail in _details(piece) if detail not in common]
             if piece.lacks and len(group) > 1:
-                own.append(NO_QUANTITY)
-            names[piece] = ", ".join((name, *own)) + f" ({PROVIDED})" * bool(piece.owned)
+                distinctions.append(NO_QUANTITY)
+            names[piece] = ", ".join((name, *distinctions)) + f" ({PROVIDED})" * bool(piece.owned)
     return names
 
 
@@ -163,7 +163,9 @@ def why_open(price: OpenPrice) -> str:
         planned = price_name(piece)
         return f"the price may be for a different configuration. The plan specifies {planned}"
     if price.reason == "quantity":
-        in_offer, in_plan = (number(n) if n else "none" for n in (price.in_offer, price.in_plan))
+        in_offer, in_plan = (
+            number(count) if count else "none" for count in (price.in_offer, price.in_plan)
+        )
         is_short = 0 < (price.in_offer or 0) < (price.in_plan or 0)
         by_vms = is_short and piece is not None and is_pack(piece) and "Standard" in piece.model
         why = ", which allows for any planned failover and growth" if by_vms else ""
@@ -177,11 +179,11 @@ def _change(old: Piece, new: Piece) -> str:
     Details that already appear in the new item's name are not repeated.
     """
     before, after = [*_details(old)], [*_details(new)]
-    gone = join_names([each for each in before if each not in after])
-    added = [each for each in after if each not in before]
-    if gone and added:
-        unnamed = join_names([each for each in added if each not in name_parts(new)])
-        return f"the price is for {gone}{unnamed and f', not {unnamed}'}"
-    if gone:
-        return f"the price includes {gone}"
+    removed_details = join_names([detail for detail in before if detail not in after])
+    added = [detail for detail in after if detail not in before]
+    if removed_details and added:
+        unnamed = join_names([detail for detail in added if detail not in name_parts(new)])
+        return f"the price is for {removed_details}{unnamed and f', not {unnamed}'}"
+    if removed_details:
+        return f"the price includes {removed_details}"
     return f"the price does not include {join_names(added)}" if added else ""

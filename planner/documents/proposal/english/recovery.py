@@ -17,33 +17,42 @@ METHODS = {
 
 def external_recovery(plan: Plan) -> list[GroupRecovery]:
     """Return the recovery groups whose target is not part of the plan's own hardware."""
-    plans = (each for _, each in clusters_of(plan))
-    return [e for own in plans for e in recovery_groups(own) if not _is_built_in(own, e)]
+    plans = (cluster for _, cluster in clusters_of(plan))
+    return [
+        group
+        for cluster in plans
+        for group in recovery_groups(cluster)
+        if not _is_built_in(cluster, group)
+    ]
 
 
-def _is_built_in(plan: Plan, each: GroupRecovery) -> bool:
+def _is_built_in(plan: Plan, recovery: GroupRecovery) -> bool:
     sites = {node.site.casefold() for node in plan.nodes if node.site}
     if len(sites) < 2:
         return False
-    return each.key == "stretched_cluster" or (
-        each.key in ("storage_replica", "array")
+    return recovery.key == "stretched_cluster" or (
+        recovery.key in ("storage_replica", "array")
         and any(array.replicates_to for array in plan.storage.arrays)
-        and (each.group.target or "").casefold() in {"", *sites}
+        and (recovery.group.target or "").casefold() in {"", *sites}
     )
 
 
 def recovery_conditions(plan: Plan) -> str:
     """Describe what a plan's recovery groups need in addition to the cluster, or return ""."""
     groups = external_recovery(plan)
-    methods = and_list([*dict.fromkeys(METHODS[e.key] for e in groups if e.key in METHODS)])
+    methods = and_list(
+        [*dict.fromkeys(METHODS[group.key] for group in groups if group.key in METHODS)]
+    )
     if not methods:
         return ""
-    targets = and_list([*dict.fromkeys(filter(None, (e.group.target for e in groups)))])
-    minutes = max(each.minutes or 0 for each in groups)
+    targets = and_list(
+        [*dict.fromkeys(filter(None, (recovery.group.target for recovery in groups)))]
+    )
+    minutes = max(group.minutes or 0 for group in groups)
     loss = f" Up to {duration(minutes)} of data can be lost." if minutes else ""
-    where = f" (target: {targets})" if targets else ""
+    target_note = f" (target: {targets})" if targets else ""
     return (
-        f"recovery relies on {methods}{where}.{loss} The "
+        f"recovery relies on {methods}{target_note}.{loss} The "
         "recovery systems, network link, setup and testing are included only if listed in the "
         "prices."
     )

@@ -71,14 +71,14 @@ OTHER = "the cluster configuration"
 def risks(facts: Facts) -> str:
     """Return plain sentences about a design's risks, or "" if it has none."""
     rules = facts.rules(Level.RISK)
-    found = {CONSEQUENCE_OF.get(each.id) for each in rules}
+    consequences = {CONSEQUENCE_OF.get(rule.id) for rule in rules}
     is_later = any(room.is_only_slower and room.is_enough_today for room in facts.rooms[1:2])
     texts = [
-        f"{sentence(f'after the planned growth, {each}' if each == SLOWER and is_later else each)}."
-        for each in CONSEQUENCES
-        if each in found
+        f"{sentence(f'after the planned growth, {text}' if text == SLOWER and is_later else text)}."
+        for text in CONSEQUENCES
+        if text in consequences
     ]
-    others = [each for each in rules if each.id not in CONSEQUENCE_OF]
+    others = [rule for rule in rules if rule.id not in CONSEQUENCE_OF]
     if others:
         areas = and_list(list(dict.fromkeys(map(_area, others))))
         kind = f"{'other ' * bool(texts)}technical risk"
@@ -90,4 +90,4 @@ def risks(facts: Facts) -> str:
 
 def _area(rule: Rule) -> str:
     packages = rule.check.__module__.split(".")
-    return next((AREAS[each] for each in packages if each in AREAS), OTHER)
+    return next((AREAS[package] for package in packages if package in AREAS), OTHER)

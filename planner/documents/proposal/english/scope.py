@@ -84,7 +84,7 @@ class SideCost:
 
 
 def _plans(plan: Plan) -> list[Plan]:
-    return [each for _, each in clusters_of(plan)]
+    return [cluster for _, cluster in clusters_of(plan)]
 
 
 def _has_role(plan: Plan, role: str) -> bool:
@@ -93,8 +93,8 @@ def _has_role(plan: Plan, role: str) -> bool:
 
 def _client_access(plan: Plan) -> str:
     """Return the exclusion for CALs, which the hosts alone do not require."""
-    guests = [each for each in vms_by_guest(plan) if not is_desktop(each or "")]
-    if any(each and parse_guest_os(each).is_windows for each in guests):
+    guests = [guest for guest in vms_by_guest(plan) if not is_desktop(guest or "")]
+    if any(guest and parse_guest_os(guest).is_windows for guest in guests):
         return "Windows Server client access licenses"
     return "Client access licenses for any Windows Server VMs" if None in guests else ""
 
@@ -117,7 +117,9 @@ def _application(product: str) -> SideCost:
 
 
 def _linux(plan: Plan) -> str:
-    has_any = any(_mentions(r"red hat|rhel|suse linux|sles", e or "") for e in vms_by_guest(plan))
+    has_any = any(
+        _mentions(r"red hat|rhel|suse linux|sles", guest or "") for guest in vms_by_guest(plan)
+    )
     return "Linux subscriptions" * has_any
 
 
@@ -137,11 +139,14 @@ def _cable_counts(plans: Mapping[str, Plan], offer: Offer) -> str:
         return for_options("", [*plans], offer)
     if len(counts) == len(offer.keys) and len({*counts.values()}) == 1:
         return f" (at least {pluralize(max(counts.values()), 'cable')})"
-    return f" (at least {and_list(f'{n} cables for option {key}' for key, n in counts.items())})"
+    return (
+        " (at least "
+        f"{and_list(f'{count} cables for option {key}' for key, count in counts.items())})"
+    )
 
 
 def _azure(plan: Plan) -> str:
-    if not any(each.quorum.witness.type == "cloud" for each in _plans(plan)):
+    if not any(cluster.quorum.witness.type == "cloud" for cluster in _plans(plan)):
         return ""
     return (
         "You will provide and pay for the Azure subscription and the Internet access that the "
@@ -151,9 +156,11 @@ def _azure(plan: Plan) -> str:
 
 def _needs_directory(plan: Plan, *, outside: bool = False) -> bool:
     """Return whether a new cluster needs a domain, or a domain controller ``outside`` itself."""
-    directories = [each.directory for each in _plans(plan) if not each.is_existing]
-    has_domain = any(each.mode in ("domain", "ad_detached") for each in directories)
-    return has_domain and (not outside or any(each.controller_outside for each in directories))
+    directories = [cluster.directory for cluster in _plans(plan) if not cluster.is_existing]
+    has_domain = any(directory.mode in ("domain", "ad_detached") for directory in directories)
+    return has_domain and (
+        not outside or any(directory.controller_outside for directory in directories)
+    )
 
 
 def _directory(plan: Plan) -> str:
@@ -178,14 +185,16 @@ def _power(plan: Plan) -> str:
 
 
 def _backups(plan: Plan) -> str:
-    if any(each.is_vmware_migration for each in _plans(plan)):
+    if any(cluster.is_vmware_migration for cluster in _plans(plan)):
         return "You will set up backups on the new platform before your VMs move there."
     text = "You will set up backups on the new platform before your VMs go live there."
     return "" if plan.is_existing else text
 
 
 def _site_link(plan: Plan) -> str:
-    has_sites = any(len({node.site for node in e.nodes} - {None}) > 1 for e in _plans(plan))
+    has_sites = any(
+        len({node.site for node in cluster.nodes} - {None}) > 1 for cluster in _plans(plan)
+    )
     return "You will provide and pay for the network links between your sites." * has_sites
 
 
@@ -198,7 +207,7 @@ def witness_site(plan: Plan) -> str:
 
 
 def _witness_share(plan: Plan) -> str:
-    if not any(witness_site(each) for each in _plans(plan) if not each.is_existing):
+    if not any(witness_site(cluster) for cluster in _plans(plan) if not cluster.is_existing):
         return ""
     return (
         "You will provide the file share for the cluster's tiebreaker at a separate site that "
@@ -266,7 +275,9 @@ def _is_priced(offer: Offer, keywords: str, key: str) -> bool:
 
 def _unless_ordered(text: str, keywords: str | None, offer: Offer, keys: list[str]) -> str:
     """Return the text with a proviso if an option in ``keys`` offers the item as an extra."""
-    names = {f"“{e.name}”": None for key in keys if keywords for e in _lines(offer, keywords, key)}
+    names = {
+        f"“{line.name}”": None for key in keys if keywords for line in _lines(offer, keywords, key)
+    }
     if not names:
         return text
     proviso = f"unless you order the optional item {join_with_or([*names])}"
@@ -282,17 +293,23 @@ def for_options(text: str, keys: list[str], offer: Offer) -> str:
 
 def _notes(offer: Offer, plans: Mapping[str, Plan], *, assumptions: bool) -> Iterator[str]:
     """Yield the assumptions, or else the exclusions, for the costs that the offer is silent on."""
-    written = own_texts((*(offer.assumptions or ()), *(offer.exclusions or ())))
-    written += [f"{e.title}: {e.text}" for e in offer.terms or () if not clause_of(e.text)]
-    written += [getattr(offer, name) or "" for name in OWN_TERMS]
+    user_texts = own_texts((*(offer.assumptions or ()), *(offer.exclusions or ())))
+    user_texts += [
+        f"{term.title}: {term.text}" for term in offer.terms or () if not clause_of(term.text)
+    ]
+    user_texts += [getattr(offer, name) or "" for name in OWN_TERMS]
     if assumptions and offer.duties:
-        written += own_texts((*offer.duties.provider, *offer.duties.client))
+        user_texts += own_texts((*offer.duties.provider, *offer.duties.client))
     for cost in SIDE_COSTS:
         if cost is SUPPORT_COST and offer.hardware_support_years:
             continue
-        if cost.is_assumption != assumptions or any(_mentions(cost.keywords, e) for e in written):
+        if cost.is_assumption != assumptions or any(
+            _mentions(cost.keywords, text) for text in user_texts
+        ):
             continue
-        unpriced = {k: e for k, e in plans.items() if not _is_priced(offer, cost.keywords, k)}
+        unpriced = {
+            key: plan for key, plan in plans.items() if not _is_priced(offer, cost.keywords, key)
+        }
         texts = {key: text for key, plan in unpriced.items() if (text := cost.text(plan))}
         text = next(iter(texts.values()), "")
         if text:
@@ -320,8 +337,8 @@ def _assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
             yield text
         elif fitting := [key for key, plan in plans.items() if _is_sized(plan)]:
             keys = [key for key in fitting if _is_too_small(plans[key], 1)]
-            which = f"in {options_named(keys)}, "
-            start = "" if len(keys) == len(offer.keys) else which
+            prefix = f"in {options_named(keys)}, "
+            start = "" if len(keys) == len(offer.keys) else prefix
             limit = f" {sentence(start + _limit([plans[key] for key in keys]))}."
             short = [key for key in fitting if any(map(storage_shortage, _plans(plans[key])))]
             sized = Clause.SERVERS_SIZED if short else Clause.SIZED
@@ -332,30 +349,34 @@ def _assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
 
 def _limit(plans: list[Plan]) -> str:
     """Return a clause on what the plans, which are too small with one server down, then lack."""
-    one_down = [room for plan in plans for each in _plans(plan) for room in rooms(each)[1:2]]
-    what = "this capacity"
+    one_down = [room for plan in plans for cluster in _plans(plan) for room in rooms(cluster)[1:2]]
+    subject = "this capacity"
     if all(room.is_enough_today for room in one_down):
         if all(room.is_only_slower for room in one_down if room.left_out):
             return "VMs may run more slowly after this growth if a server is down"
-        what = "the full allowance for growth"
-    return f"{what} is available only while every server is running"
+        subject = "the full allowance for growth"
+    return f"{subject} is available only while every server is running"
 
 
 def _is_sized(plan: Plan) -> bool:
-    has_sizes = all(vm.vcpus and vm.memory_gib for each in _plans(plan) for vm in each.vms)
-    is_guess = any(guessed_topics(each) & SIZES for each in _plans(plan))
+    has_sizes = all(vm.vcpus and vm.memory_gib for cluster in _plans(plan) for vm in cluster.vms)
+    is_guess = any(guessed_topics(cluster) & SIZES for cluster in _plans(plan))
     return has_sizes and not is_guess and not _is_too_small(plan, 0)
 
 
 def _is_too_small(plan: Plan, down: int) -> bool:
-    return any(room.down == down and room.left_out for e in _plans(plan) for room in rooms(e))
+    return any(
+        room.down == down and room.left_out for cluster in _plans(plan) for room in rooms(cluster)
+    )
 
 
 def free_lines(offer: Offer) -> list[Price]:
     """Return the hardware and licenses in the total that have a price of 0."""
-    lines = (e for e in offer.prices or () if e.group in ("hardware", "licences"))
+    lines = (price for price in offer.prices or () if price.group in ("hardware", "licences"))
     return [
-        e for e in lines if e.unit_price_cents == 0 and any(e.quantity.values()) and not e.is_extra
+        price
+        for price in lines
+        if price.unit_price_cents == 0 and any(price.quantity.values()) and not price.is_extra
     ]
 
 
@@ -396,15 +417,15 @@ def _price_notes(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
     promises = (
         *(offer.assumptions or ()),
         *(offer.duties.provider if offer.duties else ()),
-        *(each.text for each in offer.terms or ()),
+        *(term.text for term in offer.terms or ()),
     )
     if (keys := lacking(CABLING, _cables)) and not _mentions(
         CABLING, " ".join(own_texts(promises))
     ):
         yield for_options("The price excludes cables and optical transceivers.", keys, offer)
     if keys := lacking(AZURE, _azure):
-        which = f"with {options_named(keys)}, " if len(keys) < len(offer.keys) else ""
-        yield sentence(f"{which}you also need an Azure subscription, which is billed separately.")
+        prefix = f"with {options_named(keys)}, " if len(keys) < len(offer.keys) else ""
+        yield sentence(f"{prefix}you also need an Azure subscription, which is billed separately.")
 
 
 def with_scope(offer: Offer, plans: Mapping[str, Plan]) -> Offer:

@@ -39,8 +39,8 @@ def former_price_names(name: str, piece: Piece) -> list[str]:
     """Return what earlier versions called the item that ``price_names`` calls ``name``."""
     if piece.kind == "storage" and piece.size_gib:
         return [
-            name.replace(", ".join(name_parts(piece)), each)
-            for each in _former_storage_names(piece)
+            name.replace(", ".join(name_parts(piece)), former_name)
+            for former_name in _former_storage_names(piece)
         ]
     for former, current in FORMER_WORDING.items():
         name = name.replace(current, former, 1)
@@ -54,7 +54,9 @@ def _former_storage_names(piece: Piece) -> list[str]:
     return [
         f"{f'{noun} {piece.model}'.rstrip()}, {format_rounded(size)} {unit} usable"
         for noun in ("Storage system", "Storage array")
-        for size, unit in sorted(sizes, key=lambda each: abs(each[0] - round(each[0])))
+        for size, unit in sorted(
+            sizes, key=lambda size_and_unit: abs(size_and_unit[0] - round(size_and_unit[0]))
+        )
     ]
 
 
