@@ -60,13 +60,9 @@ def oldest_license_version(plan: Plan) -> Version:
 
 def upgraded_license(plan: Plan) -> Version | None:
     """Return the latest version that a node needs licenses for without running it, if any."""
-    needed = ((license_version(plan, node), version_after(plan, node)) for node in plan.nodes)
-    return max(
-        (
-            licensed_version
-            for licensed_version, node_version in needed
-            if licensed_version != node_version
-        ),
-        key=VERSIONS.index,
-        default=None,
-    )
+    newer_versions = []
+    for node in plan.nodes:
+        version = license_version(plan, node)
+        if version != version_after(plan, node):
+            newer_versions.append(version)
+    return max(newer_versions, key=VERSIONS.index, default=None)

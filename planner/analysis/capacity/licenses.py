@@ -125,11 +125,16 @@ def _same_for_identical(plan: Plan, max_guests: dict[str, int]) -> dict[str, int
     ``max_guests`` maps casefolded node names to numbers of Windows VMs. VMs move freely between
     identical nodes, so any of these nodes may have to run that many.
     """
-    identical: defaultdict[object, list[str]] = defaultdict(list)
-    for node, *kind in zip(plan.nodes, node_rooms(plan), owner_sets_by_node(plan), strict=True):
-        identical[tuple(kind)].append(node.name.casefold())
-    largest = {kind: max(max_guests[name] for name in names) for kind, names in identical.items()}
-    return {name: largest[kind] for kind, names in identical.items() for name in names}
+    identical_nodes: defaultdict[object, list[str]] = defaultdict(list)
+    for node, room, owner_sets in zip(
+        plan.nodes, node_rooms(plan), owner_sets_by_node(plan), strict=True
+    ):
+        identical_nodes[room, owner_sets].append(node.name.casefold())
+    counts: dict[str, int] = {}
+    for names in identical_nodes.values():
+        highest_count = max(max_guests[name] for name in names)
+        counts.update(dict.fromkeys(names, highest_count))
+    return counts
 
 
 def _failures(
@@ -143,7 +148,8 @@ def _failures(
     vms = Counter([hosts[name] for name in windows_vms if name in hosts])
     names = [node.name.casefold() for node in sorted(plan.nodes, key=lambda node: -vms[node.name])]
     sets = chain.from_iterable(combinations(names, down) for down in range(failures + 1))
-    return islice(sets, 2 + MAX_PLACED // max(1, len(hosts)))
+    min_sets = 2  # no failure, and the failure of the busiest node
+    return islice(sets, min_sets + MAX_PLACED // max(1, len(hosts)))
 
 
 def _spread_evenly(plan: Plan, failures: int) -> dict[str, int]:

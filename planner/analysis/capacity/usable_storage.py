@@ -7,16 +7,17 @@ from planner.core.plan import Plan
 
 def usable_storage_gib(plan: Plan) -> float | None:
     """Return the usable capacity, without the arrays that only hold the replicas of others."""
-    arrays = plan.storage.arrays
-    targets = {(array.replicates_to or "").casefold() for array in arrays}
-    sizes = [
-        space.array.usable_gib
-        for space in array_spaces(plan)
-        if space.volumes_gib != 0 or space.array.name.casefold() not in targets
-    ]
+    targets = {(array.replicates_to or "").casefold() for array in plan.storage.arrays}
+    sizes = []
+    for space in array_spaces(plan):
+        holds_only_replicas = space.volumes_gib == 0 and space.array.name.casefold() in targets
+        if not holds_only_replicas:
+            sizes.append(space.array.usable_gib)
     if plan.has_storage("storage_spaces_direct"):
         sizes.append(pool_usable_gib(plan))
-    return sum(size or 0 for size in sizes) if sizes and None not in sizes else None
+    if not sizes or None in sizes:
+        return None
+    return sum(size or 0 for size in sizes)
 
 
 def pool_usable_gib(plan: Plan) -> float | None:

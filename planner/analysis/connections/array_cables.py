@@ -12,6 +12,8 @@ from itertools import zip_longest
 from planner.core.grouping import by_key
 from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray
 
+SharedPart = tuple[str | None, ...]  # an array, controller or card that a node's cables use
+
 
 @dataclass(frozen=True, slots=True, eq=False)
 class NodeEnd:
@@ -57,43 +59,53 @@ def normalize(text: str | None) -> str:
 def plug_in(starts: Sequence[NodeEnd], ends: Sequence[ArrayEnd]) -> Iterator[ArrayCable]:
     """Yield a cable for each of ``starts``, using each of ``ends`` at most once.
 
-    The nodes take turns, so that each gets one cable before any gets two. The result does not
-    depend on the order of the plan's lists.
+    Cables whose array port the plan names come first. The result does not depend on the order of
+    the plan's lists.
     """
+    starts = sorted(starts, key=lambda start: _by_name(start.node.name, start.port.name))
+    named_ends = {start: _named_end(start, ends) for start in starts}
+    named_starts = [start for start in starts if named_ends[start]]
+    other_starts = [start for start in starts if not named_ends[start]]
+
     free_ends = sorted(ends, key=lambda end: _by_name(end.array.name, end.port.name))
-    use_counts: Counter[tuple[str | None, ...]] = Counter()
-    in_order = sorted(starts, key=lambda start: _by_name(start.node.name, start.port.name))
-    named_ends = {start: _named_end(start, ends) for start in in_order}
-    unnamed = by_key((start.node.name, start) for start in in_order if named_ends[start] is None)
-    in_turns = [start for turn in zip_longest(*unnamed.values()) for start in turn if start]
-    for start in (*(start for start in in_order if named_ends[start]), *in_turns):
-        end = named_ends[start] or min(
-            _in_reach(start, ends, free_ends),
-            key=lambda end: (
-                bool(end.port.switch_port),  # the plan may reserve it for another device
-                end.network != start.network,
-                [use_counts[part] for part in _shared_parts(start, end)],
-            ),
-            default=None,
-        )
+    use_counts: Counter[SharedPart] = Counter()
+    for start in (*named_starts, *_alternate_nodes(other_starts)):
+        named_end = named_ends[start]
+        end = named_end or _best_end(start, _in_reach(start, ends, free_ends), use_counts)
         if end is None or end not in free_ends:
-            yield ArrayCable(start, None, named_ends[start])
+            yield ArrayCable(start, None, named_end)
         else:
             free_ends.remove(end)
             use_counts.update(_shared_parts(start, end))
-            yield ArrayCable(start, end, named_ends[start])
+            yield ArrayCable(start, end, named_end)
 
 
-def _by_name(*names: str) -> list[tuple[int, str]]:
+def _alternate_nodes(starts: Sequence[NodeEnd]) -> Iterator[NodeEnd]:
+    """Let the nodes take turns, so that each gets one cable before any gets two."""
+    starts_by_node = by_key((start.node.name, start) for start in starts)
+    for turn in zip_longest(*starts_by_node.values()):
+        yield from filter(None, turn)
+
+
+def _best_end(
+    start: NodeEnd, candidates: Sequence[ArrayEnd], use_counts: Counter[SharedPart]
+) -> ArrayEnd | None:
+    """Choose the array port that has the least in common with the node's other cables."""
+
+    def drawbacks(end: ArrayEnd) -> tuple[bool, bool, list[int]]:
+        may_be_reserved = bool(end.port.switch_port)
+        overlaps = [use_counts[part] for part in _shared_parts(start, end)]
+        return may_be_reserved, end.network != start.network, overlaps
+
+    return min(candidates, key=drawbacks, default=None)
+
+
+def _by_name(*names: str) -> list[tuple[str, int, str]]:
     """Return a sort key that puts A2 before A10, and both before B1."""
-    return [
-        part
-        for name in names
-        for part in ((0, name.rstrip("0123456789").casefold()), (len(name), name))
-    ]
+    return [(name.rstrip("0123456789").casefold(), len(name), name) for name in names]
 
 
-def _shared_parts(start: NodeEnd, end: ArrayEnd) -> list[tuple[str | None, ...]]:
+def _shared_parts(start: NodeEnd, end: ArrayEnd) -> list[SharedPart]:
     """Return what a node's cables should not have in common, most important first."""
     array = (start.node.name, end.array.name)
     controller = (*array, normalize(end.port.controller))
@@ -104,14 +116,13 @@ def _in_reach(
     start: NodeEnd, ends: Sequence[ArrayEnd], free_ends: list[ArrayEnd]
 ) -> list[ArrayEnd]:
     """Return the free ports on the cable's network, only in the node's site if it has an array."""
+    candidates = free_ends
+    if start.network is not None:
+        candidates = [end for end in candidates if end.network in (start.network, None)]
     site = normalize(start.node.site)
-    is_local = bool(site) and any(normalize(end.array.site) == site for end in ends)
-    return [
-        end
-        for end in free_ends
-        if (None in (start.network, end.network) or start.network == end.network)
-        and (not is_local or normalize(end.array.site) in (site, ""))
-    ]
+    if site and any(normalize(end.array.site) == site for end in ends):
+        candidates = [end for end in candidates if normalize(end.array.site) in (site, "")]
+    return candidates
 
 
 def _named_end(start: NodeEnd, ends: Sequence[ArrayEnd]) -> ArrayEnd | None:
@@ -119,16 +130,17 @@ def _named_end(start: NodeEnd, ends: Sequence[ArrayEnd]) -> ArrayEnd | None:
 
     A node's port can name port A1 of MSA01 as ``MSA01 A1``, ``MSA A1`` or ``A1``.
     """
-    text, own_name = (
-        normalize(start.port.switch_port),
-        normalize(f"{start.node.name} {start.port.name}"),
-    )
-    matches = [
-        end for end in ends if text and text == normalize(f"{end.array.name} {end.port.name}")
-    ]
-    matches = matches or [end for end in ends if is_short_for(text, end.array.name, end.port.name)]
-    matches = matches or [end for end in ends if text == normalize(end.port.name)]
-    matches = matches or [end for end in ends if normalize(end.port.switch_port) == own_name]
+    text = normalize(start.port.switch_port)
+    matches = []
+    if text:
+        matches = [end for end in ends if text == normalize(f"{end.array.name} {end.port.name}")]
+    if not matches:
+        matches = [end for end in ends if is_short_for(text, end.array.name, end.port.name)]
+    if not matches:
+        matches = [end for end in ends if text == normalize(end.port.name)]
+    if not matches:
+        start_name = normalize(f"{start.node.name} {start.port.name}")
+        matches = [end for end in ends if normalize(end.port.switch_port) == start_name]
     return matches[0] if len(matches) == 1 else None
 
 

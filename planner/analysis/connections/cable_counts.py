@@ -2,7 +2,7 @@
 
 import math
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from typing import Literal, get_args
 
@@ -59,24 +59,24 @@ def count_cables(plan: Plan, is_counted: Callable[[CabledPort], bool]) -> Mappin
     """
     counts: Counter[CableKind] = Counter()
     unpaired: Counter[CableKind] = Counter()
-    for port, kind in (cable for cable in _cables(plan) if is_counted(cable[0])):
-        is_half = kind.purpose == "node_to_node" and port.subject not in direct_partners(plan)
-        (unpaired if is_half else counts)[kind] += 1
+    for port, kind in _cables(plan):
+        if not is_counted(port):
+            continue
+        if kind.purpose == "node_to_node" and port.subject not in direct_partners(plan):
+            unpaired[kind] += 1
+        else:
+            counts[kind] += 1
     counts.update({kind: math.ceil(ends / 2) for kind, ends in unpaired.items()})
     return _in_order(counts)
 
 
 def switch_port_counts(plan: Plan, switch: Switch) -> Mapping[CableKind, int]:
     """Return the number of cables of each kind that end at a switch, without stacking cables."""
-    name = switch.name.casefold()
-    return _in_order(
-        Counter(
-            replace(kind, medium=None)
-            for port, kind in _cables(plan)
-            if kind.purpose != "stack"
-            and (port.device is switch or (port.switch or "").casefold() == name)
-        )
-    )
+    counts: Counter[CableKind] = Counter()
+    for port, kind in _cables(plan):
+        if kind.purpose != "stack" and port.ends_at(switch):
+            counts[replace(kind, medium=None)] += 1
+    return _in_order(counts)
 
 
 def _in_order(counts: Counter[CableKind]) -> dict[CableKind, int]:
@@ -94,29 +94,37 @@ def _cables(plan: Plan) -> tuple[tuple[CabledPort, CableKind], ...]:
     """Return one end of each cable with its kind. Devices that share a port share the cable."""
     by_socket: dict[tuple[str, ...], tuple[CabledPort, CableKind]] = {}
     for port in cabled_ports(plan):
-        if port.subject not in second_ends(plan):
-            for kind in _kind(plan, port):
-                by_socket.setdefault(port.socket, (port, kind))
+        if port.subject in second_ends(plan):
+            continue
+        if kind := _cable_kind(plan, port):
+            by_socket.setdefault(port.socket, (port, kind))
     return tuple(by_socket.values())
 
 
-def _kind(plan: Plan, port: CabledPort) -> Iterator[CableKind]:
-    """Yield the kind of a port's cable, unless the port stays empty."""
-    part, device = part_at(plan, port.place), port.device
+def _cable_kind(plan: Plan, port: CabledPort) -> CableKind | None:
+    """Return the kind of a port's cable, or None if the port stays empty."""
+    part = part_at(plan, port.place)
     if isinstance(part, Nic | Hba):
-        medium = MEDIA.get(part.kind) if isinstance(part, Hba) else "ethernet"
-        if port.loose or (medium == "sas" and not port.switch):
-            purpose: Purpose = "node_to_array" if _to_array(plan, port, part) else "node_to_node"
-            yield CableKind(purpose, medium, part.speed_gbps)
-        elif port.switch or port.uses:
-            yield CableKind("node", medium, part.speed_gbps)
-    elif isinstance(device, Node):
-        yield CableKind("bmc", "ethernet")
-    elif isinstance(device, StorageArray):
+        return _adapter_cable_kind(plan, port, part)
+    device = port.device
+    if isinstance(device, Node):
+        return CableKind("bmc", "ethernet")
+    if isinstance(device, StorageArray):
         if port.switch or _awaits_switches(plan, device):
-            yield CableKind("array", MEDIA.get(plan.type_of(device)))
-    else:
-        yield CableKind(_switch_purpose(plan, device, port.switch), MEDIA.get(device.kind))
+            return CableKind("array", MEDIA.get(plan.type_of(device)))
+        return None
+    return CableKind(_switch_purpose(plan, device, port.switch), MEDIA.get(device.kind))
+
+
+def _adapter_cable_kind(plan: Plan, port: CabledPort, adapter: Nic | Hba) -> CableKind | None:
+    medium = MEDIA.get(adapter.kind) if isinstance(adapter, Hba) else "ethernet"
+    is_direct = port.loose or (medium == "sas" and not port.switch)
+    if is_direct:
+        purpose: Purpose = "node_to_array" if _to_array(plan, port, adapter) else "node_to_node"
+        return CableKind(purpose, medium, adapter.speed_gbps)
+    if port.switch or port.uses:
+        return CableKind("node", medium, adapter.speed_gbps)
+    return None
 
 
 def _to_array(plan: Plan, port: CabledPort, part: Nic | Hba) -> bool:

@@ -6,16 +6,17 @@ from typing import NamedTuple
 DEFAULT_PATTERN = "{device} {port} > {other} {other_port}"
 MAX_CHARACTERS = 100
 PLACEHOLDER = re.compile(r"\{([^{}]*)\}")
-# Each placeholder maps to a field of the labeled end (0) or of the other end (1).
+THIS_END, OTHER_END = 0, 1
+# Each placeholder maps to an end of the cable and a field of ``CableEnd``.
 PLACEHOLDERS = {
-    "device": (0, "device"),
-    "port": (0, "port"),
-    "rack": (0, "rack"),
-    "unit": (0, "unit"),
-    "other": (1, "device"),
-    "other_port": (1, "port"),
-    "other_rack": (1, "rack"),
-    "other_unit": (1, "unit"),
+    "device": (THIS_END, "device"),
+    "port": (THIS_END, "port"),
+    "rack": (THIS_END, "rack"),
+    "unit": (THIS_END, "unit"),
+    "other": (OTHER_END, "device"),
+    "other_port": (OTHER_END, "port"),
+    "other_rack": (OTHER_END, "rack"),
+    "other_unit": (OTHER_END, "unit"),
 }
 KNOWN = ", ".join(f"{{{name}}}" for name in PLACEHOLDERS)
 PORTS = frozenset({"port", "other_port"})
@@ -41,14 +42,13 @@ def check_pattern(pattern: str) -> None:
 
     Without a port placeholder, all cables of a device would have the same label.
     """
-    pieces = PLACEHOLDER.split(pattern)
-    names = pieces[1::2]
+    separators, names = _split_pattern(pattern)
     unknown = next((name for name in names if name not in PLACEHOLDERS), None)
     if unknown is not None:
         raise InvalidPatternError(
             f"{{{unknown}}} is not a valid placeholder. Use one of the following: {KNOWN}."
         )
-    if any(brace in text for text in pieces[::2] for brace in "{}"):
+    if any("{" in separator or "}" in separator for separator in separators):
         raise InvalidPatternError(
             "The pattern contains an unmatched brace. Enclose each placeholder in braces, such "
             "as {device}."
@@ -63,21 +63,33 @@ def check_pattern(pattern: str) -> None:
 def cable_label(pattern: str, end: CableEnd, other: CableEnd) -> str:
     """Fill in ``pattern`` to get the label for one ``end`` of a cable that leads to ``other``.
 
-    Placeholders whose value is unknown are omitted, along with their separators.
+    A placeholder whose value is unknown is omitted, along with the separator that joins it to a
+    placeholder for the same end. The separator between the two ends always stays.
     """
-    pieces = PLACEHOLDER.split(pattern)
-    texts, names = pieces[::2], pieces[1::2]
-    sides = [PLACEHOLDERS[name][0] for name in names]
-    values = [
-        getattr((end, other)[side], PLACEHOLDERS[name][1])
-        for side, name in zip(sides, names, strict=True)
-    ]
-    for index, value in enumerate(values):
-        if value:
+    separators, names = _split_pattern(pattern)
+    sides = []
+    values = []
+    for name in names:
+        side, field = PLACEHOLDERS[name]
+        sides.append(side)
+        values.append(getattr(end if side == THIS_END else other, field))
+
+    for index, side in enumerate(sides):
+        if values[index]:
             continue
-        if index and sides[index - 1] == sides[index]:
-            texts[index] = "".join(OPENS.findall(texts[index]))
-        elif index + 1 < len(names) and sides[index + 1] == sides[index]:
-            texts[index + 1] = ""
-    label = texts[0] + "".join(value + text for value, text in zip(values, texts[1:], strict=True))
+        if index > 0 and sides[index - 1] == side:
+            bracket = OPENS.search(separators[index])  # stays, to match its closing bracket
+            separators[index] = bracket[0] if bracket else ""
+        elif index + 1 < len(sides) and sides[index + 1] == side:
+            separators[index + 1] = ""
+
+    label = separators[0]
+    for value, separator in zip(values, separators[1:], strict=True):
+        label += value + separator
     return EMPTY_BRACKETS.sub("", label).strip()
+
+
+def _split_pattern(pattern: str) -> tuple[list[str], list[str]]:
+    """Return the texts before, between and after the placeholders, and the placeholders' names."""
+    pieces = PLACEHOLDER.split(pattern)
+    return pieces[::2], pieces[1::2]

@@ -1,7 +1,7 @@
 """Lists the cabled ports of a plan's nodes, BMCs, storage arrays and switches."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from planner.analysis.connections.racks import Device
 from planner.analysis.connections.storage_paths import fabric_of, network_of
@@ -12,6 +12,7 @@ from planner.core.hosted_arrays import is_hosted
 from planner.core.paths import Position, path
 from planner.core.plan import Plan
 from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray
+from planner.schema.networks import Switch
 
 Use = tuple[str, str]  # a cable's purpose, such as ("network", its name)
 BMC = "BMC"  # the port name used for a BMC
@@ -41,6 +42,10 @@ class CabledPort:
     uses: frozenset[Use]
     socket: tuple[str, ...]
     loose: bool = False
+
+    def ends_at(self, switch: Switch) -> bool:
+        """Return whether either end of the port's cable is on a switch."""
+        return self.device is switch or (self.switch or "").casefold() == switch.name.casefold()
 
 
 @once_per_plan
@@ -75,7 +80,9 @@ def _node_ports(plan: Plan) -> Iterator[CabledPort]:
 
 def _array_ports(plan: Plan) -> Iterator[CabledPort]:
     for number, array in enumerate(plan.storage.arrays):
-        for index, port in enumerate(() if is_hosted(plan, array) else array.ports):
+        if is_hosted(plan, array):
+            continue
+        for index, port in enumerate(array.ports):
             subject = path("storage", "arrays", array.name, "ports", port.name)
             yield CabledPort(
                 subject,
@@ -94,45 +101,77 @@ def _array_ports(plan: Plan) -> Iterator[CabledPort]:
 def _bmc_ports(plan: Plan) -> Iterator[CabledPort]:
     """Yield the BMC port of each node that has one. A BMC on a NIC's port shares its cable."""
     for index, node in enumerate(plan.nodes):
-        cable = (node.management_switch, node.management_switch_port, node.management_cable)
-        if not any((node.management_address, *cable)):
+        is_cabled = node.management_switch or node.management_switch_port or node.management_cable
+        if not (node.management_address or is_cabled):
             continue
-        end = node.management_switch, node.management_switch_port
-        shared_port = next(
-            (port for port in ports(node) if all(end) and (port.switch, port.switch_port) == end),
-            None,
-        )
         subject = path("nodes", node.name)
+        uses = {(BMC, "")}
+        socket: tuple[str, ...] = (subject,)
+        if shared_port := _port_shared_with_bmc(node):
+            uses = _uses(plan, node)[physical_port(shared_port)]
+            socket = (node.name, *physical_port(shared_port))
         yield CabledPort(
             subject,
             ("nodes", index),
             node,
             BMC,
-            *end,
+            node.management_switch,
+            node.management_switch_port,
             node.management_cable or Cable(),
-            frozenset(
-                _uses(plan, node)[physical_port(shared_port)] if shared_port else {(BMC, "")}
-            ),
-            (node.name, *physical_port(shared_port)) if shared_port else (subject,),
+            frozenset(uses),
+            socket,
         )
+
+
+def _port_shared_with_bmc(node: Node) -> Nic | Hba | None:
+    if not node.management_switch or not node.management_switch_port:
+        return None
+    for port in ports(node):
+        if (
+            port.switch == node.management_switch
+            and port.switch_port == node.management_switch_port
+        ):
+            return port
+    return None
 
 
 def _switch_ports(plan: Plan) -> Iterator[CabledPort]:
     """Yield one port for each cable between two switches, and then for each uplink cable."""
-    ends: list[tuple[str, str | None, int]] = [
-        (link.a, link.b, link.cables) for link in switch_links(plan)
-    ]
-    ends += [(uplink.switch, None, uplink.cables) for uplink in uplinks(plan)]
-    for name, other, cables in ends:
-        switch = plan.switch_by_name[name.casefold()]
-        place = ("switches", plan.switches.index(switch))
-        start = ("switches", name, *(("connected_to", other) if other else ("uplink_cables",)))
-        word = "link" if other else "uplink"
-        for number in range(1, cables + 1):
-            subject = path(*start, str(number)) if cables > 1 else path(*start)
-            port = f"{word} {number}" if cables > 1 else "" if other else word
-            uses = frozenset({(word, "")})
-            yield CabledPort(subject, place, switch, port, other, None, Cable(), uses, (subject,))
+    for link in switch_links(plan):
+        subject = path("switches", link.a, "connected_to", link.b)
+        port = _switch_port(plan, link.a, subject, other_switch=link.b)
+        yield from _one_port_per_cable(port, "link", link.cables)
+    for uplink in uplinks(plan):
+        subject = path("switches", uplink.switch, "uplink_cables")
+        port = _switch_port(plan, uplink.switch, subject, other_switch=None)
+        yield from _one_port_per_cable(port, "uplink", uplink.cables)
+
+
+def _switch_port(plan: Plan, name: str, subject: str, other_switch: str | None) -> CabledPort:
+    """Return the port for a link to ``other_switch``, or for an uplink if that is None."""
+    switch = plan.switch_by_name[name.casefold()]
+    use = "link" if other_switch else "uplink"
+    return CabledPort(
+        subject=subject,
+        place=("switches", plan.switches.index(switch)),
+        device=switch,
+        name="" if other_switch else "uplink",
+        switch=other_switch,
+        switch_port=None,
+        entered=Cable(),
+        uses=frozenset({(use, "")}),
+        socket=(subject,),
+    )
+
+
+def _one_port_per_cable(port: CabledPort, noun: str, cables: int) -> Iterator[CabledPort]:
+    """Yield the port itself for a single cable, or numbered copies such as "link 2"."""
+    if cables == 1:
+        yield port
+        return
+    for number in range(1, cables + 1):
+        subject = f"{port.subject}/{number}"
+        yield replace(port, subject=subject, name=f"{noun} {number}", socket=(subject,))
 
 
 def _uses(plan: Plan, node: Node) -> dict[tuple[str, str], set[Use]]:

@@ -4,9 +4,10 @@ import re
 from collections.abc import Iterable, Mapping
 
 from planner.analysis.connections.cable_labels import DEFAULT_PATTERN, CableEnd, cable_label
-from planner.analysis.connections.cabled_ports import CabledPort, Use, cabled_ports
+from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.analysis.connections.direct_cables import direct_partners
 from planner.analysis.connections.racks import Device
+from planner.analysis.disjoint_sets import DisjointSets
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.core.plan import Plan
@@ -18,7 +19,9 @@ CLIENT_NETWORK = "Client network"  # the other end of an uplink
 IN_ONE_RACK = (1.0, 1.5, 2.0, 3.0)  # the last reaches from the top to the bottom
 TO_NEXT_RACK = 5.0
 IN_ONE_ROOM = 10.0
-UNIT, SLACK = 0.0445, 1.0  # meters: one rack unit, and routing to the side of the rack and back
+UNIT = 0.0445
+SLACK = 1.0  # for routing to the side of the rack and back
+RACK_NAME = re.compile(r"(?P<row>.*?)(?P<number>[0-9]{1,4})")
 
 
 def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Mapping[str, Cable]:
@@ -92,7 +95,9 @@ def _other_end(
         text = port.name
     if port.switch:
         switch = plan.switch_by_name.get(port.switch.casefold())
-        return switch, _end(switch, text) if switch else CableEnd(port.switch, text)
+        if switch is None:
+            return None, CableEnd(port.switch, text)
+        return switch, _end(switch, text)
     devices: tuple[Node | StorageArray, ...] = (*plan.nodes, *plan.storage.arrays)
     start = f"{text} ".casefold()
     for device in devices:
@@ -101,32 +106,32 @@ def _other_end(
     return None, CableEnd(port=text)
 
 
-def _colours(cabled: Iterable[CabledPort]) -> dict[str, CableColour]:
+def _colours(ports: Iterable[CabledPort]) -> dict[str, CableColour]:
     """Map each port's path to a cable color, with one color per network or fabric.
 
     Ports with no known purpose are omitted, as are those for which no color is left.
     """
-    cabled = [port for port in cabled if port.uses]
-    groups: list[frozenset[Use]] = []  # uses that share a cable get the same color
-    for uses in dict.fromkeys(port.uses for port in cabled):
-        overlapping_groups = [group for group in groups if group & uses]
-        groups = [
-            *(group for group in groups if group not in overlapping_groups),
-            uses.union(*overlapping_groups),
-        ]
-    group_by_use = {use: group for group in groups for use in group}
-    by_group = by_key((group_by_use[next(iter(port.uses))], port) for port in cabled)
-    entered = {
-        group: next((port.entered.colour for port in members if port.entered.colour), None)
-        for group, members in by_group.items()
-    }
-    free_colors = (color for color in choices("Cable", "colour") if color not in entered.values())
-    return {
-        port.subject: colour
-        for group, members in by_group.items()
-        if (colour := entered[group] or next(free_colors, None))
-        for port in members
-    }
+    groups = _group_by_use([port for port in ports if port.uses])
+    entered_colors = [_first_entered_color(group) for group in groups]
+    free_colors = (color for color in choices("Cable", "colour") if color not in entered_colors)
+    color_by_port = {}
+    for group, entered_color in zip(groups, entered_colors, strict=True):
+        if color := entered_color or next(free_colors, None):
+            for port in group:
+                color_by_port[port.subject] = color
+    return color_by_port
+
+
+def _group_by_use(ports: list[CabledPort]) -> list[list[CabledPort]]:
+    """Group the ports by what they are used for. Uses that share a cable form one group."""
+    related_uses = DisjointSets()
+    for uses in {port.uses for port in ports}:
+        related_uses.join(uses)
+    return list(by_key((related_uses.of(min(port.uses)), port) for port in ports).values())
+
+
+def _first_entered_color(ports: list[CabledPort]) -> CableColour | None:
+    return next((port.entered.colour for port in ports if port.entered.colour), None)
 
 
 def _length(device: Device, other: Device | None) -> float | None:
@@ -150,9 +155,10 @@ def _length_in_rack(unit: float | None, other_unit: float | None) -> float:
     return next((length for length in IN_ONE_RACK if length >= needed), IN_ONE_RACK[-1])
 
 
-def _are_neighbours(first: str, second: str) -> bool:
+def _are_neighbours(rack: str, other_rack: str) -> bool:
     """Return whether two racks have consecutive numbers in the same row, such as R1 and R2."""
-    matches = [re.fullmatch(r"(.*?)([0-9]{1,4})", rack.casefold()) for rack in (first, second)]
-    rows = {match[1] for match in matches if match}
-    numbers = [int(match[2]) for match in matches if match]
-    return len(numbers) == 2 and len(rows) == 1 and abs(numbers[0] - numbers[1]) == 1
+    first = RACK_NAME.fullmatch(rack.casefold())
+    second = RACK_NAME.fullmatch(other_rack.casefold())
+    if not first or not second:
+        return False
+    return first["row"] == second["row"] and abs(int(first["number"]) - int(second["number"])) == 1

@@ -1,6 +1,6 @@
 """Matches the two ends of each direct cable, which connects ports without a switch."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from planner.analysis.connections.array_cables import ArrayCable, is_short_for, normalize
 from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
@@ -32,35 +32,50 @@ def direct_partners(plan: Plan) -> Mapping[str, CabledPort]:
 
     Ports whose other end cannot be identified are omitted.
     """
-    to_arrays = _array_partners(plan)
-    decided = {_start_subject(cable) for cable in array_cables(plan).values()} | set(to_arrays)
-    loose = [port for port in cabled_ports(plan) if port.loose and port.subject not in decided]
-    by_name = by_key((normalize(f"{port.device.name} {port.name}"), port) for port in loose)
-    by_text = by_key((normalize(port.switch_port), port) for port in loose)
-    on_arrays = [port for port in loose if isinstance(port.device, StorageArray)]
+    array_partners = _array_partners(plan)
+    storage_ports = {_start_subject(cable) for cable in array_cables(plan).values()}
+    storage_ports.update(array_partners)
+    other_ports = [
+        port for port in cabled_ports(plan) if port.loose and port.subject not in storage_ports
+    ]
+
     partners: dict[str, CabledPort] = {}
-    for port in loose:
-        text = normalize(port.switch_port)
-        candidates = by_name.get(text) or [
-            cabled_port
-            for cabled_port in on_arrays
-            if is_short_for(text, cabled_port.device.name, cabled_port.name)
-        ]
-        candidates = candidates or _find_candidates(port, by_text[text])
-        if len(candidates) != 1 or candidates[0].device is port.device:
-            continue
-        if normalize(candidates[0].switch_port) in (
-            "",
-            text,
-            normalize(f"{port.device.name} {port.name}"),
-        ):
-            partners.setdefault(port.subject, candidates[0])
-            partners.setdefault(candidates[0].subject, port)
-    return to_arrays | {
+    for port, partner in _matching_ports(other_ports):
+        partners.setdefault(port.subject, partner)
+        partners.setdefault(partner.subject, port)
+    mutual_partners = {
         subject: partner
         for subject, partner in partners.items()
         if partners[partner.subject].subject == subject
     }
+    return array_partners | mutual_partners
+
+
+def _matching_ports(ports: list[CabledPort]) -> Iterator[tuple[CabledPort, CabledPort]]:
+    """Pair each port with the one that its ``switch_port`` text identifies.
+
+    The text may name the other port, abbreviate an array's port, or be the same at both ends.
+    """
+    by_name = by_key((_full_name(port), port) for port in ports)
+    by_text = by_key((normalize(port.switch_port), port) for port in ports)
+    array_ports = [port for port in ports if isinstance(port.device, StorageArray)]
+    for port in ports:
+        text = normalize(port.switch_port)
+        candidates = (
+            by_name.get(text)
+            or [other for other in array_ports if is_short_for(text, other.device.name, other.name)]
+            or _find_candidates(port, by_text[text])
+        )
+        if len(candidates) != 1:
+            continue
+        partner = candidates[0]
+        partner_agrees = normalize(partner.switch_port) in ("", text, _full_name(port))
+        if partner_agrees and partner.device is not port.device:
+            yield port, partner
+
+
+def _full_name(port: CabledPort) -> str:
+    return normalize(f"{port.device.name} {port.name}")
 
 
 def direct_partner(plan: Plan, node: Node, port: Nic | Hba) -> CabledPort | None:
@@ -72,18 +87,16 @@ def direct_partner(plan: Plan, node: Node, port: Nic | Hba) -> CabledPort | None
 @once_per_plan
 def spare_array_ports(plan: Plan) -> frozenset[str]:
     """Return the plan path of each port that stays empty on a directly cabled array."""
-    by_array = by_key(
-        (cable.end.array.name, cable.end.port.name)
-        for cable in array_cables(plan).values()
-        if cable.end
-    )
-    return frozenset(
-        path("storage", "arrays", array.name, "ports", port.name)
-        for array in plan.storage.arrays
-        if array.name in by_array and not any(port.switch for port in array.ports)
-        for port in array.ports
-        if port.name not in by_array[array.name] and not (port.switch_port or port.cable)
-    )
+    used_ends = [cable.end for cable in array_cables(plan).values() if cable.end]
+    spare_ports = set()
+    for array in plan.storage.arrays:
+        used_ports = {end.port.name for end in used_ends if end.array.name == array.name}
+        if not used_ports or any(port.switch for port in array.ports):
+            continue
+        for port in array.ports:
+            if not (port.name in used_ports or port.switch_port or port.cable):
+                spare_ports.add(path("storage", "arrays", array.name, "ports", port.name))
+    return frozenset(spare_ports)
 
 
 def _array_partners(plan: Plan) -> dict[str, CabledPort]:
@@ -126,10 +139,9 @@ def _may_share_a_cable(port: CabledPort, other: CabledPort) -> bool:
     must not be just a port number.
     """
     return (
-        isinstance(port.device, Node)
-        and isinstance(other.device, Node)
+        "nics" in port.place
+        and "nics" in other.place
         and port.device is not other.device
-        and port.place[2] == other.place[2] == "nics"
         and bool(port.uses)
         and port.uses == other.uses
         and (not port.switch_port or any(map(str.isalpha, port.switch_port)))

@@ -14,17 +14,23 @@ def joining_links(plan: Plan, names: Iterable[str]) -> Iterator[tuple[tuple[str,
 
     Sites with several switches get two links, so that no single switch connects them.
     """
-    groups = linked_groups(plan)
-    sites = by_key(
+    switches_by_site = by_key(
         ((plan.switch_by_name[name.casefold()].site or "").casefold(), name)
         for name in sorted(names)
     )
-    reached: set[str] = set()
-    first = next(iter(sites.values()), [])
-    for members in sites.values():
-        separate = {groups[name]: name for name in members}
-        yield from ((pair, "link") for pair in pairwise(separate.values()))
-        if reached and all(map(reached.isdisjoint, separate)):
-            pairs = dict.fromkeys(((first[0], members[0]), (first[-1], members[-1])))
-            yield from ((pair, "site_link") for pair in pairs)
-        reached.update(*separate)
+    first_site = next(iter(switches_by_site.values()), [])
+    connected_switches: set[str] = set()
+    for switches in switches_by_site.values():
+        # Switches that are already linked to each other need only one link to the rest.
+        switch_by_group = {linked_groups(plan)[name]: name for name in switches}
+        for pair in pairwise(switch_by_group.values()):
+            yield pair, "link"
+
+        reachable_switches = {name for group in switch_by_group for name in group}
+        if connected_switches and connected_switches.isdisjoint(reachable_switches):
+            first_link = (first_site[0], switches[0])
+            second_link = (first_site[-1], switches[-1])
+            yield first_link, "site_link"
+            if second_link != first_link:
+                yield second_link, "site_link"
+        connected_switches |= reachable_switches

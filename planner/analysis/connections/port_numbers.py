@@ -14,7 +14,7 @@ from planner.core.paths import part_at, replace_at
 from planner.core.plan import Plan
 from planner.schema import Node, Switch
 
-NUMBERED = re.compile(r"(.*?)(\d{1,9})")
+NUMBERED = re.compile(r"(?P<prefix>.*?)(?P<number>\d{1,9})")
 
 
 class SwitchPort(NamedTuple):
@@ -31,55 +31,59 @@ class SwitchPort(NamedTuple):
 @once_per_plan
 def ports_by_switch(plan: Plan) -> Mapping[str, tuple[SwitchPort, ...]]:
     """Map each switch's name to its ports, in order. A link appears on both of its switches."""
-    switch_ports = {}
-    for switch in plan.switches:
-        cables = by_key(
-            (port.socket, port)
-            for port in cabled_ports(plan)
-            if port.device is switch or (port.switch or "").casefold() == switch.name.casefold()
-        )
-        ports = by_key(
-            (switch_port.number, switch_port)
-            for switch_port in _number(plan, list(cables.values()))
-        )
-        switch_ports[switch.name] = tuple(
-            switch_port for key in natural_sorted(ports) for switch_port in ports[key]
-        )
-    return switch_ports
+    return {switch.name: tuple(_ports_in_order(plan, switch)) for switch in plan.switches}
+
+
+def _ports_in_order(plan: Plan, switch: Switch) -> Iterator[SwitchPort]:
+    cables = by_key((end.socket, end) for end in cabled_ports(plan) if end.ends_at(switch))
+    ports = _number_cables(plan, list(cables.values()))
+    ports_by_number = by_key((port.number, port) for port in ports)
+    for number in natural_sorted(ports_by_number):
+        yield from ports_by_number[number]
 
 
 def link_of(plan: Plan, port: CabledPort) -> SwitchLink | None:
     """Return the link between two switches that a cable belongs to, if any."""
-    links = switch_links(plan) if isinstance(port.device, Switch) else ()
-    return next(
-        (link for link in links if (link.a, link.b) == (port.device.name, port.switch)), None
-    )
+    if isinstance(port.device, Switch):
+        for link in switch_links(plan):
+            if link.a == port.device.name and link.b == port.switch:
+                return link
+    return None
 
 
-def _number(plan: Plan, cables: Sequence[Sequence[CabledPort]]) -> Iterator[SwitchPort]:
-    stated = [
-        next((cabled_port.switch_port for cabled_port in ends if cabled_port.switch_port), "")
-        for ends in cables
-    ]
-    series = list(filter(None, map(NUMBERED.fullmatch, stated)))
-    prefix, used_numbers = series[0][1] if series else "", {int(match[2]) for match in series}
-    free = (f"{prefix}{number}" for number in count(1) if number not in used_numbers)
-    for number, ends in zip(stated, cables, strict=True):
+def _number_cables(plan: Plan, cables: Sequence[Sequence[CabledPort]]) -> Iterator[SwitchPort]:
+    """Yield a switch port for each cable, with its entered number or the next free one."""
+    entered_numbers = [_entered_number(ends) for ends in cables]
+    free_numbers = _free_numbers(entered_numbers)
+    for number, ends in zip(entered_numbers, cables, strict=True):
         link = link_of(plan, ends[0])
-        is_open = not number and not (link and link.stacked)
-        yield SwitchPort(next(free) if is_open else number, is_open, tuple(ends))
+        if number or (link and link.stacked):
+            yield SwitchPort(number, is_suggested=False, ends=tuple(ends))
+        else:
+            yield SwitchPort(next(free_numbers), is_suggested=True, ends=tuple(ends))
+
+
+def _entered_number(ends: Sequence[CabledPort]) -> str:
+    return next((end.switch_port for end in ends if end.switch_port), "")
+
+
+def _free_numbers(entered_numbers: Sequence[str]) -> Iterator[str]:
+    """Yield the unused port numbers with the prefix of the first entered one, such as ``Eth1/``."""
+    matches = [match for match in map(NUMBERED.fullmatch, entered_numbers) if match]
+    prefix = matches[0]["prefix"] if matches else ""
+    used_numbers = {int(match["number"]) for match in matches}
+    for number in count(1):
+        if number not in used_numbers:
+            yield f"{prefix}{number}"
 
 
 def with_port_numbers(plan: Plan) -> Plan:
     """Return the plan with the suggested switch ports of its nodes and arrays filled in."""
-    suggested = [
-        port for ports in ports_by_switch(plan).values() for port in ports if port.is_suggested
-    ]
-    for number, _, ends in suggested:
-        for end in (
-            cabled_port for cabled_port in ends if not isinstance(cabled_port.device, Switch)
-        ):
-            is_bmc = isinstance(part_at(plan, end.place), Node)
-            field = "management_switch_port" if is_bmc else "switch_port"
-            plan = replace_at(plan, (*end.place, field), number)
+    all_ports = [port for ports in ports_by_switch(plan).values() for port in ports]
+    for port in all_ports:
+        for end in port.ends:
+            if port.is_suggested and not isinstance(end.device, Switch):
+                is_bmc = isinstance(part_at(plan, end.place), Node)
+                field = "management_switch_port" if is_bmc else "switch_port"
+                plan = replace_at(plan, (*end.place, field), port.number)
     return plan

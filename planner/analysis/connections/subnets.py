@@ -55,11 +55,15 @@ def subnet_uses(plan: Plan) -> tuple[SubnetUse, ...]:
 def network_with(plan: Plan, address: str) -> Network | None:
     """Return the network with the smallest subnet that contains ``address``, or None."""
     parsed_address = ip_address(address)
-    subnets = [(ip_network(network.subnet), network) for network in plan.networks if network.subnet]
-    fitting = [
-        (subnet.prefixlen, network) for subnet, network in subnets if parsed_address in subnet
-    ]
-    return max(fitting, key=lambda candidate: candidate[0])[1] if fitting else None
+    best_network = None
+    longest_prefix = -1
+    for network in plan.networks:
+        if network.subnet:
+            subnet = ip_network(network.subnet)
+            if parsed_address in subnet and subnet.prefixlen > longest_prefix:
+                best_network = network
+                longest_prefix = subnet.prefixlen
+    return best_network
 
 
 def free_ranges(plan: Plan, subnet: Subnet) -> tuple[AddressRange, ...]:
@@ -67,23 +71,14 @@ def free_ranges(plan: Plan, subnet: Subnet) -> tuple[AddressRange, ...]:
     return _free(plan, subnet, {address for address in addresses_in_use(plan) if address in subnet})
 
 
-def _free(plan: Plan, subnet: Subnet, taken: set[Address]) -> tuple[AddressRange, ...]:
-    """Return the free address ranges of a subnet.
-
-    An address is not free if it is in ``taken`` or in another network's subnet that lies inside
-    this one.
-    """
-    inner_subnets = {
-        other
-        for other in (ip_network(network.subnet) for network in plan.networks if network.subnet)
-        if other != subnet and other.version == subnet.version and other.subnet_of(subnet)  # type: ignore[arg-type]
-    }
-    used_ranges = [
-        (int(other.network_address), int(other.broadcast_address)) for other in inner_subnets
-    ]
-    return _between(
-        subnet, sorted([*used_ranges, *((int(address), int(address)) for address in taken)])
-    )
+def _free(plan: Plan, subnet: Subnet, used_addresses: set[Address]) -> tuple[AddressRange, ...]:
+    """Return the ranges of a subnet that are neither used nor in a smaller subnet inside it."""
+    used_ranges = [(int(address), int(address)) for address in used_addresses]
+    other_subnets = {ip_network(network.subnet) for network in plan.networks if network.subnet}
+    for other in other_subnets - {subnet}:
+        if other.network_address in subnet and other.broadcast_address in subnet:
+            used_ranges.append((int(other.network_address), int(other.broadcast_address)))
+    return _between(subnet, sorted(used_ranges))
 
 
 @once_per_plan
@@ -106,9 +101,12 @@ def _between(subnet: Subnet, used_ranges: list[tuple[int, int]]) -> tuple[Addres
     address_type = IPv4Address if subnet.version == 4 else IPv6Address
     start, end = int(subnet.network_address), int(subnet.broadcast_address)
     if subnet.max_prefixlen - subnet.prefixlen >= SMALLEST_WITH_ENDS:
-        start, end = start + 1, end - 1 if subnet.version == 4 else end
+        start += 1
+        if subnet.version == 4:
+            end -= 1
     free = []
-    for first, last in [*used_ranges, (end + 1, end + 1)]:
+    past_the_end = (end + 1, end + 1)  # closes the last free range
+    for first, last in [*used_ranges, past_the_end]:
         if start < first:
             free.append(AddressRange(address_type(start), address_type(min(first - 1, end))))
         start = max(start, last + 1)

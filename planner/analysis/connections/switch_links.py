@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
+from planner.schema.networks import Switch
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,12 +40,13 @@ def switch_links(plan: Plan) -> tuple[SwitchLink, ...]:
             if other is None or len(pair) == 1 or pair in links:
                 continue
             cables = min(filter(None, (switch.link_cables, other.link_cables)), default=1)
-            stacked = any(
-                (first.stacked_with or "").casefold() == second.name.casefold()
-                for first, second in ((switch, other), (other, switch))
-            )
+            stacked = _is_stacked_with(switch, other) or _is_stacked_with(other, switch)
             links[pair] = SwitchLink(switch.name, other.name, cables, stacked)
     return tuple(links.values())
+
+
+def _is_stacked_with(switch: Switch, other: Switch) -> bool:
+    return (switch.stacked_with or "").casefold() == other.name.casefold()
 
 
 @once_per_plan

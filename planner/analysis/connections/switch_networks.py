@@ -58,8 +58,10 @@ def _switches(plan: Plan, network: Network) -> Iterator[str]:
     for name in filter(None, names):
         switch = plan.switch_by_name.get(name.casefold())
         if switch is not None and switch.kind != "fibre_channel":
-            sites = {site.casefold() for site in (switch.site, network.site) if site}
-            if len(sites) < 2:
+            is_at_other_site = (
+                switch.site and network.site and switch.site.casefold() != network.site.casefold()
+            )
+            if not is_at_other_site:
                 yield switch.name
 
 
@@ -133,7 +135,10 @@ def uplink_networks(plan: Plan, switch: str) -> tuple[Network, ...]:
 
 
 def _route(plan: Plan, network: Network, switch: str) -> Names:
-    """Return the switches that a network passes through, among those linked with ``switch``."""
+    """Return the switches that a network passes through, among those linked with ``switch``.
+
+    Start with all of them, and keep removing dead ends that have no port or uplink on the network.
+    """
     route = linked_groups(plan)[switch]
     ends = switches_by_network(plan)[network.name] & route
     if ends and uses_uplinks(plan, network):
@@ -162,26 +167,31 @@ def lacking_uplink(plan: Plan, network: Network) -> Names:
     Switches for which the plan says that there is no uplink are left out. They may be the client's
     core switches.
     """
+    if not faces_client(network):
+        return frozenset()
     return frozenset(
         name
-        for name in (switches_by_network(plan)[network.name] if faces_client(network) else ())
+        for name in switches_by_network(plan)[network.name]
         if plan.switch_by_name[name.casefold()].uplink_cables is None
         and not linked_groups(plan)[name] & uplinked(plan)
     )
 
 
 def core_switches(plan: Plan) -> Names:
-    """Return the switches of each network for users on which the plan rules out every uplink."""
-    groups = (
-        frozenset().union(*_groups(plan, network))
-        for network in plan.networks
-        if faces_client(network)
-    )
-    return frozenset().union(*(names for names in groups if not _may_have_uplinks(plan, names)))
+    """Return the switches that must be the client's core switches.
+
+    They carry a client-facing network, although the plan gives all of its switches 0 uplinks.
+    """
+    core: set[str] = set()
+    for network in filter(faces_client, plan.networks):
+        switches = frozenset().union(*_groups(plan, network))
+        if not _may_have_uplinks(plan, switches):
+            core |= switches
+    return frozenset(core)
 
 
 def borrowed_uplinks(plan: Plan) -> Mapping[str, Names]:
-    """Map switches without any uplink to the switches that they need a link to for their users.
+    """Map each switch that has no route to an uplink to the switches that it needs a link to.
 
     The plan lists no such link. If it does, the switches are in the same linked group instead.
     """
@@ -190,7 +200,8 @@ def borrowed_uplinks(plan: Plan) -> Mapping[str, Names]:
         groups = _groups(plan, network)
         if lenders := _may_have_uplinks(plan, frozenset().union(*groups)):
             for group in groups:
-                borrowed |= {} if group & lenders else dict.fromkeys(group, lenders)
+                if group.isdisjoint(lenders):
+                    borrowed.update(dict.fromkeys(group, lenders))
     return borrowed
 
 
