@@ -57,7 +57,7 @@ def possible_impacts(
     memory: SharedResults,
     previous: Impact | None = None,
 ) -> list[Impact]:
-    """Return an impact for each partition that may survive. Ranking them would place the VMs."""
+    """Return an impact for each partition that may survive, without placing any VMs yet."""
     before = previous.run.placement if previous else None
     return [
         Impact(plan, tuple(parts), state, volume_state(plan, state), memory, before)
@@ -80,7 +80,9 @@ def impact_of_each_step(
     Without ``in_order``, the components fail at once and the list has one item. ``at_best`` is
     passed on to ``failed_components``.
     """
-    steps = [parts[: index + 1] for index in range(len(parts))] if in_order and parts else [parts]
+    steps = [parts]
+    if in_order and parts:
+        steps = [parts[: index + 1] for index in range(len(parts))]
     impacts: list[Impact] = []
     for step in steps:
         broken = failed_components(plan, step, at_best=at_best)
@@ -96,33 +98,48 @@ def assess(steps: Sequence[Impact]) -> Assessment:
     """
     impact = steps[-1]
     effect = worst_effect(*(step.effect for step in steps))
-    devices = tuple(open_device_values(impact.plan, impact.now.broken))
-    could_be_milder = RANKS[effect] >= RANKS[DEGRADED] or devices or impact.left.reopened
+    effect_if_vms_fit = _best_effect(steps)
+    device_values = tuple(open_device_values(impact.plan, impact.now.broken))
+    could_be_milder = RANKS[effect] >= RANKS[DEGRADED] or device_values or impact.left.reopened
     settings = open_settings(impact.plan) if could_be_milder else ()
-    if not devices and not settings:
-        return Assessment(impact, effect, _best_effect(steps))
-    values = (*devices, *settings)
-    best_effect = _best_effect(_simulate_favorably(steps, values))
+    if not device_values and not settings:
+        return Assessment(impact, effect, effect_if_vms_fit)
+
+    best_effect = _best_effect(_simulate_favorably(steps, (*device_values, *settings)))
     if RANKS[best_effect] >= RANKS[effect]:
-        return Assessment(_without_needless_guesses(steps, devices), effect, effect)
-    if best_effect == _best_effect(steps):  # only the sizes of the VMs matter
+        return Assessment(_without_needless_guesses(steps, device_values), effect, effect)
+    if best_effect == effect_if_vms_fit:
         return Assessment(impact, effect, best_effect)
-    deciding_values = [*devices] if devices and _is_needed(steps, settings, best_effect) else []
-    deciding_values += [
-        value
-        for value in settings
-        if _is_needed(steps, [other for other in values if other is not value], best_effect)
-    ]
-    return Assessment(impact, effect, best_effect, tuple(deciding_values) or values)
+    deciding_values = _deciding_values(steps, device_values, settings, best_effect)
+    return Assessment(impact, effect, best_effect, deciding_values)
 
 
 def _best_effect(steps: Sequence[Impact]) -> str:
     return worst_effect(*(impact.best_effect for impact in steps))
 
 
-def _is_needed(steps: Sequence[Impact], others: Sequence[OpenValue], best_effect: str) -> bool:
-    """Return whether favorable values for the ``others`` alone fall short of the best case."""
-    return _best_effect(_simulate_favorably(steps, others)) != best_effect
+def _deciding_values(
+    steps: Sequence[Impact],
+    device_values: Sequence[OpenValue],
+    settings: Sequence[OpenValue],
+    best_effect: str,
+) -> tuple[OpenValue, ...]:
+    """Return the open values without which the best case is missed, or all if none stands out.
+
+    Each setting is left out in turn. The values of devices can only be left out together.
+    """
+
+    def reaches_best_case(values: Sequence[OpenValue]) -> bool:
+        return _best_effect(_simulate_favorably(steps, values)) == best_effect
+
+    all_values = (*device_values, *settings)
+    deciding_values: list[OpenValue] = []
+    if device_values and not reaches_best_case(settings):
+        deciding_values += device_values
+    for setting in settings:
+        if not reaches_best_case([value for value in all_values if value is not setting]):
+            deciding_values.append(setting)
+    return tuple(deciding_values) or all_values
 
 
 def _simulate_favorably(steps: Sequence[Impact], values: Sequence[OpenValue]) -> Sequence[Impact]:

@@ -15,16 +15,14 @@ def maintenance_pairs(plan: Plan) -> tuple[tuple[str, ...], ...]:
     The pair that leaves the least capacity is not always the one that costs quorum or storage, so
     pairs of the different kinds of nodes are included too.
     """
-    groups = [group.nodes for group in group_components(plan) if group.part.kind == "node"][
-        :MAX_NODE_GROUPS
-    ]
-    pairs = [
-        *permutations((group[0] for group in groups), 2),
-        *(group[:2] for group in groups if len(group) > 1),
-    ]
+    all_groups = [group.nodes for group in group_components(plan) if group.part.kind == "node"]
+    groups = all_groups[:MAX_NODE_GROUPS]
+    different_pairs = permutations([nodes[0] for nodes in groups], 2)
+    identical_pairs = [nodes[:2] for nodes in groups if len(nodes) > 1]
+    pairs = [*different_pairs, *identical_pairs]
     if len(plan.nodes) > 2:
-        case = failure_during_maintenance(plan)
-        if case is None:
+        least_capacity = failure_during_maintenance(plan)
+        if least_capacity is None:
             return ()
-        pairs.append(case.lost)
+        pairs.append(least_capacity.lost)
     return tuple(dict.fromkeys(pairs))

@@ -17,28 +17,28 @@ PLURALS = {
 
 def shared_pair(plan: Plan, part: Component, other: Component) -> str:
     """Name two switches, fabrics, arrays or controllers of one array, or return ""."""
-    kind, owner = part.kind, part.names[:-1]
-    if kind not in PLURALS or (other.kind, other.names[:-1]) != (kind, owner):
+    kind = part.kind
+    if kind not in PLURALS or not _are_siblings(part, other):
         return ""
     if kind == "array" and plan.has_storage("smb"):  # file servers are not called arrays
         return ""
-    owner_suffix = f" on {owner[0]}" if owner else ""
+    names = (part.last, other.last)
+    on_array = f" on {part.names[0]}" if kind == "controller" else ""
     if kind == "switch":
-        if any(len(stack_members(plan, component.last)) > 1 for component in (part, other)):
+        if any(len(stack_members(plan, name)) > 1 for name in names):
             return ""
-        if both := _both_switches(plan, part.last, other.last):
+        if both := _both_switches(plan, *names):
             return both
-    elif (
-        sum(
-            (component.kind, component.names[:-1]) == (kind, owner)
-            for component in components_of(plan)
-        )
-        == 2
-    ):
-        return f"both {PLURALS[kind]}{owner_suffix}"
-    if any(says_kind(kind, component.last) for component in (part, other)):
+    elif sum(_are_siblings(part, component) for component in components_of(plan)) == 2:
+        return f"both {PLURALS[kind]}{on_array}"
+    if any(says_kind(kind, name) for name in names):
         return ""
-    return f"{PLURALS[kind]} {part.last} and {other.last}{owner_suffix}"
+    return f"{PLURALS[kind]} {part.last} and {other.last}{on_array}"
+
+
+def _are_siblings(part: Component, other: Component) -> bool:
+    """Return whether two components have the same type and belong to the same device, if any."""
+    return part.kind == other.kind and part.names[:-1] == other.names[:-1]
 
 
 def _both_switches(plan: Plan, *names: str) -> str:
@@ -47,11 +47,10 @@ def _both_switches(plan: Plan, *names: str) -> str:
     if first.kind not in SWITCHES:
         return ""
     same_kind = [switch for switch in plan.switches if switch.kind in (first.kind, None)]
-    if {switch.name for switch in same_kind} == {*names}:
+    if {switch.name for switch in same_kind} == set(names):
         return f"both {SWITCHES[first.kind]}"
-    if first.site and {
-        switch.name for switch in same_kind if switch.site in (first.site, None)
-    } == {*names}:
+    names_at_site = {switch.name for switch in same_kind if switch.site in (first.site, None)}
+    if first.site and names_at_site == set(names):
         return f"both {SWITCHES[first.kind]} at {first.site}"
     return ""
 
@@ -61,8 +60,10 @@ def pair_in_node(node: Node, part: Component, other: Component) -> str:
     names = {part.last, other.last}
     if part.kind == other.kind == "card":
         card_ports = tuple(port for port in ports(node) if port.card in names)
-        phrases = ((node.nics, "both network cards"), (node.hbas, "both HBAs"))
-        return next((phrase for all_ports, phrase in phrases if card_ports == all_ports), "")
+        if card_ports == node.nics:
+            return "both network cards"
+        if card_ports == node.hbas:
+            return "both HBAs"
     if part.kind == other.kind == "nic" and {nic.name for nic in node.nics} == names:
         return "both NICs"
     if part.kind == other.kind == "hba" and {hba.name for hba in node.hbas} == names:

@@ -6,7 +6,7 @@ from planner.analysis.connections.storage_paths import stack_of
 from planner.analysis.failures.components import Component, components_text
 from planner.analysis.failures.failed_components import WITNESS, Device
 from planner.analysis.failures.impact import Impact
-from planner.analysis.failures.wiring import wiring_by_kind, wiring_kinds
+from planner.analysis.failures.wiring import node_wiring
 from planner.core.caching import once_per_plan
 from planner.core.name_ranges import list_items, natural_sorted
 from planner.core.plan import Plan
@@ -23,7 +23,8 @@ def names_text(names: Iterable[str], last: str = "and") -> str:
     ranges = list_items(natural_sorted(names))
     if len(ranges) > NAMED:
         ranges = [*ranges[: NAMED - 1], f"{len(ranges) - NAMED + 1} more"]
-    return f" {last} ".join(filter(None, [", ".join(ranges[:-1]), *ranges[-1:]]))
+    leading_names = ", ".join(ranges[:-1])
+    return f"{leading_names} {last} {ranges[-1]}" if leading_names else "".join(ranges)
 
 
 def is_cut_short(names: Iterable[str]) -> bool:
@@ -53,39 +54,39 @@ def describe_failed_path(
     """Return text that names the failed components between these nodes and a target.
 
     ``kind`` is the type of target (``array``, ``uplink`` or ``network``), and ``target`` is its
-    name, or empty for all targets of that type. Switches that went down as a result of the failure
-    are included. If there is only one node, its components omit the node name unless ``apart`` is
-    true.
+    name, or empty for all targets of that type. If there is only one node, its components omit the
+    node name unless ``apart`` is true.
     """
     plan = impact.plan
-    path_switches = {
-        switch
-        for name in nodes
-        for switch in wiring_by_kind(plan)[wiring_kinds(plan)[name.casefold()]].switches(
-            kind, target
-        )
-    }
-    failed_parts = [
-        part
-        for part in impact.parts
-        if part.kind in ON_THE_WAY
-        and (part.kind != "switch" or stack_of(plan, part.last) in path_switches)
-    ]
-    failed_switches = {part.last.casefold() for part in failed_parts if part.kind == "switch"}
-    fabrics = {part.last.casefold() for part in failed_parts if part.kind == "fabric"}
-    collateral_switches = [
+    stacks_on_path: set[str] = set()
+    for node in nodes:
+        stacks_on_path |= node_wiring(plan, node).switches(kind, target)
+
+    parts = [part for part in impact.parts if _may_be_on_path(plan, part, stacks_on_path)]
+    other_switches = _other_switches(plan, impact.now.broken.switches & stacks_on_path, parts)
+    if not parts and len(other_switches) > NAMED:
+        return f"switches that fail along with {components_text(impact.parts)}"
+    implied_node = nodes[0] if len(nodes) == 1 and not apart else None
+    return components_text([*parts, *other_switches] or impact.parts, own=implied_node)
+
+
+def _may_be_on_path(plan: Plan, part: Component, stacks_on_path: set[str]) -> bool:
+    if part.kind == "switch":
+        return stack_of(plan, part.last) in stacks_on_path
+    return part.kind in ON_THE_WAY
+
+
+def _other_switches(plan: Plan, stacks: frozenset[str], parts: list[Component]) -> list[Component]:
+    """Return the switches in ``stacks`` that ``parts`` names neither directly nor by fabric."""
+    switches = {part.last.casefold() for part in parts if part.kind == "switch"}
+    fabrics = {part.last.casefold() for part in parts if part.kind == "fabric"}
+    return [
         Component("switch", (switch.name,))
         for switch in plan.switches
-        if stack_of(plan, switch.name) in impact.now.broken.switches & path_switches
-        and switch.name.casefold() not in failed_switches
+        if stack_of(plan, switch.name) in stacks
+        and switch.name.casefold() not in switches
         and (switch.fabric or "").casefold() not in fabrics
     ]
-    if not failed_parts and len(collateral_switches) > NAMED:
-        return f"switches that fail along with {components_text(impact.parts)}"
-    return components_text(
-        [*failed_parts, *collateral_switches] or impact.parts,
-        own=nodes[0] if len(nodes) == 1 and not apart else None,
-    )
 
 
 def by_number(things: Iterable[object], singular: str, plural: str) -> str:

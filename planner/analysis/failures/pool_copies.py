@@ -42,7 +42,7 @@ def tolerated_failures(volume: Volume) -> int:
 
 @dataclass(frozen=True)
 class PoolDamage:
-    """The storage pool with only the nodes ``there`` running and some ``drives`` failed.
+    """The storage pool with only the ``there`` running and some ``drives`` failed.
 
     Each drive is given by the casefolded names of its node and its group of drives.
     """
@@ -66,7 +66,13 @@ class PoolDamage:
         if len(_pool_nodes(self.plan)) == 1:
             return len(self.drives)
         domains = pool_domains(self.plan)
-        return len({domains.get(node) or (node,) for node in {*self.nodes_down, *self.drives_down}})
+        shared_domains = {domains[node] for node in self._damaged_nodes if node in domains}
+        nodes_without_domain = self._damaged_nodes.difference(domains)
+        return len(shared_domains) + len(nodes_without_domain)
+
+    @property
+    def _damaged_nodes(self) -> frozenset[str]:
+        return self.nodes_down.union(self.drives_down)
 
     def is_online(self, volume: Volume) -> bool:
         return bool(self.there) and self.has_quorum(volume) and self.has_copy(volume)
@@ -89,8 +95,10 @@ class PoolDamage:
             intact = _pool_nodes(self.plan) - self.nodes_down
             return len(self.nodes_down) <= 1 and any(map(self._repairs_itself, intact))
         if volume.resiliency == RACK_LEVEL and (racks := pool_domains(self.plan)):
-            hit = Counter(racks.get(node) for node in {*self.nodes_down, *self.drives_down})
-            return any(hit[rack] <= 1 for node, rack in racks.items() if node in self.there)
+            # Each rack holds two copies, so one running rack with at most one failure is enough.
+            failures_by_rack = Counter(racks.get(node) for node in self._damaged_nodes)
+            running_racks = {rack for node, rack in racks.items() if node in self.there}
+            return any(failures_by_rack[rack] <= 1 for rack in running_racks)
         return self.domains_hit <= tolerated_failures(volume)
 
     def _repairs_itself(self, node: str) -> bool:

@@ -113,8 +113,8 @@ def _fabrics(plan: Plan) -> Iterator[str]:
 
 def _array(plan: Plan, array: StorageArray) -> Iterator[str]:
     if is_hosted(plan, array):
-        hosts = {host.name for port in array.ports if (host := host_of(plan, array, port))}
-        nodes = names_text(hosts) or "the nodes"
+        hosts = [host_of(plan, array, port) for port in array.ports]
+        nodes = names_text({host.name for host in hosts if host}) or "the nodes"
         yield f"{array.name} runs on {nodes}, each of which keeps a synchronized copy of every LUN"
     elif not array.ports:
         yield f"{array.name} has redundant controllers that every storage port of a node can reach"
@@ -134,12 +134,13 @@ def _array(plan: Plan, array: StorageArray) -> Iterator[str]:
 
 def _lacks_paths(plan: Plan, array: StorageArray) -> bool:
     """Return whether a node has switched storage ports, but no path to the array in the plan."""
-    return any(
-        direct_cable(plan, node, port) is None
-        for node in plan.nodes
-        if not paths(plan, node, array) and not uses_only_partner(plan, node, array)
-        for port in storage_ports(plan, node, plan.type_of(array))
-    )
+    for node in plan.nodes:
+        if paths(plan, node, array) or uses_only_partner(plan, node, array):
+            continue
+        ports = storage_ports(plan, node, plan.type_of(array))
+        if any(direct_cable(plan, node, port) is None for port in ports):
+            return True
+    return False
 
 
 def _replication(plan: Plan) -> Iterator[str]:
@@ -189,5 +190,6 @@ def _witness(plan: Plan) -> Iterator[str]:
         yield "Each site reaches the cloud witness through its own internet connection"
     elif witness.type in ("file_share", "usb") and not witness.on_cluster:
         server = (witness.path or "").lstrip("\\").partition("\\")[0].casefold()
-        if plan.array_by_name.keys().isdisjoint((server, server.partition(".")[0])):
+        short_name = server.partition(".")[0]
+        if server not in plan.array_by_name and short_name not in plan.array_by_name:
             yield "The witness does not depend on this cluster's racks, power or storage"

@@ -19,7 +19,9 @@ def standby_arrays(plan: Plan) -> frozenset[str]:
         if is_replicated_by_array(array) and array.automatic_failover is False
     )
     in_use = {(volume.array or "").casefold() for volume in plan.storage.volumes}
-    return replicas - in_use if in_use - {""} else frozenset()
+    if not any(in_use):  # no volume names its array, so any array may hold the originals
+        return frozenset()
+    return replicas - in_use
 
 
 def may_fail_over(plan: Plan, array: StorageArray) -> bool:

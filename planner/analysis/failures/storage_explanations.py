@@ -23,45 +23,48 @@ from planner.schema import StorageArray, Volume
 
 def explain_pool_volumes(impact: Impact) -> Iterator[str]:
     """Yield sentences that explain why Storage Spaces Direct volumes are offline."""
-    plan = impact.plan
-    lost_volumes = [
-        volume for volume in plan.storage.volumes if volume.name.casefold() in impact.data
-    ]
-    if in_pool := [volume for volume in lost_volumes if array_of_volume(plan, volume) is None]:
-        yield _explain_offline_pool_volumes(impact, in_pool)
+    if volumes := _offline_volumes(impact, array=None):
+        yield _explain_offline_pool_volumes(impact, volumes)
         yield from _explain_missing_fault_domains(impact)
 
 
 def explain_array_volumes(impact: Impact) -> Iterator[str]:
     """Yield sentences that explain why volumes on arrays are offline or have failed over."""
     plan = impact.plan
-    lost_volumes = [
-        volume for volume in plan.storage.volumes if volume.name.casefold() in impact.data
-    ]
-    arrays_by_path: dict[str, list[str]] = {}
+    failed_arrays = impact.now.broken.arrays
     nodes = nodes_named(plan, impact.now.running)
+    arrays_by_failed_path: dict[str, list[str]] = {}
     for array in plan.storage.arrays:
-        names = [
-            volume.name
-            for volume in lost_volumes
-            if array_of_volume(plan, volume) == array.name.casefold()
-        ]
-        if names and serving_arrays(plan, array.name.casefold()) <= impact.now.broken.arrays:
-            yield _explain_failed_array(impact, array, names)
-        elif names:
-            path = describe_failed_path(impact, nodes, "array", array.name.casefold())
-            arrays_by_path.setdefault(path, []).append(array.name)
-        elif array.name.casefold() in impact.now.broken.arrays or impact.left.copied:
+        key = array.name.casefold()
+        volumes = [volume.name for volume in _offline_volumes(impact, key)]
+        if volumes and serving_arrays(plan, key) <= failed_arrays:
+            yield _explain_failed_array(impact, array, volumes)
+        elif volumes:
+            path = describe_failed_path(impact, nodes, "array", key)
+            arrays_by_failed_path.setdefault(path, []).append(array.name)
+        elif key in failed_arrays or impact.left.copied:
             yield from _explain_takeover(impact, array)
-    for path, arrays in arrays_by_path.items():
+
+    for path, arrays in arrays_by_failed_path.items():
         yield f"{names_text(nodes)} can reach {names_text(arrays)} only through {path}."
-    if arrays_by_path:
+    if arrays_by_failed_path:
         yield from _explain_missing_mpio(impact)
-    if shares := [
-        volume.name
-        for volume in plan.storage.volumes
-        if volume.name.casefold() in impact.left.reopened
-    ]:
+    yield from _explain_reopened_shares(impact)
+
+
+def _offline_volumes(impact: Impact, array: str | None) -> list[Volume]:
+    """Return the data volumes that went offline on an array, or in the pool if it is None."""
+    return [
+        volume
+        for volume in impact.plan.storage.volumes
+        if volume.name.casefold() in impact.data and array_of_volume(impact.plan, volume) == array
+    ]
+
+
+def _explain_reopened_shares(impact: Impact) -> Iterator[str]:
+    volumes = impact.plan.storage.volumes
+    shares = [volume.name for volume in volumes if volume.name.casefold() in impact.left.reopened]
+    if shares:
         yield (
             f"{names_text(shares)} {by_number(shares, 'is', 'are')} not continuously available, so "
             "the VMs that use the failed controller lose their disks and restart."
@@ -69,13 +72,13 @@ def explain_array_volumes(impact: Impact) -> Iterator[str]:
 
 
 def _explain_missing_fault_domains(impact: Impact) -> Iterator[str]:
+    if pool_domains(impact.plan):
+        return
     kinds = {part.kind for part in impact.parts}
-    for kind, name, why_not in (
-        ("rack", "racks", why_not_racks),
-        ("chassis", "chassis", why_not_chassis),
-    ):
-        if kind in kinds and not pool_domains(impact.plan) and (reason := why_not(impact.plan)):
-            yield f"The {name} cannot be fault domains, because {reason}."
+    if "rack" in kinds and (reason := why_not_racks(impact.plan)):
+        yield f"The racks cannot be fault domains, because {reason}."
+    if "chassis" in kinds and (reason := why_not_chassis(impact.plan)):
+        yield f"The chassis cannot be fault domains, because {reason}."
 
 
 def _explain_missing_mpio(impact: Impact) -> Iterator[str]:

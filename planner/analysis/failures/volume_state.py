@@ -1,5 +1,6 @@
 """Determines which volumes stay online after components fail, and which nodes reach them."""
 
+from collections.abc import Set
 from dataclasses import dataclass
 
 from planner.analysis.failures.cluster_state import ClusterState, witness_disk
@@ -69,9 +70,11 @@ def volume_state(plan: Plan, now: ClusterState) -> VolumeState:
 def _reopened_shares(plan: Plan, state: ClusterState) -> frozenset[str]:
     """Return the shares that are not continuously available, on a file server that lost a node."""
     servers = {array for array, _ in state.broken.controllers}
+    if not servers:
+        return frozenset()
     return frozenset(
         volume.name.casefold()
-        for volume in (plan.volumes_on("smb") if servers else ())
+        for volume in plan.volumes_on("smb")
         if not volume.continuously_available and array_of_volume(plan, volume) in servers
     )
 
@@ -84,39 +87,43 @@ def _direct_access(
     If an active-active pair presents the original to only some nodes, the others use the replica.
     Storage Replica brings the copy of a data volume online if no running node reaches the original.
     """
-    serving = serving_arrays(plan, array)
-    presented_to = {name.casefold() for name in volume.presented_to or ()}
-    original, others = {array}, serving - {array} if presented_to else serving
-    direct = frozenset(
-        [
-            name
-            for name, view in state.views.items()
-            if not view.arrays.isdisjoint(original if name in presented_to else others)
-        ]
-    )
+    arrays = serving_arrays(plan, array)
+    if volume.presented_to:
+        presented_to = {name.casefold() for name in volume.presented_to}
+        nodes = _nodes_reaching(state, {array}) & presented_to
+        nodes |= _nodes_reaching(state, arrays - {array}) - presented_to
+    else:
+        nodes = _nodes_reaching(state, arrays)
+
     replica = None if volume.purpose == "witness" else storage_replica_of(plan, array)
-    if replica and state.there.isdisjoint(direct):
-        near_copy = frozenset(name for name, view in state.views.items() if replica in view.arrays)
-        if not state.there.isdisjoint(near_copy):
-            return near_copy, True
-    return direct, False
+    if replica and state.there.isdisjoint(nodes):
+        replica_nodes = _nodes_reaching(state, {replica})
+        if state.there & replica_nodes:
+            return replica_nodes, True
+    return nodes, False
+
+
+def _nodes_reaching(state: ClusterState, arrays: Set[str]) -> frozenset[str]:
+    """Return the nodes that have a path to any of these arrays."""
+    return frozenset(
+        [node for node, view in state.views.items() if not view.arrays.isdisjoint(arrays)]
+    )
 
 
 def newly_lost_volumes(
-    plan: Plan, now: ClusterState, after: VolumeState, before: VolumeState
+    plan: Plan, state: ClusterState, after: VolumeState, before: VolumeState
 ) -> frozenset[str]:
     """Return the casefolded names of the volumes that a failure takes offline.
 
-    ``before`` is the state of the volumes before the failure, and ``after`` is their state after
-    it. Volumes on a failed array are always included, unless a replica takes over.
+    Volumes on a failed array are always included, unless a replica takes over.
     """
-    on_failed_arrays = (
-        volume.name.casefold()
-        for volume in (plan.storage.volumes if now.broken.arrays else ())
-        if (array := array_of_volume(plan, volume))
-        and serving_arrays(plan, array) <= now.broken.arrays
-    )
-    return (after.lost - before.lost) | (frozenset(on_failed_arrays) - after.copied)
+    on_failed_arrays = set()
+    if state.broken.arrays:
+        for volume in plan.storage.volumes:
+            array = array_of_volume(plan, volume)
+            if array and serving_arrays(plan, array) <= state.broken.arrays:
+                on_failed_arrays.add(volume.name.casefold())
+    return (after.lost - before.lost) | (on_failed_arrays - after.copied)
 
 
 def _disk_in_use(plan: Plan) -> Volume | None:
