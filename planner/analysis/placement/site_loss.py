@@ -8,13 +8,14 @@ from dataclasses import dataclass
 
 from planner.analysis.capacity.memory import node_memory
 from planner.analysis.placement.after_failure import place_after_failure
-from planner.analysis.placement.model import missing_fields, vm_instances
+from planner.analysis.placement.model import Placement, bitmask, missing_fields, vm_instances
 from planner.analysis.placement.placement import place_all
 from planner.analysis.quorum.sites import SiteNodes, site_topology
 from planner.core.caching import once_per_plan
 from planner.core.formatting import format_rounded, pluralize
 from planner.core.paths import path
 from planner.core.plan import Plan
+from planner.schema.vms import Growth, Vm
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,49 +109,57 @@ def worst_site_loss(plan: Plan) -> SiteLoss | None:
 
 
 def _lose(plan: Plan, site: SiteNodes) -> SiteLoss:
-    remaining_nodes = {
-        index: node for index, node in enumerate(plan.nodes) if node.name not in site.nodes
-    }
-    up, mask = (
-        {node.name.casefold() for node in remaining_nodes.values()},
-        sum(1 << index for index in remaining_nodes),
-    )
-    homes, everyone = place_all(plan).hosts, vm_instances(plan)
-    stranded = {
-        name: None
-        for name, instance in everyone.items()
-        if not instance.kind.nodes & mask or (instance.tied and homes.get(name) in site.nodes)
-    }
-    running = [instance.vm for name, instance in everyone.items() if name not in stranded]
-    memory_gib = sum([vm.memory_gib or 0 for vm in running])
-    vcpus = sum([vm.vcpus or 0 for vm in running])
-    counts = [node.processor.cores for node in remaining_nodes.values()]
-    cores = None if None in counts else sum(count or 0 for count in counts)
+    nodes = [node for node in plan.nodes if node.name not in site.nodes]
+    core_counts = [node.processor.cores for node in nodes]
+    cores = None if None in core_counts else sum(count or 0 for count in core_counts)
     limit = plan.capacity.vcpus_per_core_limit
     max_vcpus = None if cores is None or limit is None else cores * limit
+
+    stranded = _stranded_vms(plan, site)
+    vms = {name: instance.vm for name, instance in vm_instances(plan).items()}
+    for name in stranded:
+        del vms[name]
+    vcpus = sum([vm.vcpus or 0 for vm in vms.values()])
     exceeds_ratio = max_vcpus is not None and vcpus > max_vcpus + 1e-6
 
-    def load(*, with_growth: bool) -> SiteLoad:
-        # Only a placement for growth keeps to the ratio, which counts when a site is sized.
-        placement = place_after_failure(plan, up, growth=with_growth or exceeds_ratio)
-        growth = plan.capacity.growth
-        return SiteLoad(
-            round(memory_gib * (1 + with_growth * growth.memory / 100), 6),
-            round(vcpus * (1 + with_growth * growth.vcpus / 100), 6),
-            tuple(name for name in placement.not_placed if name not in stranded),
-            placement.proven,
-        )
-
-    today = load(with_growth=False)
+    up = {node.name.casefold() for node in nodes}
+    # Only a placement for growth keeps to the ratio, which counts when a site is sized.
+    today = _site_load(vms, place_after_failure(plan, up, growth=exceeds_ratio), Growth())
+    grown = today
+    if any(plan.capacity.growth):
+        grown = _site_load(vms, place_after_failure(plan, up, growth=True), plan.capacity.growth)
     return SiteLoss(
         site=site.name,
         nodes=site.nodes,
-        available_gib=round(
-            sum(node_memory(plan, node).usable_gib or 0 for node in remaining_nodes.values()), 6
-        ),
+        available_gib=round(sum(node_memory(plan, node).usable_gib or 0 for node in nodes), 6),
         cores=cores,
         max_vcpus=max_vcpus,
-        stranded=tuple(stranded),
+        stranded=stranded,
         today=today,
-        grown=load(with_growth=True) if any(plan.capacity.growth) else today,
+        grown=grown,
+    )
+
+
+def _stranded_vms(plan: Plan, site: SiteNodes) -> tuple[str, ...]:
+    """Return the VMs that may not run outside a site, or are tied to one of its nodes."""
+    other_nodes = bitmask(
+        index for index, node in enumerate(plan.nodes) if node.name not in site.nodes
+    )
+    hosts = place_all(plan).hosts
+    stranded = []
+    for name, vm in vm_instances(plan).items():
+        is_tied_to_site = vm.tied and hosts.get(name) in site.nodes
+        if is_tied_to_site or not vm.kind.nodes & other_nodes:
+            stranded.append(name)
+    return tuple(stranded)
+
+
+def _site_load(vms: dict[str, Vm], placement: Placement, growth: Growth) -> SiteLoad:
+    memory_gib = sum([vm.memory_gib or 0 for vm in vms.values()])
+    vcpus = sum([vm.vcpus or 0 for vm in vms.values()])
+    return SiteLoad(
+        memory_gib=round(memory_gib * (1 + growth.memory / 100), 6),
+        vcpus=round(vcpus * (1 + growth.vcpus / 100), 6),
+        left_out=tuple(name for name in placement.not_placed if name in vms),
+        proven=placement.proven,
     )

@@ -12,25 +12,27 @@ from planner.core.plan import Plan
 Tied = Mapping[int, Sequence[VmKind]]
 
 
-@dataclass(frozen=True, slots=True)
-class _Class:
-    """A group of nodes that are equivalent for every VM. ``tied`` VMs never leave them."""
+@dataclass(frozen=True, slots=True, eq=False)
+class _NodeGroup:
+    """A group of nodes that are equivalent for every VM.
+
+    ``owner_sets`` is a bitmask of the sets of possible owners that include these nodes.
+    """
 
     room: NodeRoom
-    may_run: int
-    tied: tuple[VmKind, ...]
+    owner_sets: int
+    tied_vms: tuple[VmKind, ...]
     nodes: tuple[int, ...]
 
-    def is_worse_failure(self, other: _Class) -> bool:
-        """Return whether losing a node of this group is at least as bad as in group ``other``."""
+    def is_worse_to_lose(self, other: _NodeGroup) -> bool:
+        """Return whether one of these nodes can run everything that a node of ``other`` can."""
+        if self is other or self.tied_vms or other.tied_vms:
+            return False
         return (
-            self is not other
-            and self.tied == other.tied == ()
-            and all(
-                amount >= other_amount
-                for amount, other_amount in zip(self.room, other.room, strict=True)
-            )
-            and other.may_run & ~self.may_run == 0
+            self.room.memory >= other.room.memory
+            and self.room.vcpus >= other.room.vcpus
+            and self.room.vms >= other.room.vms
+            and (self.owner_sets & other.owner_sets) == other.owner_sets
         )
 
 
@@ -44,39 +46,33 @@ def worst_node_sets(
     has at least as much of each resource, but a node with tied VMs is not compared with other
     nodes.
     """
-    identical: defaultdict[tuple[NodeRoom, int, tuple[VmKind, ...]], list[int]] = defaultdict(list)
-    for index, room in enumerate(rooms):
-        identical[room, owner_sets_by_node(plan)[index], tuple(sorted(tied.get(index, ())))].append(
-            index
-        )
-    groups = [_Class(*key, tuple(nodes)) for key, nodes in identical.items()]
-    worse = {
-        id(group): [other for other in groups if other.is_worse_failure(group)] for group in groups
-    }
-    groups.sort(key=lambda group: len(worse[id(group)]))  # stable sort keeps the plan's order
-    for counts in _choose(groups, worse, number, {}):
-        yield tuple(sorted(index for group in groups for index in group.nodes[: counts[id(group)]]))
+    groups = _group_nodes(plan, rooms, tied)
+    worse_nodes: dict[_NodeGroup, set[int]] = {}
+    ranks = {}
+    for group in groups:
+        worse_groups = [other for other in groups if other.is_worse_to_lose(group)]
+        worse_nodes[group] = {node for other in worse_groups for node in other.nodes}
+        ranks[group] = len(worse_groups)
+    groups.sort(key=lambda group: ranks[group])
+
+    def add_failures(failed_nodes: tuple[int, ...], position: int) -> Iterator[tuple[int, ...]]:
+        """Yield each way to complete ``failed_nodes`` from the groups at ``position`` or later."""
+        if len(failed_nodes) == number:
+            yield tuple(sorted(failed_nodes))
+        elif position < len(groups):
+            group = groups[position]
+            max_count = 0
+            if worse_nodes[group].issubset(failed_nodes):
+                max_count = min(number - len(failed_nodes), len(group.nodes))
+            for count in range(max_count, -1, -1):
+                yield from add_failures(failed_nodes + group.nodes[:count], position + 1)
+
+    yield from add_failures((), 0)
 
 
-def _choose(
-    groups: Sequence[_Class],
-    worse: Mapping[int, Sequence[_Class]],
-    left: int,
-    taken: dict[int, int],
-) -> Iterator[dict[int, int]]:
-    """Yield each way to distribute ``left`` node failures among groups of equivalent nodes.
-
-    Each item maps ``id(group)`` to a number of failed nodes, and ``taken`` holds the numbers chosen
-    so far. A group loses nodes only if the groups that are ``worse`` to lose have failed
-    completely.
-    """
-    if len(taken) == len(groups):
-        if not left:
-            yield taken
-        return
-    group = groups[len(taken)]
-    max_count = min(left, len(group.nodes))
-    if any(taken[id(other)] < len(other.nodes) for other in worse[id(group)]):
-        max_count = 0
-    for count in range(max_count, -1, -1):
-        yield from _choose(groups, worse, left - count, {**taken, id(group): count})
+def _group_nodes(plan: Plan, rooms: Sequence[NodeRoom], tied: Tied) -> list[_NodeGroup]:
+    nodes_by_key = defaultdict(list)
+    for node, room in enumerate(rooms):
+        tied_vms = tuple(sorted(tied.get(node, ())))
+        nodes_by_key[room, owner_sets_by_node(plan)[node], tied_vms].append(node)
+    return [_NodeGroup(*key, nodes=tuple(nodes)) for key, nodes in nodes_by_key.items()]
