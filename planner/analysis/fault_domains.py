@@ -75,7 +75,9 @@ def _campus(plan: Plan, sites: Groups, racks: Groups) -> FaultDomains | None:
     """Return the two rooms of a campus cluster as racks, because sites would get a pool each."""
     racks_match = len(sites) < RACKS_OF_A_CAMPUS or {*racks.values()} == {*sites.values()}
     rooms = racks if len(racks) == RACKS_OF_A_CAMPUS and racks_match else sites
-    if len(rooms) < RACKS_OF_A_CAMPUS or (not _has_four_copies(plan) and _why_not(plan, rooms)):
+    if len(rooms) < RACKS_OF_A_CAMPUS:
+        return None
+    if not _has_four_copies(plan) and _why_not(plan, rooms):
         return None
     return FaultDomains("rack", rooms)
 
@@ -116,7 +118,8 @@ def why_not_chassis(plan: Plan) -> str:
 def _why_not(plan: Plan, groups: Groups) -> str:
     if not _has_pool(plan) or len(groups) < 2:
         return ""
-    for resiliency in (resiliency_to_build(plan, volume) for volume in pool_volumes(plan)):
+    for volume in pool_volumes(plan):
+        resiliency = resiliency_to_build(plan, volume)
         minimum = MIN_SERVERS.get(resiliency, 1)
         if len(groups) < minimum:
             return f"{RESILIENCY_WORDS[resiliency]} requires at least {minimum} fault domains"

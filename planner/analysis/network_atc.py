@@ -1,8 +1,9 @@
 """Derives Network ATC intents from the planned NICs, and the names that Network ATC assigns."""
 
 import re
+from collections import Counter
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
-from operator import itemgetter
 
 from planner.core.accepted_findings import move_accepted
 from planner.core.caching import once_per_plan
@@ -53,9 +54,12 @@ def uses_network_atc(plan: Plan) -> bool:
 
 def typical_node(plan: Plan) -> Node | None:
     """Return the first node with the most common NIC configuration, or None without nodes."""
-    kinds = [[(nic.name, nic.model, nic.speed_gbps) for nic in node.nics] for node in plan.nodes]
-    numbered = zip(map(kinds.count, kinds), plan.nodes, strict=True)
-    return max(numbered, key=itemgetter(0), default=(0, None))[1]
+    counts = Counter(map(_nic_configuration, plan.nodes))
+    return max(plan.nodes, key=lambda node: counts[_nic_configuration(node)], default=None)
+
+
+def _nic_configuration(node: Node) -> Hashable:
+    return tuple((nic.name, nic.model, nic.speed_gbps) for nic in node.nics)
 
 
 @once_per_plan
@@ -69,19 +73,26 @@ def intents(plan: Plan) -> tuple[Intent, ...]:
         for switch in plan.virtual_switches
         if switch.via and switch.type in ("external", None)
     ]
-    storage_nics = [
-        (nic, connection.network)
+    if storage_intent := _storage_intent(plan, node):
+        all_intents.append(storage_intent)
+    return tuple(all_intents)
+
+
+def _storage_intent(plan: Plan, node: Node) -> Intent | None:
+    """Return the intent for the storage NICs that are in no team or virtual switch, if any."""
+    connections = [
+        connection
         for connection in plan.connections_by_node[node.name.casefold()]
         if connection.virtual_switch is None and connection.team is None and _is_storage(connection)
-        for nic in connection.nics
     ]
-    if storage_nics:
-        storage_nics.sort(key=lambda pair: node.nics.index(pair[0]))
-        nics = tuple(dict.fromkeys(nic.name for nic, _ in storage_nics))
-        all_intents.append(
-            Intent("Storage", nics, storage=tuple(network for _, network in storage_nics))
-        )
-    return tuple(all_intents)
+    nics = []
+    networks = []
+    for nic in node.nics:
+        nic_networks = [connection.network for connection in connections if nic in connection.nics]
+        if nic_networks:
+            nics.append(nic.name)
+            networks += nic_networks
+    return Intent("Storage", tuple(nics), storage=tuple(networks)) if nics else None
 
 
 def _of_switch(plan: Plan, node: Node, switch: VirtualSwitch) -> Intent:
@@ -151,36 +162,35 @@ def with_network_atc(plan: Plan) -> Plan:
     Virtual switches get the names that Network ATC assigns, their teams become SET teams, and
     bandwidth weights are removed.
     """
-    names = {
-        intent.virtual_switch.name: intent.switch_name
-        for intent in intents(plan)
-        if intent.virtual_switch
-    }
-    switches = tuple(
-        replace(switch, name=names[switch.name], bandwidth_mode="none")
-        if switch.name in names
-        else switch
-        for switch in plan.virtual_switches
-    )
-    uplinks = {
-        (intent.virtual_switch.via or "").casefold()
-        for intent in intents(plan)
-        if intent.virtual_switch
-    }
-    teams = tuple(
-        replace(team, kind="set", mode="switch_independent")
-        if team.name.casefold() in uplinks
-        else team
-        for team in plan.teams
-    )
-    networks = tuple(
-        replace(network, bandwidth_weight=None) if names else network for network in plan.networks
-    )
+    new_names = {}
+    uplinks = set()
+    for intent in intents(plan):
+        if intent.virtual_switch:
+            new_names[intent.virtual_switch.name] = intent.switch_name
+            uplinks.add((intent.virtual_switch.via or "").casefold())
+
+    switches = list(plan.virtual_switches)
+    for index, switch in enumerate(switches):
+        if switch.name in new_names:
+            switches[index] = replace(switch, name=new_names[switch.name], bandwidth_mode="none")
+    teams = list(plan.teams)
+    for index, team in enumerate(teams):
+        if team.name.casefold() in uplinks:
+            teams[index] = replace(team, kind="set", mode="switch_independent")
+    networks = plan.networks
+    if new_names:
+        networks = tuple(replace(network, bandwidth_weight=None) for network in networks)
+
     plan = replace(
-        plan, network_setup="network_atc", networks=networks, teams=teams, virtual_switches=switches
+        plan,
+        network_setup="network_atc",
+        networks=networks,
+        teams=tuple(teams),
+        virtual_switches=tuple(switches),
     )
-    plan = rename_all_references(plan, "virtual_switches", names)
+    plan = rename_all_references(plan, "virtual_switches", new_names)
     moves = [
-        (path("virtual_switches", old), path("virtual_switches", new)) for old, new in names.items()
+        (path("virtual_switches", old), path("virtual_switches", new))
+        for old, new in new_names.items()
     ]
     return move_accepted(plan, moves)

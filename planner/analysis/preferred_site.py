@@ -32,31 +32,32 @@ class PreferredSite(NamedTuple):
 def preferred_site(plan: Plan) -> PreferredSite | None:
     """Return the site to prefer and why, or None unless all nodes are assigned to several sites."""
     topology = site_topology(plan)
-    active_gib: Counter[str] = Counter()
-    for array in plan.storage.arrays:
-        volumes = (
-            volume
-            for volume in volumes_by_array(plan)[array.name.casefold()]
-            if volume.purpose == "csv"
-        )
-        active_gib[(array.site or "").casefold()] += round(
-            sum(volume.size_gib or 1 for volume in volumes)
-        )
-    scores = {
-        site.name: (active_gib[site.name.casefold()], index == topology.witness, len(site.nodes))
-        for index, site in enumerate(topology.places)
-        if site.nodes
-    }
+    csv_gib = _csv_gib_by_site(plan)
+    scores = {}
+    for index, site in enumerate(topology.places):
+        if site.nodes:
+            has_witness = index == topology.witness
+            scores[site.name] = (csv_gib[site.name.casefold()], has_witness, len(site.nodes))
     if len(scores) < 2:
         return None
-    first, second, *_ = sorted(scores, key=scores.__getitem__, reverse=True)
-    if 0 < scores[first][0] == active_gib.total():
-        return PreferredSite(first, "the primary storage is there")
-    compared = zip(REASONS, scores[first], scores[second], strict=True)
-    return PreferredSite(
-        first,
-        next((reason for reason, score, other_score in compared if score != other_score), TIE),
-    )
+
+    best, runner_up, *_ = sorted(scores, key=lambda name: scores[name], reverse=True)
+    if csv_gib.total() > 0 and csv_gib[best.casefold()] == csv_gib.total():
+        return PreferredSite(best, "the primary storage is there")
+    for reason, score, other_score in zip(REASONS, scores[best], scores[runner_up], strict=True):
+        if score != other_score:
+            return PreferredSite(best, reason)
+    return PreferredSite(best, TIE)
+
+
+def _csv_gib_by_site(plan: Plan) -> Counter[str]:
+    """Add up the CSVs by casefolded site name. One without a size counts as 1 GiB."""
+    csv_gib: Counter[str] = Counter()
+    for array in plan.storage.arrays:
+        volumes = volumes_by_array(plan)[array.name.casefold()]
+        sizes = [volume.size_gib or 1 for volume in volumes if volume.purpose == "csv"]
+        csv_gib[(array.site or "").casefold()] += round(sum(sizes))
+    return csv_gib
 
 
 def nodes_outside_preferred_site(plan: Plan) -> frozenset[str]:
@@ -66,6 +67,8 @@ def nodes_outside_preferred_site(plan: Plan) -> frozenset[str]:
     """
     domains = None if plan.is_existing else fault_domains(plan)
     site = preferred_site(plan) if domains and domains.kind == "site" else None
+    if site is None:
+        return frozenset()
     return frozenset(
-        node.name.casefold() for node in plan.nodes if site and not site.is_named(node.site or "")
+        node.name.casefold() for node in plan.nodes if not site.is_named(node.site or "")
     )

@@ -110,10 +110,11 @@ def recovery_groups(plan: Plan) -> tuple[GroupRecovery, ...]:
     by_name = {vm.name.casefold(): vm for vm in plan.vms}
     grouped_names = {name.casefold() for group in plan.recovery for name in group.vms}
     ungrouped_vms = tuple(vm for vm in plan.vms if vm.name.casefold() not in grouped_names)
-    return tuple(
-        _group(plan, group, tuple(by_name[name.casefold()] for name in group.vms) or ungrouped_vms)
-        for group in plan.recovery
-    )
+    recoveries = []
+    for group in plan.recovery:
+        listed_vms = tuple(by_name[name.casefold()] for name in group.vms)
+        recoveries.append(_group(plan, group, listed_vms or ungrouped_vms))
+    return tuple(recoveries)
 
 
 def _group(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecovery:
@@ -138,9 +139,7 @@ def _group(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecove
 
 def _suggest_method(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> str | None:
     """Return the simplest recovery method that stays within the group's allowed data loss."""
-    if vms and all(
-        any(application.copies_itself for application in applications_of(plan, vm)) for vm in vms
-    ):
+    if vms and all(_replicates_itself(plan, vm) for vm in vms):
         return "application"
     if group.lost_minutes is None:
         return None
@@ -148,6 +147,10 @@ def _suggest_method(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> st
         return "backup"
     min_minutes = METHODS["hyper_v_replica"].minutes[0]
     return "hyper_v_replica" if group.lost_minutes >= min_minutes else "stretched_cluster"
+
+
+def _replicates_itself(plan: Plan, vm: Vm) -> bool:
+    return any(application.copies_itself for application in applications_of(plan, vm))
 
 
 def _minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:

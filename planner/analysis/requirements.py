@@ -3,11 +3,11 @@
 A missing value never counts as a pass. The requirement stays open until the value is set.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import combinations_with_replacement
 
-from planner.analysis.capacity.volume_space import TOGETHER, unplaced_spaces, volume_spaces
+from planner.analysis.capacity.volume_space import TOGETHER, spaces_to_check, volume_spaces
 from planner.analysis.failures import Component, FailureResult, simulate_failure
 from planner.analysis.failures.components import KINDS, components_text, powered_components
 from planner.analysis.failures.effects import OUTAGE, RANKS, Outage
@@ -25,7 +25,7 @@ from planner.core.formatting import date, growth_text, join_names, pluralize, wh
 from planner.core.guessed_hardware import guessed_hardware
 from planner.core.host_ports import ports
 from planner.core.labels import label, lower_first
-from planner.core.paths import path
+from planner.core.paths import names_in, path
 from planner.core.plan import Plan
 from planner.core.subject_labels import field_at, subject_label
 from planner.core.vms import total_load, virtual_nics
@@ -50,7 +50,9 @@ class Answer:
 
     @property
     def title(self) -> str:
-        return "Open" if self.is_met is None else "Met" if self.is_met else "Not met"
+        if self.is_met is None:
+            return "Open"
+        return "Met" if self.is_met else "Not met"
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,11 +93,9 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
         if answer.is_met and guessed_hardware(plan):
             answer = Answer(None, "The client's hardware has not been confirmed.")
     if requirement.met and answer.is_met is None:
-        return (
-            Answer(True, evidence)
-            if evidence
-            else Answer(None, "No evidence has been entered for this requirement.")
-        )
+        if not evidence:
+            return Answer(None, "No evidence has been entered for this requirement.")
+        return Answer(True, evidence)
     return answer
 
 
@@ -113,48 +113,47 @@ def _evaluate_measure(plan: Plan, measure: str) -> Answer:
 
 
 def _of_failures(
-    plan: Plan, tried: Iterable[FailureResult], gaps: tuple[PlanField, ...] = ()
+    plan: Plan, failures: Sequence[FailureResult], gaps: tuple[PlanField, ...] = ()
 ) -> Answer:
-    """Return an ``Answer`` that says whether all VMs run after the worst failure in ``tried``.
+    """Return an ``Answer`` that says whether all VMs run after the worst of these failures.
 
     ``gaps`` are missing plan values that prevented other failures from being simulated. If there
     are any, the requirement cannot count as met.
     """
-    results = tuple(tried)
-    worst = max(results, key=_badness)
-    stopped, count = len(_unavailable_vms(worst)), total_load(plan).vms
-    down = f"With {components_text(worst.parts)} down"
-    if stopped or worst.effect == OUTAGE:
-        if worst.rests_on:
-            return Answer(None, _not_set(worst.rests_on), worst)
-        some = f"{stopped:,} of {count:,} VMs {'stops' if stopped == 1 else 'stop'}"
-        if not worst.proven:
-            return Answer(
-                None,
-                f"{down}, the analysis could not find a node for {stopped:,} of {count:,} VMs.",
-                worst,
-            )
-        consequence = some if 0 < stopped < count else "no VMs can run"
-        if worst.outage is Outage.UNREACHABLE:
-            return Answer(False, f"{down}, users cannot reach any VM.", worst)
-        return Answer(False, f"{down}, {consequence}. {worst.why}", worst)
-    gaps += tuple(gap for result in results for gap in takeover_gaps(plan, result))
+    worst = max(failures, key=_badness)
+    if _unavailable_vms(worst) or worst.effect == OUTAGE:
+        return _answer_for_stopped_vms(plan, worst)
+    for failure in failures:
+        gaps += takeover_gaps(plan, failure)
     if gaps:
         return Answer(None, _not_set(tuple(dict.fromkeys(gaps))))
-    moved = len(worst.restarted) + len(worst.moved)
-    others = (
-        (
-            f", and {moved:,} of {count:,} {'fails' if moved == 1 else 'fail'} over to "
-            f"{'another node' if moved == 1 else 'other nodes'}"
-        )
-        if moved
-        else ""
-    )
-    return Answer(
-        True,
-        f"{down}{' (the worst case)' * (len(results) > 1)}, all VMs can still run{others}.",
-        worst,
-    )
+
+    reason = f"With {components_text(worst.parts)} down"
+    if len(failures) > 1:
+        reason += " (the worst case)"
+    reason += ", all VMs can still run"
+    if moved := len(worst.restarted) + len(worst.moved):
+        fail_over = "fails over to another node" if moved == 1 else "fail over to other nodes"
+        reason += f", and {moved:,} of {total_load(plan).vms:,} {fail_over}"
+    return Answer(True, f"{reason}.", worst)
+
+
+def _answer_for_stopped_vms(plan: Plan, failure: FailureResult) -> Answer:
+    """Return "not met" for a failure that stops VMs, or "open" if it is not certain to do so."""
+    if failure.rests_on:
+        return Answer(None, _not_set(failure.rests_on), failure)
+    scenario = f"With {components_text(failure.parts)} down"
+    stopped = len(_unavailable_vms(failure))
+    total = total_load(plan).vms
+    vms = f"{stopped:,} of {total:,} VMs"
+    if not failure.proven:
+        return Answer(None, f"{scenario}, the analysis could not find a node for {vms}.", failure)
+    if failure.outage is Outage.UNREACHABLE:
+        return Answer(False, f"{scenario}, users cannot reach any VM.", failure)
+    if 0 < stopped < total:
+        verb = "stops" if stopped == 1 else "stop"
+        return Answer(False, f"{scenario}, {vms} {verb}. {failure.why}", failure)
+    return Answer(False, f"{scenario}, no VMs can run. {failure.why}", failure)
 
 
 def _unavailable_vms(failure: FailureResult) -> tuple[str, ...]:
@@ -204,18 +203,13 @@ def _maintenance_failure(plan: Plan) -> Answer:
         )
     memory = SharedResults(plan)
     groups = [group for group in group_components(plan) if group.part.kind == "node"]
-    pairs = (
-        (group.part, group.twin if group is other else other.part)
-        for group, other in combinations_with_replacement(groups, 2)
-    )
-    return _of_failures(
-        plan,
-        [
-            simulate_failure(plan, (first, second), in_order=True, memory=memory)
-            for first, second in pairs
-            if second is not None
-        ],
-    )
+    failures = []
+    for group, other in combinations_with_replacement(groups, 2):
+        second_node = group.twin if group is other else other.part
+        if second_node is not None:
+            nodes = (group.part, second_node)
+            failures.append(simulate_failure(plan, nodes, in_order=True, memory=memory))
+    return _of_failures(plan, failures)
 
 
 @once_per_plan
@@ -259,20 +253,16 @@ def _gaps(plan: Plan) -> tuple[PlanField, ...]:
 
 def _wiring_gaps(plan: Plan) -> tuple[PlanField, ...]:
     """Return the missing cables and power feeds, whose failure cannot be simulated."""
-    without_feeds = (
-        component for component in powered_components(plan) if not component.power_feeds
-    )
-    return (
-        *_missing_cables(plan),
-        *((_subject(array), "ports") for array in plan.storage.arrays if not array.ports),
-        *((path("vms", vm.name), "nics") for vm in plan.vms if not vm.nics),
-        *(
-            (path("vms", vm.name, "nics", nic.name), "virtual_switch")
-            for vm, nic in virtual_nics(plan)
-            if not nic.virtual_switch
-        ),
-        *((_subject(device), "power_feeds") for device in without_feeds),
-    )
+    gaps = list(_missing_cables(plan))
+    gaps += [(_subject(array), "ports") for array in plan.storage.arrays if not array.ports]
+    gaps += [(path("vms", vm.name), "nics") for vm in plan.vms if not vm.nics]
+    for vm, nic in virtual_nics(plan):
+        if not nic.virtual_switch:
+            gaps.append((path("vms", vm.name, "nics", nic.name), "virtual_switch"))
+    for device in powered_components(plan):
+        if not device.power_feeds:
+            gaps.append((_subject(device), "power_feeds"))
+    return tuple(gaps)
 
 
 def _missing_cables(plan: Plan) -> Iterator[PlanField]:
@@ -304,12 +294,16 @@ def _not_set(places: tuple[PlanField, ...]) -> str:
 
     ``places`` holds (object path, field) pairs, and the first pair determines the field.
     """
-    (first, field), *_ = places
+    first, field = places[0]
     owners = [
-        subject_label(subject) for subject, other in places if other == field and "/" in subject
+        subject_label(subject)
+        for subject, other in places
+        if other == field and len(names_in(subject)) > 1
     ]
     name = lower_first(label(*field_at(first, field)))
-    return f"A required value is not set: {name}{f' for {join_names(owners)}' if owners else ''}."
+    if owners:
+        name += f" for {join_names(owners)}"
+    return f"A required value is not set: {name}."
 
 
 @once_per_plan
@@ -348,7 +342,7 @@ def _volume_shortfall(plan: Plan) -> str:
 
     The space that the plan keeps free on a volume counts as usable here.
     """
-    spaces = (*volume_spaces(plan), *unplaced_spaces(plan)[1:])
+    spaces = spaces_to_check(plan)
     min_spare_gib, name = min(
         ((space.spare_gib or 0) + (space.free_gib or 0), space.volume.name) for space in spaces
     )
@@ -390,7 +384,8 @@ def _recovery(plan: Plan) -> Answer:
     uses_replica = is_stretched or not methods.isdisjoint(("array", "storage_replica"))
     if uses_replica and (gaps := replica_gaps(plan, plan.array_by_name)):
         answers.append(Answer(None, _not_set(gaps)))
-    worst = min(answers, key=lambda answer: (answer.is_met is not False, answer.is_met is not None))
+    worst_first = (False, None, True)
+    worst = min(answers, key=lambda answer: worst_first.index(answer.is_met))
     return replace(worst, needs_site_failover=is_stretched)
 
 
@@ -400,52 +395,65 @@ def _site_outages(plan: Plan) -> list[FailureResult]:
 
 
 def _of_group(plan: Plan, recovery: GroupRecovery) -> Answer:
-    group, method = recovery.group, recovery.method
+    """Check a recovery group's method against its RPO, its RTO and its bandwidth."""
+    group = recovery.group
+    method = recovery.method
     for field in ("lost_minutes", "down_hours", "method"):
         if getattr(group, field) is None:
-            return Answer(None, _not_set(((path("recovery", group.name), field),)))
+            return _missing_group_field(recovery, field)
     if method is None or recovery.minutes is None:
         return Answer(None, f"No recovery method could be determined for {group.name}.")
-    loss, down = group.lost_minutes or 0, group.down_hours or 0
-    min_hours, max_hours = method.hours
-    after = (
-        f"in {min_hours} to {max_hours} hours"
-        if min_hours
-        else f"within {pluralize(max_hours, 'hour')}"
-    )
-    usual = f"{group.name} typically recovers {after}"
-    allowed = f"the RTO is {duration(down * 60)}"
-    if (
-        recovery.key == "stretched_cluster"
-        and len({node.site for node in plan.nodes if node.site}) < 2
-    ):
+    sites = {node.site for node in plan.nodes if node.site}
+    if recovery.key == "stretched_cluster" and len(sites) < 2:
         return Answer(False, f"The recovery method for {group.name} requires nodes at two sites.")
-    if recovery.minutes > loss:
-        may = duration(loss) if loss else "zero"
+
+    data_loss = duration(recovery.minutes)
+    if recovery.minutes > (group.lost_minutes or 0):
+        rpo = duration(group.lost_minutes) if group.lost_minutes else "zero"
         return Answer(
             False,
-            f"The RPO for {group.name} is {may}, but its recovery method can lose up to "
-            f"{duration(recovery.minutes)} of data.",
+            f"The RPO for {group.name} is {rpo}, but its recovery method can lose up to "
+            f"{data_loss} of data.",
         )
-    if min_hours > down:
-        return Answer(False, f"{usual}, but {allowed}.")
-    if method.copies_disks and (recovery.needed_mbps is None or not recovery.line_mbps):
-        field = "changed_gib_per_day" if recovery.needed_mbps is None else "line_mbps"
-        return Answer(None, _not_set(((path("recovery", group.name), field),)))
-    if (recovery.needed_mbps or 0) > (recovery.line_mbps or 0) and method.copies_disks:
-        return Answer(
-            False,
-            f"The replication bandwidth for {group.name} is too low for its data change rate.",
-        )
-    if max_hours > down:
+
+    min_hours, max_hours = method.hours
+    rto_hours = group.down_hours or 0
+    estimate = f"{group.name} typically recovers {_describe_hours(min_hours, max_hours)}"
+    rto = f"the RTO is {duration(rto_hours * 60)}"
+    if min_hours > rto_hours:
+        return Answer(False, f"{estimate}, but {rto}.")
+    if method.copies_disks and (problem := _bandwidth_problem(recovery)):
+        return problem
+    if max_hours > rto_hours:
         return Answer(
             None,
-            f"{usual}, and {allowed}. A recovery test is needed to confirm that the RTO can be "
-            "met.",
+            f"{estimate}, and {rto}. A recovery test is needed to confirm that the RTO can be met.",
         )
-    return Answer(
-        True, f"{usual}, and {allowed}. The maximum data loss is {duration(recovery.minutes)}."
-    )
+    return Answer(True, f"{estimate}, and {rto}. The maximum data loss is {data_loss}.")
+
+
+def _describe_hours(min_hours: int, max_hours: int) -> str:
+    if min_hours:
+        return f"in {min_hours} to {max_hours} hours"
+    return f"within {pluralize(max_hours, 'hour')}"
+
+
+def _bandwidth_problem(recovery: GroupRecovery) -> Answer | None:
+    if recovery.needed_mbps is None:
+        return _missing_group_field(recovery, "changed_gib_per_day")
+    if not recovery.line_mbps:
+        return _missing_group_field(recovery, "line_mbps")
+    if recovery.needed_mbps > recovery.line_mbps:
+        name = recovery.group.name
+        return Answer(
+            False, f"The replication bandwidth for {name} is too low for its data change rate."
+        )
+    return None
+
+
+def _missing_group_field(recovery: GroupRecovery, field: str) -> Answer:
+    gap = (path("recovery", recovery.group.name), field)
+    return Answer(None, _not_set((gap,)))
 
 
 FAILURES: dict[str, Callable[[Plan], Answer]] = {

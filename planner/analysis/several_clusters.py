@@ -74,9 +74,14 @@ def _are_in_conflict(first: PlacedAddress, second: PlacedAddress) -> bool:
     kinds = {first.names[0], second.names[0]}
     if "networks" in kinds and kinds <= {"networks", "vms"}:
         return False
-    if kinds == {"storage"} and first.names[2].casefold() == second.names[2].casefold():
+    if kinds == {"storage"} and _array_name(first) == _array_name(second):
         return False
     return not (first.network and second.network and _are_apart(first.network, second.network))
+
+
+def _array_name(address: PlacedAddress) -> str:
+    _storage, _arrays, name, *_ = address.names
+    return name.casefold()
 
 
 def _are_apart(first: Network, second: Network) -> bool:

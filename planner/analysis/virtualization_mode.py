@@ -32,12 +32,12 @@ def conditions(plan: Plan) -> Iterator[Condition]:
         f"An earlier Windows Server version is planned for {and_list(old)}." if old else "",
     )
     domains = {(plan.domain_of(node) or "").casefold() for node in plan.nodes} - {""}
-    workgroup = plan.directory.mode == "workgroup"
-    refusal = "The nodes are in different domains." if len(domains) > 1 else ""
-    yield Condition(
-        "All nodes in the same domain as the Windows Admin Center server",
-        "The nodes are in a workgroup." if workgroup else refusal,
-    )
+    refusal = ""
+    if plan.directory.mode == "workgroup":
+        refusal = "The nodes are in a workgroup."
+    elif len(domains) > 1:
+        refusal = "The nodes are in different domains."
+    yield Condition("All nodes in the same domain as the Windows Admin Center server", refusal)
     types = {kind for intent in intents(plan) for kind in intent.types}
     managed = uses_network_atc(plan) and {"Management", "Compute"} <= types
     yield Condition(
