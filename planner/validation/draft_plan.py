@@ -6,6 +6,7 @@ be created. Values that the report does not contain are left unset.
 
 import ipaddress
 import re
+import statistics
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
@@ -50,6 +51,7 @@ NETWORKS = "Validate Cluster Network Configuration"
 SWITCHES = "Validate Hyper-V Network Resource Pool And Virtual Switch Compatibility"
 POOL_DISKS = "List All Disks for Storage Spaces Direct"
 
+ROLE_LABEL = "Network Role: "
 USES = {"enabled": "cluster_and_client", "internal": "cluster_only", "disabled": "none"}
 PURPOSES = {"cluster_and_client": ["management"], "cluster_only": ["cluster"]}
 SHARED_BUSES = {"isc": "iscsi", "fib": "fibre_channel", "sas": "sas"}  # by bus type prefix
@@ -84,7 +86,8 @@ def draft_as_json(data: bytes) -> bytes:
     report, sections = report_and_sections(data)
     document = _Draft(report, Tables(sections)).document()
     plan = plan_json.part_from_document(Plan, document)
-    return plan_json.dumps(plan_json.loads(plan_json.dumps(plan))).encode()
+    checked_plan = plan_json.loads(plan_json.dumps(plan))  # validated like an uploaded plan
+    return plan_json.dumps(checked_plan).encode()
 
 
 class _Draft:
@@ -95,9 +98,7 @@ class _Draft:
 
     def __init__(self, report: ValidationReport, tables: Tables) -> None:
         machines = {
-            key: reported_node
-            for reported_node in report.machines
-            if (key := server_key(reported_node.name))
+            server_key(node.name): node for node in report.machines if server_key(node.name)
         }
         if not machines:
             raise sandbox.Refusal(NO_NODES)
@@ -157,7 +158,11 @@ class _Draft:
 
         Nodes for which the report has no such value are omitted.
         """
-        return {key: text for key, record in self.records(test) if (text := record.text(name))}
+        texts = {}
+        for key, record in self.records(test):
+            if text := record.text(name):
+                texts[key] = text
+        return texts
 
     def set_with_node_overrides(self, top: Part, field: str, values: Mapping[str, str]) -> None:
         """Store a field's most common value cluster-wide, and override it on nodes that differ.
@@ -166,7 +171,7 @@ class _Draft:
         plan that holds the cluster-wide settings.
         """
         if values:
-            top[field] = Counter(values.values()).most_common(1)[0][0]
+            top[field] = statistics.mode(values.values())
         for key, value in values.items():
             if value.casefold() != top[field].casefold():
                 self.nodes[key][field] = value
@@ -178,11 +183,10 @@ class _Draft:
             if reported_node.system
         }
         systems = self.texts("Validate Operating System Version", "Operating System") | systems
-        versions = {
-            key: version
-            for key, reported_node in self.machines.items()
-            if (version := _version(reported_node, systems.get(key, "")))
-        }
+        versions = {}
+        for key, reported_node in self.machines.items():
+            if version := _version(reported_node, systems.get(key, "")):
+                versions[key] = version
         if not versions:
             raise sandbox.Refusal(NO_VERSION)
         self.set_with_node_overrides(self.plan, "windows_server", versions)
@@ -223,7 +227,7 @@ class _Draft:
         zones = self.texts("List System Information", "Time Zone")
         locales = self.texts("List Operating System Information", "Locale")
         messages = self.tables.messages("Validate Memory Dump Settings")
-        dumps = [match[1].lower() for message in messages if (match := DUMP.search(message))]
+        dumps = [match[1].lower() for match in map(DUMP.search, messages) if match]
         host["system_drive"] = _common_value(drives.values())
         host["time_zone"] = _common_value(zones.values())
         host["locale"] = _common_value(locales.values())
@@ -295,7 +299,12 @@ class _Draft:
         the draft plan if it is missing.
         """
         namesakes = [name for name in own if name.casefold() == adapter.casefold()]
-        name = (namesakes or own)[0] if namesakes or len(own) == 1 else UNNAMED_SWITCH
+        if namesakes:
+            name = namesakes[0]
+        elif len(own) == 1:
+            name = own[0]
+        else:
+            name = UNNAMED_SWITCH
         switch = _get_or_create(self.plan["virtual_switches"], name)
         switch["allow_management_os"] = True
         return str(switch["name"])
@@ -325,12 +334,16 @@ class _Draft:
             label, _, name = record.above.partition(": ")
             if label == "Network" and name.strip():
                 networks.setdefault(one_line(name), []).append(record)
-        lines = [text.partition("Network Role: ") for text in self.tables.messages(NETWORKS)]
-        roles = [role.casefold() for before, label, role in lines if label and not before]
+        # The roles are not in the tables, so they can only be matched to networks by their order.
+        roles = [
+            text.removeprefix(ROLE_LABEL).casefold()
+            for text in self.tables.messages(NETWORKS)
+            if text.startswith(ROLE_LABEL)
+        ]
         if len(roles) != len(networks):
             roles = [""] * len(networks)
         for (name, records), role in zip(networks.items(), roles, strict=True):
-            subnets = [subnet for record in records if (subnet := _subnet(record))]
+            subnets = [subnet for subnet in map(_subnet, records) if subnet]
             if subnets:  # only management controller networks have no subnet
                 self.add_network(name, subnets[0], USES.get(role), records)
 
@@ -347,12 +360,7 @@ class _Draft:
             adapter_key = (server_key(server), adapter.casefold())
             if adapter_key in self.via:
                 adapter_keys.append(adapter_key)
-                # DHCP addresses can change, so they are left out.
-                addresses = (
-                    () if record.flag("DHCP Enabled") else _addresses(record.texts("IP Address"))
-                )
-                in_subnet = (text for text in addresses if ipaddress.ip_address(text) in subnet)
-                self.add_interface(adapter_key, name, next(in_subnet, None))
+                self.add_interface(adapter_key, name, _static_address(record, subnet))
         dns_servers = (
             _common_value(self.dns_servers.get(adapter_key, ()) for adapter_key in adapter_keys)
             or ()
@@ -375,7 +383,9 @@ class _Draft:
     def add_interface(
         self, adapter_key: tuple[str, str], network: str, address: str | None
     ) -> None:
-        interfaces, via = self.nodes[adapter_key[0]]["interfaces"], self.via[adapter_key]
+        node_key, _ = adapter_key
+        interfaces = self.nodes[node_key]["interfaces"]
+        via = self.via[adapter_key]
         if all(
             (interface["network"], interface["via"]) != (network, via) for interface in interfaces
         ):
@@ -473,11 +483,13 @@ def _meanings(texts: Mapping[str, str], meanings: Mapping[str, str]) -> dict[str
     of those keywords that occurs in the text wins. Nodes whose text contains no keyword are
     omitted.
     """
-    values = {
-        key: next((value for part, value in meanings.items() if part in text.casefold()), None)
-        for key, text in texts.items()
-    }
-    return {key: value for key, value in values.items() if value}
+    values = {}
+    for key, text in texts.items():
+        for keyword, value in meanings.items():
+            if keyword in text.casefold():
+                values[key] = value
+                break
+    return values
 
 
 def _common_value(values: Iterable[T | None]) -> T | None:
@@ -497,8 +509,9 @@ def _parse_in_giga_units(text: str | None, step: int) -> float | None:
         return None
     # Windows shows three significant digits, so three digits after a separator mean thousands.
     digits = re.sub(r"[., ](?=[0-9]{3}(?:[^0-9]|$))", "", match[1].strip()).replace(",", ".")
+    exponent = {"K": -2, "M": -1, "G": 0, "T": 1}[match[2]]
     try:
-        return round(float(digits) * float(step) ** ("KMGT".index(match[2]) - 2), 2)
+        return round(float(digits) * float(step) ** exponent, 2)
     except ValueError:
         return None
 
@@ -510,6 +523,15 @@ def _subnet(record: Record) -> Subnet | None:
     except ValueError:
         return None
     return None if subnet.is_link_local else subnet
+
+
+def _static_address(interface: Record, subnet: Subnet) -> str | None:
+    """Return an interface's address in a subnet, unless it comes from DHCP and so can change."""
+    if not interface.flag("DHCP Enabled"):
+        for address in _addresses(interface.texts("IP Address")):
+            if ipaddress.ip_address(address) in subnet:
+                return address
+    return None
 
 
 def _addresses(texts: Iterable[str]) -> tuple[str, ...]:

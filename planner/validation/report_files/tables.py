@@ -67,17 +67,21 @@ class Tables:
         """Return the records in a test's tables, or an empty list if the test did not run."""
         records: list[Record] = []
         headers: list[str] = []
+        is_single_object = False  # such a table has a name and a value in each row
         for row in self._section(test).rows:
             if row.is_header:
                 headers = row.cells
-            has_items = headers[:1] == ["Item"]  # such a table describes a single object
-            if row.is_header == has_items:
-                records.append(Record(row.node, row.above))
-            if has_items and len(row.cells) == 2 and not row.is_header:
-                records[-1].add(*row.cells)
-            elif not has_items and not row.is_header:
+                is_single_object = headers[:1] == ["Item"]
+                if is_single_object:
+                    records.append(Record(row.node, row.above))
+            elif is_single_object:
+                if len(row.cells) == 2:
+                    records[-1].add(*row.cells)
+            else:
+                record = Record(row.node, row.above)
                 for name, value in zip(headers, row.cells, strict=False):
-                    records[-1].add(name, value)
+                    record.add(name, value)
+                records.append(record)
         return records
 
     def _section(self, test: str) -> HtmlSection:
