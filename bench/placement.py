@@ -75,7 +75,7 @@ def first_fit(plan: Plan) -> Callable[[], None]:
     everyone = vm_instances(plan)
     kinds = [[everyone[name].kind for name in names] for names in running_placement(plan).on_node]
     sizes = [sorted([(k.memory, k.vcpus) for k in there], reverse=True) for there in kinds]
-    board = running_placement(plan).board
+    board = running_placement(plan).capacity
 
     def work() -> None:
         for lost, leaving in enumerate(sizes):

@@ -32,14 +32,17 @@ def fault_domains(plan: Plan) -> FaultDomains | None:
     """Return the fault domains to define, or None if each node is its own fault domain."""
     if not at_least(plan.oldest_version, "2016"):
         return None
-    sites, racks = _group(plan, lambda node: node.site), _group(plan, lambda node: node.rack)
+    sites, racks = (
+        _group_nodes(plan, lambda node: node.site),
+        _group_nodes(plan, lambda node: node.rack),
+    )
     if _is_campus(plan, sites):
-        return _campus(plan, sites, racks)
+        return _campus_domains(plan, sites, racks)
     if len(sites) > 1:
         return FaultDomains("site", sites)
     if _has_pool(plan) and len(racks) > 1 and not why_not_racks(plan):
         return FaultDomains("rack", racks)
-    chassis = _group(plan, lambda node: node.chassis)
+    chassis = _group_nodes(plan, lambda node: node.chassis)
     if _has_pool(plan) and len(chassis) > 1 and not why_not_chassis(plan):
         return FaultDomains("chassis", chassis)
     return None
@@ -71,18 +74,18 @@ def _is_campus(plan: Plan, sites: Groups) -> bool:
     return _has_four_copies(plan) or (_has_pool(plan) and in_two_sites)
 
 
-def _campus(plan: Plan, sites: Groups, racks: Groups) -> FaultDomains | None:
+def _campus_domains(plan: Plan, sites: Groups, racks: Groups) -> FaultDomains | None:
     """Return the two rooms of a campus cluster as racks, because sites would get a pool each."""
     racks_match = len(sites) < RACKS_OF_A_CAMPUS or {*racks.values()} == {*sites.values()}
     rooms = racks if len(racks) == RACKS_OF_A_CAMPUS and racks_match else sites
     if len(rooms) < RACKS_OF_A_CAMPUS:
         return None
-    if not _has_four_copies(plan) and _why_not(plan, rooms):
+    if not _has_four_copies(plan) and _why_unsuitable(plan, rooms):
         return None
     return FaultDomains("rack", rooms)
 
 
-def _group(plan: Plan, place_of: Callable[[Node], str | None]) -> Groups:
+def _group_nodes(plan: Plan, place_of: Callable[[Node], str | None]) -> Groups:
     spellings: dict[str, str] = {}
     groups: dict[str, tuple[str, ...]] = {}
     for node in plan.nodes:
@@ -98,7 +101,7 @@ def why_not_racks(plan: Plan) -> str:
     With racks as fault domains, each data copy must be in a different rack, not just on a different
     node. The result is also "" if there are fewer than two racks.
     """
-    return _why_not(plan, _group(plan, lambda node: node.rack))
+    return _why_unsuitable(plan, _group_nodes(plan, lambda node: node.rack))
 
 
 def why_not_chassis(plan: Plan) -> str:
@@ -106,16 +109,16 @@ def why_not_chassis(plan: Plan) -> str:
 
     The same conditions apply as in ``why_not_racks``, and the chassis must also have unique names.
     """
-    chassis = _group(plan, lambda node: node.chassis)
+    chassis = _group_nodes(plan, lambda node: node.chassis)
     for names in chassis.values():
         nodes = [plan.node_by_name[name.casefold()] for name in names]
         racks = {((node.site or "").casefold(), (node.rack or "").casefold()) for node in nodes}
         if len(racks) > 1 and ("", "") not in racks:
             return "some of them have the same name"
-    return _why_not(plan, chassis)
+    return _why_unsuitable(plan, chassis)
 
 
-def _why_not(plan: Plan, groups: Groups) -> str:
+def _why_unsuitable(plan: Plan, groups: Groups) -> str:
     if not _has_pool(plan) or len(groups) < 2:
         return ""
     for volume in pool_volumes(plan):

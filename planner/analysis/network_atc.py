@@ -12,7 +12,7 @@ from planner.core.plan import Connection, Plan, at_least
 from planner.core.renaming import rename_all_references
 from planner.schema import Network, Nic, Node, VirtualSwitch
 
-NAMED_BY_INTENT = re.compile(r"(?:Converged|Compute)Switch\((?P<intent>.+)\)", re.IGNORECASE)
+INTENT_SWITCH_NAME = re.compile(r"(?:Converged|Compute)Switch\((?P<intent>.+)\)", re.IGNORECASE)
 STORAGE = {"smb", "cluster", "live_migration"}  # the traffic that a storage intent carries
 
 
@@ -69,7 +69,7 @@ def intents(plan: Plan) -> tuple[Intent, ...]:
     if node is None:
         return ()
     all_intents = [
-        _of_switch(plan, node, switch)
+        _switch_intent(plan, node, switch)
         for switch in plan.virtual_switches
         if switch.via and switch.type in ("external", None)
     ]
@@ -95,8 +95,8 @@ def _storage_intent(plan: Plan, node: Node) -> Intent | None:
     return Intent("Storage", tuple(nics), storage=tuple(networks)) if nics else None
 
 
-def _of_switch(plan: Plan, node: Node, switch: VirtualSwitch) -> Intent:
-    management, storage = _over_switch(plan, node, switch)
+def _switch_intent(plan: Plan, node: Node, switch: VirtualSwitch) -> Intent:
+    management, storage = _switch_connections(plan, node, switch)
     return Intent(
         intent_name(switch),
         tuple(nic.name for nic in plan.nics_below(node, switch.name)[0]),
@@ -108,11 +108,11 @@ def _of_switch(plan: Plan, node: Node, switch: VirtualSwitch) -> Intent:
 
 def intent_name(switch: VirtualSwitch) -> str:
     """Derive an intent's name from the name of its virtual switch."""
-    match = NAMED_BY_INTENT.fullmatch(switch.name)
+    match = INTENT_SWITCH_NAME.fullmatch(switch.name)
     return match["intent"] if match else re.sub(r"[^\w-]+", "_", switch.name).strip("_")
 
 
-def _over_switch(
+def _switch_connections(
     plan: Plan, node: Node, switch: VirtualSwitch
 ) -> tuple[list[Connection], list[Connection]]:
     """Return a node's management and storage connections that use a virtual switch."""
@@ -147,7 +147,7 @@ def host_adapter(plan: Plan, connection: Connection) -> str | None:
     switch = connection.virtual_switch
     if switch is None:
         return None
-    management, storage = _over_switch(plan, connection.node, switch)
+    management, storage = _switch_connections(plan, connection.node, switch)
     if management and connection == management[0]:
         return f"vManagement({intent_name(switch)})"
     if connection in storage and storage.index(connection) < len(connection.nics):

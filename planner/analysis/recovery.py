@@ -113,23 +113,23 @@ def recovery_groups(plan: Plan) -> tuple[GroupRecovery, ...]:
     recoveries = []
     for group in plan.recovery:
         listed_vms = tuple(by_name[name.casefold()] for name in group.vms)
-        recoveries.append(_group(plan, group, listed_vms or ungrouped_vms))
+        recoveries.append(_estimate_recovery(plan, group, listed_vms or ungrouped_vms))
     return tuple(recoveries)
 
 
-def _group(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecovery:
+def _estimate_recovery(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecovery:
     key = group.method or _suggest_method(plan, group, vms)
     method = METHODS[key] if key else None
     copies = method is not None and method.copies_disks
-    gib = _size(vms) if copies else None
-    line_mbps = group.line_mbps or _line_to(plan, group.target)
+    gib = _disks_gib(vms) if copies else None
+    line_mbps = group.line_mbps or _bandwidth_to(plan, group.target)
     changed_gib = group.changed_gib_per_day if copies else None
     return GroupRecovery(
         group=group,
         vms=vms,
         key=key,
         is_suggested=group.method is None,
-        minutes=None if key is None else _minutes(plan, group, key),
+        minutes=None if key is None else _data_loss_minutes(plan, group, key),
         gib=gib,
         line_mbps=line_mbps,
         needed_mbps=None if changed_gib is None else replication_mbps(changed_gib),
@@ -143,7 +143,7 @@ def _suggest_method(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> st
         return "application"
     if group.lost_minutes is None:
         return None
-    if group.lost_minutes >= _minutes(plan, group, "backup"):
+    if group.lost_minutes >= _data_loss_minutes(plan, group, "backup"):
         return "backup"
     min_minutes = METHODS["hyper_v_replica"].minutes[0]
     return "hyper_v_replica" if group.lost_minutes >= min_minutes else "stretched_cluster"
@@ -153,7 +153,7 @@ def _replicates_itself(plan: Plan, vm: Vm) -> bool:
     return any(application.copies_itself for application in applications_of(plan, vm))
 
 
-def _minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
+def _data_loss_minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
     """Return the minutes of data that a group of VMs can lose with the recovery method ``key``.
 
     This is the method's longest replication interval that stays within the group's allowed data
@@ -168,7 +168,7 @@ def _minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
     return max(allowed, default=choices[0])
 
 
-def _size(vms: tuple[Vm, ...]) -> float | None:
+def _disks_gib(vms: tuple[Vm, ...]) -> float | None:
     """Return the total full size of the VMs' disks in GiB, or None if a size is missing."""
     sizes = [(disk.size_gib, vm.count) for vm in vms for disk in vm.disks]
     if not sizes or any(size is None for size, _ in sizes):
@@ -176,7 +176,7 @@ def _size(vms: tuple[Vm, ...]) -> float | None:
     return sum((size or 0) * count for size, count in sizes)
 
 
-def _line_to(plan: Plan, target: str | None) -> float | None:
+def _bandwidth_to(plan: Plan, target: str | None) -> float | None:
     """Return the bandwidth in Mbit/s of the slowest link to the site named ``target``.
 
     Return None if no link to that site has a bandwidth set.

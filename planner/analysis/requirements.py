@@ -102,8 +102,8 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
 def _evaluate_measure(plan: Plan, measure: str) -> Answer:
     """Run the analysis named ``measure`` in ``MEASURES``, and return its result and reason."""
     if measure in FAILURES:
-        if gaps := _gaps(plan):
-            return Answer(None, _not_set(gaps))
+        if gaps := _basic_gaps(plan):
+            return Answer(None, _describe_gaps(gaps))
         lost_volumes = initial_volumes(plan).lost
         if names := [
             volume.name for volume in plan.storage.volumes if volume.name.casefold() in lost_volumes
@@ -112,7 +112,7 @@ def _evaluate_measure(plan: Plan, measure: str) -> Answer:
     return MEASURES[measure](plan)
 
 
-def _of_failures(
+def _check_failures(
     plan: Plan, failures: Sequence[FailureResult], gaps: tuple[PlanField, ...] = ()
 ) -> Answer:
     """Return an ``Answer`` that says whether all VMs run after the worst of these failures.
@@ -120,13 +120,13 @@ def _of_failures(
     ``gaps`` are missing plan values that prevented other failures from being simulated. If there
     are any, the requirement cannot count as met.
     """
-    worst = max(failures, key=_badness)
+    worst = max(failures, key=_severity)
     if _unavailable_vms(worst) or worst.effect == OUTAGE:
         return _answer_for_stopped_vms(plan, worst)
     for failure in failures:
         gaps += takeover_gaps(plan, failure)
     if gaps:
-        return Answer(None, _not_set(tuple(dict.fromkeys(gaps))))
+        return Answer(None, _describe_gaps(tuple(dict.fromkeys(gaps))))
 
     reason = f"With {components_text(worst.parts)} down"
     if len(failures) > 1:
@@ -141,7 +141,7 @@ def _of_failures(
 def _answer_for_stopped_vms(plan: Plan, failure: FailureResult) -> Answer:
     """Return "not met" for a failure that stops VMs, or "open" if it is not certain to do so."""
     if failure.rests_on:
-        return Answer(None, _not_set(failure.rests_on), failure)
+        return Answer(None, _describe_gaps(failure.rests_on), failure)
     scenario = f"With {components_text(failure.parts)} down"
     stopped = len(_unavailable_vms(failure))
     total = total_load(plan).vms
@@ -161,7 +161,7 @@ def _unavailable_vms(failure: FailureResult) -> tuple[str, ...]:
     return (*failure.vms_not_placed, *failure.gone, *failure.cut_off)
 
 
-def _badness(failure: FailureResult) -> tuple[bool, int, int, int]:
+def _severity(failure: FailureResult) -> tuple[bool, int, int, int]:
     """Return a sort key that is largest for the worst failure, ranking proven outages highest."""
     stopped, moved = len(_unavailable_vms(failure)), len(failure.restarted) + len(failure.moved)
     is_certain = failure.proven and not failure.rests_on
@@ -186,12 +186,12 @@ def _every_single_failure(plan: Plan) -> dict[Component, FailureResult]:
 
 
 @once_per_plan
-def _node_failure(plan: Plan) -> Answer:
-    return _of_failures(plan, _single_failures(plan, "node"))
+def _check_node_failure(plan: Plan) -> Answer:
+    return _check_failures(plan, _single_failures(plan, "node"))
 
 
 @once_per_plan
-def _maintenance_failure(plan: Plan) -> Answer:
+def _check_maintenance_failure(plan: Plan) -> Answer:
     """Check whether all VMs still run if a node fails while another is down for maintenance.
 
     The two nodes go down one after the other, and the cluster recovers in between.
@@ -209,36 +209,36 @@ def _maintenance_failure(plan: Plan) -> Answer:
         if second_node is not None:
             nodes = (group.part, second_node)
             failures.append(simulate_failure(plan, nodes, in_order=True, memory=memory))
-    return _of_failures(plan, failures)
+    return _check_failures(plan, failures)
 
 
 @once_per_plan
-def _component_failure(plan: Plan) -> Answer:
-    return _of_failures(plan, _single_failures(plan, *COMPONENTS), _wiring_gaps(plan))
+def _check_component_failure(plan: Plan) -> Answer:
+    return _check_failures(plan, _single_failures(plan, *COMPONENTS), _wiring_gaps(plan))
 
 
 @once_per_plan
-def _redundancy(plan: Plan) -> Answer:
+def _check_redundancy(plan: Plan) -> Answer:
     kinds = (kind for kind in COMPONENTS if kind != "array")
-    return _of_failures(plan, _single_failures(plan, *kinds), _wiring_gaps(plan))
+    return _check_failures(plan, _single_failures(plan, *kinds), _wiring_gaps(plan))
 
 
 @once_per_plan
-def _site_failure(plan: Plan) -> Answer:
+def _check_site_failure(plan: Plan) -> Answer:
     if sum(not site.witness_only for site in plan.sites) < 2:
         return Answer(False, "The cluster is located at a single site.")
     missing_sites = [
-        (_subject(component), "site")
+        (_device_path(component), "site")
         for component in powered_components(plan)
         if not component.site
     ]
     if plan.quorum.witness.type == "file_share" and not plan.quorum.witness.site:
         missing_sites.append(("quorum", "witness/site"))
-    answer = _of_failures(plan, _single_failures(plan, "site"), tuple(missing_sites))
+    answer = _check_failures(plan, _single_failures(plan, "site"), tuple(missing_sites))
     return replace(answer, needs_site_failover=True)
 
 
-def _gaps(plan: Plan) -> tuple[PlanField, ...]:
+def _basic_gaps(plan: Plan) -> tuple[PlanField, ...]:
     """Return the missing values that make it impossible to tell how failures affect the VMs."""
     if not plan.nodes or not plan.vms:
         return (("", "vms" if plan.nodes else "nodes"),)
@@ -254,14 +254,14 @@ def _gaps(plan: Plan) -> tuple[PlanField, ...]:
 def _wiring_gaps(plan: Plan) -> tuple[PlanField, ...]:
     """Return the missing cables and power feeds, whose failure cannot be simulated."""
     gaps = list(_missing_cables(plan))
-    gaps += [(_subject(array), "ports") for array in plan.storage.arrays if not array.ports]
+    gaps += [(_device_path(array), "ports") for array in plan.storage.arrays if not array.ports]
     gaps += [(path("vms", vm.name), "nics") for vm in plan.vms if not vm.nics]
     for vm, nic in virtual_nics(plan):
         if not nic.virtual_switch:
             gaps.append((path("vms", vm.name, "nics", nic.name), "virtual_switch"))
     for device in powered_components(plan):
         if not device.power_feeds:
-            gaps.append((_subject(device), "power_feeds"))
+            gaps.append((_device_path(device), "power_feeds"))
     return tuple(gaps)
 
 
@@ -272,7 +272,7 @@ def _missing_cables(plan: Plan) -> Iterator[PlanField]:
     """
     for node in plan.nodes:
         if not node.nics or not node.interfaces:
-            yield _subject(node), "interfaces" if node.nics else "nics"
+            yield _device_path(node), "interfaces" if node.nics else "nics"
         names = {interface.via for interface in node.interfaces}
         names |= {switch.name for switch in plan.virtual_switches}
         used_nics = {nic.name for name in names for nic in plan.nics_below(node, name)[0]}
@@ -283,13 +283,13 @@ def _missing_cables(plan: Plan) -> Iterator[PlanField]:
                 yield path("nodes", node.name, kind, port.name), "switch"
 
 
-def _subject(device: Node | Switch | StorageArray) -> str:
+def _device_path(device: Node | Switch | StorageArray) -> str:
     if isinstance(device, StorageArray):
         return path("storage", "arrays", device.name)
     return path("nodes" if isinstance(device, Node) else "switches", device.name)
 
 
-def _not_set(places: tuple[PlanField, ...]) -> str:
+def _describe_gaps(places: tuple[PlanField, ...]) -> str:
     """Return a message that names one missing field and the objects that lack it.
 
     ``places`` holds (object path, field) pairs, and the first pair determines the field.
@@ -307,7 +307,7 @@ def _not_set(places: tuple[PlanField, ...]) -> str:
 
 
 @once_per_plan
-def _growth(plan: Plan) -> Answer:
+def _check_growth(plan: Plan) -> Answer:
     """Check whether the VMs and their disks fit with growth after the tolerated node failures."""
     growth, down = plan.capacity.growth, plan.capacity.node_failures_to_tolerate
     if not any(growth):
@@ -316,7 +316,7 @@ def _growth(plan: Plan) -> Answer:
         )
     tolerance = placement_tolerance(plan)
     if missing := tolerance.undecided or _space_gaps(plan):
-        return Answer(None, _not_set(missing))
+        return Answer(None, _describe_gaps(missing))
     with_growth = f"With growth of {growth_text(growth)}"
     scenario = f"{with_growth} and {pluralize(down, 'node')} down" if down else with_growth
     unplaced = tolerance.placement.not_placed
@@ -326,8 +326,8 @@ def _growth(plan: Plan) -> Answer:
         limit = LIMITS.get(tolerance.limiting or "", "capacity")
         fit = f"{pluralize(len(unplaced), 'VM')} {'does' if len(unplaced) == 1 else 'do'} not fit"
         return Answer(False, f"{scenario}, {fit} because of insufficient {limit}.")
-    if short := _volume_shortfall(plan):
-        return Answer(False, f"{with_growth}, {short}.")
+    if shortfall := _volume_shortfall(plan):
+        return Answer(False, f"{with_growth}, {shortfall}.")
     memory = (
         f"{whole_gib(tolerance.needed_gib or 0)} of the available "
         f"{whole_gib(tolerance.available_gib or 0)}"
@@ -364,11 +364,11 @@ def _space_gaps(plan: Plan) -> tuple[PlanField, ...]:
         if space.volume.size_gib is None
     )
     disks = tuple(place for space in volume_spaces(plan) for place in space.undecided)
-    without = tuple((path("vms", vm.name), "disks") for vm in plan.vms if not vm.disks)
-    return volumes or disks or without
+    vms_without_disks = tuple((path("vms", vm.name), "disks") for vm in plan.vms if not vm.disks)
+    return volumes or disks or vms_without_disks
 
 
-def _recovery(plan: Plan) -> Answer:
+def _check_recovery(plan: Plan) -> Answer:
     """Check disaster recovery for each recovery group of VMs, and return the worst result.
 
     The result is undecided if it depends on a time that is only an estimate.
@@ -376,14 +376,14 @@ def _recovery(plan: Plan) -> Answer:
     groups = recovery_groups(plan)
     if not groups:
         return Answer(None, "No recovery groups have been defined yet.")
-    answers = [_of_group(plan, group) for group in groups]
+    answers = [_check_recovery_group(plan, group) for group in groups]
     methods = {group.key for group in groups}
     is_stretched = "stretched_cluster" in methods
     if is_stretched and (outages := _site_outages(plan)):
-        answers.append(_of_failures(plan, outages))
+        answers.append(_check_failures(plan, outages))
     uses_replica = is_stretched or not methods.isdisjoint(("array", "storage_replica"))
     if uses_replica and (gaps := replica_gaps(plan, plan.array_by_name)):
-        answers.append(Answer(None, _not_set(gaps)))
+        answers.append(Answer(None, _describe_gaps(gaps)))
     worst_first = (False, None, True)
     worst = min(answers, key=lambda answer: worst_first.index(answer.is_met))
     return replace(worst, needs_site_failover=is_stretched)
@@ -394,7 +394,7 @@ def _site_outages(plan: Plan) -> list[FailureResult]:
     return [result for result in _single_failures(plan, "site") if result.outage]
 
 
-def _of_group(plan: Plan, recovery: GroupRecovery) -> Answer:
+def _check_recovery_group(plan: Plan, recovery: GroupRecovery) -> Answer:
     """Check a recovery group's method against its RPO, its RTO and its bandwidth."""
     group = recovery.group
     method = recovery.method
@@ -453,18 +453,18 @@ def _bandwidth_problem(recovery: GroupRecovery) -> Answer | None:
 
 def _missing_group_field(recovery: GroupRecovery, field: str) -> Answer:
     gap = (path("recovery", recovery.group.name), field)
-    return Answer(None, _not_set((gap,)))
+    return Answer(None, _describe_gaps((gap,)))
 
 
 FAILURES: dict[str, Callable[[Plan], Answer]] = {
-    "node_failure": _node_failure,
-    "maintenance_failure": _maintenance_failure,
-    "component_failure": _component_failure,
-    "redundancy": _redundancy,
-    "site_failure": _site_failure,
+    "node_failure": _check_node_failure,
+    "maintenance_failure": _check_maintenance_failure,
+    "component_failure": _check_component_failure,
+    "redundancy": _check_redundancy,
+    "site_failure": _check_site_failure,
 }
 MEASURES: dict[str, Callable[[Plan], Answer]] = {
     **FAILURES,
-    "recovery": _recovery,
-    "growth": _growth,
+    "recovery": _check_recovery,
+    "growth": _check_growth,
 }

@@ -76,7 +76,7 @@ def _are_in_conflict(first: PlacedAddress, second: PlacedAddress) -> bool:
         return False
     if kinds == {"storage"} and _array_name(first) == _array_name(second):
         return False
-    return not (first.network and second.network and _are_apart(first.network, second.network))
+    return not (first.network and second.network and _are_isolated(first.network, second.network))
 
 
 def _array_name(address: PlacedAddress) -> str:
@@ -84,7 +84,7 @@ def _array_name(address: PlacedAddress) -> str:
     return name.casefold()
 
 
-def _are_apart(first: Network, second: Network) -> bool:
+def _are_isolated(first: Network, second: Network) -> bool:
     """Return whether two networks are isolated, with different VLANs and no gateway."""
     has_router = first.gateway or second.gateway
     return bool(first.vlan and second.vlan and first.vlan != second.vlan and not has_router)

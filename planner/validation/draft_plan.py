@@ -24,7 +24,7 @@ from planner.schema.fields import Version, one_line
 from planner.validation.report import ReportedNode, ValidationReport
 from planner.validation.report_files.reader import TOO_MUCH, read_in_child, report_and_sections
 from planner.validation.report_files.tables import Record, Tables, server_key
-from planner.validation.report_files.terms import CURE
+from planner.validation.report_files.terms import UPLOAD_HINT
 from planner.validation.report_mismatches import computer_name, possible_times
 
 T = TypeVar("T", bound=Hashable)
@@ -37,14 +37,15 @@ MISSING = (
     "questions."
 )
 NO_NODES = (
-    f"The file cannot be used to create a plan because it does not list the tested nodes. {CURE}"
+    f"The file cannot be used to create a plan because it does not list the tested nodes. "
+    f"{UPLOAD_HINT}"
 )
 NO_VERSION = (
     "The report does not show that the nodes run Windows Server 2008 R2 or later. Run "
     "Test-Cluster again with the System Configuration tests included, and upload the new report."
 )
 MAX_NODES = 64
-MAX_FOUND = 5000  # adapters, interfaces or shared disks per cluster
+MAX_ITEMS = 5000  # adapters, interfaces or shared disks per cluster
 TOO_MANY_NODES = f"The report lists {{}} nodes, but a cluster can have no more than {MAX_NODES}."
 
 NETWORKS = "Validate Cluster Network Configuration"
@@ -164,16 +165,18 @@ class _Draft:
                 texts[key] = text
         return texts
 
-    def set_with_node_overrides(self, top: Part, field: str, values: Mapping[str, str]) -> None:
+    def set_with_node_overrides(
+        self, settings: Part, field: str, values: Mapping[str, str]
+    ) -> None:
         """Store a field's most common value cluster-wide, and override it on nodes that differ.
 
-        ``values`` maps each node's key to its value for ``field``. ``top`` is the dict in the draft
-        plan that holds the cluster-wide settings.
+        ``values`` maps each node's key to its value for ``field``. ``settings`` is the dict in the
+        draft plan that holds the cluster-wide settings.
         """
         if values:
-            top[field] = statistics.mode(values.values())
+            settings[field] = statistics.mode(values.values())
         for key, value in values.items():
-            if value.casefold() != top[field].casefold():
+            if value.casefold() != settings[field].casefold():
                 self.nodes[key][field] = value
 
     def read_windows(self) -> None:
@@ -190,9 +193,11 @@ class _Draft:
         if not versions:
             raise sandbox.Refusal(NO_VERSION)
         self.set_with_node_overrides(self.plan, "windows_server", versions)
-        self.set_with_node_overrides(self.plan, "edition", _meanings(systems, EDITIONS))
+        self.set_with_node_overrides(self.plan, "edition", _match_keywords(systems, EDITIONS))
         installed = self.texts("Validate Operating System Installation Option", "Installation Type")
-        self.set_with_node_overrides(self.plan, "installation", _meanings(installed, INSTALLATIONS))
+        self.set_with_node_overrides(
+            self.plan, "installation", _match_keywords(installed, INSTALLATIONS)
+        )
 
     def read_servers(self) -> None:
         """Read each node's vendor, model, firmware, memory and processors."""
@@ -291,18 +296,18 @@ class _Draft:
             else:
                 self.via[adapter_key] = self.add_nic(key, name, model, order.get(adapter_key))
 
-    def switch_of(self, adapter: str, own: list[str]) -> str:
+    def switch_of(self, adapter: str, node_switches: list[str]) -> str:
         """Return the name of the virtual switch behind the host virtual NIC ``adapter``.
 
-        ``own`` lists the names of the node's virtual switches. The result is the switch named like
-        the adapter, or else the node's only switch, or else a placeholder. The switch is added to
-        the draft plan if it is missing.
+        ``node_switches`` lists the names of the node's virtual switches. The result is the switch
+        named like the adapter, or else the node's only switch, or else a placeholder. The switch is
+        added to the draft plan if it is missing.
         """
-        namesakes = [name for name in own if name.casefold() == adapter.casefold()]
+        namesakes = [name for name in node_switches if name.casefold() == adapter.casefold()]
         if namesakes:
             name = namesakes[0]
-        elif len(own) == 1:
-            name = own[0]
+        elif len(node_switches) == 1:
+            name = node_switches[0]
         else:
             name = UNNAMED_SWITCH
         switch = _get_or_create(self.plan["virtual_switches"], name)
@@ -459,10 +464,10 @@ def _version(machine: ReportedNode, system: str) -> Version | None:
 def _check_size(items: list[V]) -> list[V]:
     """Return a list of items read from the report, or raise ``Refusal`` if it is too long.
 
-    More than ``MAX_FOUND`` items cannot belong to one cluster, and comparing all their names would
+    More than ``MAX_ITEMS`` items cannot belong to one cluster, and comparing all their names would
     be slow.
     """
-    if len(items) > MAX_FOUND:
+    if len(items) > MAX_ITEMS:
         raise sandbox.Refusal(TOO_MUCH)
     return items
 
@@ -476,7 +481,7 @@ def _get_or_create(parts: list[Part], name: str) -> Part:
     return part
 
 
-def _meanings(texts: Mapping[str, str], meanings: Mapping[str, str]) -> dict[str, str]:
+def _match_keywords(texts: Mapping[str, str], meanings: Mapping[str, str]) -> dict[str, str]:
     """Map each node's key to the plan value that the node's text in the report stands for.
 
     ``texts`` holds the text by node key. ``meanings`` maps keywords to plan values, and the first

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, strategies as st
 
 from planner.analysis.connections.fibre_channel_zones import (
-    LONGEST,
+    MAX_NAME_LENGTH,
     SwitchNames,
     build_fabric_zones,
     switch_safe_name,
@@ -153,14 +153,14 @@ def test_duplicate_zoning_names_get_numeric_suffix():
     assert made == ["HV_1", "hv_1_2", "HV_1_3", "P_1", "P"]
 
 
-@pytest.mark.parametrize("length", [LONGEST - 1, LONGEST, LONGEST + 1])
+@pytest.mark.parametrize("length", [MAX_NAME_LENGTH - 1, MAX_NAME_LENGTH, MAX_NAME_LENGTH + 1])
 def test_long_zoning_names_are_truncated_and_stay_unique(length):
     names = SwitchNames()
 
     first, second = names.take("x" * length), names.take("x" * length)
 
-    assert len(first) == min(length, LONGEST)
-    assert len(second) == min(length + 2, LONGEST)
+    assert len(first) == min(length, MAX_NAME_LENGTH)
+    assert len(second) == min(length + 2, MAX_NAME_LENGTH)
     assert first != second
 
 

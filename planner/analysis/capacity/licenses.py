@@ -32,7 +32,7 @@ CORES_IN_A_PACK = 2  # LIC-03
 RIGHTS_OF_STANDARD = 2  # LIC-02, LIC-04
 RIGHTS_OF_ENTERPRISE = 4  # LIC-01
 PROCESSORS_PER_LICENSE = 2  # LIC-02
-MAX_PLACED = 60_000  # VM placements across all failure sets; takes a few tenths of a second
+MAX_PLACEMENTS = 60_000  # VM placements across all failure sets; takes a few tenths of a second
 
 
 def needs_rights(guest_os: str) -> bool:
@@ -46,13 +46,13 @@ def needs_rights(guest_os: str) -> bool:
 def windows_guests(plan: Plan) -> dict[tuple[str, ...], int]:
     """Return the number of Windows Server VMs, keyed by the tuple of their possible owners."""
     return {
-        owners: sum(vm.count for vm in vms if vm.guest_os in _windows(plan))
+        owners: sum(vm.count for vm in vms if vm.guest_os in _licensed_systems(plan))
         for owners, vms in vms_by_owners(plan).items()
     }
 
 
 @once_per_plan
-def _windows(plan: Plan) -> set[str | None]:
+def _licensed_systems(plan: Plan) -> set[str | None]:
     return {guest for guest in vms_by_guest(plan) if guest and needs_rights(guest)}
 
 
@@ -101,9 +101,12 @@ def _count_max_guests(plan: Plan, failures: int) -> dict[str, int]:
         return _spread_evenly(plan, failures)
     max_guests = dict.fromkeys(plan.node_by_name, 0)
     windows_vms = {
-        name for vm in plan.vms if vm.guest_os in _windows(plan) for name in instance_names(vm)
+        name
+        for vm in plan.vms
+        if vm.guest_os in _licensed_systems(plan)
+        for name in instance_names(vm)
     }
-    for down in _failures(plan, failures, before.hosts, windows_vms):
+    for down in _failure_sets(plan, failures, before.hosts, windows_vms):
         placement = place_after_failure(plan, max_guests.keys() - down) if down else before
         running = Counter(
             [placement.hosts[name] for name in windows_vms if name in placement.hosts]
@@ -116,10 +119,10 @@ def _count_max_guests(plan: Plan, failures: int) -> dict[str, int]:
             even_counts = _spread_evenly(plan, failures)
             max_guests = {name: max(max_guests[name], even_counts[name]) for name in max_guests}
             break
-    return _same_for_identical(plan, max_guests)
+    return _equalize_identical_nodes(plan, max_guests)
 
 
-def _same_for_identical(plan: Plan, max_guests: dict[str, int]) -> dict[str, int]:
+def _equalize_identical_nodes(plan: Plan, max_guests: dict[str, int]) -> dict[str, int]:
     """Return ``max_guests`` with identical nodes all given the highest count among them.
 
     ``max_guests`` maps casefolded node names to numbers of Windows VMs. VMs move freely between
@@ -137,7 +140,7 @@ def _same_for_identical(plan: Plan, max_guests: dict[str, int]) -> dict[str, int
     return counts
 
 
-def _failures(
+def _failure_sets(
     plan: Plan, failures: int, hosts: Mapping[str, str], windows_vms: set[str]
 ) -> Iterator[tuple[str, ...]]:
     """Return the sets of up to ``failures`` failed nodes to simulate, as casefolded names.
@@ -149,7 +152,7 @@ def _failures(
     names = [node.name.casefold() for node in sorted(plan.nodes, key=lambda node: -vms[node.name])]
     sets = chain.from_iterable(combinations(names, down) for down in range(failures + 1))
     min_sets = 2  # no failure, and the failure of the busiest node
-    return islice(sets, min_sets + MAX_PLACED // max(1, len(hosts)))
+    return islice(sets, min_sets + MAX_PLACEMENTS // max(1, len(hosts)))
 
 
 def _spread_evenly(plan: Plan, failures: int) -> dict[str, int]:
@@ -248,11 +251,11 @@ class Licenses:
 
     @property
     def smaller(self) -> int | None:
-        return _sum([node.smaller for node in self.nodes])
+        return _sum_if_known([node.smaller for node in self.nodes])
 
     @property
     def datacenter(self) -> int | None:
-        return _sum([node.datacenter for node in self.nodes])
+        return _sum_if_known([node.datacenter for node in self.nodes])
 
 
 def licenses(plan: Plan, failures: int) -> Licenses:
@@ -270,7 +273,8 @@ def licenses(plan: Plan, failures: int) -> Licenses:
         (path("nodes", node.name), f"processor/{field}")
         for node in plan.nodes
         for field in ("sockets", "cores_per_socket")
-        if getattr(node.processor, field) is None and _counts(license_version(plan, node), field)
+        if getattr(node.processor, field) is None
+        and _affects_licensing(license_version(plan, node), field)
     ]
     return Licenses(
         failures,
@@ -280,7 +284,7 @@ def licenses(plan: Plan, failures: int) -> Licenses:
     )
 
 
-def _counts(version: Version, field: str) -> bool:
+def _affects_licensing(version: Version, field: str) -> bool:
     """Return whether a node's CPU ``field`` affects licensing in a Windows Server version.
 
     The socket count always does, and the core count does in 2016 and later.
@@ -305,6 +309,6 @@ def license_key(node: NodeLicenses) -> NodeLicenses:
     return replace(node, name="")
 
 
-def _sum(numbers: list[int | None]) -> int | None:
+def _sum_if_known(numbers: list[int | None]) -> int | None:
     known_numbers = [number for number in numbers if number is not None]
     return sum(known_numbers) if known_numbers and len(known_numbers) == len(numbers) else None

@@ -62,16 +62,16 @@ def plug_in(starts: Sequence[NodeEnd], ends: Sequence[ArrayEnd]) -> Iterator[Arr
     Cables whose array port the plan names come first. The result does not depend on the order of
     the plan's lists.
     """
-    starts = sorted(starts, key=lambda start: _by_name(start.node.name, start.port.name))
+    starts = sorted(starts, key=lambda start: _name_order(start.node.name, start.port.name))
     named_ends = {start: _named_end(start, ends) for start in starts}
     named_starts = [start for start in starts if named_ends[start]]
     other_starts = [start for start in starts if not named_ends[start]]
 
-    free_ends = sorted(ends, key=lambda end: _by_name(end.array.name, end.port.name))
+    free_ends = sorted(ends, key=lambda end: _name_order(end.array.name, end.port.name))
     use_counts: Counter[SharedPart] = Counter()
     for start in (*named_starts, *_alternate_nodes(other_starts)):
         named_end = named_ends[start]
-        end = named_end or _best_end(start, _in_reach(start, ends, free_ends), use_counts)
+        end = named_end or _best_end(start, _reachable_ends(start, ends, free_ends), use_counts)
         if end is None or end not in free_ends:
             yield ArrayCable(start, None, named_end)
         else:
@@ -100,7 +100,7 @@ def _best_end(
     return min(candidates, key=drawbacks, default=None)
 
 
-def _by_name(*names: str) -> list[tuple[str, int, str]]:
+def _name_order(*names: str) -> list[tuple[str, int, str]]:
     """Return a sort key that puts A2 before A10, and both before B1."""
     return [(name.rstrip("0123456789").casefold(), len(name), name) for name in names]
 
@@ -112,7 +112,7 @@ def _shared_parts(start: NodeEnd, end: ArrayEnd) -> list[SharedPart]:
     return [array, controller, (*controller, start.port.card)]
 
 
-def _in_reach(
+def _reachable_ends(
     start: NodeEnd, ends: Sequence[ArrayEnd], free_ends: list[ArrayEnd]
 ) -> list[ArrayEnd]:
     """Return the free ports on the cable's network, only in the node's site if it has an array."""

@@ -67,7 +67,7 @@ def count_cables(plan: Plan, is_counted: Callable[[CabledPort], bool]) -> Mappin
         else:
             counts[kind] += 1
     counts.update({kind: math.ceil(ends / 2) for kind, ends in unpaired.items()})
-    return _in_order(counts)
+    return _sort_counts(counts)
 
 
 def switch_port_counts(plan: Plan, switch: Switch) -> Mapping[CableKind, int]:
@@ -76,10 +76,10 @@ def switch_port_counts(plan: Plan, switch: Switch) -> Mapping[CableKind, int]:
     for port, kind in _cables(plan):
         if kind.purpose != "stack" and port.ends_at(switch):
             counts[replace(kind, medium=None)] += 1
-    return _in_order(counts)
+    return _sort_counts(counts)
 
 
-def _in_order(counts: Counter[CableKind]) -> dict[CableKind, int]:
+def _sort_counts(counts: Counter[CableKind]) -> dict[CableKind, int]:
     """Sort the counts by purpose and speed, so that equal switches get the same description."""
     purposes = get_args(Purpose)
     kinds = sorted(
@@ -120,14 +120,16 @@ def _adapter_cable_kind(plan: Plan, port: CabledPort, adapter: Nic | Hba) -> Cab
     medium = MEDIA.get(adapter.kind) if isinstance(adapter, Hba) else "ethernet"
     is_direct = port.loose or (medium == "sas" and not port.switch)
     if is_direct:
-        purpose: Purpose = "node_to_array" if _to_array(plan, port, adapter) else "node_to_node"
+        purpose: Purpose = (
+            "node_to_array" if _leads_to_array(plan, port, adapter) else "node_to_node"
+        )
         return CableKind(purpose, medium, adapter.speed_gbps)
     if port.switch or port.uses:
         return CableKind("node", medium, adapter.speed_gbps)
     return None
 
 
-def _to_array(plan: Plan, port: CabledPort, part: Nic | Hba) -> bool:
+def _leads_to_array(plan: Plan, port: CabledPort, part: Nic | Hba) -> bool:
     if partner := direct_partners(plan).get(port.subject):
         return isinstance(partner.device, StorageArray)
     return isinstance(part, Hba) or any(

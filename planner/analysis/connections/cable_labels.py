@@ -18,9 +18,9 @@ PLACEHOLDERS = {
     "other_rack": (OTHER_END, "rack"),
     "other_unit": (OTHER_END, "unit"),
 }
-KNOWN = ", ".join(f"{{{name}}}" for name in PLACEHOLDERS)
-PORTS = frozenset({"port", "other_port"})
-OPENS = re.compile(r"[(\[]\s*$")
+PLACEHOLDER_LIST = ", ".join(f"{{{name}}}" for name in PLACEHOLDERS)
+PORT_PLACEHOLDERS = frozenset({"port", "other_port"})
+OPENING_BRACKET = re.compile(r"[(\[]\s*$")
 EMPTY_BRACKETS = re.compile(r"\s*(\(\s*\)|\[\s*\])")
 
 
@@ -46,14 +46,15 @@ def check_pattern(pattern: str) -> None:
     unknown = next((name for name in names if name not in PLACEHOLDERS), None)
     if unknown is not None:
         raise InvalidPatternError(
-            f"{{{unknown}}} is not a valid placeholder. Use one of the following: {KNOWN}."
+            f"{{{unknown}}} is not a valid placeholder. Use one of the following: "
+            f"{PLACEHOLDER_LIST}."
         )
     if any("{" in separator or "}" in separator for separator in separators):
         raise InvalidPatternError(
             "The pattern contains an unmatched brace. Enclose each placeholder in braces, such "
             "as {device}."
         )
-    if PORTS.isdisjoint(names):
+    if PORT_PLACEHOLDERS.isdisjoint(names):
         raise InvalidPatternError(
             "This pattern would give every cable on a device the same label. Add {port} or "
             "{other_port}."
@@ -78,7 +79,9 @@ def cable_label(pattern: str, end: CableEnd, other: CableEnd) -> str:
         if values[index]:
             continue
         if index > 0 and sides[index - 1] == side:
-            bracket = OPENS.search(separators[index])  # stays, to match its closing bracket
+            bracket = OPENING_BRACKET.search(
+                separators[index]
+            )  # stays, to match its closing bracket
             separators[index] = bracket[0] if bracket else ""
         elif index + 1 < len(sides) and sides[index + 1] == side:
             separators[index + 1] = ""

@@ -60,7 +60,7 @@ def cabled_ports(plan: Plan) -> tuple[CabledPort, ...]:
 
 def _node_ports(plan: Plan) -> Iterator[CabledPort]:
     for number, node in enumerate(plan.nodes):
-        uses = _uses(plan, node)
+        uses = _uses_by_port(plan, node)
         lists: dict[str, tuple[Nic | Hba, ...]] = {"nics": node.nics, "hbas": node.hbas}
         for kind, members in lists.items():
             for index, port in enumerate(members):
@@ -108,7 +108,7 @@ def _bmc_ports(plan: Plan) -> Iterator[CabledPort]:
         uses = {(BMC, "")}
         socket: tuple[str, ...] = (subject,)
         if shared_port := _port_shared_with_bmc(node):
-            uses = _uses(plan, node)[physical_port(shared_port)]
+            uses = _uses_by_port(plan, node)[physical_port(shared_port)]
             socket = (node.name, *physical_port(shared_port))
         yield CabledPort(
             subject,
@@ -174,7 +174,7 @@ def _one_port_per_cable(port: CabledPort, noun: str, cables: int) -> Iterator[Ca
         yield replace(port, subject=subject, name=f"{noun} {number}", socket=(subject,))
 
 
-def _uses(plan: Plan, node: Node) -> dict[tuple[str, str], set[Use]]:
+def _uses_by_port(plan: Plan, node: Node) -> dict[tuple[str, str], set[Use]]:
     """Map each physical port of a node to the networks, virtual switches and fabrics it serves."""
     uses: dict[tuple[str, str], set[Use]] = {physical_port(port): set() for port in ports(node)}
     for connection in plan.connections_by_node[node.name.casefold()]:
@@ -187,7 +187,7 @@ def _uses(plan: Plan, node: Node) -> dict[tuple[str, str], set[Use]]:
         if hba.network:
             uses[physical_port(hba)].add(("network", hba.network))
         elif hba.kind != "iscsi":
-            uses[physical_port(hba)].add(_fabric(plan, hba.switch, hba.kind))
+            uses[physical_port(hba)].add(_fabric_use(plan, hba.switch, hba.kind))
     return uses
 
 
@@ -196,8 +196,8 @@ def _array_use(plan: Plan, array: StorageArray, port: ArrayPort) -> Iterator[Use
     if network is not None:
         yield "network", network.name
     elif plan.type_of(array) in ("fibre_channel", "sas"):
-        yield _fabric(plan, port.switch, plan.type_of(array))
+        yield _fabric_use(plan, port.switch, plan.type_of(array))
 
 
-def _fabric(plan: Plan, switch: str | None, kind: str | None) -> Use:
+def _fabric_use(plan: Plan, switch: str | None, kind: str | None) -> Use:
     return "fabric", fabric_of(plan, switch) or kind or ""

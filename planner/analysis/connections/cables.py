@@ -19,7 +19,7 @@ CLIENT_NETWORK = "Client network"  # the other end of an uplink
 IN_ONE_RACK = (1.0, 1.5, 2.0, 3.0)  # the last reaches from the top to the bottom
 TO_NEXT_RACK = 5.0
 IN_ONE_ROOM = 10.0
-UNIT = 0.0445
+RACK_UNIT_HEIGHT = 0.0445
 SLACK = 1.0  # for routing to the side of the rack and back
 RACK_NAME = re.compile(r"(?P<row>.*?)(?P<number>[0-9]{1,4})")
 
@@ -35,18 +35,18 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Mapping[str, Cable]:
     all. Values that cannot be derived from the plan stay None, such as the length to a switch that
     has no rack.
     """
-    colours = _colours(cabled_ports(plan))
+    colors = _suggest_colors(cabled_ports(plan))
     names: dict[tuple[str, ...], str] = {}  # devices of a converged adapter share a cable
     cables_by_port = {}
     for port in cabled_ports(plan):
         partner = direct_partners(plan).get(port.subject)
         entered = _merge_entered_values(port, partner)
-        near_end = _end(port.device, names.setdefault(port.socket, port.name))
+        near_end = _cable_end(port.device, names.setdefault(port.socket, port.name))
         other, far_end = _other_end(plan, port, partner)
         is_known = bool(far_end.device or far_end.port)
         cables_by_port[port.subject] = Cable(
-            colour=entered.colour or colours.get(port.subject),
-            length_metres=entered.length_metres or _length(port.device, other),
+            colour=entered.colour or colors.get(port.subject),
+            length_metres=entered.length_metres or _suggest_length(port.device, other),
             label=entered.label or (cable_label(pattern, near_end, far_end) if is_known else None),
             far_label=entered.far_label
             or (cable_label(pattern, far_end, near_end) if is_known else None),
@@ -72,7 +72,7 @@ def _merge_entered_values(port: CabledPort, partner: CabledPort | None) -> Cable
     )
 
 
-def _end(device: Device, port: str) -> CableEnd:
+def _cable_end(device: Device, port: str) -> CableEnd:
     unit = "" if device.rack_unit is None else f"{device.rack_unit:g}"
     return CableEnd(device.name, port, device.rack or "", unit)
 
@@ -87,7 +87,7 @@ def _other_end(
     ``switch_port`` text.
     """
     if partner is not None:
-        return partner.device, _end(partner.device, partner.name)
+        return partner.device, _cable_end(partner.device, partner.name)
     text = port.switch_port or ""
     if isinstance(port.device, Switch):
         if port.switch is None:
@@ -97,16 +97,16 @@ def _other_end(
         switch = plan.switch_by_name.get(port.switch.casefold())
         if switch is None:
             return None, CableEnd(port.switch, text)
-        return switch, _end(switch, text)
+        return switch, _cable_end(switch, text)
     devices: tuple[Node | StorageArray, ...] = (*plan.nodes, *plan.storage.arrays)
     start = f"{text} ".casefold()
     for device in devices:
         if start.startswith(f"{device.name} ".casefold()):
-            return device, _end(device, text[len(device.name) :].strip())
+            return device, _cable_end(device, text[len(device.name) :].strip())
     return None, CableEnd(port=text)
 
 
-def _colours(ports: Iterable[CabledPort]) -> dict[str, CableColour]:
+def _suggest_colors(ports: Iterable[CabledPort]) -> dict[str, CableColour]:
     """Map each port's path to a cable color, with one color per network or fabric.
 
     Ports with no known purpose are omitted, as are those for which no color is left.
@@ -134,7 +134,7 @@ def _first_entered_color(ports: list[CabledPort]) -> CableColour | None:
     return next((port.entered.colour for port in ports if port.entered.colour), None)
 
 
-def _length(device: Device, other: Device | None) -> float | None:
+def _suggest_length(device: Device, other: Device | None) -> float | None:
     """Suggest a cable length in meters between two devices, or None if it cannot be derived.
 
     Both devices must have a rack and be in the same site.
@@ -145,17 +145,17 @@ def _length(device: Device, other: Device | None) -> float | None:
         return None
     if device.rack.casefold() == other.rack.casefold():
         return _length_in_rack(device.rack_unit, other.rack_unit)
-    return TO_NEXT_RACK if _are_neighbours(device.rack, other.rack) else IN_ONE_ROOM
+    return TO_NEXT_RACK if _are_neighbors(device.rack, other.rack) else IN_ONE_ROOM
 
 
 def _length_in_rack(unit: float | None, other_unit: float | None) -> float:
     if unit is None or other_unit is None:
         return IN_ONE_RACK[-1]
-    needed = abs(unit - other_unit) * UNIT + SLACK
+    needed = abs(unit - other_unit) * RACK_UNIT_HEIGHT + SLACK
     return next((length for length in IN_ONE_RACK if length >= needed), IN_ONE_RACK[-1])
 
 
-def _are_neighbours(rack: str, other_rack: str) -> bool:
+def _are_neighbors(rack: str, other_rack: str) -> bool:
     """Return whether two racks have consecutive numbers in the same row, such as R1 and R2."""
     first = RACK_NAME.fullmatch(rack.casefold())
     second = RACK_NAME.fullmatch(other_rack.casefold())

@@ -14,7 +14,7 @@ from planner.core.paths import part_at, replace_at
 from planner.core.plan import Plan
 from planner.schema import Node, Switch
 
-NUMBERED = re.compile(r"(?P<prefix>.*?)(?P<number>\d{1,9})")
+PORT_NUMBER = re.compile(r"(?P<prefix>.*?)(?P<number>\d{1,9})")
 
 
 class SwitchPort(NamedTuple):
@@ -69,7 +69,7 @@ def _entered_number(ends: Sequence[CabledPort]) -> str:
 
 def _free_numbers(entered_numbers: Sequence[str]) -> Iterator[str]:
     """Yield the unused port numbers with the prefix of the first entered one, such as ``Eth1/``."""
-    matches = [match for match in map(NUMBERED.fullmatch, entered_numbers) if match]
+    matches = [match for match in map(PORT_NUMBER.fullmatch, entered_numbers) if match]
     prefix = matches[0]["prefix"] if matches else ""
     used_numbers = {int(match["number"]) for match in matches}
     for number in count(1):

@@ -9,7 +9,7 @@ from planner.schema import Network
 
 Subnet = IPv4Network | IPv6Network
 Address = IPv4Address | IPv6Address
-SMALLEST_WITH_ENDS = 2  # host bits; smaller subnets reserve no network or broadcast address
+MIN_HOST_BITS = 2  # smaller subnets reserve no network or broadcast address
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ def subnet_uses(plan: Plan) -> tuple[SubnetUse, ...]:
         if network.subnet:
             subnet = ip_network(network.subnet)
             addresses = {address for address in all_addresses if address in subnet}
-            uses.append(SubnetUse(network, len(addresses), _free(plan, subnet, addresses)))
+            uses.append(SubnetUse(network, len(addresses), _free_ranges(plan, subnet, addresses)))
     return tuple(uses)
 
 
@@ -68,17 +68,21 @@ def network_with(plan: Plan, address: str) -> Network | None:
 
 def free_ranges(plan: Plan, subnet: Subnet) -> tuple[AddressRange, ...]:
     """Return the free address ranges in a subnet, which need not belong to a planned network."""
-    return _free(plan, subnet, {address for address in addresses_in_use(plan) if address in subnet})
+    return _free_ranges(
+        plan, subnet, {address for address in addresses_in_use(plan) if address in subnet}
+    )
 
 
-def _free(plan: Plan, subnet: Subnet, used_addresses: set[Address]) -> tuple[AddressRange, ...]:
+def _free_ranges(
+    plan: Plan, subnet: Subnet, used_addresses: set[Address]
+) -> tuple[AddressRange, ...]:
     """Return the ranges of a subnet that are neither used nor in a smaller subnet inside it."""
     used_ranges = [(int(address), int(address)) for address in used_addresses]
     other_subnets = {ip_network(network.subnet) for network in plan.networks if network.subnet}
     for other in other_subnets - {subnet}:
         if other.network_address in subnet and other.broadcast_address in subnet:
             used_ranges.append((int(other.network_address), int(other.broadcast_address)))
-    return _between(subnet, sorted(used_ranges))
+    return _gaps_between(subnet, sorted(used_ranges))
 
 
 @once_per_plan
@@ -90,7 +94,7 @@ def addresses_in_use(plan: Plan) -> frozenset[Address]:
     return frozenset(map(ip_address, {*servers, *placed}))
 
 
-def _between(subnet: Subnet, used_ranges: list[tuple[int, int]]) -> tuple[AddressRange, ...]:
+def _gaps_between(subnet: Subnet, used_ranges: list[tuple[int, int]]) -> tuple[AddressRange, ...]:
     """Return the ranges of host addresses in a subnet that are not already used.
 
     ``used_ranges`` holds the used ranges as sorted (first, last) pairs of integers. Hosts cannot
@@ -100,7 +104,7 @@ def _between(subnet: Subnet, used_ranges: list[tuple[int, int]]) -> tuple[Addres
     """
     address_type = IPv4Address if subnet.version == 4 else IPv6Address
     start, end = int(subnet.network_address), int(subnet.broadcast_address)
-    if subnet.max_prefixlen - subnet.prefixlen >= SMALLEST_WITH_ENDS:
+    if subnet.max_prefixlen - subnet.prefixlen >= MIN_HOST_BITS:
         start += 1
         if subnet.version == 4:
             end -= 1

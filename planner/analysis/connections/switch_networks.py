@@ -45,10 +45,10 @@ def _virtual_switches(plan: Plan, network: Network) -> list[VirtualSwitch]:
 @once_per_plan
 def switches_by_network(plan: Plan) -> Mapping[str, Names]:
     """Map each network's name to the switches that have a node or array port on that network."""
-    return {network.name: frozenset(_switches(plan, network)) for network in plan.networks}
+    return {network.name: frozenset(_network_switches(plan, network)) for network in plan.networks}
 
 
-def _switches(plan: Plan, network: Network) -> Iterator[str]:
+def _network_switches(plan: Plan, network: Network) -> Iterator[str]:
     key = network.name.casefold()
     hbas = (hba for node in plan.nodes for hba in node.hbas)
     targets = (port for array in plan.storage.arrays for port in array.ports)
@@ -68,10 +68,10 @@ def _switches(plan: Plan, network: Network) -> Iterator[str]:
 @once_per_plan
 def linked_groups(plan: Plan) -> Mapping[str, Names]:
     """Map each switch's name to the switches that it reaches over links, including itself."""
-    return _join(plan, switch_links(plan))
+    return _group_by_links(plan, switch_links(plan))
 
 
-def _join(plan: Plan, links: Iterable[SwitchLink]) -> Mapping[str, Names]:
+def _group_by_links(plan: Plan, links: Iterable[SwitchLink]) -> Mapping[str, Names]:
     groups = {switch.name: frozenset({switch.name}) for switch in plan.switches}
     for link in links:
         group = groups[link.a] | groups[link.b]
@@ -90,7 +90,7 @@ def faces_client(network: Network) -> bool:
     return bool(outward or network.gateway) or network.cluster_use == "cluster_and_client"
 
 
-def _groups(plan: Plan, network: Network) -> set[Names]:
+def _network_groups(plan: Plan, network: Network) -> set[Names]:
     return {linked_groups(plan)[name] for name in switches_by_network(plan)[network.name]}
 
 
@@ -99,7 +99,7 @@ def uses_uplinks(plan: Plan, network: Network) -> bool:
 
     A private network is on them only if its switches have no other way to reach each other.
     """
-    groups = _groups(plan, network)
+    groups = _network_groups(plan, network)
     is_bridged = len(groups) > 1 and all(group & uplinked(plan) for group in groups)
     return faces_client(network) or is_bridged
 
@@ -113,7 +113,7 @@ def link_networks(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
 
 def networks_that_need(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
     """Return the networks that neither other links nor uplinks carry if ``link`` fails."""
-    groups = _join(plan, (other for other in switch_links(plan) if other != link))
+    groups = _group_by_links(plan, (other for other in switch_links(plan) if other != link))
     if link.b in groups[link.a]:
         return ()
     is_bridged = all(groups[end] & uplinked(plan) for end in (link.a, link.b))
@@ -130,7 +130,7 @@ def uplink_networks(plan: Plan, switch: str) -> tuple[Network, ...]:
     return tuple(
         network
         for network in plan.networks
-        if group in _groups(plan, network) and uses_uplinks(plan, network)
+        if group in _network_groups(plan, network) and uses_uplinks(plan, network)
     )
 
 
@@ -157,7 +157,7 @@ def _count_links(plan: Plan, switch: str, among: Names) -> int:
 
 def lacks_link(plan: Plan, network: Network) -> bool:
     """Return whether neither links nor uplinks in the plan connect all switches of a network."""
-    groups = _groups(plan, network)
+    groups = _network_groups(plan, network)
     return len(groups) > 1 and not all(group & uplinked(plan) for group in groups)
 
 
@@ -184,8 +184,8 @@ def core_switches(plan: Plan) -> Names:
     """
     core: set[str] = set()
     for network in filter(faces_client, plan.networks):
-        switches = frozenset().union(*_groups(plan, network))
-        if not _may_have_uplinks(plan, switches):
+        switches = frozenset().union(*_network_groups(plan, network))
+        if not _with_possible_uplinks(plan, switches):
             core |= switches
     return frozenset(core)
 
@@ -197,15 +197,15 @@ def borrowed_uplinks(plan: Plan) -> Mapping[str, Names]:
     """
     borrowed: dict[str, Names] = {}
     for network in filter(faces_client, plan.networks):
-        groups = _groups(plan, network)
-        if lenders := _may_have_uplinks(plan, frozenset().union(*groups)):
+        groups = _network_groups(plan, network)
+        if lenders := _with_possible_uplinks(plan, frozenset().union(*groups)):
             for group in groups:
                 if group.isdisjoint(lenders):
                     borrowed.update(dict.fromkeys(group, lenders))
     return borrowed
 
 
-def _may_have_uplinks(plan: Plan, names: Names) -> Names:
+def _with_possible_uplinks(plan: Plan, names: Names) -> Names:
     return frozenset(
         name for name in names if plan.switch_by_name[name.casefold()].uplink_cables != 0
     )

@@ -62,7 +62,7 @@ def possible_impacts(
     return [
         Impact(plan, tuple(parts), state, volume_state(plan, state), memory, before)
         for state in cluster_states(
-            plan, broken, memory.reaches, previous.now if previous else None
+            plan, broken, memory.reachability_cache, previous.now if previous else None
         )
     ]
 

@@ -129,7 +129,10 @@ def _lost_shares(impact: Impact) -> LostShares:
         for target, count in after.ways.items():
             if count < before.ways[target]:
                 shares[node, target] = 1 - count / before.ways[target]
-        if after.talks != before.talks or after.copies != before.copies:
+        if (
+            after.heartbeat_segments != before.heartbeat_segments
+            or after.storage_segments != before.storage_segments
+        ):
             shares[NODE_TO_NODE] = 1
     return shares
 
@@ -181,7 +184,7 @@ def _state_key(impact: Impact) -> Hashable:
         frozenset((node, state.views[node].uplinks) for node in state.running),
         impact.unmanaged,
         bool(impact.rerouted),
-        frozenset(node for node in impact.rerouted if not state.views[node].copies),
+        frozenset(node for node in impact.rerouted if not state.views[node].storage_segments),
         frozenset(drive for _, drive in state.broken.drives),
     )
 

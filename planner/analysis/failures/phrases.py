@@ -11,7 +11,7 @@ from planner.core.caching import once_per_plan
 from planner.core.name_ranges import list_items, natural_sorted
 from planner.core.plan import Plan
 
-ON_THE_WAY = ("nic", "hba", "card", "switch", "fabric", "controller", "link")
+PATH_KINDS = ("nic", "hba", "card", "switch", "fabric", "controller", "link")
 NAMED = 4  # maximum names listed in a sentence; the rest are counted
 
 
@@ -49,13 +49,13 @@ def names_in_plan(plan: Plan) -> dict[Device, str]:
 
 
 def describe_failed_path(
-    impact: Impact, nodes: Sequence[str], kind: str, target: str = "", *, apart: bool = False
+    impact: Impact, nodes: Sequence[str], kind: str, target: str = "", *, with_node: bool = False
 ) -> str:
     """Return text that names the failed components between these nodes and a target.
 
     ``kind`` is the type of target (``array``, ``uplink`` or ``network``), and ``target`` is its
     name, or empty for all targets of that type. If there is only one node, its components omit the
-    node name unless ``apart`` is true.
+    node name unless ``with_node`` is true.
     """
     plan = impact.plan
     stacks_on_path: set[str] = set()
@@ -66,14 +66,14 @@ def describe_failed_path(
     other_switches = _other_switches(plan, impact.now.broken.switches & stacks_on_path, parts)
     if not parts and len(other_switches) > NAMED:
         return f"switches that fail along with {components_text(impact.parts)}"
-    implied_node = nodes[0] if len(nodes) == 1 and not apart else None
+    implied_node = nodes[0] if len(nodes) == 1 and not with_node else None
     return components_text([*parts, *other_switches] or impact.parts, own=implied_node)
 
 
 def _may_be_on_path(plan: Plan, part: Component, stacks_on_path: set[str]) -> bool:
     if part.kind == "switch":
         return stack_of(plan, part.last) in stacks_on_path
-    return part.kind in ON_THE_WAY
+    return part.kind in PATH_KINDS
 
 
 def _other_switches(plan: Plan, stacks: frozenset[str], parts: list[Component]) -> list[Component]:

@@ -42,26 +42,26 @@ def tolerated_failures(volume: Volume) -> int:
 
 @dataclass(frozen=True)
 class PoolDamage:
-    """The storage pool with only the ``there`` running and some ``drives`` failed.
+    """The storage pool with only the ``remaining`` running and some ``drives`` failed.
 
     Each drive is given by the casefolded names of its node and its group of drives.
     """
 
     plan: Plan
-    there: frozenset[str]
+    remaining: frozenset[str]
     drives: frozenset[tuple[str, str]]
 
     @cached_property
     def nodes_down(self) -> frozenset[str]:
-        return _pool_nodes(self.plan) - self.there
+        return _pool_nodes(self.plan) - self.remaining
 
     @cached_property
     def drives_down(self) -> Counter[str]:
         """Count the failed drives in each node that is still running."""
-        return Counter(node for node, _ in self.drives if node in self.there)
+        return Counter(node for node, _ in self.drives if node in self.remaining)
 
     @cached_property
-    def domains_hit(self) -> int:
+    def damaged_domains(self) -> int:
         """Count the fault domains with a failure. In a single server, these are its drives."""
         if len(_pool_nodes(self.plan)) == 1:
             return len(self.drives)
@@ -75,7 +75,7 @@ class PoolDamage:
         return self.nodes_down.union(self.drives_down)
 
     def is_online(self, volume: Volume) -> bool:
-        return bool(self.there) and self.has_quorum(volume) and self.has_copy(volume)
+        return bool(self.remaining) and self.has_quorum(volume) and self.has_copy(volume)
 
     def has_quorum(self, volume: Volume) -> bool:
         """Return whether the pool keeps its majority of drives.
@@ -85,7 +85,7 @@ class PoolDamage:
         """
         drives = 0 if volume.resiliency in FOR_TWO_SERVERS else self.drives_down.total()
         is_campus = volume.resiliency == RACK_LEVEL and bool(pool_domains(self.plan))
-        return is_campus or has_majority(self.plan, self.there, drives)
+        return is_campus or has_majority(self.plan, self.remaining, drives)
 
     def has_copy(self, volume: Volume) -> bool:
         """Return whether all of a volume's data is still available somewhere."""
@@ -97,9 +97,9 @@ class PoolDamage:
         if volume.resiliency == RACK_LEVEL and (racks := pool_domains(self.plan)):
             # Each rack holds two copies, so one running rack with at most one failure is enough.
             failures_by_rack = Counter(racks.get(node) for node in self._damaged_nodes)
-            running_racks = {rack for node, rack in racks.items() if node in self.there}
+            running_racks = {rack for node, rack in racks.items() if node in self.remaining}
             return any(failures_by_rack[rack] <= 1 for rack in running_racks)
-        return self.domains_hit <= tolerated_failures(volume)
+        return self.damaged_domains <= tolerated_failures(volume)
 
     def _repairs_itself(self, node: str) -> bool:
         """Return whether a node's half of a nested volume survives the node's failed drives.

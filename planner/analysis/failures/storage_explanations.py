@@ -146,7 +146,7 @@ def _explain_lost_storage_network(impact: Impact) -> str:
             "only one copy of the data stays current."
         )
     isolated_nodes = nodes_named(
-        plan, {name for name in impact.rerouted if not impact.now.views[name].copies}
+        plan, {name for name in impact.rerouted if not impact.now.views[name].storage_segments}
     )
     if 0 < len(isolated_nodes) < len(impact.rerouted) - 1:
         loses, its = (
@@ -162,7 +162,7 @@ def _explain_lost_storage_network(impact: Impact) -> str:
 def _explain_offline_pool_volumes(impact: Impact, volumes: list[Volume]) -> str:
     """Return a sentence that explains why Storage Spaces Direct volumes are offline."""
     plan = impact.plan
-    pool = PoolDamage(plan, impact.now.there, impact.now.broken.drives)
+    pool = PoolDamage(plan, impact.now.remaining, impact.now.broken.drives)
     weakest = min(volumes, key=tolerated_failures)
     names, down = names_text(volume.name for volume in volumes), len(pool.nodes_down)
     offline = f"{names} {by_number(volumes, 'is', 'are')} offline because"
@@ -177,17 +177,17 @@ def _explain_offline_pool_volumes(impact: Impact, volumes: list[Volume]) -> str:
         return f"{offline} these failures affect more copies than {resiliency} can tolerate.{risk}"
     if not pool.has_quorum(weakest):
         drives = pool.drives_down.total()
-        also = f" and {pluralize(drives, 'more drive')}" if drives else ""
-        failures = f"{down} of {len(plan.nodes)} nodes{also}"
+        and_drives = f" and {pluralize(drives, 'more drive')}" if drives else ""
+        failures = f"{down} of {len(plan.nodes)} nodes{and_drives}"
         return f"{offline} the storage pool loses quorum with {failures} down."
     if weakest.resiliency == RACK_LEVEL and pool_domains(plan):
         return f"{offline} two nodes are down in each rack."
-    tolerated, hit = tolerated_failures(weakest), pool.domains_hit
+    tolerated, damaged = tolerated_failures(weakest), pool.damaged_domains
     if (domains := fault_domains(plan)) and pool_domains(plan):
         places = pluralize(
             tolerated, domains.kind, "racks" if domains.kind == "rack" else "chassis"
         )
-        return f"{names} can tolerate failures in at most {places}, but {hit} are affected."
+        return f"{names} can tolerate failures in at most {places}, but {damaged} are affected."
     return (
         f"{names} can tolerate the failure of at most {pluralize(tolerated, 'node')}, but {down} "
         f"{'is' if down == 1 else 'are'} down."
@@ -207,7 +207,7 @@ def _explain_redirected_io(impact: Impact) -> str:
     arrays = {
         array_of_volume(plan, volume)
         for volume in plan.storage.volumes
-        if _is_far(impact, volume.name)
+        if _is_redirected(impact, volume.name)
     }
     array_names = names_text(
         array.name for array in plan.storage.arrays if array.name.casefold() in arrays
@@ -220,5 +220,5 @@ def _explain_redirected_io(impact: Impact) -> str:
     )
 
 
-def _is_far(impact: Impact, volume: str) -> bool:
+def _is_redirected(impact: Impact, volume: str) -> bool:
     return any(volume.casefold() in volumes for volumes in impact.far.values())

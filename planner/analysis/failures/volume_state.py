@@ -30,17 +30,17 @@ class VolumeState:
         return self.copied | self.reopened
 
 
-def volume_state(plan: Plan, now: ClusterState) -> VolumeState:
+def volume_state(plan: Plan, state: ClusterState) -> VolumeState:
     """Return which volumes are offline, lack a direct path from a node, or run on a replica.
 
-    ``now`` is the state of the cluster after a failure.
+    ``state`` is the state of the cluster after a failure.
     """
-    pool = PoolDamage(plan, now.there, now.broken.drives)
+    pool = PoolDamage(plan, state.remaining, state.broken.drives)
     offline: set[str] = set()
     copied: set[str] = set()
-    far: dict[str, set[str]] = {name: set() for name in now.powered}
+    far: dict[str, set[str]] = {name: set() for name in state.powered}
     access: dict[object, tuple[frozenset[str], bool]] = {}
-    witness = _disk_in_use(plan) if now.broken.witness else None
+    witness = _active_witness_disk(plan) if state.broken.witness else None
     for volume in plan.storage.volumes:
         key = volume.name.casefold()
         if plan.storage_of(volume) == "storage_spaces_direct" and volume.array is None:
@@ -49,21 +49,21 @@ def volume_state(plan: Plan, now: ClusterState) -> VolumeState:
         elif volume is witness:
             offline.add(key)
         elif array := array_of_volume(plan, volume):
-            kind = (array, volume.presented_to, volume.purpose == "witness")
-            if kind not in access:
-                access[kind] = _direct_access(plan, now, volume, array)
-            direct, is_copy = access[kind]
-            if now.there.isdisjoint(direct):
+            access_key = (array, volume.presented_to, volume.purpose == "witness")
+            if access_key not in access:
+                access[access_key] = _direct_access(plan, state, volume, array)
+            direct_nodes, is_copy = access[access_key]
+            if state.remaining.isdisjoint(direct_nodes):
                 offline.add(key)
             elif is_copy:
                 copied.add(key)
-            for name in far.keys() - direct:
+            for name in far.keys() - direct_nodes:
                 far[name].add(key)
     return VolumeState(
         frozenset(offline),
         {name: frozenset(volumes) for name, volumes in far.items()},
         frozenset(copied),
-        _reopened_shares(plan, now) - offline,
+        _reopened_shares(plan, state) - offline,
     )
 
 
@@ -96,9 +96,9 @@ def _direct_access(
         nodes = _nodes_reaching(state, arrays)
 
     replica = None if volume.purpose == "witness" else storage_replica_of(plan, array)
-    if replica and state.there.isdisjoint(nodes):
+    if replica and state.remaining.isdisjoint(nodes):
         replica_nodes = _nodes_reaching(state, {replica})
-        if state.there & replica_nodes:
+        if state.remaining & replica_nodes:
             return replica_nodes, True
     return nodes, False
 
@@ -126,7 +126,7 @@ def newly_lost_volumes(
     return (after.lost - before.lost) | (on_failed_arrays - after.copied)
 
 
-def _disk_in_use(plan: Plan) -> Volume | None:
+def _active_witness_disk(plan: Plan) -> Volume | None:
     return witness_disk(plan) if plan.quorum.witness.type in ("disk", "disk_only") else None
 
 

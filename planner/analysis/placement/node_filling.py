@@ -65,7 +65,11 @@ class NodeFiller:
             return memory * capacity.memory_share[node] + vcpus * capacity.vcpus_share[node]
 
         fillings = self._fill(
-            0, capacity.memory[node], capacity.vcpus[node], capacity.vms[node], capacity.taken[node]
+            0,
+            capacity.memory[node],
+            capacity.vcpus[node],
+            capacity.vms[node],
+            capacity.exclusive_in_use[node],
         )
         return [counts for counts, _, _ in sorted(islice(fillings, limit), key=waste)]
 
@@ -75,7 +79,7 @@ class NodeFiller:
         """Try each number of the candidate at ``position``, highest first, and fill up the rest.
 
         ``memory``, ``vcpus`` and ``slots`` are still free on the node. ``used_bits`` holds the bits
-        of ``VmKind.alone`` that its VMs already have.
+        of ``VmKind.exclusive`` that its VMs already have.
         """
         self.steps -= 1
         wastes_too_much = (
@@ -101,7 +105,7 @@ class NodeFiller:
                 memory - count * kind.memory,
                 vcpus - count * kind.vcpus,
                 slots - count,
-                (used_bits | kind.alone) if count else used_bits,
+                (used_bits | kind.exclusive) if count else used_bits,
             )
         self.counts[index] = 0
 
@@ -117,10 +121,10 @@ def _count_fitting(
     kind: VmKind, unplaced: int, memory: int, vcpus: int, slots: int, used_bits: int
 ) -> int:
     """Return how many of the unplaced VMs of one kind fit into a node's free capacity."""
-    if kind.memory > memory or kind.vcpus > vcpus or kind.alone & used_bits:
+    if kind.memory > memory or kind.vcpus > vcpus or kind.exclusive & used_bits:
         return 0
     count = min(unplaced, slots)
-    if kind.alone:
+    if kind.exclusive:
         count = min(count, 1)
     if kind.memory:
         count = min(count, memory // kind.memory)

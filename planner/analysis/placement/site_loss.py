@@ -92,7 +92,7 @@ def site_losses(plan: Plan) -> tuple[SiteLoss, ...]:
     sites = [site for site in site_topology(plan).places if site.nodes]
     if len(sites) < 2 or not plan.vms or missing_fields(plan):
         return ()
-    return tuple(_lose(plan, site) for site in sites)
+    return tuple(_simulate_site_loss(plan, site) for site in sites)
 
 
 def worst_site_loss(plan: Plan) -> SiteLoss | None:
@@ -108,7 +108,7 @@ def worst_site_loss(plan: Plan) -> SiteLoss | None:
     )
 
 
-def _lose(plan: Plan, site: SiteNodes) -> SiteLoss:
+def _simulate_site_loss(plan: Plan, site: SiteNodes) -> SiteLoss:
     nodes = [node for node in plan.nodes if node.name not in site.nodes]
     core_counts = [node.processor.cores for node in nodes]
     cores = None if None in core_counts else sum(count or 0 for count in core_counts)

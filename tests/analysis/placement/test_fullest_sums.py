@@ -57,7 +57,7 @@ def test_packing_fits_795_vms_on_14_nearly_full_nodes():
     demand = Counter()
     for (vcpus, mib), count in LARGE_WITH_OFF.items():
         memory = ceil(mib / 128) * PARTS_OF_A_GIB // 8
-        demand[VmKind(memory, vcpus, nodes=(1 << 14) - 1, alone=0)] += count
+        demand[VmKind(memory, vcpus, nodes=(1 << 14) - 1, exclusive=0)] += count
     room = NodeRoom(round(920.6 * PARTS_OF_A_GIB / 1.2), 213, 1024)
 
     contents = pack_vms(NodeCapacity([room] * 14, up=(1 << 14) - 1), demand, STEPS).contents

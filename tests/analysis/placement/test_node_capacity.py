@@ -5,7 +5,7 @@ import pytest
 from planner.analysis.placement.model import NodeRoom, VmKind
 from planner.analysis.placement.node_capacity import NodeCapacity
 
-VM = VmKind(memory=8, vcpus=4, nodes=1, alone=0)
+VM = VmKind(memory=8, vcpus=4, nodes=1, exclusive=0)
 
 
 @pytest.mark.parametrize(
