@@ -32,10 +32,8 @@ def fault_domains(plan: Plan) -> FaultDomains | None:
     """Return the fault domains to define, or None if each node is its own fault domain."""
     if not at_least(plan.oldest_version, "2016"):
         return None
-    sites, racks = (
-        _group_nodes(plan, lambda node: node.site),
-        _group_nodes(plan, lambda node: node.rack),
-    )
+    sites = _group_nodes(plan, lambda node: node.site)
+    racks = _group_nodes(plan, lambda node: node.rack)
     if _is_campus(plan, sites):
         return _campus_domains(plan, sites, racks)
     if len(sites) > 1:

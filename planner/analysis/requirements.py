@@ -82,7 +82,8 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
     design. If a user marked the requirement as met, that counts only if no analysis can decide. If
     a user marked it as not met, for example after a failed test, that always counts.
     """
-    measure, evidence = requirement.measure, requirement.evidence or ""
+    measure = requirement.measure
+    evidence = requirement.evidence or ""
     if requirement.met is False:
         return Answer(False, evidence or "This requirement was manually marked as not met.")
     answer = Answer(
@@ -163,7 +164,8 @@ def _unavailable_vms(failure: FailureResult) -> tuple[str, ...]:
 
 def _severity(failure: FailureResult) -> tuple[bool, int, int, int]:
     """Return a sort key that is largest for the worst failure, ranking proven outages highest."""
-    stopped, moved = len(_unavailable_vms(failure)), len(failure.restarted) + len(failure.moved)
+    stopped = len(_unavailable_vms(failure))
+    moved = len(failure.restarted) + len(failure.moved)
     is_certain = failure.proven and not failure.rests_on
     stops = bool(stopped) or failure.effect == OUTAGE
     return (stops and is_certain, stopped, RANKS[failure.effect], moved)
@@ -309,7 +311,8 @@ def _describe_gaps(places: tuple[PlanField, ...]) -> str:
 @once_per_plan
 def _check_growth(plan: Plan) -> Answer:
     """Check whether the VMs and their disks fit with growth after the tolerated node failures."""
-    growth, down = plan.capacity.growth, plan.capacity.node_failures_to_tolerate
+    growth = plan.capacity.growth
+    down = plan.capacity.node_failures_to_tolerate
     if not any(growth):
         return Answer(
             None, "The growth reserve is 0%. Enter the expected growth in the capacity policy."

@@ -105,7 +105,9 @@ class _Draft:
             raise sandbox.Refusal(NO_NODES)
         if len(machines) > MAX_NODES:
             raise sandbox.Refusal(TOO_MANY_NODES.format(len(machines)))
-        self.report, self.tables, self.machines = report, tables, machines
+        self.report = report
+        self.tables = tables
+        self.machines = machines
         self.nodes: dict[str, Part] = {
             key: {
                 "name": one_line(computer_name(reported_node)),
@@ -281,10 +283,8 @@ class _Draft:
             )
         }
         for key, record in _check_size(list(self.records("Validate IP Configuration"))):
-            name, model = (
-                record.text("Adapter Name") or "",
-                record.text("Adapter Description") or "",
-            )
+            name = record.text("Adapter Name") or ""
+            model = record.text("Adapter Description") or ""
             if not name or NO_NIC.search(model) or not record.text("Physical Address"):
                 continue
             adapter_key = (key, name.casefold())
@@ -355,7 +355,8 @@ class _Draft:
     def add_network(
         self, name: str, subnet: Subnet, use: str | None, records: list[Record]
     ) -> None:
-        networks, directory = self.plan["networks"], self.plan["directory"]
+        networks = self.plan["networks"]
+        directory = self.plan["directory"]
         name = free_name(name, networks)
         is_iscsi = any(record.flag("Connected to iSCSI target") for record in records)
         interfaces = [record for record in records if record.text("Network Interface")]

@@ -263,7 +263,8 @@ def licenses(plan: Plan, failures: int) -> Licenses:
 
     The planned growth is included, so that the editions are compared over the servers' lifetime.
     """
-    cluster_guests, growth = sum(windows_guests(plan).values()), plan.capacity.growth_percent
+    cluster_guests = sum(windows_guests(plan).values())
+    growth = plan.capacity.growth_percent
     max_guests = {
         name: with_growth(guests, cluster_guests, growth)
         for name, guests in max_guests_with_nodes_down(plan, failures).items()

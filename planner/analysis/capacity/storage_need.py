@@ -10,7 +10,8 @@ from planner.schema import StorageArray
 
 def needed_volume_sizes(plan: Plan) -> dict[str, int]:
     """Return the GiB that each volume needs, by name. The result is empty if that is not known."""
-    spaces, usable_share = volume_spaces(plan), 1 - plan.capacity.volume_free_percent / 100
+    spaces = volume_spaces(plan)
+    usable_share = 1 - plan.capacity.volume_free_percent / 100
     if usable_share <= 0 or unplaced_spaces(plan) or any(space.undecided for space in spaces):
         return {}
     return {

@@ -63,7 +63,8 @@ def _merge_entered_values(port: CabledPort, partner: CabledPort | None) -> Cable
 
     Values entered at ``port`` take precedence over those at ``partner``, the other end.
     """
-    near, far = port.entered, partner.entered if partner else Cable()
+    near = port.entered
+    far = partner.entered if partner else Cable()
     return Cable(
         colour=near.colour or far.colour,
         length_metres=near.length_metres or far.length_metres,

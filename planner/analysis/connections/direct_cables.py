@@ -113,7 +113,8 @@ def _array_partners(plan: Plan) -> dict[str, CabledPort]:
         end = ports[path("storage", "arrays", cable.end.array.name, "ports", cable.end.port.name)]
         is_described = bool(start.switch_port or end.switch_port)
         if start.subject not in partners and (cable.named or not is_described):
-            partners[start.subject], partners[end.subject] = end, start
+            partners[start.subject] = end
+            partners[end.subject] = start
     return partners
 
 

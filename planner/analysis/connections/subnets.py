@@ -103,7 +103,8 @@ def _gaps_between(subnet: Subnet, used_ranges: list[tuple[int, int]]) -> tuple[A
     neither (RFC 3021, RFC 6164).
     """
     address_type = IPv4Address if subnet.version == 4 else IPv6Address
-    start, end = int(subnet.network_address), int(subnet.broadcast_address)
+    start = int(subnet.network_address)
+    end = int(subnet.broadcast_address)
     if subnet.max_prefixlen - subnet.prefixlen >= MIN_HOST_BITS:
         start += 1
         if subnet.version == 4:

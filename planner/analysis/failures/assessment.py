@@ -158,7 +158,8 @@ def _simulate_favorably(steps: Sequence[Impact], values: Sequence[OpenValue]) ->
 
 def _without_needless_guesses(steps: Sequence[Impact], devices: Sequence[OpenValue]) -> Impact:
     """Return the impact without the devices that only might fail, if they make no difference."""
-    worst, best = steps[-1], _simulate_favorably(steps, devices)[-1]
+    worst = steps[-1]
+    best = _simulate_favorably(steps, devices)[-1]
     if best.effect != worst.effect:
         return worst
     is_same = best.effect in (UNNOTICED, OUTAGE) or _vm_results(best) == _vm_results(worst)

@@ -51,7 +51,8 @@ def uses_only_partner(plan: Plan, node: Node, array: StorageArray) -> bool:
 
     This is how Storage Replica and active-active arrays with non-uniform access are cabled.
     """
-    name, replica = array.name.casefold(), (array.replicates_to or "").casefold()
+    name = array.name.casefold()
+    replica = (array.replicates_to or "").casefold()
     return not paths(plan, node, array) and any(
         paths(plan, node, other)
         for other in plan.storage.arrays

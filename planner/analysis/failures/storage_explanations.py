@@ -124,7 +124,8 @@ def _explain_failed_array(impact: Impact, array: StorageArray, volumes: list[str
 
 def _explain_takeover(impact: Impact, array: StorageArray) -> Iterator[str]:
     """Yield a sentence if the replica of ``array`` now serves some of its volumes."""
-    plan, key = impact.plan, array.name.casefold()
+    plan = impact.plan
+    key = array.name.casefold()
     volumes = [
         volume.name for volume in plan.storage.volumes if array_of_volume(plan, volume) == key
     ]
@@ -149,10 +150,8 @@ def _explain_lost_storage_network(impact: Impact) -> str:
         plan, {name for name in impact.rerouted if not impact.now.views[name].storage_segments}
     )
     if 0 < len(isolated_nodes) < len(impact.rerouted) - 1:
-        loses, its = (
-            by_number(isolated_nodes, "loses", "lose"),
-            by_number(isolated_nodes, "its", "their"),
-        )
+        loses = by_number(isolated_nodes, "loses", "lose")
+        its = by_number(isolated_nodes, "its", "their")
         cause = f"{names_text(isolated_nodes)} {loses} all storage networks, so {its}"
     else:
         cause = f"{nodes} no longer share a storage network, so their"
@@ -164,7 +163,8 @@ def _explain_offline_pool_volumes(impact: Impact, volumes: list[Volume]) -> str:
     plan = impact.plan
     pool = PoolDamage(plan, impact.now.remaining, impact.now.broken.drives)
     weakest = min(volumes, key=tolerated_failures)
-    names, down = names_text(volume.name for volume in volumes), len(pool.nodes_down)
+    names = names_text(volume.name for volume in volumes)
+    down = len(pool.nodes_down)
     offline = f"{names} {by_number(volumes, 'is', 'are')} offline because"
     resiliency = RESILIENCY_WORDS.get(weakest.resiliency or "", "a two-way mirror")
     if pool.drives_down and not pool.has_copy(weakest):
@@ -182,7 +182,8 @@ def _explain_offline_pool_volumes(impact: Impact, volumes: list[Volume]) -> str:
         return f"{offline} the storage pool loses quorum with {failures} down."
     if weakest.resiliency == RACK_LEVEL and pool_domains(plan):
         return f"{offline} two nodes are down in each rack."
-    tolerated, damaged = tolerated_failures(weakest), pool.damaged_domains
+    tolerated = tolerated_failures(weakest)
+    damaged = pool.damaged_domains
     if (domains := fault_domains(plan)) and pool_domains(plan):
         places = pluralize(
             tolerated, domains.kind, "racks" if domains.kind == "rack" else "chassis"
@@ -199,7 +200,8 @@ def _explain_redirected_io(impact: Impact) -> str:
     plan = impact.plan
     nodes = nodes_named(plan, impact.far)
     if impact.now.broken.arrays:
-        have, its = by_number(nodes, "has", "have"), by_number(nodes, "its", "their")
+        have = by_number(nodes, "has", "have")
+        its = by_number(nodes, "its", "their")
         return (
             f"{names_text(nodes)} {have} no path to the remaining storage, so {its} I/O is "
             "redirected through another node."
@@ -212,7 +214,8 @@ def _explain_redirected_io(impact: Impact) -> str:
     array_names = names_text(
         array.name for array in plan.storage.arrays if array.name.casefold() in arrays
     )
-    loses, its = by_number(nodes, "loses", "lose"), by_number(nodes, "its", "their")
+    loses = by_number(nodes, "loses", "lose")
+    its = by_number(nodes, "its", "their")
     path = describe_failed_path(impact, nodes, "array")
     return (
         f"{names_text(nodes)} {loses} all paths to {array_names} (via {path}), so {its} I/O is "

@@ -83,7 +83,8 @@ def _has_features_of(target: Processor, source: Processor) -> bool:
     """Return whether ``target`` is the same processor as ``source``, or known to be no older."""
     if not source.model and not target.model:
         return source.cores_per_socket == target.cores_per_socket
-    source_generation, target_generation = _generation(source), _generation(target)
+    source_generation = _generation(source)
+    target_generation = _generation(target)
     if source_generation and target_generation:
         return target_generation >= source_generation
     return _model(source) == _model(target)
