@@ -79,9 +79,8 @@ def cable_label(pattern: str, end: CableEnd, other: CableEnd) -> str:
         if values[index]:
             continue
         if index > 0 and sides[index - 1] == side:
-            bracket = OPENING_BRACKET.search(
-                separators[index]
-            )  # stays, to match its closing bracket
+            # An opening bracket stays, to match its closing bracket.
+            bracket = OPENING_BRACKET.search(separators[index])
             separators[index] = bracket[0] if bracket else ""
         elif index + 1 < len(sides) and sides[index + 1] == side:
             separators[index + 1] = ""

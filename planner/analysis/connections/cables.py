@@ -43,13 +43,15 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> Mapping[str, Cable]:
         entered = _merge_entered_values(port, partner)
         near_end = _cable_end(port.device, names.setdefault(port.socket, port.name))
         other, far_end = _other_end(plan, port, partner)
-        is_known = bool(far_end.device or far_end.port)
+        label = far_label = None
+        if far_end.device or far_end.port:
+            label = cable_label(pattern, near_end, far_end)
+            far_label = cable_label(pattern, far_end, near_end)
         cables_by_port[port.subject] = Cable(
             colour=entered.colour or colors.get(port.subject),
             length_metres=entered.length_metres or _suggest_length(port.device, other),
-            label=entered.label or (cable_label(pattern, near_end, far_end) if is_known else None),
-            far_label=entered.far_label
-            or (cable_label(pattern, far_end, near_end) if is_known else None),
+            label=entered.label or label,
+            far_label=entered.far_label or far_label,
         )
     return cables_by_port
 

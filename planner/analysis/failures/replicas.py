@@ -53,11 +53,12 @@ def uses_only_partner(plan: Plan, node: Node, array: StorageArray) -> bool:
     """
     name = array.name.casefold()
     replica = (array.replicates_to or "").casefold()
-    return not paths(plan, node, array) and any(
-        paths(plan, node, other)
+    partners = (
+        other
         for other in plan.storage.arrays
         if other.name.casefold() == replica or (other.replicates_to or "").casefold() == name
     )
+    return not paths(plan, node, array) and any(paths(plan, node, other) for other in partners)
 
 
 def serving_arrays(plan: Plan, array: str) -> frozenset[str]:

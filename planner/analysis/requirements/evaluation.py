@@ -54,9 +54,10 @@ def _evaluate_measure(plan: Plan, measure: str) -> Answer:
         if gaps := basic_gaps(plan):
             return Answer(None, describe_gaps(gaps))
         lost_volumes = initial_volumes(plan).lost
-        if names := [
+        names = [
             volume.name for volume in plan.storage.volumes if volume.name.casefold() in lost_volumes
-        ]:
+        ]
+        if names:
             return Answer(None, f"As currently planned, no node can access {join_names(names)}.")
     return MEASURES[measure](plan)
 
