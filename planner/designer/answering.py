@@ -28,7 +28,7 @@ from planner.designer.node_copies import has_usual_count
 from planner.designer.questions.answers import QUESTIONS, Answers, default_answers
 from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.questions.question import AnswersError, Question, Turn
-from planner.designer.stages.addresses import lan_of, with_lan
+from planner.designer.stages.networks import lan_of, with_lan
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.rules.team_policy import TeamPolicy
 from planner.schema import Storage
@@ -87,7 +87,7 @@ def derive(answers: Answers) -> Plan:
     )
     empty = assume_fields(empty, "capacity/growth_percent")
     missing = (name for name in default_answers().defaults if getattr(answers, name) is None)
-    return _apply_answers(empty, answers.handed_back(*missing), QUESTIONS, is_first=True)
+    return _apply_answers(empty, answers.handed_back(*missing), QUESTIONS, is_first_design=True)
 
 
 def default_plan(policy: TeamPolicy) -> Plan:
@@ -116,7 +116,7 @@ def first_design(plan: Plan, answers: Answers) -> Plan:
     names = {*answers.changed_from(answers_of(plan)), *answers.defaults, "storage", "switches"}
     if plan.vms:
         names.discard("vms")
-    return _apply_answers(plan, answers, names, is_first=True)
+    return _apply_answers(plan, answers, names, is_first_design=True)
 
 
 def with_design(plan: Plan, others: tuple[Plan, ...] = ()) -> Plan:
@@ -147,20 +147,20 @@ def replaces_entered_values(before: Plan, after: Plan) -> bool:
 
 
 def _apply_answers(
-    plan: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
+    plan: Plan, answers: Answers, names: Collection[str], *, is_first_design: bool = False
 ) -> Plan:
     """Write the answers with these names turn by turn, and design what follows from them.
 
-    ``is_first`` means that the plan has no design yet.
+    ``is_first_design`` means that the plan has no design yet.
     """
     for turn in Turn:
         due_names = [name for name in names if QUESTIONS[name].turn is turn]
-        if is_first and turn is not Turn.FIRST:
+        if is_first_design and turn is not Turn.FIRST:
             # The first turn has designed everything, so only entered answers can add anything.
             due_names = [name for name in due_names if answers.is_entered(name)]
         if due_names:
             plan = _write_and_design(
-                plan, answers, due_names, is_first=is_first and turn is Turn.FIRST
+                plan, answers, due_names, is_first_design=is_first_design and turn is Turn.FIRST
             )
     if answers.teaming and "teaming" not in names and QUESTIONS["teaming"].is_assumed(plan):
         # A new layout has replaced the teams, so the entered kind of team is written again.
@@ -170,7 +170,7 @@ def _apply_answers(
 
 
 def _write_and_design(
-    before: Plan, answers: Answers, names: Collection[str], *, is_first: bool = False
+    before: Plan, answers: Answers, names: Collection[str], *, is_first_design: bool = False
 ) -> Plan:
     """Write the answers with these names as one edit, and run the designer's stages on it."""
     questions = {name: question for name, question in QUESTIONS.items() if name in names}
@@ -197,8 +197,8 @@ def _write_and_design(
         before=before,
         after=follow_assumed(before, plan),
         others=answers.others,
-        is_first=is_first,
-        asked=frozenset(fields_to_design),
+        is_first_design=is_first_design,
+        requested_fields=frozenset(fields_to_design),
         answers={name: getattr(answers, name) for name in names},
     )
     plan = without_broken_references(design_edit(edit), before)

@@ -25,10 +25,11 @@ from planner.designer.port_traffic import (
     storage_nics,
     traffic_types,
 )
+from planner.designer.rewiring import apply_wiring
 from planner.designer.stages.storage import POOL
 from planner.designer.stages.switches import storage_switches
 from planner.designer.teaming import teaming_of, usual_teaming
-from planner.designer.wiring import rewired, without_stale_cables
+from planner.designer.wiring import without_stale_cables
 from planner.schema import Node
 
 STORAGE = frozenset({"storage"})
@@ -37,7 +38,7 @@ STORAGE = frozenset({"storage"})
 def wants_direct_nics(plan: Plan, edit: Edit) -> bool:
     if plan.storage.type not in ("iscsi", POOL):
         return False
-    if edit.is_answered("storage_cabling"):
+    if "storage_cabling" in edit.answers:
         return bool(edit.answers["storage_cabling"] == "direct")
     return has_direct_nics(edit.before)
 
@@ -46,21 +47,34 @@ def _wants_one_subnet(plan: Plan) -> bool:
     return any(map(uses_single_subnet, plan.arrays_of("iscsi")))
 
 
-def _has_choices(plan: Plan) -> bool:
-    is_apart = storage_kind(plan) == "smb" and bool(storage_switches(plan))
+def _needs_special_layout(plan: Plan) -> bool:
+    """Return whether the hardware rules out the layouts that the designer normally suggests."""
+    has_smb_switches = storage_kind(plan) == "smb" and bool(storage_switches(plan))
     has_one_port = any(len(node.nics) == 1 for node in plan.nodes)
-    return is_apart or has_one_port or _wants_one_subnet(plan) or has_direct_nics(plan)
+    return has_smb_switches or has_one_port or _wants_one_subnet(plan) or has_direct_nics(plan)
+
+
+def _has_port_table(edit: Edit) -> bool:
+    """Return whether the user edits the table of ports, or an earlier table still applies."""
+    # A first design gets every answer, including the empty ones.
+    is_edited = edit.answers.get("ports") if edit.is_first_design else "ports" in edit.answers
+    if is_edited:
+        return True
+    may_apply_earlier_table = edit.designs("networks/*/purposes") or "cards" in edit.answers
+    return may_apply_earlier_table and bool(entered_ports(edit.before))
 
 
 def follows_choices(plan: Plan, edit: Edit) -> bool:
     """Return whether the user's choices decide the layout, rather than the suggestion alone."""
-    before = edit.before
-    is_changed = edit.answers.get("ports") if edit.is_first else edit.is_answered("ports")
-    is_kept = edit.designs("networks/*/purposes") or edit.is_answered("cards")
-    has_table = is_changed or (is_kept and entered_ports(before))
-    has_choices = wants_direct_nics(plan, edit) or _has_choices(plan) or _has_choices(before)
-    is_due = (has_table or has_choices) and plan.networks_for("management")
-    return bool(is_due) and fits_one_table(before if before.connections else plan)
+    has_choices = (
+        _has_port_table(edit)
+        or wants_direct_nics(plan, edit)
+        or _needs_special_layout(plan)
+        or _needs_special_layout(edit.before)
+    )
+    if not (has_choices and plan.networks_for("management")):
+        return False
+    return fits_one_table(edit.before if edit.before.connections else plan)
 
 
 def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) -> Plan:
@@ -68,70 +82,89 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     is_direct = wants_direct_nics(plan, edit)
     has_one_subnet = _wants_one_subnet(plan) and not is_direct
     ports = fitted(edit.answers.get("ports", entered_ports(edit.before)), plan)
-    if not edit.is_answered("ports") and storage_kind(edit.before) != storage_kind(plan):
-        ports = _for_other_storage(ports, plan)
-    suggestion = cache(suggest if ports[1:] else lambda: None)
+    if "ports" not in edit.answers and storage_kind(edit.before) != storage_kind(plan):
+        ports = _adapt_to_storage(ports, plan)
+    has_several_ports = len(ports) > 1
+
+    @cache
+    def suggestion() -> Plan | None:
+        return suggest() if has_several_ports else None
+
     if missing_traffic(ports, plan):
         ports = _suggested_ports(plan, suggestion(), is_direct=is_direct)
-    is_entered = any(edit.is_entered("teams", each.name, "kind") for each in plan.teams)
-    wiring = Wiring(
-        ports, (is_entered and teaming_of(plan)) or usual_teaming(plan), is_direct, has_one_subnet
-    )
+    wiring = Wiring(ports, _choose_teaming(plan, edit), is_direct, has_one_subnet)
     if _is_in_place(plan, edit, wiring):
         return plan
-    suggested = None if is_direct or has_one_subnet else suggestion()
-    new = suggested if suggested and ports == ports_of(suggested) else rewired(plan, edit, wiring)
-    return _with_direct_nics(without_stale_cables(new, plan), is_direct=is_direct)
+    # A table that equals the suggestion must give exactly the suggested plan.
+    draft = None if is_direct or has_one_subnet else suggestion()
+    if draft is None or ports != ports_of(draft):
+        draft = apply_wiring(plan, edit, wiring)
+    return _with_storage_cable_type(without_stale_cables(draft, plan), is_direct=is_direct)
 
 
-def _for_other_storage(ports: Ports, plan: Plan) -> Ports:
-    """Give the new storage spare ports if it has none, and iSCSI ports that it does not share."""
-    table = dict(ports)
+def _choose_teaming(plan: Plan, edit: Edit) -> str:
+    if any(edit.is_entered("teams", team.name, "kind") for team in plan.teams):
+        return teaming_of(plan) or usual_teaming(plan)
+    return usual_teaming(plan)
+
+
+def _adapt_to_storage(ports: Ports, plan: Plan) -> Ports:
+    """Give the new storage the best spare ports if it has none. iSCSI does not share its ports."""
+    traffic_by_nic = dict(ports)
     if missing_traffic(ports, plan) == ["storage"]:
-        spares = sorted((nic for nic in plan.nodes[0].nics if not table[nic.name]), key=nic_kind)
-        table |= {nic.name: STORAGE for nic in spares[-PATHS:]}
+        spare_nics = [nic for nic in plan.nodes[0].nics if not traffic_by_nic[nic.name]]
+        for nic in sorted(spare_nics, key=nic_kind)[-PATHS:]:
+            traffic_by_nic[nic.name] = STORAGE
     if storage_kind(plan) == "iscsi":
-        paths = [name for name, each in ports if is_storage_path(each)]
-        moved = {kind for name in paths for kind in table[name]} - STORAGE
-        table |= {name: each | moved for name, each in ports if "management" in each}
-        table |= dict.fromkeys(paths, STORAGE)
-    return tuple(table.items())
+        storage_paths = [name for name, traffic in ports if is_storage_path(traffic)]
+        displaced_traffic = {
+            kind for name in storage_paths for kind in traffic_by_nic[name]
+        } - STORAGE
+        for name, traffic in ports:
+            if name in storage_paths:
+                traffic_by_nic[name] = STORAGE
+            elif "management" in traffic:
+                traffic_by_nic[name] = traffic | displaced_traffic
+    return tuple(traffic_by_nic.items())
 
 
-def _suggested_ports(plan: Plan, suggested: Plan | None, *, is_direct: bool) -> Ports:
-    if suggested is None:
+def _suggested_ports(plan: Plan, suggested_plan: Plan | None, *, is_direct: bool) -> Ports:
+    if suggested_plan is None:
         return tuple((nic.name, frozenset(traffic_types(plan))) for nic in plan.nodes[0].nics)
     if storage_kind(plan) == "smb" and (is_direct or storage_switches(plan)):
-        return with_storage_apart(plan, max(1, len(plan.nodes) - 1) if is_direct else 1)
-    return ports_of(suggested)
+        peer_count = max(1, len(plan.nodes) - 1) if is_direct else 1
+        return with_storage_apart(plan, peer_count)
+    return ports_of(suggested_plan)
 
 
 def _is_in_place(plan: Plan, edit: Edit, wiring: Wiring) -> bool:
     """Return whether the plan already has this layout, and the edit does not affect it."""
     before = edit.before
-    in_use = {
-        tuple(e for e in each if e[1]) for each in (wiring.ports, ports_of(plan), ports_of(before))
-    }
+    if edit.changed(plan, "storage/type") or (wiring.is_direct and edit.changed(plan, "nodes/*")):
+        return False
     return (
-        len(in_use) == 1
-        and not edit.changed(plan, "storage/type nodes/*" if wiring.is_direct else "storage/type")
+        _used_ports(wiring.ports) == _used_ports(ports_of(plan)) == _used_ports(ports_of(before))
         and has_virtual_nics(plan) == has_virtual_nics(before)
         and has_direct_nics(plan) == wiring.is_direct
         and wiring.has_one_subnet in (has_shared_subnet(plan), _wants_one_subnet(before))
     )
 
 
-def _with_direct_nics(plan: Plan, *, is_direct: bool) -> Plan:
-    """Unplug the storage ports whose kind of cable changes. Later stages find the other ends."""
+def _used_ports(ports: Ports) -> Ports:
+    return tuple((name, traffic) for name, traffic in ports if traffic)
 
-    def cabled(_: Names, node: Node) -> Node:
-        other = [e for e in storage_nics(plan, node) if is_direct or is_cabled_directly(e)]
-        nics = (
-            replace(e, switch=None, switch_port=None, direct_cable=is_direct or None)
-            if e in other
-            else e
-            for e in node.nics
-        )
+
+def _with_storage_cable_type(plan: Plan, *, is_direct: bool) -> Plan:
+    """Unplug the storage ports that have or get direct cables. Later stages find the other ends."""
+
+    def unplug_storage_nics(_: Names, node: Node) -> Node:
+        nics_for_storage = list(storage_nics(plan, node))
+        nics = list(node.nics)
+        for index, nic in enumerate(nics):
+            if nic in nics_for_storage and (is_direct or is_cabled_directly(nic)):
+                nics[index] = replace(
+                    nic, switch=None, switch_port=None, direct_cable=is_direct or None
+                )
         return replace(node, nics=tuple(nics))
 
-    return map_parts(plan, "nodes/*", cabled)
+    return map_parts(plan, "nodes/*", unplug_storage_nics)

@@ -8,7 +8,7 @@ from planner.core.plan import Plan
 from planner.designer.answering import answers_of, first_design, is_bare
 from planner.designer.assumptions import assume_fields, with_reason
 from planner.designer.reasons import SAN_KEPT
-from planner.designer.stages.addresses import SUBNET
+from planner.designer.stages.networks import SUBNET
 from planner.sizing.restarts import with_servers
 from planner.sizing.server_choice import ServerChoice, as_node
 

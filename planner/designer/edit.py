@@ -1,146 +1,149 @@
-"""What a stage of the designer knows about an edit, including which values it may write."""
+"""Describes an edit to the designer's stages, and decides which values they may change.
+
+Every value in a plan is *entered* (a person typed or confirmed it), *assumed* (the designer wrote
+it, and ``Plan.assumed`` lists it) or *empty*. A stage asks the ``Edit`` before it changes anything:
+
+================  =============================  ==================================================
+Question          About                          The answer is yes if
+================  =============================  ==================================================
+``designs``       a subject, such as "storage"   it has an assumed value or was requested, or this
+                                                 is the first design. Other subjects are handmade.
+``may_write``     an entered value               the edit ``overrides_entered`` values.
+                  an assumed value               it is not the size of hardware the client owns.
+                  an empty value                 this is the first design, an answer requested it,
+                                                 the user has just cleared it, or its item is new
+                                                 and the same field is assumed in another item.
+                  a value of a stage's new item  always.
+``may_replace``   an item, such as a volume      none of its values is entered.
+``is_entered``    a value                        it is entered, and not overridden. Stages use this
+                                                 to leave alone what depends on the value.
+================  =============================  ==================================================
+
+The answers describe the plan as the user left it, whatever earlier stages have done since. Most
+stages simply call ``suggest``, which asks ``may_write`` for them.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field, replace
-from functools import cached_property
+from collections.abc import Callable, Mapping
+from dataclasses import KW_ONLY, dataclass, field, replace
+from functools import cached_property, lru_cache
 from typing import Any, TypeVar
 
 from planner.core.assumptions import assumed_fields, is_assumed
-from planner.core.paths import Names, PartIndex, map_parts, pattern_of
+from planner.core.paths import (
+    Names,
+    PartIndex,
+    check_pattern,
+    map_parts,
+    names_in,
+    path,
+    pattern_of,
+)
 from planner.core.plan import Plan
 from planner.core.plan_edit import PlanEdit
 from planner.core.structure import UNSET
 from planner.core.value_changes import changes, differs
 
-Values = Mapping[str, Any]
+Values = Mapping[str, Any]  # by field name
 Part = TypeVar("Part", bound=Any)
-OWNED_SIZES = {  # with the length of the path to the hardware that can be owned
-    "nodes/*/memory_gib": 2,
-    "nodes/*/processor/cores_per_socket": 2,
-    "storage/arrays/*/usable_gib": 3,
+
+WHOLE_PLAN = ""  # the pattern of the plan itself
+HARDWARE_BY_SIZE_FIELD = {
+    "nodes/*/memory_gib": "nodes/*",
+    "nodes/*/processor/cores_per_socket": "nodes/*",
+    "storage/arrays/*/usable_gib": "storage/arrays/*",
 }
 
 
 @dataclass(frozen=True)
 class Edit:
-    """A plan ``before`` and ``after`` an edit, and the plans of the project's ``others`` clusters.
-
-    The remaining fields hold what an answer in the wizard can ask for beyond its own values.
-    """
+    """A plan before and after a person edited it. A misspelled path raises ``PatternError``."""
 
     before: Plan
     after: Plan
+    # The project's other clusters, whose names and addresses must not be reused
     others: tuple[Plan, ...] = ()
-    is_first: bool = False  # design everything that is not set
-    asked: frozenset[str] = frozenset()  # design these fields even where they are not set
-    replaces: bool = False  # the answer replaces the stage's subject, whoever entered it
-    answers: Values = field(default_factory=dict)  # those that changed, by name
+    _: KW_ONLY
+    # The plan has no design yet, so every stage runs and fills in what is empty.
+    is_first_design: bool = False
+    # The patterns of the fields that an answer wants designed, even where they are empty
+    requested_fields: frozenset[str] = frozenset()
+    # The user chose to replace a whole subject, such as the storage, whoever entered its values.
+    overrides_entered: bool = False
+    # The wizard's answers that changed, by name. An edit in a grid has none.
+    answers: Values = field(default_factory=dict)
 
-    @cached_property
-    def _now(self) -> PartIndex:
-        return PartIndex(self.after)
-
-    @cached_property
-    def _then(self) -> tuple[PartIndex, PlanEdit]:
-        return PartIndex(self.before), PlanEdit(self.before, self.after)
-
-    def former(self, *names: str) -> Any:
-        """Return what was at a path before the edit, following renames, or None."""
-        index, renames = self._then
-        if (found := index[names]) is not None:
-            return found
-        old = [
-            renames.former_name(
-                *(("networks", name) if "interfaces" in names[:n] else names[: n + 1])
-            )
-            for n, name in enumerate(names)
-        ]
-        return index[tuple(old)]
-
-    @cached_property
-    def _designed(self) -> frozenset[str]:
-        """Return the fields with assumed values, and every pattern that leads to one."""
-        fields = (e.split("/") for e in {*assumed_fields(self.before), *assumed_fields(self.after)})
-        return frozenset("/".join(keys[:n]) for keys in fields for n in range(len(keys) + 1))
-
-    def is_answered(self, *names: str) -> bool:
-        """Return whether any of the wizard's answers with these names is part of the edit."""
-        return any(name in self.answers for name in names)
+    # What the designer may change
 
     def designs(self, pattern: str) -> bool:
-        """Return whether the designer has a say in this part of the plan, or with "" in any."""
-        is_asked = (
-            pattern in self.asked if pattern else bool(self.asked) or self.is_answered("networks")
-        )
-        return self.is_first or self.replaces or is_asked or pattern in self._designed
+        """Return whether the designer maintains a subject, or with ``WHOLE_PLAN`` any subject."""
+        _check_spelling(pattern)
+        if self.is_first_design or self.overrides_entered:
+            return True
+        if pattern == WHOLE_PLAN:
+            is_requested = bool(self.requested_fields) or "networks" in self.answers
+        else:
+            is_requested = pattern in self.requested_fields
+        return is_requested or pattern in self._patterns_with_assumed_values
 
-    @cached_property
-    def handed_back(self) -> frozenset[Names]:
-        """Return the entered values that were cleared, in the wizard or beside assumed values."""
-        is_answer = self.is_answered("servers", "networks") and not self.is_first
-        return frozenset(
-            each.names
-            for each in (
-                changes(self.before, self.after) if self.before.assumed or is_answer else ()
-            )
-            if each.new is None
-            and self._now[each.names[:-1]] is not None
-            and not is_assumed(self.before, *each.names)
-            and (is_answer or self.designs(each.names[0] if each.names[1:] else ""))
-        )
+    def may_write(self, *names: str) -> bool:
+        """Return whether the designer may write the value at a path."""
+        part = self._after_index[names[:-1]]
+        if part is None:  # A stage has added this part.
+            _check_spelling(pattern_of(Plan, names))
+            return True
+        if getattr(part, names[-1]) in UNSET:
+            return self._may_fill_empty_value(names)
+        if self.overrides_entered:
+            return True
+        return is_assumed(self.after, *names) and not self._is_size_of_owned_hardware(names)
+
+    def may_replace(self, *names: str, ignoring: tuple[str, ...] = ()) -> bool:
+        """Return whether the designer may remove or replace the item at a path.
+
+        ``ignoring`` names the fields whose values the replacement takes over.
+        """
+        part = _find(self._after_index, names)
+        if part is None:
+            return True
+        for value in changes(None, part, names):  # Compared with nothing, every value is listed.
+            if value.names[-1] not in ignoring and self.is_entered(*value.names):
+                return False
+        return True
 
     def is_entered(self, *names: str) -> bool:
         """Return whether a person entered or confirmed the value at a path."""
-        is_kept = not self.replaces and not is_assumed(self.after, *names)
-        return is_kept and self._now[names] not in UNSET
+        if self.overrides_entered or is_assumed(self.after, *names):
+            return False
+        return _find(self._after_index, names) not in UNSET
 
-    def owns(self, *names: str, ignoring: tuple[str, ...] = ()) -> bool:
-        """Return whether an item has no entered value, so that the designer may remove it."""
-        part = self._now[names]
-        return part is None or not any(
-            self.is_entered(*e.names)
-            for e in changes(None, part, names)
-            if e.names[-1] not in ignoring
-        )
-
-    def is_open(self, *names: str) -> bool:
-        """Return whether the designer may write the value at a path.
-
-        An empty field stays empty, unless its value was handed back or asked for, or its item is
-        new and other items have an assumed value there. Owned hardware is never resized.
-        """
-        if (part := self._now[names[:-1]]) is None:
-            return True
-        if getattr(part, names[-1]) not in UNSET:
-            return self.replaces or (
-                is_assumed(self.after, *names) and not self._is_owned_size(names)
-            )
+    def _may_fill_empty_value(self, names: Names) -> bool:
         pattern = pattern_of(Plan, names)
-        if self.is_first or pattern in self.asked or names in self.handed_back:
+        if self.is_first_design or pattern in self.requested_fields or names in self.cleared_values:
             return True
-        return pattern in self._designed and self.former(*names[:-1]) is None
+        if pattern not in self._patterns_with_assumed_values:
+            return False
+        return self.is_new(*names[:-1])
 
-    def _is_owned_size(self, names: Names) -> bool:
-        """Return whether a value is a size of hardware that the client already owned."""
-        depth = OWNED_SIZES.get(pattern_of(Plan, names))
-        owned = (*names[:depth], "owned")
-        return bool(depth and self._now[owned] and self.former(*owned))
+    def _is_size_of_owned_hardware(self, names: Names) -> bool:
+        hardware_pattern = HARDWARE_BY_SIZE_FIELD.get(pattern_of(Plan, names))
+        if hardware_pattern is None:
+            return False
+        hardware = names[: len(names_in(hardware_pattern))]
+        return bool(self._after_index[(*hardware, "owned")] and self.former(*hardware, "owned"))
 
-    def may_fill(self, *names: str) -> bool:
-        """Return whether an empty field is open, or lost its value with a replaced layout."""
-        return self.is_open(*names) or self.is_entered(*names)
+    @cached_property
+    def _patterns_with_assumed_values(self) -> frozenset[str]:
+        """Return the fields that have assumed values, and every pattern that leads to one."""
+        patterns = set()
+        for assumed_field in {*assumed_fields(self.before), *assumed_fields(self.after)}:
+            steps = names_in(assumed_field)
+            for length in range(len(steps) + 1):
+                patterns.add(path(*steps[:length]))
+        return frozenset(patterns)
 
-    def suggested(self, at: Names, part: Part, values: Values, *, fill: bool = False) -> Part:
-        """Return a part with those ``values`` that are open. ``fill`` opens all empty fields."""
-        allowed = {
-            name: value
-            for name, value in values.items()
-            if (old := getattr(part, name)) != value
-            and ((fill and old in UNSET) or self.is_open(*at, name))
-        }
-        return replace(part, **allowed) if allowed else part
+    # Writing values
 
     def suggest(
         self,
@@ -148,42 +151,110 @@ class Edit:
         pattern: str,
         values: Values | Callable[[Any], Values],
         *,
-        fill: bool = False,
+        fill_empty: bool = False,
     ) -> Plan:
-        """Apply ``suggested`` to every part at a pattern. ``values`` may depend on the part."""
+        """Apply ``suggest_for`` to every part at a pattern. ``values`` may depend on the part."""
+        _check_spelling(pattern)
 
-        def change(at: Names, part: Any) -> Any:
-            return self.suggested(at, part, values(part) if callable(values) else values, fill=fill)
+        def suggest_for_part(names: Names, part: Any) -> Any:
+            part_values = values(part) if callable(values) else values
+            return self.suggest_for(names, part, part_values, fill_empty=fill_empty)
 
-        return map_parts(plan, pattern, change)
+        return map_parts(plan, pattern, suggest_for_part)
 
-    def changed(self, plan: Plan, patterns: str) -> bool:
+    def suggest_for(
+        self, names: Names, part: Part, values: Values, *, fill_empty: bool = False
+    ) -> Part:
+        """Return a part with those ``values`` that the designer may write.
+
+        A stage passes ``fill_empty`` when the edit makes empty fields necessary, as a change to
+        iSCSI does for the initiator names.
+        """
+        new_values = {}
+        for field_name, value in values.items():
+            current_value = getattr(part, field_name)
+            if current_value == value:
+                continue
+            if (fill_empty and current_value in UNSET) or self.may_write(*names, field_name):
+                new_values[field_name] = value
+        return replace(part, **new_values) if new_values else part
+
+    # Comparing with the plan before the edit
+
+    def changed(self, plan: Plan, *patterns: str) -> bool:
         """Return whether ``plan`` differs from the one before the edit at any of the patterns."""
-        return self.is_first or any(differs(self.before, plan, each) for each in patterns.split())
+        for pattern in patterns:
+            _check_spelling(pattern)
+            if self.is_first_design or differs(self.before, plan, pattern):
+                return True
+        return False
+
+    def is_new(self, *names: str) -> bool:
+        """Return whether the item at a path did not exist before the edit, under any name."""
+        return self.former(*names) is None
+
+    def former(self, *names: str) -> Any:
+        """Return what was at a path before the edit, following renames, or None."""
+        value = _find(self._before_index, names)
+        if value is not None:
+            return value
+        former_names = []
+        for depth, name in enumerate(names):
+            if "interfaces" in names[:depth]:  # An interface goes by the name of its network.
+                former_names.append(self._renames.former_name("networks", name))
+            else:
+                former_names.append(self._renames.former_name(*names[: depth + 1]))
+        return self._before_index[tuple(former_names)]
+
+    @cached_property
+    def cleared_values(self) -> frozenset[Names]:
+        """Return the entered values that the user cleared in order to get a suggestion.
+
+        That is what clearing means in the wizard's tables of servers and networks, and in any
+        subject that the designer maintains.
+        """
+        has_table_answer = "servers" in self.answers or "networks" in self.answers
+        is_table_edit = has_table_answer and not self.is_first_design
+        if not (self.before.assumed or is_table_edit):
+            return frozenset()
+        cleared_values = set()
+        for change in changes(self.before, self.after):
+            names = change.names
+            if change.new is not None or is_assumed(self.before, *names):
+                continue
+            if self._after_index[names[:-1]] is None:  # The whole item was removed.
+                continue
+            subject = names[0] if len(names) > 1 else WHOLE_PLAN
+            if is_table_edit or self.designs(subject):
+                cleared_values.add(names)
+        return frozenset(cleared_values)
+
+    @cached_property
+    def _before_index(self) -> PartIndex:
+        return PartIndex(self.before)
+
+    @cached_property
+    def _after_index(self) -> PartIndex:
+        return PartIndex(self.after)
+
+    @cached_property
+    def _renames(self) -> PlanEdit:
+        return PlanEdit(self.before, self.after)
 
 
-@dataclass(frozen=True)
-class DesignStage:
-    """A step of the design, with the patterns that it reads and writes."""
-
-    run: Callable[[Plan, Edit], Plan]
-    reads: str
-    writes: tuple[str, ...]
-    parts: frozenset[str]  # the top-level fields that it reads, for a quick first comparison
+def only_missing(values: Values, part: Any) -> Values:
+    """Return the values for the fields that a part lacks, so that earlier assumptions stay."""
+    return {name: value for name, value in values.items() if getattr(part, name) is None}
 
 
-def stage(*reads: str, writes: str = "") -> Callable[[Callable[[Plan, Edit], Plan]], DesignStage]:
-    """Declare a stage. It runs if what it reads changed, or what it ``writes`` was handed back."""
-    patterns = " ".join(reads)
-    parts = frozenset(each.partition("/")[0] for each in patterns.split())
-    return lambda run: DesignStage(run, patterns, tuple(writes.split()), parts)
+def _find(index: PartIndex, names: Names) -> Any:
+    """Return what is at a path, or None, without mistaking a misspelled path for an empty one."""
+    value = index[names]
+    if value is None:
+        _check_spelling(pattern_of(Plan, names))
+    return value
 
 
-def run_stages(stages: Iterable[DesignStage], plan: Plan, edit: Edit) -> Plan:
-    wanted = edit.asked.union(pattern_of(Plan, names) for names in edit.handed_back)
-    for each in stages:
-        is_touched = any(getattr(plan, e) is not getattr(edit.before, e) for e in each.parts)
-        is_wanted = edit.is_first or any(field.startswith(each.writes) for field in wanted)
-        if is_wanted or (is_touched and edit.changed(plan, each.reads)):
-            plan = each.run(plan, edit)
-    return plan
+@lru_cache(maxsize=1024)
+def _check_spelling(pattern: str) -> None:
+    check_pattern(Plan, pattern)

@@ -7,9 +7,16 @@ from planner.analysis.network_layout.nics import with_nics
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.designer.assumptions import assume_changes, with_current_reasons
-from planner.designer.edit import Edit, run_stages
-from planner.designer.stages import addresses, cables, ports
-from planner.designer.wiring import extended, has_entered_addresses
+from planner.designer.edit import Edit
+from planner.designer.stage import run_stages
+from planner.designer.stages import (
+    addresses,
+    cables,
+    networks,
+    ports,
+    vm_networks,
+)
+from planner.designer.wiring import extend_layout, has_entered_addresses
 
 
 def complete_layout(plan: Plan, others: Sequence[Plan] = ()) -> Plan:
@@ -21,23 +28,33 @@ def complete_layout(plan: Plan, others: Sequence[Plan] = ()) -> Plan:
     # Earlier assumptions count as entered, because the connected nodes may already be built.
     confirmed = replace(plan, assumed=())
     edit = Edit(
-        before=replace(confirmed, nodes=()), after=confirmed, others=tuple(others), is_first=True
+        before=replace(confirmed, nodes=()),
+        after=confirmed,
+        others=tuple(others),
+        is_first_design=True,
     )
-    wired = ports.wiring.run(addresses.with_lan(with_nics(plan)), edit)
+    wired = ports.lay_out_ports.run(networks.with_lan(with_nics(plan)), edit)
     if not all(node.interfaces for node in wired.nodes):
         # The wiring stage skips irregular plans, such as those whose nodes have different cards.
-        wired = extended(wired, edit)
+        wired = extend_layout(wired, edit)
 
-    stages = [ports.teams, ports.vm_networks, *cables.STAGES, *addresses.STAGES]
+    stages = [
+        ports.configure_teams,
+        vm_networks.provide_vm_networks,
+        *cables.STAGES,
+        *networks.STAGES,
+        addresses.assign_addresses,
+        vm_networks.connect_vms,
+    ]
     if _rules_out_example_subnet(plan, edit):
-        stages.remove(addresses.lan)
+        stages.remove(networks.complete_lan)
     completed = without_broken_references(run_stages(stages, wired, edit), plan)
     return with_current_reasons(assume_changes(plan, completed))
 
 
 def _rules_out_example_subnet(plan: Plan, edit: Edit) -> bool:
     """Return whether the LAN's missing subnet comes from DHCP or follows from entered addresses."""
-    lan = addresses.lan_of(plan)
+    lan = networks.lan_of(plan)
     if lan is None or lan.subnet:
         return False
     return bool(lan.dhcp) or has_entered_addresses(plan, edit, lan)

@@ -52,7 +52,8 @@ GROWTH_FIELDS = (
 )
 SHARED_PATTERNS = frozenset(
     {
-        *(f"vms/*/{name}" for name in (*VM_FIELDS, "guest_os", "disks/*/size_gib")),
+        *(f"vms/*/{name}" for name in (*VM_FIELDS, "guest_os")),
+        "vms/*/disks/*/size_gib",
         *(f"capacity/{name}" for name in GROWTH_FIELDS),
     }
 )

@@ -25,9 +25,9 @@ from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.designer.design import as_entered, design
 from planner.designer.followed import describe_followed
+from planner.designer.port_patterns import WIRING
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.cards import Card
-from planner.designer.stages.ports import WIRING
 from planner.designer.stages.storage import storage_types
 from planner.designer.stages.vms import vm_row
 from planner.models import Plan as PlanRow

@@ -12,9 +12,10 @@ from planner.core.renaming import rename_own_nics, rename_references
 from planner.core.vms import volumes_of
 from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.design import STAGES
-from planner.designer.edit import Edit, run_stages
+from planner.designer.edit import Edit
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
+from planner.designer.stage import run_stages
 from planner.designer.stages.vms import vm_row
 from planner.rules import Level, check
 from planner.schema import Certification
@@ -323,7 +324,7 @@ def test_edit_that_no_stage_reads_runs_no_stage(plan):
         return run
 
     assert names_run(edited(plan, serial="X1", rack="R7", firmware="2.1")) == []
-    assert names_run(edited(plan, memory_gib=1024)) == ["node_sizes", "edition"]
+    assert names_run(edited(plan, memory_gib=1024)) == ["size_nodes", "choose_edition"]
 
 
 @pytest.mark.parametrize(("was", "kind"), [("iSCSI", "fibre_channel"), ("FC", "iscsi")])

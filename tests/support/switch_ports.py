@@ -2,7 +2,7 @@
 
 from planner.analysis.connections.port_numbers import ports_by_switch, with_port_numbers
 from planner.core.paths import parts_at
-from planner.designer.stages.cables import PORTS
+from planner.designer.port_patterns import PORTS
 
 
 def printed_ports(plan):

@@ -18,7 +18,8 @@ from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.questions.answer_checks import subnet_fault, vlan_fault
 from planner.designer.questions.question import AnswersError
-from planner.designer.stages.addresses import is_host, lan_of
+from planner.designer.stages.addresses import is_host
+from planner.designer.stages.networks import lan_of
 from planner.designer.wiring import VM_NETWORK, with_networks
 from planner.schema import Network
 from planner.schema.fields import normalize_address, normalize_subnet

@@ -12,6 +12,7 @@ from planner.core.faults import FieldFault
 from planner.core.paths import parts_at
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.nic_cards import NicKind, usual_nics
+from planner.designer.port_patterns import ARRAY_PORTS, HBAS, SWITCHES, WIRING
 from planner.designer.port_traffic import Ports, entered_ports
 from planner.designer.questions import (
     addresses,
@@ -31,12 +32,10 @@ from planner.designer.questions import (
 )
 from planner.designer.questions.cards import Card, cards, with_cards
 from planner.designer.questions.question import Question, Turn, question
-from planner.designer.stages.addresses import DOMAIN, example_subnet
-from planner.designer.stages.cables import ARRAY_PORTS, HBAS, PORTS
-from planner.designer.stages.ports import WIRING
+from planner.designer.stages.capacity import DRIVES, USABLE
+from planner.designer.stages.networks import DOMAIN, example_subnet
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.designer.stages.vms import example_vms
-from planner.designer.stages.volumes import USABLE
 from planner.designer.teaming import TEAMINGS, teaming_of
 from planner.schema import CapacityPolicy, Vm
 from planner.schema.fields import Environment, Scenario, Version
@@ -48,8 +47,6 @@ RESILIENCY = "storage/volumes/*/resiliency"
 WITNESS = "quorum/witness/type"
 ORGANIZATIONAL_UNIT = "cluster/organizational_unit"
 SOCKETS = "nodes/*/processor/sockets"
-DRIVES = ("nodes/*/drives/*/count", "nodes/*/drives/*/size_gib")
-SWITCHES = tuple(f"{port}/switch" for port in PORTS)
 
 
 def _ownership_question(pattern: str, **declaration: Any) -> Any:

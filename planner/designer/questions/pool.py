@@ -10,8 +10,8 @@ from planner.core.grouping import common
 from planner.core.paths import Names, map_parts, parts_at
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, with_entered
-from planner.designer.stages.storage import POOL
-from planner.designer.stages.volumes import resiliency_values, shared_volumes
+from planner.designer.stages.capacity import resiliency_values
+from planner.designer.stages.storage import POOL, shared_volumes
 from planner.schema import Drive, Volume
 from planner.sizing.pool import NVME
 

@@ -12,7 +12,7 @@ from planner.core.faults import FieldFault, InputError
 from planner.core.paths import Names, first_field, map_parts, parts_at
 from planner.core.plan import Plan
 from planner.core.structure import UNSET
-from planner.designer.stages.addresses import lan_of
+from planner.designer.stages.networks import lan_of
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -17,9 +17,10 @@ from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.core.standby import dormant_ports, standby_ports
 from planner.designer.assumptions import assume_changes, assume_fields
-from planner.designer.edit import Edit, run_stages
+from planner.designer.edit import Edit
 from planner.designer.questions.certification import HARDWARE, with_model
 from planner.designer.questions.question import AnswersError
+from planner.designer.stage import run_stages
 from planner.designer.stages import storage
 from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, SIDES, new_hba
 from planner.designer.wiring import without_idle_storage_networks
@@ -50,11 +51,11 @@ def with_storage(plan: Plan, answers: Answers) -> Plan:
         before=plan,
         after=with_type,
         others=answers.others,
-        is_first=new_type == old_type,
-        replaces=True,
+        is_first_design=new_type == old_type,
+        overrides_entered=True,
     )
     new_plan = edit.suggest(with_type, "storage/arrays/*", _array_values_to_clear)
-    new_plan = run_stages((storage.storage_type, storage.fabrics), new_plan, edit)
+    new_plan = run_stages((storage.change_storage_type, storage.provide_fabrics), new_plan, edit)
     new_plan = without_idle_storage_networks(new_plan, edit)
     if new_type not in BLOCK_STORAGE:
         new_plan = _without_cluster_disks(plan, new_plan)

@@ -14,8 +14,8 @@ from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
+from planner.designer.port_patterns import ARRAY_PORTS, HBAS, PORTS
 from planner.designer.port_traffic import has_direct_nics, storage_nics
-from planner.designer.stages.cables import ARRAY_PORTS, HBAS, PORTS
 from planner.designer.stages.nodes import POWER_FEEDS
 from planner.designer.stages.storage import POOL, SIDES, has_direct_hbas
 from planner.designer.stages.switches import PAIR, storage_switches, switch_names

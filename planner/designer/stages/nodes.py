@@ -1,4 +1,4 @@
-"""The number of nodes, their features, and their NIC ports and cards."""
+"""Designs the number of nodes, their features, and their NIC ports and cards."""
 
 from dataclasses import replace
 from typing import Any
@@ -10,135 +10,163 @@ from planner.core.plan import Plan, at_least
 from planner.core.structure import UNSET, shape_of
 from planner.core.value_changes import changes
 from planner.designer.assumptions import has_reason
-from planner.designer.edit import Edit, Values, stage
+from planner.designer.edit import Edit, Values, only_missing
 from planner.designer.nic_cards import cards_for, has_like_nics, nic_kind, usual_nics
 from planner.designer.node_copies import NAMES, has_usual_count, with_node_count
 from planner.designer.reasons import REASONS, USUAL_NODE_COUNT
+from planner.designer.stage import stage
 from planner.schema import Nic, Node, Processor
 from planner.sizing.node_count import THREADS_PER_CORE
 from planner.sizing.node_size import SOCKETS, usual_node_count
 
 POWER_FEEDS = ("A", "B")
-WORKLOAD = "vms/*/count vms/*/vcpus vms/*/memory_gib capacity windows_server storage/type"
-FEATURES = dict.fromkeys(("x64", "hardware_virtualization", "slat", "dep"), True)
+WORKLOAD = (
+    "vms/*/count",
+    "vms/*/vcpus",
+    "vms/*/memory_gib",
+    "capacity",
+    "windows_server",
+    "storage/type",
+)
+FEATURES = {"x64": True, "hardware_virtualization": True, "slat": True, "dep": True}
 
 
-@stage(WORKLOAD)
-def node_count(plan: Plan, edit: Edit) -> Plan:
+@stage(reads=[*WORKLOAD])
+def count_nodes(plan: Plan, edit: Edit) -> Plan:
     """Add or remove nodes until somebody chooses their number or describes one of them."""
-    is_open = has_usual_count(edit.before) and has_reason(plan, NAMES, USUAL_NODE_COUNT)
-    if not (is_open and plan.vms) or plan.is_existing or any(node.owned for node in plan.nodes):
+    is_count_assumed = has_usual_count(edit.before) and has_reason(plan, NAMES, USUAL_NODE_COUNT)
+    has_owned_nodes = plan.is_existing or any(node.owned for node in plan.nodes)
+    if not is_count_assumed or has_owned_nodes or not plan.vms:
+        return plan
+    if any(edit.is_entered("nodes", node.name, "memory_gib") for node in plan.nodes):
         return plan
     count = usual_node_count(plan)
-    is_sized = not any(edit.is_entered("nodes", e.name, "memory_gib") for e in plan.nodes)
-    own = (
-        e for node in plan.nodes[count:] for e in changes(plan.nodes[0], node, ("nodes", node.name))
-    )
-    if count == len(plan.nodes) or not is_sized or any(edit.is_entered(*e.names) for e in own):
+    if count == len(plan.nodes):
         return plan
+    for surplus_node in plan.nodes[count:]:
+        differences = changes(plan.nodes[0], surplus_node, ("nodes", surplus_node.name))
+        if any(edit.is_entered(*difference.names) for difference in differences):
+            return plan  # Removing this node would lose a value that only it has.
     return with_node_count(plan, count, edit.others)
 
 
-@stage("nodes/*/nics/*")
-def new_nodes(plan: Plan, edit: Edit) -> Plan:
+@stage(reads=["nodes/*/nics/*"])
+def complete_new_nodes(plan: Plan, edit: Edit) -> Plan:
     """Complete a node that was added without NICs, so that it is like the others."""
-    like = next((node for node in reversed(plan.nodes) if node.nics), None)
+    template = next((node for node in reversed(plan.nodes) if node.nics), None)
+    if template is None or not edit.designs("nodes"):
+        return plan
 
-    def complete(at: Names, node: Node) -> Any:
-        if like is None or node.nics or edit.former(*at) or not edit.designs("nodes"):
+    def complete(names: Names, node: Node) -> Any:
+        if node.nics or not edit.is_new(*names):
             return node
-        return _filled(node, copy_as(like, node.name), "nodes/*/")
+        return _fill_from_template(node, copy_as(template, node.name), "nodes/*")
 
     return map_parts(plan, "nodes/*", complete)
 
 
-def _filled(part: Any, like: Any, start: str) -> Any:
-    """Copy the values that a part lacks from ``like``, except for facts such as the model."""
+def _fill_from_template(part: Any, template: Any, pattern: str) -> Any:
+    """Copy the values that a part lacks, if they can be assumed. Facts like the model cannot."""
     values = {}
-    for name, inner in shape_of(type(part)).items():
-        own, other = getattr(part, name), getattr(like, name)
-        if inner and not inner[1] and own and other:
-            values[name] = _filled(own, other, f"{start}{name}/")
-        elif inner and inner[1] and not own and name != "interfaces":
-            values[name] = tuple(
-                _filled(inner[0](name=e.name), e, f"{start}{name}/*/") for e in other
-            )
-        elif own in UNSET and (start + name in REASONS or name == "interfaces"):
-            values[name] = other
+    for field, nested in shape_of(type(part)).items():
+        value = getattr(part, field)
+        template_value = getattr(template, field)
+        field_pattern = f"{pattern}/{field}"
+        if field == "interfaces":
+            values[field] = value or template_value
+        elif nested:
+            if nested.is_list and not value:
+                values[field] = tuple(
+                    _fill_from_template(
+                        nested.part_class(name=item.name), item, f"{field_pattern}/*"
+                    )
+                    for item in template_value
+                )
+            elif not nested.is_list and value and template_value:
+                values[field] = _fill_from_template(value, template_value, field_pattern)
+        elif value in UNSET and field_pattern in REASONS:
+            values[field] = template_value
     return replace(part, **values)
 
 
 @stage(
-    "windows_server nodes/*/processor/model nodes/*/processor/sockets",
-    writes="nodes/*/processor/ nodes/*/numa_nodes",
+    reads=["windows_server", "nodes/*/processor/model", "nodes/*/processor/sockets"],
+    fills=["nodes/*/processor", "nodes/*/numa_nodes"],
 )
-def features(plan: Plan, edit: Edit) -> Plan:
-    is_current = at_least(plan.windows_server, "2016")
-    are_new = not edit.before.nodes and edit.designs("nodes/*/name")
+def suggest_features(plan: Plan, edit: Edit) -> Plan:
+    """Assume the processor, memory and security features of a typical server."""
+    is_modern = at_least(plan.windows_server, "2016")
+    are_first_nodes = not edit.before.nodes and edit.designs("nodes/*/name")
 
-    def of_node(node: Node) -> Values:
-        usual = {
+    def node_values(node: Node) -> Values:
+        return {
             "ecc_memory": True,
-            "secure_boot": is_current,
+            "secure_boot": is_modern,
             "power_feeds": node.power_feeds or POWER_FEEDS,
+            "numa_nodes": node.processor.sockets,
         }
-        return {**usual, "numa_nodes": node.processor.sockets}
 
-    def vendor(processor: Processor) -> Values:
-        return {"vendor": processor_vendor(processor.model)}
-
-    def usual(processor: Processor) -> Values:
-        values = {**FEATURES, "sockets": SOCKETS, "threads_per_core": THREADS_PER_CORE}
-        return {name: each for name, each in values.items() if getattr(processor, name) is None}
-
-    plan = edit.suggest(plan, "nodes/*/processor", usual, fill=are_new)
-    plan = edit.suggest(plan, "nodes/*", of_node, fill=are_new)
+    plan = edit.suggest(plan, "nodes/*/processor", _processor_values, fill_empty=are_first_nodes)
+    plan = edit.suggest(plan, "nodes/*", node_values, fill_empty=are_first_nodes)
     if edit.changed(plan, "nodes/*/processor/model"):
         plan = edit.suggest(
-            plan, "nodes/*/processor", vendor, fill=edit.designs("nodes/*/processor")
+            plan,
+            "nodes/*/processor",
+            lambda processor: {"vendor": processor_vendor(processor.model)},
+            fill_empty=edit.designs("nodes/*/processor"),
         )
-    fill = edit.changed(plan, "windows_server") and edit.designs("nodes/*/secure_boot")
+    follows_version = edit.changed(plan, "windows_server") and edit.designs("nodes/*/secure_boot")
+    tpm = "2.0" if is_modern else None
     return edit.suggest(
-        plan, "nodes/*", {"tpm": "2.0" if is_current else None}, fill=fill or are_new
+        plan, "nodes/*", {"tpm": tpm}, fill_empty=follows_version or are_first_nodes
     )
 
 
-@stage("windows_server storage/type", writes="nodes/*/nics/*/speed_gbps nodes/*/nics/*/rdma")
-def nic_types(plan: Plan, edit: Edit) -> Plan:
+def _processor_values(processor: Processor) -> Values:
+    usual_values = {**FEATURES, "sockets": SOCKETS, "threads_per_core": THREADS_PER_CORE}
+    return only_missing(usual_values, processor)
+
+
+@stage(
+    reads=["windows_server", "storage/type"],
+    fills=["nodes/*/nics/*/speed_gbps", "nodes/*/nics/*/rdma"],
+)
+def suggest_nic_types(plan: Plan, edit: Edit) -> Plan:
     """Keep the NICs typical for the version and the storage, until their model is known."""
-    was, now = usual_nics(edit.before)[0], usual_nics(plan)[0]
+    usual_kind = usual_nics(plan)[0]
+    has_other_usual_kind = not edit.is_first_design and usual_kind != usual_nics(edit.before)[0]
+    speed_gbps, rdma = usual_kind
+    usual_values = {"speed_gbps": speed_gbps, "rdma": rdma}
 
-    def usual(nic: Nic) -> Values:
-        is_chosen = (
-            edit.is_first or plan.is_existing or nic.model or nic.certification or was == now
-        )
-        values = zip(("speed_gbps", "rdma"), now, strict=True)
-        return {name: each for name, each in values if not is_chosen or getattr(nic, name) is None}
+    def nic_values(nic: Nic) -> Values:
+        is_real_hardware = plan.is_existing or nic.model or nic.certification
+        if has_other_usual_kind and not is_real_hardware:
+            return usual_values
+        return only_missing(usual_values, nic)
 
-    return edit.suggest(plan, "nodes/*/nics/*", usual)
+    return edit.suggest(plan, "nodes/*/nics/*", nic_values)
 
 
-@stage("nodes/*/nics/*/speed_gbps nodes/*/nics/*/rdma", writes="nodes/*/nics/*/card")
-def nic_cards(plan: Plan, edit: Edit) -> Plan:
+@stage(reads=["nodes/*/nics/*/speed_gbps", "nodes/*/nics/*/rdma"], fills=["nodes/*/nics/*/card"])
+def assign_nic_cards(plan: Plan, edit: Edit) -> Plan:
+    """Spread the ports over cards. They move only if their kinds change and no card was entered."""
     if not (plan.nodes and has_like_nics(plan)):
         return plan
-    was, now = (
-        [nic_kind(e) for node in each.nodes[:1] for e in node.nics] for each in (edit.before, plan)
+    node = plan.nodes[0]
+    kinds = [nic_kind(nic) for nic in node.nics]
+    former_nics = edit.before.nodes[0].nics if edit.before.nodes else ()
+    has_same_kinds = kinds == [nic_kind(nic) for nic in former_nics]
+    has_entered_card = any(
+        edit.is_entered("nodes", node.name, "nics", nic.name, "card") for nic in node.nics
     )
-    nics = plan.nodes[0].nics
-    is_known = any(
-        edit.is_entered("nodes", plan.nodes[0].name, "nics", e.name, "card") for e in nics
-    )
-    cards = dict(zip((nic.name for nic in nics), cards_for(now), strict=True))
+    keeps_cards = has_same_kinds or has_entered_card or edit.answers.get("cards")
+    card_by_nic = {nic.name: card for nic, card in zip(node.nics, cards_for(kinds), strict=True)}
 
-    def usual(nic: Nic) -> Values:
-        is_kept = nic.card and (is_known or was == now or edit.answers.get("cards"))
-        return {
-            "card": nic.card if is_kept else cards.get(nic.name, nic.card),
-            "sr_iov": bool(nic.sr_iov),
-        }
+    def nic_values(nic: Nic) -> Values:
+        card = nic.card if nic.card and keeps_cards else card_by_nic.get(nic.name, nic.card)
+        return {"card": card, "sr_iov": bool(nic.sr_iov)}
 
-    return edit.suggest(plan, "nodes/*/nics/*", usual)
+    return edit.suggest(plan, "nodes/*/nics/*", nic_values)
 
 
-STAGES = (node_count, new_nodes, features, nic_types, nic_cards)
+STAGES = (count_nodes, complete_new_nodes, suggest_features, suggest_nic_types, assign_nic_cards)

@@ -1,13 +1,14 @@
-"""The cores and memory of the nodes, and the Windows Server edition that costs least for them."""
+"""Sizes the nodes' cores and memory, and chooses the Windows Server edition that costs least."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from planner.analysis.capacity.memory import memory_after_failures
 from planner.analysis.capacity.processors import processors_with_nodes_down
-from planner.core.paths import parts_at
+from planner.core.paths import names_in, parts_at, path, values_at
 from planner.core.plan import Plan
-from planner.designer.edit import Edit, stage
+from planner.designer.edit import WHOLE_PLAN, Edit
+from planner.designer.stage import stage
 from planner.designer.stages.nodes import WORKLOAD
 from planner.schema import Node
 from planner.sizing.licenses import cheaper_edition
@@ -15,13 +16,14 @@ from planner.sizing.node_count import nodes_up
 from planner.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB, sized_node
 from planner.sizing.prices import LICENSE_PRICES
 
-CORES, MEMORY = "nodes/*/processor/cores_per_socket", "nodes/*/memory_gib"
-SIZES = f"{CORES} {MEMORY} nodes/*/processor/sockets nodes/*/site"
+CORES = "nodes/*/processor/cores_per_socket"
+MEMORY = "nodes/*/memory_gib"
+SIZES = (CORES, MEMORY, "nodes/*/processor/sockets", "nodes/*/site")
 
 
 def memory_fits(plan: Plan) -> bool:
-    spare = memory_after_failures(plan).spare_gib
-    return spare is not None and spare >= 0
+    spare_gib = memory_after_failures(plan).spare_gib
+    return spare_gib is not None and spare_gib >= 0
 
 
 def vcpus_fit(plan: Plan) -> bool:
@@ -31,55 +33,74 @@ def vcpus_fit(plan: Plan) -> bool:
 
 def may_resize(plan: Plan, edit: Edit) -> bool:
     """Return whether there is a workload to size for, and the hardware is yet to be bought."""
-    return bool(plan.nodes) and (edit.is_first or (bool(plan.vms) and not plan.is_existing))
+    if not plan.nodes:
+        return False
+    return edit.is_first_design or (bool(plan.vms) and not plan.is_existing)
 
 
-def without_open_sizes(node: Node, edit: Edit) -> Node:
-    at = ("nodes", node.name)
-    processor = edit.suggested((*at, "processor"), node.processor, {"cores_per_socket": None})
-    return replace(edit.suggested(at, node, {"memory_gib": None}), processor=processor)
+def without_assumed_sizes(node: Node, edit: Edit) -> Node:
+    names = ("nodes", node.name)
+    processor = edit.suggest_for((*names, "processor"), node.processor, {"cores_per_socket": None})
+    return replace(edit.suggest_for(names, node, {"memory_gib": None}), processor=processor)
 
 
-@stage(WORKLOAD, SIZES, "cluster/properties/csv_cache_mib", writes=f"{CORES} {MEMORY}")
-def node_sizes(plan: Plan, edit: Edit) -> Plan:
-    if may_resize(plan, edit):
-        plan = _sized(plan, edit, CORES, CORES_PER_SOCKET, vcpus_fit)
-        plan = _sized(plan, edit, MEMORY, MEMORY_GIB, memory_fits)
+@stage(reads=[*WORKLOAD, *SIZES, "cluster/properties/csv_cache_mib"], fills=[CORES, MEMORY])
+def size_nodes(plan: Plan, edit: Edit) -> Plan:
+    if not may_resize(plan, edit):
+        return plan
+    if node := _first_resizable_node(plan, edit, CORES):
+        # With the most memory, only the vCPUs decide the number of cores.
+        processor = replace(node.processor, cores_per_socket=None)
+        node = replace(node, processor=processor, memory_gib=MEMORY_GIB[-1])
+        cores = sized_node(plan, node, len(plan.nodes)).processor.cores_per_socket
+        plan = _suggest_size(plan, edit, CORES, cores, CORES_PER_SOCKET, vcpus_fit)
+    if node := _first_resizable_node(plan, edit, MEMORY):
+        memory_gib = sized_node(plan, replace(node, memory_gib=None), len(plan.nodes)).memory_gib
+        plan = _suggest_size(plan, edit, MEMORY, memory_gib, MEMORY_GIB, memory_fits)
     return plan
 
 
-def _sized(
-    plan: Plan, edit: Edit, field: str, sizes: Sequence[int], fits: Callable[[Plan], bool]
+def _first_resizable_node(plan: Plan, edit: Edit, size_pattern: str) -> Node | None:
+    for node, (names, _) in zip(plan.nodes, parts_at(plan, size_pattern), strict=True):
+        if edit.may_write(*names):
+            return node
+    return None
+
+
+def _suggest_size(
+    plan: Plan,
+    edit: Edit,
+    size_pattern: str,
+    size: float | None,
+    available_sizes: Sequence[int],
+    fits: Callable[[Plan], bool],
 ) -> Plan:
-    """Give the open nodes one size. It makes up for any smaller nodes that the user entered."""
-    pattern, _, name = field.rpartition("/")
-    values = parts_at(plan, field)
-    first = next((n for n, (at, _) in enumerate(values) if edit.is_open(*at)), None)
-    if first is None:
+    """Give the resizable nodes ``size``, or more if they must make up for smaller entered nodes."""
+    if size is None:
         return plan
-    node = plan.nodes[first]
-    if field == CORES:
-        processor = replace(node.processor, cores_per_socket=None)
-        node = replace(node, processor=processor, memory_gib=MEMORY_GIB[-1])
-    node = sized_node(
-        plan, node if field == CORES else replace(node, memory_gib=None), len(plan.nodes)
-    )
-    size = getattr(node.processor if field == CORES else node, name)
-    plan = edit.suggest(plan, pattern, {name: size})
-    if all((each or size) >= size for _, each in parts_at(plan, field)):
+    *part_steps, field = names_in(size_pattern)
+    part_pattern = path(*part_steps)
+    plan = edit.suggest(plan, part_pattern, {field: size})
+    if all(node_size >= size for node_size in values_at(plan, size_pattern).values()):
         return plan
-    larger = (edit.suggest(plan, pattern, {name: each}) for each in sizes if each >= size)
-    return next(filter(fits, larger), plan)
+    for larger_size in available_sizes:
+        if larger_size >= size:
+            candidate = edit.suggest(plan, part_pattern, {field: larger_size})
+            if fits(candidate):
+                return candidate
+    return plan
 
 
-@stage(WORKLOAD, SIZES, "vms/*/guest_os", writes="edition")
-def edition(plan: Plan, edit: Edit) -> Plan:
-    if not (edit.is_open("edition") and may_resize(plan, edit)):
+@stage(reads=[*WORKLOAD, *SIZES, "vms/*/guest_os"], fills=["edition"])
+def choose_edition(plan: Plan, edit: Edit) -> Plan:
+    if not (edit.may_write("edition") and may_resize(plan, edit)):
         return plan
-    best = _best_edition(plan)
-    if plan.edition and best != plan.edition and best == _best_edition(edit.before):
+    best_edition = _best_edition(plan)
+    if best_edition in (None, plan.edition):
+        return plan
+    if plan.edition and best_edition == _best_edition(edit.before):
         return plan  # The edit makes no difference to a choice that had other reasons.
-    return edit.suggest(plan, "", {"edition": best or plan.edition})
+    return edit.suggest(plan, WHOLE_PLAN, {"edition": best_edition})
 
 
 def _best_edition(plan: Plan) -> str | None:
@@ -88,4 +109,4 @@ def _best_edition(plan: Plan) -> str | None:
     return cheaper_edition(plan, LICENSE_PRICES) if can_run else None
 
 
-STAGES = (node_sizes, edition)
+STAGES = (size_nodes, choose_edition)

@@ -10,14 +10,15 @@ from planner.core.name_series import free_names
 from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Plan, at_least
 from planner.core.renaming import without_broken_references
-from planner.designer.edit import Edit, Values, stage
+from planner.designer.edit import WHOLE_PLAN, Edit, Values
+from planner.designer.stage import stage
 from planner.designer.stages.nodes import POWER_FEEDS
-from planner.schema import ArrayPort, Hba, Node, StorageArray, Switch
+from planner.schema import ArrayPort, Hba, Node, StorageArray, Switch, Volume
 from planner.schema.fields import Version
 from planner.sizing.pool import NVME
 
 POOL = "storage_spaces_direct"
-ARRAY_MODEL = "storage/arrays/*/vendor storage/arrays/*/model"
+ARRAY_MODEL = ("storage/arrays/*/vendor", "storage/arrays/*/model")
 BLOCK_STORAGE = ("iscsi", "fibre_channel", "sas")
 IN_FABRIC = ("fibre_channel", "fcoe")  # kinds of HBA
 SIDES = ("A", "B")  # of the controllers, the fabrics and the Ethernet switches
@@ -44,98 +45,150 @@ def storage_types(version: Version) -> list[str]:
 def has_simple_storage(plan: Plan) -> bool:
     """Return whether the storage is simple enough to design: one type, array and site."""
     sites = {node.site for node in plan.nodes}
-    return all(len(each) <= 1 for each in (plan.storage_types, plan.storage.arrays, sites))
+    return len(plan.storage_types) <= 1 and len(plan.storage.arrays) <= 1 and len(sites) <= 1
+
+
+def array_at(plan: Plan, port_names: Names) -> StorageArray:
+    """Return the array that a port belongs to."""
+    _storage, _arrays, array_name, *_ = port_names
+    return plan.array_by_name[array_name.casefold()]
+
+
+def shared_volumes(plan: Plan) -> list[Volume]:
+    return [volume for volume in plan.storage.volumes if volume.purpose == "csv"]
 
 
 def volume_format(plan: Plan) -> Values:
     """Return the settings of a volume for VMs that depend on the storage type."""
     kind = plan.storage.type
-    return {
-        "array": next((each.name for each in plan.storage.arrays if kind != POOL), None),
+    arrays = plan.storage.arrays
+    values = {
         **PLAIN_VOLUME,
+        "array": arrays[0].name if arrays and kind != POOL else None,
         "file_system": "refs" if kind == POOL else "ntfs",
         "allocation_unit_kib": 64 if kind in BLOCK_STORAGE else None,
-        **dict.fromkeys(("continuously_available", "full_control"), kind == "smb" or None),
-        **dict.fromkeys(() if kind == POOL else ("resiliency", "mirror_percent")),
-        **dict.fromkeys(() if kind in BLOCK_STORAGE else ("lun_id",)),
+        "continuously_available": True if kind == "smb" else None,
+        "full_control": True if kind == "smb" else None,
     }
-
-
-def switch_name(usual: str, plan: Plan, edit: Edit) -> str:
-    return free_name(usual, (e.name for each in (plan, *edit.others) for e in each.switches))
+    if kind != POOL:
+        values.update(resiliency=None, mirror_percent=None)
+    if kind not in BLOCK_STORAGE:
+        values.update(lun_id=None)
+    return values
 
 
 def has_new_type(plan: Plan, edit: Edit) -> bool:
-    """Return whether the storage type changed in a plan that the designer has a say in."""
-    is_designed = edit.designs("" if edit.before.storage.type else "storage")
+    """Return whether the storage type changed, and the designer should provide its hardware.
+
+    In a plan that had no type yet, the user may be about to enter the storage by hand.
+    """
+    is_designed = edit.designs(WHOLE_PLAN if edit.before.storage.type else "storage")
     return is_designed and edit.changed(plan, "storage/type")
 
 
-@stage("storage/type")
-def storage_type(plan: Plan, edit: Edit) -> Plan:
+@stage(reads=["storage/type"])
+def change_storage_type(plan: Plan, edit: Edit) -> Plan:
     """Replace what belongs to the former type of storage with what the new type needs."""
-    kind, was = plan.storage.type, edit.before.storage.type
+    kind = plan.storage.type
     if not (kind and has_new_type(plan, edit) and has_simple_storage(edit.before)):
         return plan
-    new = map_parts(plan, "nodes/*", lambda at, node: _with_adapters(at, node, kind, edit))
-    new = with_value(new, "storage/arrays", _arrays(plan, edit))
     is_block = kind in BLOCK_STORAGE
-    usual = {
-        "persistent_reservations": is_block or None,
+    draft = map_parts(plan, "nodes/*", lambda names, node: _equip_node(names, node, kind, edit))
+    draft = with_value(draft, "storage/arrays", _arrays_for_new_type(plan, edit))
+    array_values = {
+        "persistent_reservations": True if is_block else None,
         "chap": "one_way" if kind == "iscsi" else None,
     }
-    new = edit.suggest(new, "storage/arrays/*", usual, fill=True)
-    if edit.is_first or not (is_block and was in BLOCK_STORAGE):
-        mpio = {"dsm": "microsoft", "policy": "Round Robin with Subset"}
-        values = {"enabled": is_block, **(mpio if is_block else dict.fromkeys(mpio))}
-        new = edit.suggest(new, "storage/mpio", values, fill=True)
-        new = edit.suggest(new, "storage/volumes/*", volume_format(new), fill=True)
-    return without_broken_references(new, plan)
+    draft = edit.suggest(draft, "storage/arrays/*", array_values, fill_empty=True)
+    stays_block = is_block and edit.before.storage.type in BLOCK_STORAGE
+    if edit.is_first_design or not stays_block:
+        mpio_values = {
+            "enabled": is_block,
+            "dsm": "microsoft" if is_block else None,
+            "policy": "Round Robin with Subset" if is_block else None,
+        }
+        draft = edit.suggest(draft, "storage/mpio", mpio_values, fill_empty=True)
+        draft = edit.suggest(draft, "storage/volumes/*", volume_format(draft), fill_empty=True)
+    return without_broken_references(draft, plan)
 
 
-def _with_adapters(at: Names, node: Node, kind: str, edit: Edit) -> Any:
-    kinds = IN_FABRIC if kind == "fibre_channel" else (kind,)
-    hbas = tuple(e for e in node.hbas if e.kind in kinds or not edit.owns(*at, "hbas", e.name))
-    if kind in ("fibre_channel", "sas") and not any(each.kind in kinds for each in hbas):
-        hbas += tuple(new_hba(hbas, number, kind) for number in range(len(SIDES)))
-    drives = tuple(e for e in node.drives if kind == POOL or not edit.owns(*at, "drives", e.name))
-    node = replace(node, hbas=hbas, drives=drives or (NVME,) * (kind == POOL))
-    mode = "pass_through" if kind == POOL else None
-    return edit.suggested(at, node, {"controller_mode": mode}, fill=True)
-
-
-def new_hba(beside: tuple[Hba, ...], number: int, kind: Any) -> Hba:
-    """Return the HBA port with this zero-based number. The ports alternate between two cards."""
-    name = free_name(f"HBA{1 + number}", (each.name for each in beside))
-    return Hba(name=name, kind=kind, card=f"HBA card {1 + number % 2}")
-
-
-def _arrays(plan: Plan, edit: Edit) -> tuple[StorageArray, ...]:
-    """Return the array for the new type of storage, with two unconnected ports per controller."""
-    kind, (array, *_) = plan.storage.type, (*plan.storage.arrays, None)
-    at = ("storage", "arrays", array.name if array else "")
+def _equip_node(names: Names, node: Node, kind: str, edit: Edit) -> Node:
+    """Give a node the HBAs or drives for a type of storage, and remove the other assumed ones."""
+    hba_kinds = IN_FABRIC if kind == "fibre_channel" else (kind,)
+    hbas = tuple(
+        hba
+        for hba in node.hbas
+        if hba.kind in hba_kinds or not edit.may_replace(*names, "hbas", hba.name)
+    )
+    if kind in ("fibre_channel", "sas") and not any(hba.kind in hba_kinds for hba in hbas):
+        hbas += tuple(new_hba(hbas, index, kind) for index in range(len(SIDES)))
     if kind == POOL:
-        return () if edit.owns(*at) else plan.storage.arrays
-    known = dict.fromkeys(e.controller for e in array.ports if e.controller) if array else ()
-    ports = tuple(ArrayPort(name=f"{e}{n}", controller=e) for e in known or SIDES for n in range(2))
-    if array is None or replace(edit, replaces=False).owns(*at):
-        taken = [each.name for other in edit.others for each in other.storage.arrays]
-        (name,) = free_names("FS01" if kind == "smb" else "SAN01", 1, taken)
-        array = replace(array or StorageArray(name=name, power_feeds=POWER_FEEDS), name=name)
-    are_own = all(edit.owns(*at, "ports", each.name) for each in array.ports)
-    are_former = not array.ports or any(array.ports == e.ports for e in edit.before.storage.arrays)
-    return (replace(array, ports=ports) if are_own and are_former else array,)
+        drives = node.drives or (NVME,)
+    else:
+        drives = tuple(
+            drive for drive in node.drives if not edit.may_replace(*names, "drives", drive.name)
+        )
+    node = replace(node, hbas=hbas, drives=drives)
+    mode = "pass_through" if kind == POOL else None
+    return edit.suggest_for(names, node, {"controller_mode": mode}, fill_empty=True)
 
 
-@stage("windows_server nodes/*/hbas/*/kind", writes="nodes/*/hbas/*/speed_gbps")
-def hba_speeds(plan: Plan, edit: Edit) -> Plan:
+def new_hba(other_hbas: tuple[Hba, ...], index: int, kind: Any) -> Hba:
+    """Return a node's HBA port with this index. The ports alternate between two cards."""
+    name = free_name(f"HBA{1 + index}", (hba.name for hba in other_hbas))
+    return Hba(name=name, kind=kind, card=f"HBA card {1 + index % 2}")
+
+
+def _arrays_for_new_type(plan: Plan, edit: Edit) -> tuple[StorageArray, ...]:
+    """Return the one array that the new type of storage needs, or none for a pool."""
+    is_pool = plan.storage.type == POOL
+    if not plan.storage.arrays:
+        array = StorageArray(name=_array_name(plan, edit), power_feeds=POWER_FEEDS)
+        return () if is_pool else (_with_unconnected_ports(array),)
+
+    array = plan.storage.arrays[0]
+    names = ("storage", "arrays", array.name)
+    if is_pool:
+        return () if edit.may_replace(*names) else plan.storage.arrays
+    # An array that the user described keeps its name, even when the storage is overridden.
+    if replace(edit, overrides_entered=False).may_replace(*names):
+        array = replace(array, name=_array_name(plan, edit))
+    has_former_ports = any(array.ports == former.ports for former in edit.before.storage.arrays)
+    may_replace_ports = all(edit.may_replace(*names, "ports", port.name) for port in array.ports)
+    if not array.ports or (has_former_ports and may_replace_ports):
+        array = _with_unconnected_ports(array)
+    return (array,)
+
+
+def _array_name(plan: Plan, edit: Edit) -> str:
+    used_names = [array.name for other in edit.others for array in other.storage.arrays]
+    return free_names("FS01" if plan.storage.type == "smb" else "SAN01", 1, used_names)[0]
+
+
+def _with_unconnected_ports(array: StorageArray) -> StorageArray:
+    """Replace the array's ports with two on each controller."""
+    controllers = dict.fromkeys(port.controller for port in array.ports if port.controller)
+    ports = tuple(
+        ArrayPort(name=f"{controller}{number}", controller=controller)
+        for controller in controllers or SIDES
+        for number in range(2)
+    )
+    return replace(array, ports=ports)
+
+
+@stage(reads=["windows_server", "nodes/*/hbas/*/kind"], fills=["nodes/*/hbas/*/speed_gbps"])
+def suggest_hba_speeds(plan: Plan, edit: Edit) -> Plan:
     speeds = {"fibre_channel": 32 if at_least(plan.windows_server, "2016") else 16, "sas": 12}
 
-    def usual(hba: Hba) -> Values:
-        is_chosen = hba.speed_gbps and (plan.is_existing or hba.model or hba.certification)
-        return {} if is_chosen or hba.kind not in speeds else {"speed_gbps": speeds[hba.kind]}
+    def hba_values(hba: Hba) -> Values:
+        is_real_hardware = plan.is_existing or hba.model or hba.certification
+        if hba.kind not in speeds or (is_real_hardware and hba.speed_gbps):
+            return {}
+        return {"speed_gbps": speeds[hba.kind]}
 
-    return edit.suggest(plan, "nodes/*/hbas/*", usual, fill=edit.designs("nodes/*/hbas/*/name"))
+    return edit.suggest(
+        plan, "nodes/*/hbas/*", hba_values, fill_empty=edit.designs("nodes/*/hbas/*/name")
+    )
 
 
 def has_direct_hbas(plan: Plan) -> bool:
@@ -150,34 +203,28 @@ def _fabric_count(plan: Plan) -> int:
     return min(len(SIDES), max(ports, default=0))
 
 
-@stage("nodes/*/hbas/*/kind nodes/*/hbas/*/direct_cable")
-def fabrics(plan: Plan, edit: Edit) -> Plan:
+@stage(reads=["nodes/*/hbas/*/kind", "nodes/*/hbas/*/direct_cable"])
+def provide_fabrics(plan: Plan, edit: Edit) -> Plan:
     """Provide a Fibre Channel switch for each fabric: two, unless the nodes have only one port."""
     count = _fabric_count(plan)
-    present = [each for each in plan.switches if each.kind == "fibre_channel"]
-    are_own = all(edit.owns("switches", each.name) for each in present)
-    if (
-        count == _fabric_count(edit.before)
-        or not are_own
-        or not (
-            edit.designs("storage")
-            or has_new_type(plan, edit)
-            or edit.is_answered("storage_cabling")
-        )
-    ):
-        return plan
-    feeds = cycle([e.power_feeds for e in plan.switches if e.kind == "ethernet"] or [POWER_FEEDS])
-    added = (
-        Switch(
-            name=switch_name(f"SAN-{e}", plan, edit),
-            kind="fibre_channel",
-            fabric=e,
-            power_feeds=next(feeds),
-        )
-        for e in SIDES[len(present) : count]
+    is_designed = (
+        edit.designs("storage") or has_new_type(plan, edit) or "storage_cabling" in edit.answers
     )
-    kept = (each for each in plan.switches if each not in present[count:])
-    return without_broken_references(replace(plan, switches=(*kept, *added)), plan)
+    if not is_designed or count == _fabric_count(edit.before):
+        return plan
+    fabric_switches = [switch for switch in plan.switches if switch.kind == "fibre_channel"]
+    if not all(edit.may_replace("switches", switch.name) for switch in fabric_switches):
+        return plan
+
+    surplus_switches = fabric_switches[count:]
+    missing_fabrics = SIDES[len(fabric_switches) : count]
+    used_names = [switch.name for cluster in (plan, *edit.others) for switch in cluster.switches]
+    ethernet_feeds = [switch.power_feeds for switch in plan.switches if switch.kind == "ethernet"]
+    switches = [switch for switch in plan.switches if switch not in surplus_switches]
+    for fabric, feeds in zip(missing_fabrics, cycle(ethernet_feeds or [POWER_FEEDS])):
+        name = free_name(f"SAN-{fabric}", used_names)
+        switches.append(Switch(name=name, kind="fibre_channel", fabric=fabric, power_feeds=feeds))
+    return without_broken_references(replace(plan, switches=tuple(switches)), plan)
 
 
-STAGES = (storage_type, hba_speeds, fabrics)
+STAGES = (change_storage_type, suggest_hba_speeds, provide_fabrics)

@@ -1,10 +1,11 @@
-"""The Ethernet switches, with their links and settings."""
+"""Designs the links and settings of the Ethernet switches."""
 
 from planner.core.plan import Plan
-from planner.designer.edit import Edit, Values, stage
+from planner.designer.edit import Edit, Values
 from planner.designer.port_traffic import has_shared_subnet
+from planner.designer.stage import stage
 from planner.designer.stages.nodes import POWER_FEEDS
-from planner.designer.wiring import unplugged
+from planner.designer.wiring import unplug
 from planner.schema import Switch
 
 LARGEST_MTU = 9000
@@ -13,40 +14,44 @@ PAIR = 2
 
 
 def switch_names(plan: Plan, kind: str = "ethernet") -> list[str]:
-    return [each.name for each in plan.switches if each.kind == kind]
+    return [switch.name for switch in plan.switches if switch.kind == kind]
 
 
 def storage_switches(plan: Plan) -> list[str]:
     """Return the second pair of four switches, if it has no uplinks to the client's network."""
-    rest = [each for each in plan.switches if each.kind == "ethernet"][PAIR:]
-    return [each.name for each in rest] if [e.uplink_cables for e in rest] == [0, 0] else []
+    ethernet_switches = [switch for switch in plan.switches if switch.kind == "ethernet"]
+    second_pair = ethernet_switches[PAIR:]
+    if len(second_pair) == PAIR and all(switch.uplink_cables == 0 for switch in second_pair):
+        return [switch.name for switch in second_pair]
+    return []
 
 
 @stage(
-    "switches/*/kind switches/*/connected_to nodes/*/nics/*/rdma networks/*/purposes",
-    writes="switches/",
+    reads=[
+        "switches/*/kind",
+        "switches/*/connected_to",
+        "nodes/*/nics/*/rdma",
+        "networks/*/purposes",
+    ],
+    fills=["switches"],
 )
-def switches(plan: Plan, edit: Edit) -> Plan:
-    """Link a new pair of switches, and spread the cables over it."""
-    names, former, for_storage = (
-        switch_names(plan),
-        switch_names(edit.before),
-        storage_switches(plan),
-    )
-    for_clients = [each for each in names if each not in for_storage]
+def configure_switches(plan: Plan, edit: Edit) -> Plan:
+    """Link a new pair of switches, and unplug the NICs so that they are spread over both."""
+    storage_pair = storage_switches(plan)
+    lan_switches = [name for name in switch_names(plan) if name not in storage_pair]
     has_roce = any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
-    is_linked = any(each.connected_to for each in plan.switches)
     is_new_pair = (
-        len(for_clients) == PAIR and names != former and edit.designs("switches") and not is_linked
+        len(lan_switches) == PAIR
+        and switch_names(plan) != switch_names(edit.before)
+        and edit.designs("switches")
+        and not any(switch.connected_to for switch in plan.switches)
     )
 
-    def usual(switch: Switch) -> Values:
-        if switch.name in for_storage:  # Separate storage networks need no link.
-            links = tuple(e for e in for_storage if e != switch.name and has_shared_subnet(plan))
-        elif switch.name in for_clients[:PAIR]:
-            links = switch.connected_to or tuple(
-                e for e in for_clients if is_new_pair and e != switch.name
-            )
+    def switch_values(switch: Switch) -> Values:
+        if switch.name in storage_pair:  # Separate storage networks need no link.
+            links = _partners(switch, storage_pair) if has_shared_subnet(plan) else ()
+        elif switch.name in lan_switches[:PAIR]:
+            links = _partners(switch, lan_switches) if is_new_pair else switch.connected_to
         else:
             return {}
         return {
@@ -55,14 +60,16 @@ def switches(plan: Plan, edit: Edit) -> Plan:
             "power_feeds": POWER_FEEDS,
             "connected_to": links,
             "link_cables": LINK_CABLES if links else None,
-            "uplink_cables": int(switch.name in for_clients),
+            "uplink_cables": 1 if switch.name in lan_switches else 0,
         }
 
-    is_rejoined = bool(for_storage) and has_shared_subnet(plan) != has_shared_subnet(edit.before)
-    plan = edit.suggest(
-        plan, "switches/*", usual, fill=is_new_pair or is_rejoined or edit.is_answered("switches")
+    storage_link_changes = bool(storage_pair) and has_shared_subnet(plan) != has_shared_subnet(
+        edit.before
     )
-    return unplugged(plan, edit, "nodes/*/nics/*") if is_new_pair else plan
+    fill_empty = is_new_pair or storage_link_changes or "switches" in edit.answers
+    plan = edit.suggest(plan, "switches/*", switch_values, fill_empty=fill_empty)
+    return unplug(plan, edit, "nodes/*/nics/*") if is_new_pair else plan
 
 
-STAGES = (switches,)
+def _partners(switch: Switch, pair: list[str]) -> tuple[str, ...]:
+    return tuple(name for name in pair if name != switch.name)

@@ -9,14 +9,16 @@ from planner.core.labels import version_name
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan, at_least
 from planner.core.renaming import without_broken_references
-from planner.designer.edit import Edit, Values, stage
+from planner.designer.edit import Edit, Values
+from planner.designer.stage import stage
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.schema import Vm, VmDisk, VmNic
 
 
 def vm_row(*, name: str = "", count: int, vcpus: int, memory_gib: float, disk_gib: float) -> Vm:
     """Return a row of identical VMs, each with one disk and one NIC."""
-    disks, nics = (VmDisk(name="Disk 1", size_gib=disk_gib),), (VmNic(name="NIC 1"),)
+    disks = (VmDisk(name="Disk 1", size_gib=disk_gib),)
+    nics = (VmNic(name="NIC 1"),)
     return Vm(name=name, count=count, vcpus=vcpus, memory_gib=memory_gib, disks=disks, nics=nics)
 
 
@@ -35,10 +37,15 @@ def placeholders(plan: Plan) -> list[str]:
     return [
         vm.name
         for vm in plan.vms
-        if (vm.name, vm.count) in examples
-        and all(is_assumed(plan, "vms", vm.name, e) for e in ("count", "vcpus", "memory_gib"))
-        and all(is_assumed(plan, "vms", vm.name, "disks", e.name, "size_gib") for e in vm.disks)
+        if (vm.name, vm.count) in examples and _has_assumed_sizes(vm, plan)
     ]
+
+
+def _has_assumed_sizes(vm: Vm, plan: Plan) -> bool:
+    names = ("vms", vm.name)
+    if not all(is_assumed(plan, *names, field) for field in ("count", "vcpus", "memory_gib")):
+        return False
+    return all(is_assumed(plan, *names, "disks", disk.name, "size_gib") for disk in vm.disks)
 
 
 def without_placeholders(plan: Plan) -> Plan:
@@ -50,50 +57,76 @@ def without_placeholders(plan: Plan) -> Plan:
 
 def completes_vms(plan: Plan, edit: Edit) -> bool:
     """Return whether new VMs get suggestions. Those of a running cluster have real settings."""
-    has_room = plan.nodes and any(each.purpose == "csv" for each in plan.storage.volumes)
-    return edit.is_first or (bool(has_room) and not plan.is_existing)
+    can_host_vms = plan.nodes and any(volume.purpose == "csv" for volume in plan.storage.volumes)
+    return edit.is_first_design or (bool(can_host_vms) and not plan.is_existing)
 
 
-def is_new(vm: Vm, edit: Edit) -> bool:
-    return edit.is_first or edit.former("vms", vm.name) is None
+def is_new_vm(vm: Vm, edit: Edit) -> bool:
+    return edit.is_first_design or edit.is_new("vms", vm.name)
 
 
-@stage("windows_server")
-def examples(plan: Plan, edit: Edit) -> Plan:
-    names = placeholders(plan)
-    usual = (vm for vm in example_vms(plan.windows_server) if vm.name in names)
-    sizes = {vm.name: {"vcpus": vm.vcpus, "memory_gib": vm.memory_gib} for vm in usual}
-    return edit.suggest(plan, "vms/*", lambda vm: sizes.get(vm.name, {}))
+@stage(reads=["windows_server"])
+def resize_example_vms(plan: Plan, edit: Edit) -> Plan:
+    example_names = placeholders(plan)
+    sizes_by_name = {
+        vm.name: {"vcpus": vm.vcpus, "memory_gib": vm.memory_gib}
+        for vm in example_vms(plan.windows_server)
+        if vm.name in example_names
+    }
+    return edit.suggest(plan, "vms/*", lambda vm: sizes_by_name.get(vm.name, {}))
 
 
-@stage("windows_server vms/*/guest_os vms/*/disks/*/format", writes="vms/")
-def vm_settings(plan: Plan, edit: Edit) -> Plan:
+@stage(reads=["windows_server", "vms/*/guest_os", "vms/*/disks/*/format"], fills=["vms"])
+def suggest_vm_settings(plan: Plan, edit: Edit) -> Plan:
     """Complete new VMs. A setting follows the version only if it was the usual one before."""
-    version, former_version = plan.windows_server, edit.before.windows_server
+    if not completes_vms(plan, edit):
+        return plan
 
-    def complete(at: Names, vm: Vm) -> Vm:
-        suggested, was = partial(edit.suggested, fill=is_new(vm, edit)), edit.former(*at) or vm
-        guest_os = vm.guest_os or version_name(version)
-        usual: dict[str, object] = {"guest_os": guest_os, "priority": vm.priority or "medium"}
-        usual["virtual_fibre_channel"] = bool(vm.virtual_fibre_channel or vm.hbas)
-        if vm.generation in (None, _generation(former_version, was.guest_os or guest_os)):
-            usual["generation"] = _generation(version, guest_os)
-        disks = (suggested((*at, "disks", e.name), e, of_disk(e)) for e in vm.disks)
-        nics = (suggested((*at, "nics", e.name), e, {"sr_iov": bool(e.sr_iov)}) for e in vm.nics)
-        new: Vm = replace(suggested(at, vm, usual), disks=tuple(disks), nics=tuple(nics))
-        return vm if new == vm else new
+    def complete(names: Names, vm: Vm) -> Vm:
+        suggest = partial(edit.suggest_for, fill_empty=is_new_vm(vm, edit))
+        disks = tuple(
+            suggest((*names, "disks", disk.name), disk, _disk_values(disk, plan, edit))
+            for disk in vm.disks
+        )
+        nics = tuple(
+            suggest((*names, "nics", nic.name), nic, {"sr_iov": bool(nic.sr_iov)})
+            for nic in vm.nics
+        )
+        completed_vm: Vm = suggest(names, vm, _vm_values(vm, plan, edit))
+        completed_vm = replace(completed_vm, disks=disks, nics=nics)
+        return vm if completed_vm == vm else completed_vm
 
-    def of_disk(disk: VmDisk) -> Values:
-        now, then = ("vhdx" if at_least(e, "2012") else "vhd" for e in (version, former_version))
-        return {"format": now, "kind": disk.kind or "fixed"} if disk.format in (None, then) else {}
+    return map_parts(plan, "vms/*", complete)
 
-    return map_parts(plan, "vms/*", complete) if completes_vms(plan, edit) else plan
+
+def _vm_values(vm: Vm, plan: Plan, edit: Edit) -> Values:
+    guest_os = vm.guest_os or version_name(plan.windows_server)
+    values: dict[str, object] = {
+        "guest_os": guest_os,
+        "priority": vm.priority or "medium",
+        "virtual_fibre_channel": bool(vm.virtual_fibre_channel or vm.hbas),
+    }
+    former_vm = edit.former("vms", vm.name) or vm
+    former_default = _usual_generation(edit.before.windows_server, former_vm.guest_os or guest_os)
+    if vm.generation in (None, former_default):
+        values["generation"] = _usual_generation(plan.windows_server, guest_os)
+    return values
+
+
+def _disk_values(disk: VmDisk, plan: Plan, edit: Edit) -> Values:
+    if disk.format not in (None, _usual_disk_format(edit.before)):
+        return {}
+    return {"format": _usual_disk_format(plan), "kind": disk.kind or "fixed"}
+
+
+def _usual_disk_format(plan: Plan) -> str:
+    return "vhdx" if at_least(plan.windows_server, "2012") else "vhd"
 
 
 @lru_cache
-def _generation(version: str, guest_os: str) -> int:
+def _usual_generation(version: str, guest_os: str) -> int:
     is_old = is_too_old_for_generation_2(parse_guest_os(guest_os))
     return 1 if is_old or not at_least(version, "2012r2") else 2
 
 
-STAGES = (examples, vm_settings)
+STAGES = (resize_example_vms, suggest_vm_settings)

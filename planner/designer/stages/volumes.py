@@ -1,320 +1,204 @@
-"""The volumes for the VMs, each VM's place on them, and the capacity that they need."""
+"""Provides the volumes for the VMs, and chooses each VM's volume."""
 
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice
-from math import ceil, inf
 
-from planner.core.assumptions import is_assumed
-from planner.core.grouping import by_key
 from planner.core.name_series import names_after
 from planner.core.paths import with_value
 from planner.core.plan import Plan
 from planner.core.vms import volumes_of
-from planner.designer.edit import Edit, Values, stage
+from planner.designer.edit import Edit, Values, only_missing
+from planner.designer.stage import stage
+from planner.designer.stages.capacity import (
+    VM_SIZES,
+    VM_VOLUMES,
+    fit_new_pool,
+    fixed_sizes,
+    size_storage,
+)
 from planner.designer.stages.servers import may_resize
-from planner.designer.stages.storage import POOL, has_new_type, has_simple_storage, volume_format
+from planner.designer.stages.storage import (
+    has_simple_storage,
+    shared_volumes,
+    volume_format,
+)
 from planner.designer.stages.vms import completes_vms, placeholders
-from planner.schema import Drive, StorageArray, Vm, Volume
-from planner.sizing.pool import MIRROR_PERCENT, Pool, Resiliency
+from planner.schema import Vm, Volume
 from planner.sizing.vm_volumes import SIMILAR_LOAD, place_vms, volume_loads
-from planner.sizing.volumes import Sizes, resiliency_for, volume_count, volume_room, volume_sizes
-
-SMALL_VOLUMES_GIB = 2  # for the witness and for later cluster validation
-LOAD = "vms/*/count vms/*/memory_gib vms/*/disks/*/size_gib"
-PLACES = "vms/*/disks/*/volume vms/*/more_volumes"
-DRIVES = "nodes/*/drives/*/count nodes/*/drives/*/size_gib"
-USABLE = "storage/arrays/*/usable_gib"
-CAPACITY = f"storage/volumes/*/size_gib storage/volumes/*/resiliency {USABLE} {DRIVES}"
+from planner.sizing.volumes import volume_count, volume_room
 
 
-def shared_volumes(plan: Plan) -> list[Volume]:
-    return [each for each in plan.storage.volumes if each.purpose == "csv"]
+@stage(reads=[*VM_SIZES, "capacity", "storage/type", "nodes/*"])
+def count_volumes(plan: Plan, edit: Edit) -> Plan:
+    """Add or remove volumes when the suggested number changes, unless all were entered."""
+    has_single_storage = plan.storage.type and len(plan.storage.arrays) <= 1
+    if not (has_single_storage and may_resize(plan, edit) and edit.designs("storage")):
+        return plan
+    volumes = shared_volumes(plan)
+    count = _target_count(plan, edit.before)
+    if count == len(volumes) and _name_prefix(plan) == _name_prefix(edit.before):
+        return plan
+    assumed_names = [
+        volume.name for volume in volumes if edit.may_replace("storage", "volumes", volume.name)
+    ]
+    if volumes and not assumed_names:
+        return plan
+
+    removed_names = _volumes_to_remove(plan, edit, assumed_names, max(0, len(volumes) - count))
+    volumes = [volume for volume in volumes if volume.name not in removed_names]
+    other_volumes = [volume for volume in plan.storage.volumes if volume.purpose != "csv"]
+    last_name = volumes[-1].name if volumes else f"{_name_prefix(plan)}00"
+    free_names = names_after(last_name, [volume.name for volume in (*volumes, *other_volumes)])
+    for name in islice(free_names, max(0, count - len(volumes))):
+        volumes.append(Volume(name=name, purpose="csv", bitlocker=False, **volume_format(plan)))
+    return with_value(plan, "storage/volumes", (*volumes, *other_volumes))
+
+
+def _target_count(plan: Plan, before: Plan) -> int:
+    """Return the usual number of volumes, plus or minus those that the user added or removed."""
+    count = len(shared_volumes(plan))
+    if count and count != len(shared_volumes(before)):
+        return count  # The user has just chosen this number.
+    usual_count = volume_count(plan, len(plan.nodes))
+    if not (count and before.vms):
+        return usual_count
+    added_by_user = count - volume_count(before, len(before.nodes))
+    return max(1, usual_count + added_by_user)
+
+
+def _volumes_to_remove(plan: Plan, edit: Edit, assumed_names: list[str], surplus: int) -> list[str]:
+    """Return the volumes named for the former storage type, or else the last ``surplus`` ones."""
+    pinned_names = {name for vm in plan.vms if _is_pinned(vm, edit) for name in volumes_of(vm)}
+    removable_names = [name for name in reversed(assumed_names) if name not in pinned_names]
+    former_prefix = _name_prefix(edit.before)
+    if former_prefix != _name_prefix(plan):
+        outdated_names = [name for name in removable_names if name.startswith(former_prefix)]
+        if outdated_names:
+            return outdated_names
+    return removable_names[:surplus]
+
+
+def _name_prefix(plan: Plan) -> str:
+    return "VMStore" if plan.storage.type == "smb" else "CSV"
 
 
 def _is_pinned(vm: Vm, edit: Edit) -> bool:
     """Return whether the user chose where a VM is stored."""
-    disks = (("disks", disk.name, "volume") for disk in vm.disks)
-    return any(edit.is_entered("vms", vm.name, *each) for each in (*disks, ("more_volumes",)))
+    if any(edit.is_entered("vms", vm.name, "disks", disk.name, "volume") for disk in vm.disks):
+        return True
+    return edit.is_entered("vms", vm.name, "more_volumes")
 
 
-@stage(LOAD, "capacity storage/type nodes/*")
-def volume_list(plan: Plan, edit: Edit) -> Plan:
-    """Add or remove volumes when the suggested number changes, unless all are the user's."""
-    present, before = shared_volumes(plan), edit.before
-    if (
-        not (may_resize(plan, edit) and edit.designs("storage") and plan.storage.type)
-        or plan.storage.arrays[1:]
-    ):
-        return plan
-    count, prefix = volume_count(plan, len(plan.nodes)), _prefix(plan)
-    if present and len(present) != len(shared_volumes(before)):
-        count = len(present)
-    elif present and before.vms:  # Volumes that the user added or removed earlier still count.
-        count = max(1, len(present) + count - volume_count(before, len(before.nodes)))
-    if count == len(present) and prefix == _prefix(before):
-        return plan
-    pinned = {name for vm in plan.vms if _is_pinned(vm, edit) for name in volumes_of(vm)}
-    own = [e for e in present if edit.owns("storage", "volumes", e.name)]
-    if present and not own:
-        return plan
-    loose = [each for each in reversed(own) if each.name not in pinned]
-    gone = [
-        e for e in loose if not e.name.startswith(prefix) and e.name.startswith(_prefix(before))
-    ]
-    gone = gone or loose[: max(0, len(present) - count)]
-    removed = {each.name for each in gone}
-    volumes = [each for each in present if each.name not in removed]
-    others = [each for each in plan.storage.volumes if each.purpose != "csv"]
-    last = volumes[-1].name if volumes else f"{prefix}00"
-    names = names_after(last, [each.name for each in (*volumes, *others)])
-    volumes += (
-        Volume(name=name, purpose="csv", bitlocker=False, **volume_format(plan))
-        for name in islice(names, max(0, count - len(volumes)))
-    )
-    return with_value(plan, "storage/volumes", (*volumes, *others))
-
-
-@stage("storage/volumes/*/purpose", writes="storage/volumes/")
-def volume_formats(plan: Plan, edit: Edit) -> Plan:
+@stage(reads=["storage/volumes/*/purpose"], fills=["storage/volumes"])
+def complete_volumes(plan: Plan, edit: Edit) -> Plan:
     """Complete a volume that the user added, so that it is like the others."""
-    usual = {**volume_format(plan), "bitlocker": False} if has_simple_storage(plan) else {}
+    if not has_simple_storage(plan):
+        return plan
+    usual_values = {**volume_format(plan), "bitlocker": False}
 
-    def missing(volume: Volume) -> Values:
-        return {
-            k: v for k, v in usual.items() if volume.purpose == "csv" and getattr(volume, k) is None
-        }
+    def volume_values(volume: Volume) -> Values:
+        return only_missing(usual_values, volume) if volume.purpose == "csv" else {}
 
-    return edit.suggest(plan, "storage/volumes/*", missing)
-
-
-def _prefix(plan: Plan) -> str:
-    return "VMStore" if plan.storage.type == "smb" else "CSV"
+    return edit.suggest(plan, "storage/volumes/*", volume_values)
 
 
-@stage(LOAD, PLACES, "capacity storage/type storage/volumes/*/purpose", writes=PLACES)
-def vm_places(plan: Plan, edit: Edit) -> Plan:
+@stage(
+    reads=[*VM_SIZES, *VM_VOLUMES, "capacity", "storage/type", "storage/volumes/*/purpose"],
+    fills=VM_VOLUMES,
+)
+def assign_vm_volumes(plan: Plan, edit: Edit) -> Plan:
     """Give new VMs a volume. The others move only to even out the volumes.
 
     They also move if the storage would otherwise get other sizes than in a new plan.
     """
-    volumes = shared_volumes(plan)
-    if not (volumes and completes_vms(plan, edit)):
+    volume_names = {volume.name for volume in shared_volumes(plan)}
+    if not (volume_names and completes_vms(plan, edit)):
         return plan
     vms = [_with_disks_together(vm, edit) for vm in plan.vms]
-    free = [n for n, vm in enumerate(vms) if _is_movable(vm, plan, edit)]
-    names = {each.name for each in volumes}
-    lost = [
-        n for n in free if not (vms[n].disks[0].volume and names.issuperset(volumes_of(vms[n])))
-    ]
-    is_fresh = [e.name for e in volumes] != [e.name for e in shared_volumes(edit.after)] or (
-        edit.changed(plan, LOAD) and 0 < len(placeholders(edit.before)) == len(edit.before.vms)
-    )
-    added = (("storage", "volumes", each.name) for each in volumes)
-    is_fresh |= any(not edit.former(*at) and edit.is_open(*at, "size_gib") for at in added)
-    placed, loads = _placed(plan, edit, vms, free if is_fresh else lost)
-    kept = with_value(plan, "vms", placed)
-    if is_fresh or lost == free or not edit.changed(plan, f"{LOAD} capacity"):
-        return kept
-    spread_vms, spread_loads = _placed(plan, edit, vms, free)
-    spread = with_value(plan, "vms", spread_vms)
-    is_uneven = edit.changed(plan, LOAD) and max(loads) > SIMILAR_LOAD * max(spread_loads)
-    if is_uneven or capacity.run(kept, edit).storage != capacity.run(spread, edit).storage:
-        return spread
-    return kept
+    movable_rows = [row for row, vm in enumerate(vms) if _is_movable(vm, plan, edit)]
+    if _starts_placement_over(plan, edit):
+        unplaced_rows = movable_rows
+    else:
+        unplaced_rows = [row for row in movable_rows if not _is_stored_on(vms[row], volume_names)]
+
+    stable_plan, stable_peak = _place_rows(plan, edit, vms, unplaced_rows)
+    if unplaced_rows == movable_rows or not edit.changed(plan, *VM_SIZES, "capacity"):
+        return stable_plan
+    balanced_plan, balanced_peak = _place_rows(plan, edit, vms, movable_rows)
+    if edit.changed(plan, *VM_SIZES) and stable_peak > SIMILAR_LOAD * balanced_peak:
+        return balanced_plan
+    if size_storage.run(stable_plan, edit).storage != size_storage.run(balanced_plan, edit).storage:
+        return balanced_plan
+    return stable_plan
+
+
+def _is_stored_on(vm: Vm, volume_names: set[str]) -> bool:
+    return bool(vm.disks[0].volume) and volume_names.issuperset(volumes_of(vm))
+
+
+def _starts_placement_over(plan: Plan, edit: Edit) -> bool:
+    """Return whether there are other volumes to fill, or real VMs replace the examples."""
+    volume_names = [volume.name for volume in shared_volumes(plan)]
+    if volume_names != [volume.name for volume in shared_volumes(edit.after)]:
+        return True
+    for volume_name in volume_names:
+        names = ("storage", "volumes", volume_name)
+        if edit.is_new(*names) and edit.may_write(*names, "size_gib"):
+            return True
+    had_only_examples = 0 < len(placeholders(edit.before)) == len(edit.before.vms)
+    return had_only_examples and edit.changed(plan, *VM_SIZES)
 
 
 def _with_disks_together(vm: Vm, edit: Edit) -> Vm:
     """Put a VM's new disks beside its others."""
     if all(disk.volume for disk in vm.disks):
         return vm
-    beside = next((e.volume for e in vm.disks if e.volume and e.format != "pass_through"), None)
-    at = ("vms", vm.name, "disks")
-    disks = (
-        e
-        if e.volume or e.format == "pass_through"
-        else edit.suggested((*at, e.name), e, {"volume": beside})
-        for e in vm.disks
-    )
-    return replace(vm, disks=tuple(disks)) if beside else vm
+    volumes = [disk.volume for disk in vm.disks if disk.volume and disk.format != "pass_through"]
+    if not volumes:
+        return vm
+    disks = list(vm.disks)
+    for index, disk in enumerate(disks):
+        if not disk.volume and disk.format != "pass_through":
+            names = ("vms", vm.name, "disks", disk.name)
+            disks[index] = edit.suggest_for(names, disk, {"volume": volumes[0]})
+    return replace(vm, disks=tuple(disks))
 
 
 def _is_movable(vm: Vm, plan: Plan, edit: Edit) -> bool:
-    if not vm.disks or _is_pinned(vm, edit) or any(e.format == "pass_through" for e in vm.disks):
+    has_physical_disk = any(disk.format == "pass_through" for disk in vm.disks)
+    if not vm.disks or has_physical_disk or _is_pinned(vm, edit):
         return False
-    at = ("vms", vm.name, "disks", vm.disks[0].name)
-    if vm.disks[0].volume or edit.is_open(*at, "volume"):
+    disk_names = ("vms", vm.name, "disks", vm.disks[0].name)
+    if vm.disks[0].volume or edit.may_write(*disk_names, "volume"):
         return True
-    if any(edit.is_open("storage", "volumes", e.name, "size_gib") for e in shared_volumes(plan)):
-        return True  # Volumes that follow the workload must hold all of it.
-    was = edit.former(*at)
-    return was is None or bool(was.volume and was.volume.casefold() not in plan.volume_by_name)
+    for volume in shared_volumes(plan):
+        if edit.may_write("storage", "volumes", volume.name, "size_gib"):
+            return True  # Volumes that follow the workload must hold all of it.
+    former_volume = edit.former(*disk_names, "volume")
+    has_lost_volume = bool(former_volume) and former_volume.casefold() not in plan.volume_by_name
+    return has_lost_volume or edit.is_new(*disk_names)
 
 
-def _placed(
+def _place_rows(
     plan: Plan, edit: Edit, vms: Sequence[Vm], rows: Sequence[int]
-) -> tuple[tuple[Vm, ...], list[float]]:
-    """Return the VMs with these rows placed, and the loads. A smaller volume counts as fuller."""
-    volumes, moving = shared_volumes(plan), set(rows)
-    loads = volume_loads(
-        (e for n, e in enumerate(vms) if n not in moving), (e.name for e in volumes)
-    )
-    fixed, room = _entered_sizes(volumes, edit), volume_room(plan)
-    largest_gib = max(fixed.values(), default=0)
-    for name, size_gib in fixed.items():
-        loads[name] += (largest_gib - size_gib) / room
-    placed = dict(zip(rows, place_vms([vms[n] for n in rows], loads), strict=True))
-    return tuple(placed.get(n, vm) for n, vm in enumerate(vms)), list(loads.values())
-
-
-def _entered_sizes(volumes: Sequence[Volume], edit: Edit) -> Sizes:
-    closed = (e for e in volumes if not edit.is_open("storage", "volumes", e.name, "size_gib"))
-    return {each.name: each.size_gib or 0 for each in closed}
-
-
-@stage(
-    LOAD,
-    PLACES,
-    CAPACITY,
-    "capacity windows_server storage/type storage/volumes/*/array",
-    writes=CAPACITY,
-)
-def capacity(plan: Plan, edit: Edit) -> Plan:
-    """Size the volumes for their VMs, and each array or the pool for its volumes."""
-    if not (may_resize(plan, edit) and edit.designs("")):
-        return plan
-    for name, volumes in by_key((e.array or "", e) for e in shared_volumes(plan)).items():
-        if array := plan.array_by_name.get(name.casefold()):
-            plan = _with_sized_array(plan, edit, array, volumes)
-        elif plan.storage.type == POOL and len(plan.nodes) > 1:
-            plan = _with_sized_pool(plan, edit, volumes)
-    return plan
-
-
-@stage("storage/type")
-def new_pool(plan: Plan, edit: Edit) -> Plan:
-    """Fit a new pool to volumes that keep their sizes. A client's own drives are not guessed."""
-    is_new = plan.storage.type == POOL and len(plan.nodes) > 1 and has_new_type(plan, edit)
-    if not is_new or may_resize(plan, edit):
-        return plan
-    pool, total_gib = _pool(plan), sum(each.size_gib or 0 for each in shared_volumes(plan))
-    resiliency = pool.resiliency(total_gib)
-    values = resiliency_values(resiliency)
-    plan = edit.suggest(
-        plan, "storage/volumes/*", lambda e: {} if e.array or e.resiliency else values, fill=True
-    )
-    return (
-        plan if plan.is_existing else _with_drives(plan, edit, pool.drives(resiliency, total_gib))
-    )
-
-
-def _with_sizes(
-    plan: Plan, edit: Edit, volumes: Sequence[Volume], limit_gib: float
 ) -> tuple[Plan, float]:
-    loads = volume_loads(plan.vms, (each.name for each in volumes))
-    sizes = volume_sizes(loads, volume_room(plan), _entered_sizes(volumes, edit), limit_gib)
-    sized = edit.suggest(
-        plan, "storage/volumes/*", lambda e: {"size_gib": sizes.get(e.name, e.size_gib)}
-    )
-    return sized, sum(sizes.values())
-
-
-def _with_sized_array(
-    plan: Plan, edit: Edit, array: StorageArray, volumes: Sequence[Volume]
-) -> Plan:
-    sized = {each.name for each in volumes}
-    on_array = [each for each in plan.storage.volumes if each.array in (None, array.name)]
-    rest_gib = max(SMALL_VOLUMES_GIB, sum(e.size_gib or 0 for e in on_array if e.name not in sized))
-    is_open = edit.is_open("storage", "arrays", array.name, "usable_gib")
-    limit_gib = inf if is_open or not array.usable_gib else array.usable_gib - rest_gib
-    plan, total_gib = _with_sizes(plan, edit, volumes, limit_gib)
-    reserves = (e for e in plan.storage.volumes if e.array == array.name)
-    total_gib += sum((e.size_gib or 0) * (e.snapshot_reserve_percent or 0) / 100 for e in reserves)
-    usable = {"usable_gib": ceil((total_gib + rest_gib) / 1024) * 1024}
-    return edit.suggest(plan, "storage/arrays/*", lambda each: usable if each is array else {})
-
-
-def _with_sized_pool(plan: Plan, edit: Edit, volumes: Sequence[Volume]) -> Plan:
-    pool = replace(
-        _pool(plan), wanted_gib=edit.answers.get("usable_gib") or _ordered_capacity(edit.before)
-    )
-    resiliency, kept = _best_resiliency(plan, pool, edit), volumes[0].resiliency
-    if edit.is_entered("storage", "volumes", volumes[0].name, "resiliency"):
-        resiliency = kept if kept in pool.possible_resiliencies else resiliency
-    elif (
-        kept in pool.resiliencies
-        and kept != resiliency
-        and resiliency == _best_resiliency(edit.before, _pool(edit.before), edit)
-    ):
-        resiliency = kept
-
-    names = {each.name for each in volumes}
-
-    def usual(volume: Volume) -> Values:
-        is_open = volume.name in names and edit.is_open(
-            "storage", "volumes", volume.name, "resiliency"
-        )
-        is_new = (
-            volume.name in names and not volume.resiliency and edit.changed(plan, "storage/type")
-        )
-        return resiliency_values(resiliency) if is_open or is_new else {}
-
-    sized = edit.suggest(plan, "storage/volumes/*", usual, fill=True)
-    sized, total_gib = _with_sizes(sized, edit, volumes, pool.max_volumes_gib(resiliency))
-    return _with_drives(sized, edit, pool.drives(resiliency, total_gib))
-
-
-def resiliency_values(resiliency: Resiliency) -> Values:
-    is_parity = resiliency.endswith("mirror_accelerated_parity")
-    return {"resiliency": resiliency, "mirror_percent": MIRROR_PERCENT if is_parity else None}
-
-
-def _with_drives(plan: Plan, edit: Edit, drive: Drive) -> Plan:
-    drives = {"count": drive.count, "size_gib": drive.size_gib}
-    return edit.suggest(plan, "nodes/*/drives/*", lambda e: {} if e.role == "cache" else drives)
-
-
-def _pool(plan: Plan) -> Pool:
-    """Return the pool, with the number and size of its drives if the user entered them."""
-    known = {
-        name: getattr(drive, name)
-        for node in plan.nodes
-        for drive in node.drives
-        for name in ("count", "size_gib")
-        if drive.role != "cache"
-        and not is_assumed(plan, "nodes", node.name, "drives", drive.name, name)
-    }
-    return Pool(max(2, len(plan.nodes)), plan.windows_server, **known)
-
-
-def _best_resiliency(plan: Plan, pool: Pool, edit: Edit) -> Resiliency:
+    """Return the plan with these rows of ``vms`` placed, and the load of the fullest volume."""
     volumes = shared_volumes(plan)
-    if len(pool.resiliencies) == 1 or not volumes:
-        return pool.resiliencies[0]
-    loads = volume_loads(plan.vms, (each.name for each in volumes))
-    return resiliency_for(pool, loads, volume_room(plan), _entered_sizes(volumes, edit))
+    moving_rows = set(rows)
+    staying_vms = [vm for row, vm in enumerate(vms) if row not in moving_rows]
+    loads = volume_loads(staying_vms, (volume.name for volume in volumes))
+    # A volume that is smaller than the largest one counts as that much fuller.
+    sizes = fixed_sizes(volumes, edit)
+    largest_gib = max(sizes.values(), default=0)
+    for name, size_gib in sizes.items():
+        loads[name] += (largest_gib - size_gib) / volume_room(plan)
+
+    placed_vms = place_vms([vms[row] for row in rows], loads)  # This adds the VMs to the loads.
+    all_vms = list(vms)
+    for row, vm in zip(rows, placed_vms, strict=True):
+        all_vms[row] = vm
+    return with_value(plan, "vms", tuple(all_vms)), max(loads.values())
 
 
-def _ordered_capacity(plan: Plan) -> float:
-    """Return the usable GiB of assumed drives that exceed the volumes' needs, and otherwise 0.
-
-    An answer file can ask for a pool's capacity, which the plan has no field for.
-    """
-    pool, volumes = _pool(plan), shared_volumes(plan)
-    drives = plan.nodes[0].drives if plan.nodes and volumes else ()
-    if (
-        len(drives) != 1
-        or pool.count
-        or pool.size_gib
-        or volumes[0].resiliency not in pool.resiliencies
-    ):
-        return 0
-    resiliency = volumes[0].resiliency
-    fitting = pool.drives(resiliency, sum(each.size_gib or 0 for each in volumes))
-    has, needs = (
-        pool.usable_gib(resiliency, e.count or 1, e.size_gib or 0) for e in (drives[0], fitting)
-    )
-    return has if has > needs else 0
-
-
-STAGES = (volume_list, volume_formats, vm_places, capacity, new_pool)
+STAGES = (count_volumes, complete_volumes, assign_vm_volumes, size_storage, fit_new_pool)

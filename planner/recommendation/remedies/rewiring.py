@@ -19,7 +19,7 @@ from planner.core.plan import Plan, at_least
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.port_layout import FAST_GBPS
-from planner.designer.stages import cables
+from planner.designer.stages import cable_ends
 from planner.recommendation.change import Outcome, RecommendedChange, nodes_text
 from planner.recommendation.remedies.layout import redundant_layout
 from planner.recommendation.remedies.port_assignment import (
@@ -70,7 +70,9 @@ class Rewiring:
         if not nodes or nodes == plan.nodes:
             return None
         new_plan = replace(draft, nodes=nodes)
-        new_plan = cables.direct_nics.run(new_plan, Edit(plan, new_plan, replaces=True))
+        new_plan = cable_ends.plug_direct_nics.run(
+            new_plan, Edit(plan, new_plan, overrides_entered=True)
+        )
 
         nodes_with_cards = [
             new for old, new in zip(plan.nodes, nodes, strict=True) if len(new.nics) > len(old.nics)

@@ -13,7 +13,7 @@ from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics
 from planner.core.paths import names_in
 from planner.core.plan import Plan
-from planner.designer.stages.volumes import resiliency_values
+from planner.designer.stages.capacity import resiliency_values
 from planner.recommendation.change import (
     Option,
     Outcome,

@@ -14,7 +14,7 @@ from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.questions.shared_storage import ports_for_controllers
-from planner.designer.stages import cables
+from planner.designer.stages import array_ports, cable_ends
 from planner.designer.stages.storage import has_direct_hbas
 from planner.recommendation.change import (
     Option,
@@ -167,8 +167,8 @@ def with_direct_cables(before: Plan, plan: Plan) -> Plan | None:
     """Cable directly attached HBAs to the controllers in turn. Return None if ports are lacking."""
     if not has_direct_hbas(plan):
         return plan
-    plan = cables.array_ports.run(plan, Edit(before, plan))
-    plan = cables.direct_hbas.run(plan, Edit(before, plan, replaces=True))
+    plan = array_ports.provide_array_ports.run(plan, Edit(before, plan))
+    plan = cable_ends.plug_direct_hbas.run(plan, Edit(before, plan, overrides_entered=True))
     return plan if has_direct_hbas(plan) else None
 
 

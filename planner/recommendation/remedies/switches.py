@@ -15,7 +15,7 @@ from planner.core.grouping import by_key
 from planner.core.name_series import next_name
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
-from planner.designer.stages.cables import PORTS
+from planner.designer.port_patterns import PORTS
 from planner.designer.stages.switches import LINK_CABLES
 from planner.recommendation.change import Outcome, Purchase, RecommendedChange
 from planner.recommendation.remedies.named_items import change_items

@@ -17,7 +17,7 @@ from planner.designer.questions.addresses import (
 from planner.designer.questions.answers import QUESTIONS, Answers
 from planner.designer.questions.identity import domain_controllers
 from planner.designer.questions.network_texts import split_names
-from planner.designer.stages.addresses import lan_of
+from planner.designer.stages.networks import lan_of
 from planner.schema import Network
 from planner.web.wizard.address_table import address_table
 from planner.web.wizard.fields import (

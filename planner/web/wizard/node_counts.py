@@ -9,7 +9,7 @@ from planner.core.formatting import gib, pluralize
 from planner.core.plan import Plan, at_least
 from planner.designer.edit import Edit
 from planner.designer.questions.answers import Answers
-from planner.designer.stages.servers import without_open_sizes
+from planner.designer.stages.servers import without_assumed_sizes
 from planner.schema import Node
 from planner.sizing.node_count import (
     in_sites,
@@ -52,7 +52,7 @@ def _node_for(plan: Plan, count: int) -> Node:
     can_be_sized = plan.vms and node.memory_gib and node.processor.cores
     if count == len(plan.nodes) or plan.is_existing or not can_be_sized:
         return node
-    return sized_node(plan, without_open_sizes(node, Edit(plan, plan)), count)
+    return sized_node(plan, without_assumed_sizes(node, Edit(plan, plan)), count)
 
 
 def count_card(plan: Plan, count: int) -> Option:

@@ -1,0 +1,204 @@
+"""Sizes the volumes for their VMs, and each array or the pool for its volumes."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from math import ceil, inf
+
+from planner.core.assumptions import is_assumed
+from planner.core.grouping import by_key
+from planner.core.paths import parts_at
+from planner.core.plan import Plan
+from planner.designer.edit import WHOLE_PLAN, Edit, Values
+from planner.designer.stage import stage
+from planner.designer.stages.servers import may_resize
+from planner.designer.stages.storage import (
+    POOL,
+    has_new_type,
+    shared_volumes,
+)
+from planner.schema import Drive, StorageArray, Volume
+from planner.sizing.pool import MIRROR_PERCENT, Pool, Resiliency
+from planner.sizing.vm_volumes import volume_loads
+from planner.sizing.volumes import Sizes, resiliency_for, volume_room, volume_sizes
+
+SMALL_VOLUMES_GIB = 2  # for the witness and for later cluster validation
+VM_SIZES = ("vms/*/count", "vms/*/memory_gib", "vms/*/disks/*/size_gib")
+VM_VOLUMES = ("vms/*/disks/*/volume", "vms/*/more_volumes")
+DRIVES = ("nodes/*/drives/*/count", "nodes/*/drives/*/size_gib")
+USABLE = "storage/arrays/*/usable_gib"
+STORAGE_SIZES = ("storage/volumes/*/size_gib", "storage/volumes/*/resiliency", USABLE, *DRIVES)
+
+
+@stage(
+    reads=[
+        *VM_SIZES,
+        *VM_VOLUMES,
+        *STORAGE_SIZES,
+        "capacity",
+        "windows_server",
+        "storage/type",
+        "storage/volumes/*/array",
+    ],
+    fills=STORAGE_SIZES,
+)
+def size_storage(plan: Plan, edit: Edit) -> Plan:
+    if not (may_resize(plan, edit) and edit.designs(WHOLE_PLAN)):
+        return plan
+    volumes_by_array = by_key((volume.array or "", volume) for volume in shared_volumes(plan))
+    for array_name, volumes in volumes_by_array.items():
+        if array := plan.array_by_name.get(array_name.casefold()):
+            plan = _size_array(plan, edit, array, volumes)
+        elif plan.storage.type == POOL and len(plan.nodes) > 1:
+            plan = _size_pool(plan, edit, volumes)
+    return plan
+
+
+@stage(reads=["storage/type"])
+def fit_new_pool(plan: Plan, edit: Edit) -> Plan:
+    """Fit a new pool to volumes that keep their sizes. A client's own drives are not guessed."""
+    is_new_pool = plan.storage.type == POOL and len(plan.nodes) > 1 and has_new_type(plan, edit)
+    if not is_new_pool or may_resize(plan, edit):
+        return plan
+    pool = _pool_of(plan)
+    total_gib = _total_gib(shared_volumes(plan))
+    resiliency = pool.resiliency(total_gib)
+
+    def volume_values(volume: Volume) -> Values:
+        return {} if volume.array or volume.resiliency else resiliency_values(resiliency)
+
+    plan = edit.suggest(plan, "storage/volumes/*", volume_values, fill_empty=True)
+    if plan.is_existing:
+        return plan
+    return _suggest_drives(plan, edit, pool.drives(resiliency, total_gib))
+
+
+def fixed_sizes(volumes: Sequence[Volume], edit: Edit) -> Sizes:
+    """Return the size of each volume that the designer may not resize."""
+    return {
+        volume.name: volume.size_gib or 0
+        for volume in volumes
+        if not edit.may_write("storage", "volumes", volume.name, "size_gib")
+    }
+
+
+def resiliency_values(resiliency: Resiliency) -> Values:
+    is_parity = resiliency.endswith("mirror_accelerated_parity")
+    return {"resiliency": resiliency, "mirror_percent": MIRROR_PERCENT if is_parity else None}
+
+
+def _total_gib(volumes: Sequence[Volume]) -> float:
+    return sum(volume.size_gib or 0 for volume in volumes)
+
+
+def _size_volumes(
+    plan: Plan, edit: Edit, volumes: Sequence[Volume], limit_gib: float
+) -> tuple[Plan, float]:
+    """Return the plan with these volumes resized, and their total size in GiB."""
+    loads = volume_loads(plan.vms, (volume.name for volume in volumes))
+    sizes = volume_sizes(loads, volume_room(plan), fixed_sizes(volumes, edit), limit_gib)
+    plan = edit.suggest(
+        plan,
+        "storage/volumes/*",
+        lambda volume: {"size_gib": sizes.get(volume.name, volume.size_gib)},
+    )
+    return plan, sum(sizes.values())
+
+
+def _size_array(plan: Plan, edit: Edit, array: StorageArray, volumes: Sequence[Volume]) -> Plan:
+    volume_names = {volume.name for volume in volumes}
+    other_volumes = [
+        volume
+        for volume in plan.storage.volumes
+        if volume.array in (None, array.name) and volume.name not in volume_names
+    ]
+    other_gib = max(SMALL_VOLUMES_GIB, _total_gib(other_volumes))
+    may_grow = edit.may_write("storage", "arrays", array.name, "usable_gib")
+    limit_gib = inf if may_grow or not array.usable_gib else array.usable_gib - other_gib
+    plan, volumes_gib = _size_volumes(plan, edit, volumes, limit_gib)
+
+    snapshots_gib = sum(
+        (volume.size_gib or 0) * (volume.snapshot_reserve_percent or 0) / 100
+        for volume in plan.storage.volumes
+        if volume.array == array.name
+    )
+    usable_tib = ceil((volumes_gib + snapshots_gib + other_gib) / 1024)
+    values = {"usable_gib": usable_tib * 1024}
+    return edit.suggest(plan, "storage/arrays/*", lambda other: values if other is array else {})
+
+
+def _size_pool(plan: Plan, edit: Edit, volumes: Sequence[Volume]) -> Plan:
+    wanted_gib = edit.answers.get("usable_gib") or _formerly_requested_gib(edit.before)
+    pool = replace(_pool_of(plan), wanted_gib=wanted_gib)
+    resiliency = _choose_resiliency(plan, edit, pool, volumes[0])
+    volume_names = {volume.name for volume in volumes}
+
+    def volume_values(volume: Volume) -> Values:
+        if volume.name not in volume_names:
+            return {}
+        is_new_in_pool = not volume.resiliency and edit.changed(plan, "storage/type")
+        if is_new_in_pool or edit.may_write("storage", "volumes", volume.name, "resiliency"):
+            return resiliency_values(resiliency)
+        return {}
+
+    draft = edit.suggest(plan, "storage/volumes/*", volume_values, fill_empty=True)
+    draft, total_gib = _size_volumes(draft, edit, volumes, pool.max_volumes_gib(resiliency))
+    return _suggest_drives(draft, edit, pool.drives(resiliency, total_gib))
+
+
+def _choose_resiliency(plan: Plan, edit: Edit, pool: Pool, first_volume: Volume) -> Resiliency:
+    """Keep the current resiliency if it was entered, or if the edit makes no other one best."""
+    current = first_volume.resiliency
+    best = _best_resiliency(plan, pool, edit)
+    if edit.is_entered("storage", "volumes", first_volume.name, "resiliency"):
+        return current if current in pool.possible_resiliencies else best
+    if current in pool.resiliencies and current != best:
+        former_best = _best_resiliency(edit.before, _pool_of(edit.before), edit)
+        if best == former_best:
+            return current
+    return best
+
+
+def _best_resiliency(plan: Plan, pool: Pool, edit: Edit) -> Resiliency:
+    volumes = shared_volumes(plan)
+    if len(pool.resiliencies) == 1 or not volumes:
+        return pool.resiliencies[0]
+    loads = volume_loads(plan.vms, (volume.name for volume in volumes))
+    return resiliency_for(pool, loads, volume_room(plan), fixed_sizes(volumes, edit))
+
+
+def _suggest_drives(plan: Plan, edit: Edit, capacity_drives: Drive) -> Plan:
+    values = {"count": capacity_drives.count, "size_gib": capacity_drives.size_gib}
+    return edit.suggest(
+        plan, "nodes/*/drives/*", lambda drive: {} if drive.role == "cache" else values
+    )
+
+
+def _pool_of(plan: Plan) -> Pool:
+    """Return the pool, with the number and size of its capacity drives if the user entered them."""
+    entered_values = {}
+    for names, drive in parts_at(plan, "nodes/*/drives/*"):
+        for field in ("count", "size_gib"):
+            if drive.role != "cache" and not is_assumed(plan, *names, field):
+                entered_values[field] = getattr(drive, field)
+    return Pool(max(2, len(plan.nodes)), plan.windows_server, **entered_values)
+
+
+def _formerly_requested_gib(plan: Plan) -> float:
+    """Return the pool capacity that an earlier answer asked for, or 0 if none did.
+
+    The plan has no field for that answer. It shows only as assumed drives that hold more than the
+    volumes need.
+    """
+    pool = _pool_of(plan)
+    volumes = shared_volumes(plan)
+    has_entered_drives = pool.count or pool.size_gib
+    if has_entered_drives or not (volumes and plan.nodes) or len(plan.nodes[0].drives) != 1:
+        return 0
+    resiliency = volumes[0].resiliency
+    if resiliency not in pool.resiliencies:
+        return 0
+    (drives,) = plan.nodes[0].drives
+    needed_drives = pool.drives(resiliency, _total_gib(volumes))
+    usable_gib = pool.usable_gib(resiliency, drives.count or 1, drives.size_gib or 0)
+    needed_gib = pool.usable_gib(resiliency, needed_drives.count or 1, needed_drives.size_gib or 0)
+    return usable_gib if usable_gib > needed_gib else 0
