@@ -46,7 +46,7 @@ class Task:
 
     @property
     def is_done(self) -> bool:
-        return all(self._result(each) == DONE for each in self.places)
+        return all(self._result(place) == DONE for place in self.places)
 
     @property
     def is_next(self) -> bool:
@@ -55,7 +55,7 @@ class Task:
         A task is pending until it is done or skipped on each of its nodes, or once if it has no
         nodes.
         """
-        return any(self._result(each) not in (DONE, SKIPPED) for each in self.places)
+        return any(self._result(place) not in (DONE, SKIPPED) for place in self.places)
 
     @property
     def ticked(self) -> dict[str, str]:
@@ -64,10 +64,12 @@ class Task:
         Once the whole task is done, the result also has the key ``ONCE`` with the latest of those
         dates.
         """
-        found = {
-            each: self.last[each].ended[:10] for each in self.places if self._result(each) == DONE
+        dates = {
+            place: self.last[place].ended[:10]
+            for place in self.places
+            if self._result(place) == DONE
         }
-        return {**found, ONCE: max(found.values())} if self.is_done else found
+        return {**dates, ONCE: max(dates.values())} if self.is_done else dates
 
     def _result(self, place: str) -> str:
         return self.last[place].result if place in self.last else ""
@@ -112,7 +114,13 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
     """Return the acceptance tests by group, each with its latest attempts."""
     names = tuple(node.name for node in plan.nodes)
     groups = [
-        (title, [Task(e.number, e.key, e.title, "", names if e.each_node else ()) for e in tests])
+        (
+            title,
+            [
+                Task(test.number, test.key, test.title, "", names if test.each_node else ())
+                for test in tests
+            ],
+        )
         for title, tests in numbered_tests(plan)
     ]
     return _with_attempts(groups, attempts)
@@ -132,9 +140,9 @@ def earlier_attempts(groups: Iterable[TaskGroup], attempts: Iterable[Attempt]) -
 
     They were recorded for a step, test or node that the build plan no longer has.
     """
-    ordered = sorted(attempts, key=lambda each: each.started)
-    known = TaskIndex((task for group in groups for task in group.tasks), ordered)
-    return [each for each in ordered if known.place_of(each) is None]
+    ordered = sorted(attempts, key=lambda attempt: attempt.started)
+    task_index = TaskIndex((task for group in groups for task in group.tasks), ordered)
+    return [attempt for attempt in ordered if task_index.place_of(attempt) is None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,26 +156,30 @@ class BuildState:
     def __str__(self) -> str:
         if not self.total:
             return "This plan has no build steps."
-        found = f"{self.done} of {pluralize(self.total, 'build step')} completed."
-        return f"{found} Next step: {self.next.number} {self.next.title}." if self.next else found
+        sentence = f"{self.done} of {pluralize(self.total, 'build step')} completed."
+        return (
+            f"{sentence} Next step: {self.next.number} {self.next.title}."
+            if self.next
+            else sentence
+        )
 
 
 def build_state(stages: Iterable[TaskGroup]) -> BuildState:
     tasks = [task for stage in stages for task in stage.tasks]
-    is_next = (task for task in tasks if task.is_next)
-    return BuildState(sum(task.is_done for task in tasks), len(tasks), next(is_next, None))
+    pending_tasks = (task for task in tasks if task.is_next)
+    return BuildState(sum(task.is_done for task in tasks), len(tasks), next(pending_tasks, None))
 
 
 def _with_attempts(
     groups: Iterable[tuple[str, list[Task]]], attempts: Iterable[Attempt]
 ) -> tuple[TaskGroup, ...]:
-    found = tuple(groups)
-    tasks = [task for _, group in found for task in group]
+    all_groups = tuple(groups)
+    tasks = [task for _, group in all_groups for task in group]
     last: dict[str, dict[str, Attempt]] = {task.number: {} for task in tasks}
     ordered = sorted(attempts, key=lambda attempt: attempt.started)
-    known = TaskIndex(tasks, ordered)
+    task_index = TaskIndex(tasks, ordered)
     for attempt in ordered:
-        if match := known.place_of(attempt):
+        if match := task_index.place_of(attempt):
             task, place = match
             last[task.number][place] = attempt
     by_key = {task.key: last[task.number] for task in tasks}
@@ -178,7 +190,7 @@ def _with_attempts(
         TaskGroup(
             title, tuple(replace(task, last=_last(task, last[task.number])) for task in group)
         )
-        for title, group in found
+        for title, group in all_groups
     )
 
 
@@ -190,7 +202,9 @@ def _last(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[str, Attempt]:
     """
     if task.nodes or not attempts:
         return attempts
-    newest = sorted(attempts.values(), key=lambda each: (each.result == DONE, each.started))
+    newest = sorted(
+        attempts.values(), key=lambda attempt: (attempt.result == DONE, attempt.started)
+    )
     return {ONCE: newest[-1]}
 
 
@@ -230,8 +244,8 @@ class TaskIndex:
             names.append((successor.is_test, successor.key))
         lists = (self._tasks.get(name, []) for name in names)
         position = _position(script) or _position(step)
-        found = next(filter(None, lists), [])
-        return sorted(found, key=lambda task: _distance(_position(task.number), position))
+        best_matches = next(filter(None, lists), [])
+        return sorted(best_matches, key=lambda task: _distance(_position(task.number), position))
 
     def _is_too_early(self, attempt: Attempt, task: Task) -> bool:
         """Return whether an attempt precedes the work that the task checks."""
@@ -273,8 +287,10 @@ def _script(name: str) -> str:
 def _position(text: str) -> tuple[int, ...]:
     """Parse a leading step number such as 5.2 in a cell or script name into a tuple of integers."""
     match = re.match(r"\D?(\d{1,4})(?:\.(\d{1,4}))?", text)
-    return tuple(int(each or 0) for each in match.groups()) if match else ()
+    return tuple(int(group or 0) for group in match.groups()) if match else ()
 
 
-def _distance(one: tuple[int, ...], other: tuple[int, ...]) -> tuple[int, ...]:
-    return tuple(abs(a - b) for a, b in zip(one, other, strict=False))
+def _distance(position: tuple[int, ...], other: tuple[int, ...]) -> tuple[int, ...]:
+    return tuple(
+        abs(number - other_number) for number, other_number in zip(position, other, strict=False)
+    )

@@ -61,10 +61,18 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> SheetLayout:
     ``pattern`` is the template for cable labels. Older workbooks had a row for each end of a direct
     cable, and for unused array ports, so the import still accepts those rows.
     """
-    of_device = by_key((id(port.device), port) for port in cabled_ports(plan))
-    listed = [port for _, device in in_rack_order(plan) for port in of_device.get(id(device), ())]
-    found, hidden = cables_by_port(plan, pattern), second_ends(plan) | spare_array_ports(plan)
-    rows = [(port.subject in hidden, _row(plan, port, found[port.subject])) for port in listed]
+    ports_by_device = by_key((id(port.device), port) for port in cabled_ports(plan))
+    ports = [
+        port for _, device in in_rack_order(plan) for port in ports_by_device.get(id(device), ())
+    ]
+    cable_by_port, hidden_ports = (
+        cables_by_port(plan, pattern),
+        second_ends(plan) | spare_array_ports(plan),
+    )
+    rows = [
+        (port.subject in hidden_ports, _row(plan, port, cable_by_port[port.subject]))
+        for port in ports
+    ]
     return SheetLayout(
         name="Cables",
         headers=(*PORT_HEADS, *CABLE_HEADS),
@@ -99,8 +107,8 @@ def _rack_route(plan: Plan, port: CabledPort) -> str:
     An unknown far end is omitted. An unknown near end is marked, so that the rack of the far end
     is not mistaken for it.
     """
-    here, there = map(_location, (port.device, device_at_other_end(plan, port)))
-    return f"{here or UNDECIDED} > {there}" if there else here
+    near_end, far_end = map(_location, (port.device, device_at_other_end(plan, port)))
+    return f"{near_end or UNDECIDED} > {far_end}" if far_end else near_end
 
 
 def _location(device: Device | None) -> str:
@@ -136,12 +144,12 @@ def _facts(plan: Plan, port: CabledPort) -> _Facts:
     device, part = port.device, part_at(plan, port.place)
     if isinstance(part, Nic | Hba):
         if is_direct(part):
-            carried: str | None = "direct cable"
+            networks: str | None = "direct cable"
         elif isinstance(part, Hba):
-            carried = choices("Hba", "kind").get(part.kind)
+            networks = choices("Hba", "kind").get(part.kind)
         else:
-            carried = carried_networks(plan, port)
-        return _Facts(card_text(part), carried, part.speed_gbps)
+            networks = carried_networks(plan, port)
+        return _Facts(card_text(part), networks, part.speed_gbps)
     if isinstance(part, ArrayPort) and isinstance(device, StorageArray):
         network = plan.network_by_name.get((part.network or "").casefold())
         kind = choices("Hba", "kind").get(plan.type_of(device))

@@ -24,8 +24,8 @@ class ReportScript:
 def report_script() -> ReportScript:
     """Return the cluster report script, which is the same for all Windows Server versions."""
     text = script_text(NAME, "2025")
-    found = re.search(r"^\$version = '([\d.]+)'$", text, re.MULTILINE)
-    if found is None:
+    version_match = re.search(r"^\$version = '([\d.]+)'$", text, re.MULTILINE)
+    if version_match is None:
         raise ValueError(f"{NAME} does not contain a version number")
     data = as_file(text)
-    return ReportScript(NAME, data, found[1], sha256(data).hexdigest())
+    return ReportScript(NAME, data, version_match[1], sha256(data).hexdigest())

@@ -26,9 +26,11 @@ def subnets(plan: Plan) -> SheetLayout:
     """Return the sheet that lists each subnet with its free IP addresses."""
     rows = []
     for use in subnet_uses(plan):
-        network, ranges = use.network, [str(each) for each in use.free]
-        more = len(ranges) - MAX_RANGES
-        shown = ranges[:MAX_RANGES] + ([f"and {more} more ranges"] if more > 0 else [])
+        network, ranges = use.network, [str(address_range) for address_range in use.free]
+        omitted_count = len(ranges) - MAX_RANGES
+        free_lines = ranges[:MAX_RANGES] + (
+            [f"and {omitted_count} more ranges"] if omitted_count > 0 else []
+        )
         rows.append(
             (
                 Cell(network.name),
@@ -38,7 +40,7 @@ def subnets(plan: Plan) -> SheetLayout:
                 Cell("yes" if network.dhcp else None),
                 Cell(use.used),
                 Cell(use.free_count),
-                Cell("\n".join(shown)),
+                Cell("\n".join(free_lines)),
             )
         )
     headers = ("Network", "VLAN", "Subnet", "Gateway", "DHCP", "Used", "Free", "Free addresses")
@@ -75,9 +77,9 @@ def roce_ports(plan: Plan) -> SheetLayout:
             Cell(classes.heartbeat.percent),
             Cell(classes.others_percent),
         )
-        for wanted in natural_sorted(switch for switch, *_ in ports)
+        for switch_name in natural_sorted(switch for switch, *_ in ports)
         for switch, port, end, classes in ports
-        if switch == wanted
+        if switch == switch_name
     )
     smb = ("SMB priority, with PFC", "SMB bandwidth %")
     others = ("Heartbeat priority", "Heartbeat bandwidth %", "Other bandwidth %")
@@ -90,16 +92,16 @@ def iscsi_sessions(plan: Plan) -> SheetLayout:
     rows = tuple(
         (
             Cell(node.name),
-            Cell(each.port.team or each.port.name),
-            Cell(each.port.address),
+            Cell(path.port.team or path.port.name),
+            Cell(path.port.address),
             Cell(array.name),
-            Cell(each.target.name),
-            Cell(each.target.address),
+            Cell(path.target.name),
+            Cell(path.target.address),
             Cell(array.target),
         )
         for node in plan.nodes
         for array in plan.arrays_of("iscsi")
-        for each in paths(plan, node, array)
+        for path in paths(plan, node, array)
     )
     headers = ("Node", "Adapter", "Initiator address", "Array", "Port", "Portal address", "Target")
     return SheetLayout(name="iSCSI sessions", headers=headers, keys=2, rows=rows)
@@ -109,15 +111,15 @@ def firewall(plan: Plan) -> SheetLayout:
     """Return the sheet of firewall rules to request from the firewall team."""
     rows = tuple(
         (
-            Cell(each.source),
-            Cell(_format_addresses(each.source_addresses)),
-            Cell(each.target),
-            Cell(_format_addresses(each.target_addresses)),
-            Cell(each.protocol),
-            Cell(and_list(each.ports)),
-            Cell(each.reason),
+            Cell(opening.source),
+            Cell(_format_addresses(opening.source_addresses)),
+            Cell(opening.target),
+            Cell(_format_addresses(opening.target_addresses)),
+            Cell(opening.protocol),
+            Cell(and_list(opening.ports)),
+            Cell(opening.reason),
         )
-        for each in openings(plan)
+        for opening in openings(plan)
     )
     headers = ("Source", "Source addresses", "Target", "Target addresses", "Protocol", "Port")
     return SheetLayout(name="Firewall", headers=(*headers, "Reason"), keys=1, rows=rows)

@@ -34,7 +34,7 @@ def approval(plan: Plan, report: Report) -> Section:
     )
     if plan.environment == "lab" or report.verdict == "not_buildable":
         return Section("", "Points to confirm", to_confirm)
-    scope = Text(SCOPE + FINDINGS * any(not each.missing for each in report.findings))
+    scope = Text(SCOPE + FINDINGS * any(not finding.missing for finding in report.findings))
     lines = rows_table("", ("Approved by", "Date", "Signature"), [(BLANK,) * 3])
     return Section("", "Approval", (*to_confirm, scope, *lines), is_whole=True)
 
@@ -45,5 +45,7 @@ def _reuse_warnings(plan: Plan) -> Iterator[str]:
         return
     if any(node.owned for node in plan.nodes):
         yield ERASES_SERVERS
-    if any(e.owned for e in plan.storage.arrays) or any(e.owned for e in plan.switches):
+    if any(array.owned for array in plan.storage.arrays) or any(
+        switch.owned for switch in plan.switches
+    ):
         yield INTERRUPTS_DEVICES

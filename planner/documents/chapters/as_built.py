@@ -33,7 +33,7 @@ def unread_warning(plan: Plan, *, with_failures: bool = False) -> tuple[Callout,
     names = unread_nodes(plan)
     if not names:
         return ()
-    its, it = ("its", "it") if len(names) == 1 else ("their", "them")
+    possessive, pronoun = ("its", "it") if len(names) == 1 else ("their", "them")
     has_pool = plan.has_storage("storage_spaces_direct")
     repaired = " and all volumes are Healthy" if has_pool else ""
     failures = "Without this data, the impact of a node failure cannot be determined. "
@@ -42,8 +42,8 @@ def unread_warning(plan: Plan, *, with_failures: bool = False) -> tuple[Callout,
         "them with Enable-CauClusterRole. "
     )
     text = (
-        f"No data was collected from {and_list(names)}, so {its} hardware and settings are not "
-        f"covered, and VMs on {it} may be missing. {failures * with_failures}"
+        f"No data was collected from {and_list(names)}, so {possessive} hardware and settings "
+        f"are not covered, and VMs on {pronoun} may be missing. {failures * with_failures}"
         f"If {'one of these nodes' if names[1:] else names[0]} is down, restore it urgently, "
         f"because another node failure may take the {'volumes' if has_pool else 'VMs'} offline. "
         f"Do not update or restart a working node until every node is up{repaired}. "
@@ -58,7 +58,8 @@ def with_unknown_values(block: Block) -> Block:
     if not isinstance(block, Table):
         return block
     rows = (
-        tuple(replace(c, text="unknown") if c.is_open else c for c in row) for row in block.rows
+        tuple(replace(cell, text="unknown") if cell.is_open else cell for cell in row)
+        for row in block.rows
     )
     return replace(block, rows=tuple(rows))
 
@@ -72,35 +73,36 @@ def as_built(info: DocumentInfo) -> tuple[Block, ...]:
         return ()
     if not info.as_built:
         return (Text(NOT_COMPARED),)
-    result = plan_json.part_from_document(AsBuilt, info.as_built)
-    equal = sum(result.equal.values())
+    comparison = plan_json.part_from_document(AsBuilt, info.as_built)
+    equal = sum(comparison.equal.values())
     lead = (
-        f"The configuration of {result.cluster} was collected on {day(result.read_at[:10])} and "
+        f"The configuration of {comparison.cluster} was collected on "
+        f"{day(comparison.read_at[:10])} and "
         f"compared with the plan. {equal:,} {'value matches' if equal == 1 else 'values match'} "
-        f"the plan. {summary(result)}."
+        f"the plan. {summary(comparison)}."
     )
     deviations: tuple[Column[Deviation], ...] = (
-        Column("Level", 16, lambda each: LEVEL_WORDS[each.level]),
-        Column("Actual", 44, lambda each: each.text),
-        Column("Planned", 40, lambda each: each.planned or "\u2013"),
+        Column("Level", 16, lambda deviation: LEVEL_WORDS[deviation.level]),
+        Column("Actual", 44, lambda deviation: deviation.text),
+        Column("Planned", 40, lambda deviation: deviation.planned or "\u2013"),
     )
     hardware: tuple[Column[HardwareItem], ...] = (
-        Column("Component", 18, lambda each: each.component),
-        Column("Model", 30, lambda each: each.model),
-        Column("Serial number or address", 27, lambda each: each.identifier),
-        Column("Versions", 25, lambda each: each.version),
+        Column("Component", 18, lambda part: part.component),
+        Column("Model", 30, lambda part: part.model),
+        Column("Serial number or address", 27, lambda part: part.identifier),
+        Column("Versions", 25, lambda part: part.version),
     )
     blocks: list[Block] = [Text(lead)]
-    if result.deviations:
-        blocks.append(table("Configuration drift", result.deviations, deviations))
-    if result.not_read:
+    if comparison.deviations:
+        blocks.append(table("Configuration drift", comparison.deviations, deviations))
+    if comparison.not_read:
         blocks.append(
             Bullets(
                 "The following information could not be collected:",
-                tuple(each.text for each in result.not_read),
+                tuple(note.text for note in comparison.not_read),
             )
         )
-    nodes = by_key((each.node, each) for each in result.hardware)
+    nodes = by_key((part.node, part) for part in comparison.hardware)
     if nodes:
         blocks.append(make_grouped_table("Hardware inventory", nodes.items(), hardware))
     return (*blocks, Text(NOT_VISIBLE, "small"))

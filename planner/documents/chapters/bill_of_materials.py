@@ -53,18 +53,20 @@ def purchases(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Table, 
     """Return the summary's short list of what to buy, which leaves out the cables."""
     lines = () if plan.is_existing or plan.environment == "lab" else bill_of_materials(plan)
     items = by_key(
-        (_short_name(e), e.quantity or 0) for e in lines if e.group not in (OWNED, "Cables")
+        (_short_name(material), material.quantity or 0)
+        for material in lines
+        if material.group not in (OWNED, "Cables")
     )
     rows = ((str(sum(counts)) if all(counts) else "TBD", item) for item, counts in items.items())
-    more = (
-        (str(each.quantity), f"{each.item} (only for change {number})")
+    change_rows = (
+        (str(purchase.quantity), f"{purchase.item} (only for change {number})")
         for number, change in enumerate(changes, start=1)
-        for each in change.purchases
+        for purchase in change.purchases
     )
     note = "The bill of materials has the details"
     note += ", but not the changes or their cables." if changes else "."
-    found = table("What to buy", (*more, *rows), TO_BUY, note=note if lines else "")
-    return (replace(found, dense=True),) if found.rows else ()
+    purchase_table = table("What to buy", (*change_rows, *rows), TO_BUY, note=note if lines else "")
+    return (replace(purchase_table, dense=True),) if purchase_table.rows else ()
 
 
 def _short_name(line: Material) -> str:
@@ -87,10 +89,10 @@ def _size(piece: Piece) -> str:
 
 def _row(plan: Plan, line: Material) -> tuple[TableCell, ...]:
     is_in_every_node = line.devices == tuple(node.name for node in plan.nodes)
-    named = line.devices and (line.item == "Server" or not is_in_every_node)
+    names_devices = line.devices and (line.item == "Server" or not is_in_every_node)
     return (
         make_cell("TBD" if line.quantity is None else f"{line.quantity:,}", "number"),
-        TableCell(line.item, note=names_in_sentence(line.devices) if named else ""),
+        TableCell(line.item, note=names_in_sentence(line.devices) if names_devices else ""),
         TableCell(line.specification, note=line.remark)
         if line.specification
         else TableCell(line.remark),

@@ -42,32 +42,34 @@ class _Line:
 def build_record(plan: Plan, info: DocumentInfo) -> tuple[Block, ...]:
     """Return the build record, grouped by day, with one row per step and result for all nodes."""
     days: defaultdict[str, dict[tuple[str, ...], _Line]] = defaultdict(dict)
-    for each in sorted(info.attempts, key=lambda each: each.started):
+    for attempt in sorted(info.attempts, key=lambda attempt: attempt.started):
         # The output of a successful script differs by node and adds nothing here.
-        message = "" if each.result == "done" and each.script else each.message
-        same = (each.title, each.step, each.result, message, each.account)
-        line = days[each.started[:10]].setdefault(same, _Line(each, message, each.ended))
-        line.last = max(line.last, each.ended)
-        line.nodes[each.node] += 1
-    known = TaskIndex(all_tasks(plan) if days else (), info.attempts)
+        message = "" if attempt.result == "done" and attempt.script else attempt.message
+        row_key = (attempt.title, attempt.step, attempt.result, message, attempt.account)
+        line = days[attempt.started[:10]].setdefault(
+            row_key, _Line(attempt, message, attempt.ended)
+        )
+        line.last = max(line.last, attempt.ended)
+        line.nodes[attempt.node] += 1
+    task_index = TaskIndex(all_tasks(plan) if days else (), info.attempts)
     columns: tuple[Column[_Line], ...] = (
         Column("Time", 13, _time),
-        Column("Step", 34, lambda line: _step(known, line.first)),
+        Column("Step", 34, lambda line: _step(task_index, line.first)),
         Column("Nodes", 17, lambda line: _nodes(plan, line.nodes)),
         Column("Result", 22, _result),
         Column("Performed by", 14, lambda line: line.first.account),
     )
-    groups = [(day(each), tuple(lines.values())) for each, lines in days.items()]
+    groups = [(day(iso_date), tuple(lines.values())) for iso_date, lines in days.items()]
     if not groups:
         return ()
-    has_earlier = any(known.place_of(each) is None for each in info.attempts)
-    about = Text(ABOUT + (EARLIER if has_earlier else ""))
-    return (about, replace(make_grouped_table("", groups, columns), dense=True))
+    has_earlier = any(task_index.place_of(attempt) is None for attempt in info.attempts)
+    introduction = Text(ABOUT + (EARLIER if has_earlier else ""))
+    return (introduction, replace(make_grouped_table("", groups, columns), dense=True))
 
 
-def _step(known: TaskIndex, attempt: Attempt) -> str:
+def _step(task_index: TaskIndex, attempt: Attempt) -> str:
     """Return a step's recorded title after its current number, which may have changed since."""
-    match = known.place_of(attempt)
+    match = task_index.place_of(attempt)
     number = match[0].number if match else f"Earlier step {attempt.step}"
     return f"{number}\u2002{attempt.title}"
 
@@ -86,7 +88,9 @@ def _nodes(plan: Plan, counts: Counter[str]) -> str:
     """
     if len(counts) > 2 and counts == Counter(node.name for node in plan.nodes):
         return f"all {len(counts)} nodes"
-    return ", ".join(f"{name} ({n} attempts)" if n > 1 else name for name, n in counts.items())
+    return ", ".join(
+        f"{name} ({count} attempts)" if count > 1 else name for name, count in counts.items()
+    )
 
 
 def _result(line: _Line) -> str:

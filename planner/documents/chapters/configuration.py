@@ -37,7 +37,7 @@ def script_values(plan: Plan) -> Values:
 def script_values_of(plan: Plan, node: Node) -> Values:
     """Return a node's section of ``script_values``."""
     sections: Sequence[Values] = script_values(plan).get("Nodes", ())
-    return next((each for each in sections if each["Name"] == node.name), {})
+    return next((section for section in sections if section["Name"] == node.name), {})
 
 
 def names_text(names: Iterable[str]) -> str:
@@ -64,8 +64,8 @@ def slot_text(slot: str | None) -> str | None:
 
 def switch_port_text(switch: str | None, port: str | None) -> str:
     """Return a switch with its port, as in ``LAN-A port 3`` or ``LAN-A Eth1/3``."""
-    named = f"port {port}" if port and port[0].isdigit() else port
-    return " ".join(filter(None, (switch, named)))
+    port_text = f"port {port}" if port and port[0].isdigit() else port
+    return " ".join(filter(None, (switch, port_text)))
 
 
 def rows_table(
@@ -80,35 +80,39 @@ def rows_table(
     first, *others = headers
     kinds: list[tuple[str, Kind]] = [
         (first, "strong") if isinstance(first, str) else first,
-        *((each, "text") if isinstance(each, str) else each for each in others),
+        *((header, "text") if isinstance(header, str) else header for header in others),
     ]
     headings = tuple(Heading(label, 1, kind) for label, kind in kinds)
     cells = tuple(
-        tuple(make_cell(text, each.kind) for text, each in zip(row, headings, strict=True))
+        tuple(make_cell(text, heading.kind) for text, heading in zip(row, headings, strict=True))
         for row in rows
     )
     return tidy(Table(caption, headings, cells, note=note, dense=True), sentences)
 
 
-def with_key(found: Table, column: int, networks: Iterable[Sequence[Network]]) -> Table:
+def with_key(table: Table, column: int, networks: Iterable[Sequence[Network]]) -> Table:
     """Mark a column with the color that the first of each row's networks has in the drawings."""
-    families = (network_family(each[0]) if each else "other" for each in networks)
+    families = (
+        network_family(row_networks[0]) if row_networks else "other" for row_networks in networks
+    )
     rows = (
         (*row[:column], replace(row[column], swatch=family), *row[column + 1 :])
-        for row, family in zip(found.rows, families, strict=True)
+        for row, family in zip(table.rows, families, strict=True)
     )
-    return fit_columns(replace(found, rows=tuple(rows)))
+    return fit_columns(replace(table, rows=tuple(rows)))
 
 
 def _capitalized(text: str) -> str:
     return text.capitalize() if text in ("yes", "no", "untagged") else text
 
 
-def tidy(found: Table, sentences: Mapping[str, str] | None = None) -> tuple[Table, ...]:
+def tidy(table: Table, sentences: Mapping[str, str] | None = None) -> tuple[Table, ...]:
     """Return the table with fitted columns, or () if it has no rows or only a column of names."""
-    rows = (tuple(replace(c, text=_capitalized(c.text)) for c in row) for row in found.rows)
-    found = lean(replace(found, rows=tuple(rows)), sentences=sentences)
-    return (fit_columns(found),) if found.rows and len(found.headings) > 1 else ()
+    rows = (
+        tuple(replace(cell, text=_capitalized(cell.text)) for cell in row) for row in table.rows
+    )
+    table = lean(replace(table, rows=tuple(rows)), sentences=sentences)
+    return (fit_columns(table),) if table.rows and len(table.headings) > 1 else ()
 
 
 def node_rows_table(
@@ -131,7 +135,7 @@ def node_rows_table(
 
 def node_settings(plan: Plan, settings_of: Callable[[Node], Iterable[Setting]]) -> list[Setting]:
     """Merge the settings of all nodes. A value that differs between them names its nodes."""
-    pairs = ((label, (text, n.name)) for n in plan.nodes for label, text in settings_of(n))
+    pairs = ((label, (text, node.name)) for node in plan.nodes for label, text in settings_of(node))
     merged: list[Setting] = []
     for label, values in by_key(pairs).items():
         nodes = by_key((text, name) for text, name in values if text)
@@ -147,10 +151,14 @@ def settings_table(
     caption: str, groups: Iterable[tuple[str, Iterable[Setting]]]
 ) -> tuple[Table, ...]:
     """Return a table of settings under group titles, or () if no setting has a value."""
-    filled = [(title, [each for each in settings if each[1]]) for title, settings in groups]
+    groups_with_values = [
+        (title, [setting for setting in settings if setting[1]]) for title, settings in groups
+    ]
     columns: tuple[Column[Setting], ...] = (
         Column("Setting", 38, lambda setting: setting[0]),
         Column("Value", 62, lambda setting: _capitalized(setting[1] or "")),
     )
-    found = make_grouped_table(caption, [each for each in filled if each[1]], columns)
-    return (replace(found, dense=True),) if found.rows else ()
+    table = make_grouped_table(
+        caption, [group for group in groups_with_values if group[1]], columns
+    )
+    return (replace(table, dense=True),) if table.rows else ()

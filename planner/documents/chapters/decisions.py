@@ -105,8 +105,8 @@ def _nodes(plan: Plan) -> Decision:
         decision += f"{', each' if count > 1 else ''} with {size}"
     if spares := proven_spares(plan):
         growth = " and still cover the planned growth" if any(plan.capacity.growth) else ""
-        left = capitalize(in_words(count - spares, "node"))
-        reasons = [f"{left} can run all VMs{growth} (N+{spares})."]
+        remaining_nodes = capitalize(in_words(count - spares, "node"))
+        reasons = [f"{remaining_nodes} can run all VMs{growth} (N+{spares})."]
         if plan.vms and count - spares > 1 and placement_tolerance(plan, spares + 1).fits:
             reasons.append("The workload alone would fit on fewer nodes.")
     else:
@@ -121,11 +121,11 @@ def _nodes(plan: Plan) -> Decision:
 def _operating_system(plan: Plan, today: str) -> Decision:
     versions = versions_after(plan)
     editions = {plan.edition_of(node) for node in plan.nodes}
-    free = "hyper_v_server" if editions == {"hyper_v_server"} else None
-    decision = and_list(system_name(each, free) for each in versions)
-    reasons = [*_support(SUPPORT[versions[0]], system_name(versions[0], free), today)]
+    free_edition = "hyper_v_server" if editions == {"hyper_v_server"} else None
+    decision = and_list(system_name(version, free_edition) for version in versions)
+    reasons = [*_support(SUPPORT[versions[0]], system_name(versions[0], free_edition), today)]
     installations = {plan.installation_of(node) for node in plan.nodes}
-    if installations == {"server_core"} and not free:
+    if installations == {"server_core"} and not free_edition:
         decision += ", installed as Server Core"
         reasons.append("Server Core has a smaller attack surface.")
     return Decision("Operating system", decision, reasons)
@@ -203,10 +203,10 @@ def _storage_phrase(plan: Plan, kind: str) -> str:
     name, arrays = choice(kind, "Storage.type"), plan.arrays_of(kind)
     if kind == "storage_spaces_direct":
         return "Storage Spaces Direct on the nodes' local drives"
-    if physical := [each for each in arrays if each in physical_arrays(plan)]:
+    if physical := [array for array in arrays if array in physical_arrays(plan)]:
         noun = {"smb": "SMB 3 file server", "sas": "shared SAS array"}.get(kind, f"{name} array")
         return in_words(len(physical), noun)
-    if any(each in hosted_arrays(plan) for each in arrays):
+    if any(array in hosted_arrays(plan) for array in arrays):
         return f"{name} storage software that runs on the nodes"
     return f"shared {'SAS' if kind == 'sas' else name} storage"
 
@@ -233,24 +233,30 @@ def _storage(plan: Plan) -> Iterator[Decision]:
 
 
 def _volumes(plan: Plan) -> Iterator[Decision]:
-    shared = [e for e in plan.storage.volumes if e.purpose == "csv" and plan.storage_of(e) != "smb"]
-    if shared:
-        decision = capitalize(in_words(len(shared), "Cluster Shared Volume"))
-        sizes = {each.size_gib for each in shared}
+    csvs = [
+        volume
+        for volume in plan.storage.volumes
+        if volume.purpose == "csv" and plan.storage_of(volume) != "smb"
+    ]
+    if csvs:
+        decision = capitalize(in_words(len(csvs), "Cluster Shared Volume"))
+        sizes = {volume.size_gib for volume in csvs}
         if len(sizes) == 1 and (size := sizes.pop()):
-            decision += f" of {whole_gib(size)}{' each' if len(shared) > 1 else ''}"
+            decision += f" of {whole_gib(size)}{' each' if len(csvs) > 1 else ''}"
         if uses_storage_replica(plan):
             reason = (
                 "A replicated volume is owned by a node at its source site. VMs at the other site "
                 "access it over the site link."
             )
-        elif len(shared) >= len(plan.nodes):
+        elif len(csvs) >= len(plan.nodes):
             reason = "Each node can own a volume."
         else:
             reason = "All nodes can access a CSV at the same time, so VMs fail over individually."
         yield Decision("Volumes", decision, [reason if len(plan.nodes) > 1 else ""])
     if plan.has_storage("storage_spaces_direct"):
-        kinds = by_key((e.resiliency, e.name) for e in pool_volumes(plan) if e.resiliency)
+        kinds = by_key(
+            (volume.resiliency, volume.name) for volume in pool_volumes(plan) if volume.resiliency
+        )
         for kind, names in kinds.items():
             decision = capitalize(RESILIENCY_WORDS[kind].removeprefix("a "))
             decision += f" for {names_text(names)}" if len(kinds) > 1 else ""
@@ -272,13 +278,13 @@ def _quorum(plan: Plan) -> Iterator[Decision]:
         reasons = ["The cluster can lose quorum when a single node fails." if is_sure else ""]
     else:
         reasons = [f"The cluster needs {votes.needed} of {votes.total} votes to keep running."]
-        two = [Component("node", (node.name,)) for node in plan.nodes[:2]]
+        first_two_nodes = [Component("node", (node.name,)) for node in plan.nodes[:2]]
         if kind != "none" and votes.witness_counts and votes.node_votes % 2 == 0:
             reasons.append("The witness provides the deciding vote if the nodes split evenly.")
         elif (
             kind != "none"
             and not votes.witness_counts
-            and simulate_failure(plan, two, in_order=True).keeps_quorum
+            and simulate_failure(plan, first_two_nodes, in_order=True).keeps_quorum
         ):
             reasons.append("If a node fails, the witness gains a vote to keep the total odd.")
     site = plan.quorum.witness.site
@@ -297,13 +303,17 @@ def _sites(plan: Plan) -> Iterator[Decision]:
     sites = by_key((node.site, node.name) for node in plan.nodes if node.site)
     if len(sites) < 2:
         return
-    decision = and_list(f"{in_words(len(names), 'node')} at {e}" for e, names in sites.items())
-    impacts = by_key((simulate_failure(plan, [Component("site", (e,))]).label, e) for e in sites)
+    decision = and_list(
+        f"{in_words(len(names), 'node')} at {site}" for site, names in sites.items()
+    )
+    impacts = by_key(
+        (simulate_failure(plan, [Component("site", (site,))]).label, site) for site in sites
+    )
     reasons = [
         f"If {' or '.join(names)} fails, {SITE_LOSS[impact]}." for impact, names in impacts.items()
     ]
     links = [row for row in single_failures(plan, "link") if row.loss.label == OUTAGE]
-    reasons += [f"A failure of site link {e.parts[0].last} can cause an outage." for e in links]
+    reasons += [f"A failure of site link {row.parts[0].last} can cause an outage." for row in links]
     if any(loss.today.left_out for loss in site_losses(plan)):
         reasons.append("There is not enough capacity after the loss of a site (see Sizing).")
     elif any(not loss.fits for loss in site_losses(plan)):

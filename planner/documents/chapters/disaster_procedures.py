@@ -90,7 +90,7 @@ def disasters(plan: Plan) -> Iterator[Duty]:
             ),
         )
     yield from _site_losses(plan)
-    methods = {each.key for each in recovery_groups(plan)} - {None, "stretched_cluster"}
+    methods = {group.key for group in recovery_groups(plan)} - {None, "stretched_cluster"}
     if not methods:
         return
     disaster, test = "Disaster recovery", "Testing disaster recovery"
@@ -134,47 +134,51 @@ def disasters(plan: Plan) -> Iterator[Duty]:
 
 def _site_losses(plan: Plan) -> Iterator[Duty]:
     """Yield what to expect and do after the loss of each site of a stretched cluster."""
-    used = {(node.site or "").casefold() for node in plan.nodes}
-    sites = [site.name for site in plan.sites if site.name.casefold() in used]
+    node_sites = {(node.site or "").casefold() for node in plan.nodes}
+    sites = [site.name for site in plan.sites if site.name.casefold() in node_sites]
     if not sites[1:]:
         return
-    by_work: dict[str, list[str]] = {}
+    sites_by_procedure: dict[str, list[str]] = {}
     for site in sites:
         result = simulate_failure(plan, [Component("site", (site,))])
         if result.label == UNKNOWN:
-            work = (
+            procedure = (
                 "The VMs might not restart automatically. Verify that the cluster has quorum and "
                 "that the volumes are online, and then start any VMs that have stopped."
             ) + _manual_takeover(plan, site)
         elif not result.keeps_quorum:
-            work = (
+            procedure = (
                 "The cluster can lose quorum and stop. If it does, make sure that the failed site "
                 "stays offline before you force quorum on a remaining node."
             )
         elif result.volumes_lost:
-            work = "VMs stay offline until their volumes are available again."
-            work += _manual_takeover(plan, site)
+            procedure = "VMs stay offline until their volumes are available again."
+            procedure += _manual_takeover(plan, site)
         elif result.effect == OUTAGE or result.vms_not_placed:
-            work = "Not all VMs can run on the remaining nodes, so decide which ones to start."
+            procedure = "Not all VMs can run on the remaining nodes, so decide which ones to start."
         else:
-            work = "The highly available VMs restart on the remaining nodes automatically."
+            procedure = "The highly available VMs restart on the remaining nodes automatically."
             if runs_at_least(plan, "2016"):
-                work += " The cluster can wait up to four minutes before it restarts them."
-            work = f"{work} {manual_start_sentence(plan)}".rstrip()
-        by_work.setdefault(work, []).append(site)
+                procedure += " The cluster can wait up to four minutes before it restarts them."
+            procedure = f"{procedure} {manual_start_sentence(plan)}".rstrip()
+        sites_by_procedure.setdefault(procedure, []).append(site)
     facts = ("REC-22",) if runs_at_least(plan, "2016") else ()
-    for work, names in by_work.items():
-        which = "a site" if names == sites else " or ".join(with_kind("site", n) for n in names)
-        yield Duty(f"Loss of {which}", work, facts)
+    for procedure, names in sites_by_procedure.items():
+        site_text = (
+            "a site" if names == sites else " or ".join(with_kind("site", name) for name in names)
+        )
+        yield Duty(f"Loss of {site_text}", procedure, facts)
     yield _site_return(plan)
 
 
 def _manual_takeover(plan: Plan, site: str) -> str:
     """Return how to bring the replicas of a failed site's volumes online, if there are any."""
-    here = [e for e in plan.storage.arrays if (e.site or "").casefold() == site.casefold()]
-    if any(each in copying_arrays(plan) and not each.automatic_failover for each in here):
+    site_arrays = [
+        array for array in plan.storage.arrays if (array.site or "").casefold() == site.casefold()
+    ]
+    if any(array in copying_arrays(plan) and not array.automatic_failover for array in site_arrays):
         return " If the site will not be back soon, follow “Loss of an array”."
-    if any(each in storage_replica_sources(plan) for each in here):
+    if any(array in storage_replica_sources(plan) for array in site_arrays):
         return (
             " If the site will not be back soon, keep it offline, and follow Microsoft's Storage "
             "Replica guide to bring the replicas online."

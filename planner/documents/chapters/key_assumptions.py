@@ -19,7 +19,7 @@ Statement = tuple[str, Who]
 
 def key_assumptions(plan: Plan, *owners: Who) -> tuple[str, ...]:
     """Return the assumptions that ``owners`` must confirm, and that no prerequisite covers."""
-    fields = {each.field for each in assumed_places(plan).values()}
+    fields = {assumption.field for assumption in assumed_places(plan).values()}
     statements = [*_workload(plan, fields), *_hardware(plan, fields)]
     if plan.directory.mode != "workgroup" and "directory/domain" in fields:
         statements.append((f"The Active Directory domain is {plan.directory.domain}.", "directory"))
@@ -32,8 +32,8 @@ def _workload(plan: Plan, fields: set[str]) -> Iterator[Statement]:
         size = f"{pluralize(load.vcpus, 'vCPU')} and {whole_gib(load.memory_gib)} of memory"
         yield f"The workload is {pluralize(load.vms, 'VM')} with a total of {size}.", "client"
     if count := plan.powered_off_vms:
-        which = "powered-off VM is" if count == 1 else f"{in_words(count, 'powered-off VM')} are"
-        yield f"The {which} not needed on the new cluster.", "client"
+        subject = "powered-off VM is" if count == 1 else f"{in_words(count, 'powered-off VM')} are"
+        yield f"The {subject} not needed on the new cluster.", "client"
     if "capacity/growth_percent_per_year" in fields and any(plan.capacity.growth):
         yield f"A growth reserve of {describe_growth(plan)} is sufficient.", "client"
     if "capacity/vcpus_per_core_limit" in fields and (ratio := plan.capacity.vcpus_per_core_limit):
@@ -41,10 +41,13 @@ def _workload(plan: Plan, fields: set[str]) -> Iterator[Statement]:
     places = assumed_places(plan)
     guests = [vm for vm in plan.vms if path("vms", vm.name, "guest_os") in places]
     if guests:
-        which = "The VMs" if len(guests) == len(plan.vms) else "VMs with no known guest OS"
+        subject = "The VMs" if len(guests) == len(plan.vms) else "VMs with no known guest OS"
         systems = dict.fromkeys(vm.guest_os or "" for vm in guests)
-        listed = "the operating systems listed in this plan"
-        yield f"{which} run {and_list(systems) if len(systems) <= 2 else listed}.", "client"
+        general_phrase = "the operating systems listed in this plan"
+        yield (
+            f"{subject} run {and_list(systems) if len(systems) <= 2 else general_phrase}.",
+            "client",
+        )
     nics = [(vm, nic) for vm in plan.vms for nic in vm.nics]
     vlans = {nic.vlan for _, nic in nics}
     is_assumed = all(path("vms", vm.name, "nics", nic.name, "vlan") in places for vm, nic in nics)

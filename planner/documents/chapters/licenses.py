@@ -39,7 +39,7 @@ def by_failures(plan: Plan) -> Table:
     downs = sorted({*range(MAX_DOWN + 1), tolerated})
     needed = [licenses(plan, down) for down in downs if down < max(1, len(plan.nodes))]
     columns: tuple[Column[Licenses], ...] = (
-        Column("Licensed for", 40, lambda each: _policy(each.failures, tolerated)),
+        Column("Licensed for", 40, lambda row: _policy(row.failures, tolerated)),
         Column("Windows VMs per node", 18, _most_guests, "number"),
         Column(smaller_edition(plan), 21, _smaller, "number"),
         Column("Datacenter", 21, _datacenter, "number"),

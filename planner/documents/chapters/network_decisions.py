@@ -86,12 +86,12 @@ def _networking(plan: Plan, node: Node, uses: dict[str, set[str]]) -> Decision:
     )
     *others, last = (_describe_ports(plan, nics, traffic) for (_, traffic), nics in groups.items())
     reasons = []
-    storage = [each for each in uses.values() if each & {"iscsi", "smb"}]
-    if any("vm" in each for each in storage):
+    storage = [traffic for traffic in uses.values() if traffic & {"iscsi", "smb"}]
+    if any("vm" in traffic for traffic in storage):
         reasons.append("Sharing ports saves hardware, but storage and VMs compete for bandwidth.")
     elif uses_storage_replica(plan):
         reasons.append("Storage Replica sends every write to the other site over SMB.")
-    elif storage and any("vm" in each for each in uses.values()):
+    elif storage and any("vm" in traffic for traffic in uses.values()):
         # SMB Multichannel also uses the LAN if the file server can be reached there.
         is_exclusive = not plan.has_storage("smb")
         reasons.append(
@@ -107,7 +107,7 @@ def _networking(plan: Plan, node: Node, uses: dict[str, set[str]]) -> Decision:
     reasons.append(_impact(plan, "nic", "NIC"))
     if worst_impact(plan, "card") != worst_impact(plan, "nic"):
         reasons.append(_impact(plan, "card", "card"))
-    is_alike = all(_port_uses(plan, each) == uses for each in plan.nodes)
+    is_alike = all(_port_uses(plan, other_node) == uses for other_node in plan.nodes)
     ports = ", ".join((*others, f"and {last}")) if others else last
     subject = "Each node" if is_alike else node.name
     return Decision("Networking", f"{subject} uses {ports}.", reasons)
@@ -132,7 +132,9 @@ def _describe_ports(plan: Plan, nics: list[Nic], traffic: frozenset[str]) -> str
 
 def _switches(plan: Plan) -> Iterator[Decision]:
     kinds = (("ethernet", "Ethernet"), ("fibre_channel", "Fibre Channel"))
-    names = {kind: {e.name for e in plan.switches if e.kind == kind} for kind, _ in kinds}
+    names = {
+        kind: {switch.name for switch in plan.switches if switch.kind == kind} for kind, _ in kinds
+    }
     parts = [
         in_words(len(names[kind]), f"{word} switch", f"{word} switches")
         for kind, word in kinds

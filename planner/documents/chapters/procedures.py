@@ -210,8 +210,8 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
         run(f"{resume} -Failback Immediate") if runs_at_least(plan, "2012") else run(IMPORT, resume)
     )
     if repaired := storage_is_repaired(plan):
-        signs = and_list([*repaired, *(["the volumes are Healthy again"] * has_pool(plan))])
-        yield step(f"Before you start on the next node, wait until {signs}.")
+        conditions = and_list([*repaired, *(["the volumes are Healthy again"] * has_pool(plan))])
+        yield step(f"Before you start on the next node, wait until {conditions}.")
 
 
 def _shutdown(plan: Plan) -> Iterator[Duty]:
@@ -230,12 +230,12 @@ def _shutdown(plan: Plan) -> Iterator[Duty]:
             f"Power off {shared} last.",
         ),
     )
-    first = ["the switches", *(["the storage"] if physical_arrays(plan) else [])]
+    dependencies = ["the switches", *(["the storage"] if physical_arrays(plan) else [])]
     if has_cno(plan):
-        first.append("any external domain controllers")
+        dependencies.append("any external domain controllers")
     if plan.quorum.witness.type in ("file_share", "usb"):
-        first.append("the device that hosts the witness share")
-    yield Duty(start, f"Power on {and_list(first)} before the nodes.")
+        dependencies.append("the device that hosts the witness share")
+    yield Duty(start, f"Power on {and_list(dependencies)} before the nodes.")
     if len(plan.nodes) != 1 and plan.quorum.witness.type in ("file_share", "cloud", "usb"):
         yield Duty(
             start,
@@ -351,7 +351,9 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
 
 def _grow_pooled_volume(plan: Plan) -> str:
     """Return how to grow a volume in the pool, which depends on whether it is built from tiers."""
-    kinds = {resiliency_to_build(plan, each) for each in plan.volumes_on("storage_spaces_direct")}
+    kinds = {
+        resiliency_to_build(plan, volume) for volume in plan.volumes_on("storage_spaces_direct")
+    }
     tiered = kinds - RESILIENCY.keys()
     if plan.is_existing or (tiered and tiered != kinds):
         return (
@@ -461,8 +463,8 @@ def _faults(plan: Plan) -> Iterator[Duty]:
 def _rare_changes(plan: Plan) -> Iterator[Duty]:
     volumes = plan.storage.volumes
     if has_pool(plan) and len(plan.nodes) == 2:
-        kinds = {each.resiliency or "" for each in volumes}
-        if any(each.startswith("nested") for each in kinds):
+        kinds = {volume.resiliency or "" for volume in volumes}
+        if any(kind.startswith("nested") for kind in kinds):
             work = "Nested resiliency is supported only on two-node clusters."
         else:
             work = "Existing volumes continue to store only two copies of the data."

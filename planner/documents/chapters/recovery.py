@@ -51,54 +51,62 @@ def recovery_lines(plan: Plan, failure: FailureResult) -> Iterator[str]:
     if failure.effect != OUTAGE and all(part.kind != "site" for part in failure.parts):
         return
     stopped = {*failure.vms_not_placed, *failure.gone}
-    for each in recovery_groups(plan):
-        down = any(name in stopped for vm in each.vms for name in instance_names(vm))
-        if down and each.key != "stretched_cluster":
-            lost = f"data loss: {lower_first(_format_data_loss(each))}"
-            running = f"recovery time: {lower_first(_running(each))}"
-            yield f"{_group(each)}: {_method(each)}; {lost}; {running}"
+    for recovery in recovery_groups(plan):
+        down = any(name in stopped for vm in recovery.vms for name in instance_names(vm))
+        if down and recovery.key != "stretched_cluster":
+            data_loss = f"data loss: {lower_first(_format_data_loss(recovery))}"
+            running = f"recovery time: {lower_first(_running(recovery))}"
+            yield f"{_group(recovery)}: {_method(recovery)}; {data_loss}; {running}"
 
 
 def _notes(plan: Plan) -> Iterator[str]:
     groups = recovery_groups(plan)
-    if rest := vms_without_group(plan):
+    if ungrouped_vms := vms_without_group(plan):
         # A replicated volume also protects the other VMs that are stored on it.
-        by_volume = any(each.key in BY_VOLUME for each in groups) or len(node_sites(plan)) > 1
+        by_volume = (
+            any(recovery.key in BY_VOLUME for recovery in groups) or len(node_sites(plan)) > 1
+        )
         backup = "" if by_volume else " and can be recovered only from a backup"
-        names = join_names(vm.name for vm in rest)
+        names = join_names(vm.name for vm in ungrouped_vms)
         yield f"The following VMs are not in a recovery group{backup}: {names}."
     if needed := unprotected_dependencies(plan):
         yield (
             "The estimates exclude the time needed to recover "
             f"{join_names(vm.name for vm in needed)}, which protected VMs depend on."
         )
-    if late := [each.group.name for each in groups if _may_miss_rto(each)]:
+    if late := [recovery.group.name for recovery in groups if _may_miss_rto(recovery)]:
         yield f"Recovery may take longer than the RTO for {and_list(late)}."
     yield from _shared_links(groups)
     yield "All times are estimates until they are confirmed by a test."
-    if any(each.minutes for each in groups if each.key != "backup"):
+    if any(recovery.minutes for recovery in groups if recovery.key != "backup"):
         yield "More data can be lost if replication falls behind."
-    if any(each.key not in (None, "backup") for each in groups):
+    if any(recovery.key not in (None, "backup") for recovery in groups):
         yield (
             "Replication also copies deletions and ransomware damage, so keep a backup that cannot "
             "be overwritten."
         )
 
 
-def _may_miss_rto(each: GroupRecovery) -> bool:
-    hours = each.group.down_hours
-    if hours is None or each.method is None:
+def _may_miss_rto(recovery: GroupRecovery) -> bool:
+    hours = recovery.group.down_hours
+    if hours is None or recovery.method is None:
         return False
-    return hours < each.method.hours[1]
+    return hours < recovery.method.hours[1]
 
 
 def _shared_links(groups: tuple[GroupRecovery, ...]) -> Iterator[str]:
     """Yield the totals of groups with the same target, whose rows each assume an idle link."""
-    links = by_key(((e.group.target, e.line_mbps), e) for e in groups if e.copy_hours)
+    links = by_key(
+        ((recovery.group.target, recovery.line_mbps), recovery)
+        for recovery in groups
+        if recovery.copy_hours
+    )
     for (_, speed), members in links.items():
         if len(members) > 1 and speed:
-            time = duration(sum(each.copy_hours or 0 for each in members) * 60)
-            needs = [each.needed_mbps for each in members if each.needed_mbps is not None]
+            time = duration(sum(recovery.copy_hours or 0 for recovery in members) * 60)
+            needs = [
+                recovery.needed_mbps for recovery in members if recovery.needed_mbps is not None
+            ]
             total = f". After that, they need {mbps(round(sum(needs)))} in total"
             yield (
                 f"If the groups share one {mbps(speed)} link, "
@@ -107,50 +115,50 @@ def _shared_links(groups: tuple[GroupRecovery, ...]) -> Iterator[str]:
             )
 
 
-def _objectives(each: GroupRecovery) -> str:
-    limits = (("RPO", each.group.lost_minutes, "min"), ("RTO", each.group.down_hours, "h"))
+def _objectives(recovery: GroupRecovery) -> str:
+    limits = (("RPO", recovery.group.lost_minutes, "min"), ("RTO", recovery.group.down_hours, "h"))
     lines = (f"{name}: {number(value)} {unit}" for name, value, unit in limits if value is not None)
     return "\n".join(lines) or OPEN
 
 
-def _group(each: GroupRecovery) -> str:
-    return f"{each.group.name} ({pluralize(each.quantity, 'VM')})"
+def _group(recovery: GroupRecovery) -> str:
+    return f"{recovery.group.name} ({pluralize(recovery.quantity, 'VM')})"
 
 
-def _method(each: GroupRecovery) -> str:
-    if each.key is None:
+def _method(recovery: GroupRecovery) -> str:
+    if recovery.key is None:
         return OPEN
-    title = choices("RecoveryGroup", "method")[each.key]
-    suggested = " (suggested)" if each.is_suggested else ""
-    return f"{title}{f' to {each.group.target}' if each.group.target else ''}{suggested}"
+    title = choices("RecoveryGroup", "method")[recovery.key]
+    suggested = " (suggested)" if recovery.is_suggested else ""
+    return f"{title}{f' to {recovery.group.target}' if recovery.group.target else ''}{suggested}"
 
 
-def _format_data_loss(each: GroupRecovery) -> str:
-    if each.minutes is None:
+def _format_data_loss(recovery: GroupRecovery) -> str:
+    if recovery.minutes is None:
         return OPEN
-    if each.key == "application":
+    if recovery.key == "application":
         return "A few seconds at most"
-    return f"Up to {duration(each.minutes)}" if each.minutes else "None"
+    return f"Up to {duration(recovery.minutes)}" if recovery.minutes else "None"
 
 
-def _running(each: GroupRecovery) -> str:
-    if each.method is None:
+def _running(recovery: GroupRecovery) -> str:
+    if recovery.method is None:
         return OPEN
-    min_hours, max_hours = each.method.hours
+    min_hours, max_hours = recovery.method.hours
     after = f"{min_hours} to {max_hours} hours" if min_hours else "Minutes"
-    return f"{after} ({'automatic' if each.method.by_itself else 'manual'} failover)"
+    return f"{after} ({'automatic' if recovery.method.by_itself else 'manual'} failover)"
 
 
-def _line(each: GroupRecovery) -> str:
-    if each.method is None or each.method.copies_disks:
-        return OPEN if each.needed_mbps is None else mbps(round(each.needed_mbps))
+def _line(recovery: GroupRecovery) -> str:
+    if recovery.method is None or recovery.method.copies_disks:
+        return OPEN if recovery.needed_mbps is None else mbps(round(recovery.needed_mbps))
     return NOT_COPIED
 
 
-def _first_copy(each: GroupRecovery) -> str:
-    if each.gib is None:
-        return OPEN if each.method is None or each.method.copies_disks else NOT_COPIED
-    size = whole_gib(each.gib)
-    if not each.copy_hours or not each.line_mbps:
+def _first_copy(recovery: GroupRecovery) -> str:
+    if recovery.gib is None:
+        return OPEN if recovery.method is None or recovery.method.copies_disks else NOT_COPIED
+    size = whole_gib(recovery.gib)
+    if not recovery.copy_hours or not recovery.line_mbps:
         return size
-    return f"{duration(each.copy_hours * 60)} for {size} at {mbps(each.line_mbps)}"
+    return f"{duration(recovery.copy_hours * 60)} for {size} at {mbps(recovery.line_mbps)}"

@@ -15,9 +15,9 @@ MAX_YEARS = 20
 NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine")
 
 
-def in_words(count: int, one: str, many: str = "") -> str:
+def in_words(count: int, singular: str, plural: str = "") -> str:
     """Format a count for running text, such as "three nodes" or "16 nodes"."""
-    text = pluralize(count, one, many)
+    text = pluralize(count, singular, plural)
     return text.replace(str(count), NUMBERS[count], 1) if count < len(NUMBERS) else text
 
 
@@ -51,7 +51,7 @@ def worst_impact(plan: Plan, *kinds: str) -> str | None:
     It is "unknown" if a missing value could make it worse than the worst certain result.
     """
     losses = (row.loss for row in single_failures(plan, *kinds))
-    worst = max(losses, key=lambda e: (RANKS[e.effect], not e.is_undecided), default=None)
+    worst = max(losses, key=lambda loss: (RANKS[loss.effect], not loss.is_undecided), default=None)
     if worst is None:
         return None
     return UNKNOWN if worst.is_undecided else worst.effect

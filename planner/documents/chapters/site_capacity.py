@@ -29,7 +29,7 @@ def site_answer(plan: Plan) -> str:
     else:
         grown = ", including growth" if any(plan.capacity.growth) else ""
         answer = f"With any one site down, the remaining nodes have enough capacity{grown}."
-    stranded = {name for each in site_losses(plan) for name in each.stranded}
+    stranded = {name for site_loss in site_losses(plan) for name in site_loss.stranded}
     if stranded:
         answer += f" This excludes {pluralize(len(stranded), 'VM')} that cannot change sites."
     return answer

@@ -48,7 +48,9 @@ class SizingLine(NamedTuple):
 
     @property
     def is_negative(self) -> bool:
-        return any(isinstance(each, int | float) and each < 0 for each in (self.memory, self.vcpus))
+        return any(
+            isinstance(figure, int | float) and figure < 0 for figure in (self.memory, self.vcpus)
+        )
 
 
 def sizing(plan: Plan) -> tuple[Block, ...]:
@@ -123,12 +125,12 @@ def _verdict(plan: Plan, state: NodesDown, result: SizingLine) -> str:
 
 def _fits_today(plan: Plan, state: NodesDown) -> bool:
     """Return whether the VMs can be placed without the growth reserve."""
-    lost = {name.casefold() for name in sized_placement(plan).lost}
-    placement = place_after_failure(plan, plan.node_by_name.keys() - lost)
-    vcpus, room = state.processors.vcpus or 0, state.processors.room
+    lost_nodes = {name.casefold() for name in sized_placement(plan).lost}
+    placement = place_after_failure(plan, plan.node_by_name.keys() - lost_nodes)
+    vcpus, max_vcpus = state.processors.vcpus or 0, state.processors.room
     return (
         (state.memory.vms_gib or 0) <= (state.memory.supply_left_gib or 0)
-        and (room is None or vcpus <= room)
+        and (max_vcpus is None or vcpus <= max_vcpus)
         and not (placement.not_placed or placement.undecided)
     )
 
@@ -150,8 +152,8 @@ def _failover_headroom(plan: Plan, down: int) -> Iterator[str]:
     if required is None or available is None:
         return
     if available >= required:
-        left = gib(available - required)
-        yield f"{capitalize(_when(down))}, the memory headroom would drop to {left}."
+        headroom = gib(available - required)
+        yield f"{capitalize(_when(down))}, the memory headroom would drop to {headroom}."
     else:
         yield f"{capitalize(_when(down))}, memory would be {gib(required - available)} short."
 
@@ -160,19 +162,19 @@ def _rounded(
     required: float | None, available: float | None, digits: int = 0
 ) -> tuple[float | None, float | None]:
     """Round demand and supply, without rounding a shortfall away."""
-    demand, supply = (e and round(e, digits) for e in (required, available))
+    demand, supply = (figure and round(figure, digits) for figure in (required, available))
     if required and available and required > available + 1e-6 and demand == supply:
         scale = 10**digits
         return math.ceil(required * scale) / scale, math.floor(available * scale) / scale
     return demand, supply
 
 
-def _minus(one: float | None, other: float | None) -> float | None:
-    return None if one is None or other is None else round(one - other, 1)
+def _minus(first: float | None, second: float | None) -> float | None:
+    return None if first is None or second is None else round(first - second, 1)
 
 
-def _plus(one: float | None, other: float | None) -> float | None:
-    return None if one is None or other is None else one + other
+def _plus(first: float | None, second: float | None) -> float | None:
+    return None if first is None or second is None else first + second
 
 
 def _unclustered(plan: Plan) -> list[Vm]:
@@ -182,11 +184,15 @@ def _unclustered(plan: Plan) -> list[Vm]:
 def _unclustered_load(plan: Plan, field: Literal["memory_gib", "vcpus"]) -> int | None:
     """Return what the VMs without high availability need, or None if a size is not set."""
     sizes = [(vm.count, getattr(vm, field)) for vm in _unclustered(plan)]
-    return round(sum(n * size for n, size in sizes)) if all(size for _, size in sizes) else None
+    return (
+        round(sum(count * size for count, size in sizes))
+        if all(size for _, size in sizes)
+        else None
+    )
 
 
 def _result(memory: float | None, vcpus: float | None) -> SizingLine:
-    signs = {each < 0 for each in (memory, vcpus) if each is not None}
+    signs = {figure < 0 for figure in (memory, vcpus) if figure is not None}
     label = "Shortfall" if True in signs else "Headroom"
     return SizingLine("Headroom or shortfall" if len(signs) > 1 else label, memory, vcpus, True)
 
@@ -216,8 +222,8 @@ def _lines(plan: Plan, state: NodesDown) -> Iterator[SizingLine]:
         yield SizingLine(label, other_gib, other_vcpus)
     label = "Required" if others or any(plan.capacity.growth) else f"Required by {vms}"
     yield SizingLine(label, gib_needed, vcpus_needed, True)
-    left = in_words(len(plan.nodes) - state.down, "node")
-    label = f"Available {_when(state.down)}" + (f" ({left} left)" if state.down else "")
+    remaining_nodes = in_words(len(plan.nodes) - state.down, "node")
+    label = f"Available {_when(state.down)}" + (f" ({remaining_nodes} left)" if state.down else "")
     result = _result(_minus(gib_left, gib_needed), _minus(vcpus_left, vcpus_needed))
     if state.down < plan.capacity.node_failures_to_tolerate:
         result = result._replace(label=f"{result.label} {_when(state.down)}")
@@ -225,8 +231,8 @@ def _lines(plan: Plan, state: NodesDown) -> Iterator[SizingLine]:
     least = _min_memory_gib(plan, state.down)
     if least and gib_needed and least >= gib_needed:
         unread = unread_nodes(plan)
-        counted = in_words(len(plan.nodes) - len(unread) - state.down, "node")
-        without = f"not counting {abbreviate_names(unread, MAX_NAMES)} ({counted} left)"
+        counted_nodes = in_words(len(plan.nodes) - len(unread) - state.down, "node")
+        without = f"not counting {abbreviate_names(unread, MAX_NAMES)} ({counted_nodes} left)"
         label = f"Available {_when(state.down)}, {without}"
         available = available._replace(label=label, memory=f"at least {number(least)}")
         result = result._replace(memory=f"at least {number(_minus(least, gib_needed))}")
@@ -252,22 +258,22 @@ def _node_lines(plan: Plan) -> Iterator[SizingLine]:
     )
     for (memory, cores), names in kinds.items():
         is_all = len(names) == len(plan.nodes)
-        named = f"{'per node ' * bool(names[1:])}on {abbreviate_names(names, MAX_NAMES)}"
-        where = "per node" if is_all else named
+        named_scope = f"{'per node ' * bool(names[1:])}on {abbreviate_names(names, MAX_NAMES)}"
+        scope = "per node" if is_all else named_scope
         vcpus = None if cores is None or limit is None else round(cores * limit, 1)
         ratio = "" if vcpus is None else f" ({cores} cores, vCPU ratio {number(limit)}:1)"
-        left = None if memory.memory_gib is None else round(memory.memory_gib, 1)
-        yield SizingLine(f"Capacity {where}{ratio}", left, vcpus)
+        usable_gib = None if memory.memory_gib is None else round(memory.memory_gib, 1)
+        yield SizingLine(f"Capacity {scope}{ratio}", usable_gib, vcpus)
         for label, amount in (
             ("Host memory reserve, including VM overhead", memory.host_gib),
             ("CSV cache", memory.csv_cache_gib),
             ("Memory for the cache drives", memory.s2d_gib),
         ):
             if amount != 0:
-                taken = None if amount is None else round(amount, 1)
-                yield SizingLine(label, _minus(0, taken), DASH)
-                left = _minus(left, taken)
-        yield SizingLine(f"Usable {where}", left and max(0, left), vcpus)
+                deducted_gib = None if amount is None else round(amount, 1)
+                yield SizingLine(label, _minus(0, deducted_gib), DASH)
+                usable_gib = _minus(usable_gib, deducted_gib)
+        yield SizingLine(f"Usable {scope}", usable_gib and max(0, usable_gib), vcpus)
 
 
 def _notes(plan: Plan, state: NodesDown) -> Iterator[str]:
@@ -276,12 +282,12 @@ def _notes(plan: Plan, state: NodesDown) -> Iterator[str]:
             f"The host memory reserve is assumed to be {RESERVE_SHARE:.0%} of a node's memory, "
             f"with a minimum of {gib(MIN_RESERVE_GIB)}."
         )
-    known = [node for node in plan.nodes if node.name not in unread_nodes(plan)]
+    read_nodes = [node for node in plan.nodes if node.name not in unread_nodes(plan)]
     if state.down and unread_nodes(plan) and plan.has_storage("storage_spaces_direct"):
         yield "These figures do not show whether the storage pool survives another node failure."
-    if state.down and len({(node.memory_gib, node.processor.cores) for node in known}) > 1:
-        which = "node fails" if state.down == 1 else "nodes fail"
-        yield f"The calculation assumes that the largest {which}."
+    if state.down and len({(node.memory_gib, node.processor.cores) for node in read_nodes}) > 1:
+        failure = "node fails" if state.down == 1 else "nodes fail"
+        yield f"The calculation assumes that the largest {failure}."
     if state.processors.limit is None and (ratio := state.processors.per_core):
         scope = " of the highly available VMs" if _unclustered(plan) else ""
         yield f"The vCPU-to-core ratio{scope} is {round(ratio, 2):g}:1 {_when(state.down)}."
@@ -321,8 +327,11 @@ def _sites(plan: Plan) -> Iterator[Block]:
     sentences += (f"If {' or '.join(sites)} fails, {text}" for text, sites in results.items())
     lines = [
         line
-        for (available, *rest), sites in figures.items()
-        for line in (available._replace(label=f"Available if {' or '.join(sites)} fails"), *rest)
+        for (available, *other_lines), sites in figures.items()
+        for line in (
+            available._replace(label=f"Available if {' or '.join(sites)} fails"),
+            *other_lines,
+        )
     ]
     if sentences:
         yield Text("Loss of a site", "heading")

@@ -33,14 +33,20 @@ VOLUME_HEADERS = ("Virtual disks", "Saved-state files", "Growth reserve", "Free 
 
 
 def storage_sizing(plan: Plan) -> tuple[Block, ...]:
-    used = {e.volume.name for e in volume_spaces(plan) if e.taken_gib or e.undecided}
-    listed = [e for e in volume_spaces(plan) if e.volume.name in used or e.volume.purpose == "csv"]
-    spaces = listed if used else list(unplaced_spaces(plan)[1:])
+    used_names = {
+        space.volume.name for space in volume_spaces(plan) if space.taken_gib or space.undecided
+    }
+    listed_spaces = [
+        space
+        for space in volume_spaces(plan)
+        if space.volume.name in used_names or space.volume.purpose == "csv"
+    ]
+    spaces = listed_spaces if used_names else list(unplaced_spaces(plan)[1:])
     blocks: list[Block] = []
     if spaces:
         text = " ".join((_describe_volumes(plan, spaces), *_describe_needs(plan, spaces)))
         blocks += [Text(text), _volumes(plan, spaces)]
-    if arrays := [each for each in array_spaces(plan) if each.array.usable_gib is not None]:
+    if arrays := [space for space in array_spaces(plan) if space.array.usable_gib is not None]:
         blocks.append(_arrays(plan, arrays))
     if plan.has_storage("storage_spaces_direct"):
         pool = pool_space(plan)
@@ -62,15 +68,15 @@ def _balance(supply: float | None, uses: Sequence[float | None]) -> list[int | N
 
     If rounding would turn a tight fit into a shortfall, or the reverse, the largest use absorbs it.
     """
-    figures = [None if each is None else round(each) for each in (supply, *uses)]
+    figures = [None if figure is None else round(figure) for figure in (supply, *uses)]
     if supply is None or None in uses:
         return [*figures, None]
-    whole = [round(each or 0) for each in uses]
-    rest = round(supply) - sum(whole)
-    is_short = sum(each or 0 for each in uses) > supply + 1e-6
-    shown = min(rest, -1) if is_short else max(rest, 0)
-    whole[whole.index(max(whole))] += rest - shown
-    return [round(supply), *whole, shown]
+    rounded_uses = [round(use or 0) for use in uses]
+    difference = round(supply) - sum(rounded_uses)
+    is_short = sum(use or 0 for use in uses) > supply + 1e-6
+    headroom = min(difference, -1) if is_short else max(difference, 0)
+    rounded_uses[rounded_uses.index(max(rounded_uses))] += difference - headroom
+    return [round(supply), *rounded_uses, headroom]
 
 
 def _figures_table(caption: str, headers: Sequence[str], rows: list[Row], note: str = "") -> Table:
@@ -80,24 +86,28 @@ def _figures_table(caption: str, headers: Sequence[str], rows: list[Row], note: 
         return Column(headers[index + 1], 13, lambda row: number(row[1][index]), "number")
 
     last = len(headers) - 2
-    kept = [i for i in range(last + 1) if i in (0, last) or any(row[1][i] != 0 for row in rows)]
+    indexes = [
+        index
+        for index in range(last + 1)
+        if index in (0, last) or any(row[1][index] != 0 for row in rows)
+    ]
     name: Column[Row] = Column(headers[0], 20, lambda row: row[0])
-    return table(caption, rows, (name, *map(column, kept)), note=note)
+    return table(caption, rows, (name, *map(column, indexes)), note=note)
 
 
 def _describe_volumes(plan: Plan, spaces: list[VolumeSpace]) -> str:
     reserves = "growth and free space reserves"
-    if not any(each.growth_gib for each in spaces):
+    if not any(space.growth_gib for space in spaces):
         reserves = "free space reserve"
-    short = [each for each in spaces if (each.spare_gib or 0) < 0]
-    full = [e.volume.name for e in short if e.taken_gib > (e.volume.size_gib or 0)]
-    tight = [each.volume.name for each in short if each.volume.name not in full]
+    short = [space for space in spaces if (space.spare_gib or 0) < 0]
+    full = [space.volume.name for space in short if space.taken_gib > (space.volume.size_gib or 0)]
+    tight = [space.volume.name for space in short if space.volume.name not in full]
     sentences = []
     if full:
         sentences.append(f"{names_text(full)} cannot hold today's VMs at their full size.")
     if tight:
         sentences.append(f"{names_text(tight)} can hold today's VMs, but not the full {reserves}.")
-    if any(each.spare_gib is None or each.undecided for each in spaces):
+    if any(space.spare_gib is None or space.undecided for space in spaces):
         sentences.append("The calculation is incomplete because some sizes are not known yet.")
     elif unplaced_spaces(plan):
         sentences += _describe_unplaced(plan, spaces)
@@ -106,7 +116,7 @@ def _describe_volumes(plan: Plan, spaces: list[VolumeSpace]) -> str:
             f"The calculation excludes {names_text(diskless)}, for which no disks are listed."
         )
     subject = "The volume has" if len(spaces) == 1 else "The volumes have"
-    growth = " and the planned growth" if any(each.growth_gib for each in spaces) else ""
+    growth = " and the planned growth" if any(space.growth_gib for space in spaces) else ""
     enough = f"{subject} enough space for today's VMs{growth}."
     return " ".join(sentences) or enough
 
@@ -120,8 +130,8 @@ def _describe_needs(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
     for array in plan.storage.arrays:
         if (needed := needed_array_gib(plan, array)) is None:
             continue
-        own = {each.name for each in volumes_by_array(plan)[array.name.casefold()]}
-        spare = [each.spare_gib or 0 for each in spaces if each.volume.name in own]
+        volume_names = {volume.name for volume in volumes_by_array(plan)[array.name.casefold()]}
+        spare = [space.spare_gib or 0 for space in spaces if space.volume.name in volume_names]
         if is_too_small(plan, array):
             terabytes = number(ceil(gib_to_tb(needed) * 10) / 10)
             yield (
@@ -133,9 +143,9 @@ def _describe_needs(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
             other = " or redistribute the VMs" if sum(spare) >= 0 else ""
             yield f"{array.name} has enough capacity, so resize the volumes{other}."
     pool = pool_space(plan) if plan.has_storage("storage_spaces_direct") else None
-    if pool and not pool.undecided and any((each.spare_gib or 0) < 0 for each in spaces):
+    if pool and not pool.undecided and any((space.spare_gib or 0) < 0 for space in spaces):
         sizes = needed_volume_sizes(plan)
-        if total := sum(sizes.get(each.volume.name, 0) for each in pool.footprints):
+        if total := sum(sizes.get(footprint.volume.name, 0) for footprint in pool.footprints):
             yield (
                 "To hold the VMs and all reserves, the pool must provide at least "
                 f"{number(total)}\u202fGiB of volume capacity."
@@ -152,7 +162,7 @@ def _describe_unplaced(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
         yield f"Another {size} of virtual disks is stored outside these volumes."
         return
     yield f"The table excludes {size} of virtual disks that are not assigned to a volume yet."
-    if any((each.spare_gib or 0) < 0 for each in totals):
+    if any((total.spare_gib or 0) < 0 for total in totals):
         yield "The volumes do not have enough headroom for these disks."
 
 
@@ -163,17 +173,17 @@ def _volume_figures(space: VolumeSpace) -> tuple[int | None, ...]:
 
 
 def _volumes(plan: Plan, spaces: list[VolumeSpace]) -> Table:
-    alike = by_key((_volume_figures(each), each.volume.name) for each in spaces)
+    names_by_figures = by_key((_volume_figures(space), space.volume.name) for space in spaces)
     rows: list[Row] = [
         (abbreviate_names(names, MAX_NAMES) + (" (each)" if len(names) > 1 else ""), [*figures])
-        for figures, names in alike.items()
+        for figures, names in names_by_figures.items()
     ]
     note = (
         "Virtual disks are counted at their maximum size. The free space reserve is "
         f"{'assumed to be ' if plan.is_existing else ''}"
         f"{percent(plan.capacity.volume_free_percent)} of each volume."
     )
-    has_saved_state = any(each.state_gib for each in spaces)
+    has_saved_state = any(space.state_gib for space in spaces)
     if has_saved_state and plan.is_existing:
         note += " The space for saved-state files is estimated from the memory of the VMs."
     elif has_saved_state and not at_least(plan.oldest_version, "2012"):
@@ -194,20 +204,20 @@ def _volumes(plan: Plan, spaces: list[VolumeSpace]) -> Table:
 def _arrays(plan: Plan, spaces: list[ArraySpace]) -> Table:
     rows: list[Row] = [
         (
-            each.array.name,
+            space.array.name,
             _balance(
-                each.array.usable_gib, (each.volumes_gib, each.copies_gib, each.snapshots_gib)
+                space.array.usable_gib, (space.volumes_gib, space.copies_gib, space.snapshots_gib)
             ),
         )
-        for each in spaces
+        for space in spaces
     ]
     headers = ("Storage", "Usable", "Volumes", "Replicas", "Snapshot reserve", "Unassigned")
     notes = []
-    if names := [each.array.name for each in spaces if is_calculated_minimum(plan, each.array)]:
+    if names := [space.array.name for space in spaces if is_calculated_minimum(plan, space.array)]:
         notes.append(
             f"The usable capacity of {names_text(names)} is an estimate based on the volume sizes."
         )
-    if any(each.array.replicated_by == "storage_replica" for each in spaces):
+    if any(space.array.replicated_by == "storage_replica" for space in spaces):
         notes.append("The Replicas column includes the Storage Replica log LUNs.")
     return _figures_table("Shared storage (GiB)", headers, rows, " ".join(notes))
 
@@ -216,24 +226,30 @@ def _pool_uses(pool: PoolSpace) -> Iterator[tuple[str, float]]:
     yield "Reserve for repairs after a drive failure", pool.reserve_gib
     if pool.stranded_gib:
         yield "Unusable because the nodes differ in capacity", pool.stranded_gib
-    alike = by_key(((each.volume.resiliency, each.factor), each) for each in pool.footprints)
-    for (resiliency, factor), members in alike.items():
-        size = number(round(sum(each.volume.size_gib or 0 for each in members)))
+    footprints_by_resiliency = by_key(
+        ((footprint.volume.resiliency, footprint.factor), footprint)
+        for footprint in pool.footprints
+    )
+    for (resiliency, factor), members in footprints_by_resiliency.items():
+        size = number(round(sum(footprint.volume.size_gib or 0 for footprint in members)))
         kind = RESILIENCY_WORDS.get(resiliency or "", "the default resiliency")
         multiple = f"{factor:.5g}"
-        yield f"Volumes with {kind} ({size} GiB {TIMES} {multiple})", sum(e.gib for e in members)
+        yield (
+            f"Volumes with {kind} ({size} GiB {TIMES} {multiple})",
+            sum(footprint.gib for footprint in members),
+        )
 
 
 def pool_table(pool: PoolSpace) -> Table:
     uses = list(_pool_uses(pool))
-    raw, *taken, rest = _balance(pool.raw_gib, [amount for _, amount in uses])
+    raw, *amounts, headroom = _balance(pool.raw_gib, [amount for _, amount in uses])
     rows: list[Row] = [("Raw capacity of the pool", [raw])]
-    rows += [(label, [-(each or 0)]) for (label, _), each in zip(uses, taken, strict=True)]
-    rows.append(("Shortfall" if (rest or 0) < 0 else "Unallocated", [rest]))
+    rows += [(label, [-(amount or 0)]) for (label, _), amount in zip(uses, amounts, strict=True)]
+    rows.append(("Shortfall" if (headroom or 0) < 0 else "Unallocated", [headroom]))
     columns: tuple[Column[Row], ...] = (
         Column("Item", 80, lambda row: row[0]),
         Column("GiB", 20, lambda row: number(row[1][0]), "number"),
     )
     note = "The unallocated capacity is available for new or larger volumes and their data copies."
-    printed = table("Storage pool", rows, columns, note=note if (rest or 0) > 0 else "")
-    return replace(printed, totals=frozenset({len(rows) - 1}), is_shortfall=(rest or 0) < 0)
+    printed = table("Storage pool", rows, columns, note=note if (headroom or 0) > 0 else "")
+    return replace(printed, totals=frozenset({len(rows) - 1}), is_shortfall=(headroom or 0) < 0)

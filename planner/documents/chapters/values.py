@@ -22,15 +22,23 @@ def values(plan: Plan, report: Report, left_out: Collection[str] = ()) -> tuple[
         "storage": (*storage.lun_table(plan), *tidy(storage.share_table(plan))),
     }
     return (
-        *(each for key, own in tables.items() if key not in left_out for each in own),
+        *(
+            table
+            for key, chapter_tables in tables.items()
+            if key not in left_out
+            for table in chapter_tables
+        ),
         *open_questions(plan, report, ("client", "vendor", "consultant"), ("build", "handover")),
     )
 
 
 def _cluster(plan: Plan) -> Iterator[Setting]:
-    gateways = (each.gateway for each in plan.networks_for("management") if each.gateway)
+    gateways = (network.gateway for network in plan.networks_for("management") if network.gateway)
     yield "Cluster name", plan.cluster.name or BLANK
-    yield "Cluster IP address", and_list(e.address for e in plan.cluster.addresses if e.address)
+    yield (
+        "Cluster IP address",
+        and_list(address.address for address in plan.cluster.addresses if address.address),
+    )
     if plan.directory.mode != "workgroup":
         yield "Domain", plan.directory.domain or BLANK
     yield "Default gateway", and_list(gateways)
@@ -40,7 +48,9 @@ def _cluster(plan: Plan) -> Iterator[Setting]:
 
 
 def _found_on_site(plan: Plan) -> Iterator[Table]:
-    nodes = ((e.name, e.management_address or BLANK, e.serial or BLANK) for e in plan.nodes)
+    nodes = (
+        (node.name, node.management_address or BLANK, node.serial or BLANK) for node in plan.nodes
+    )
     yield from rows_table("Servers", ("Node", ("BMC address", "code"), "Serial number"), nodes)
     initiators = [
         (node.name, hba.name, hba.wwpn or BLANK)

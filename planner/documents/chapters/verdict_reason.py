@@ -28,7 +28,7 @@ def verdict_label(report: Report) -> str:
 
 def decisive_questions(report: Report) -> list[Finding]:
     """Return the questions that can wait until a later stage but may still change the verdict."""
-    return [each for each in report.later if each.rule.worst in GRAVE]
+    return [finding for finding in report.later if finding.rule.worst in GRAVE]
 
 
 def describe_ended_support(report: Report) -> str:
@@ -53,18 +53,22 @@ def supported_sentence(report: Report) -> str:
         return ended + risks + " Hardware certification has not been confirmed yet." * is_open
     opening = _all_clear(report)
     if report.counts[Level.RISK]:
-        whole = "cluster" if report.plan.is_existing else "plan"
-        opening = f"{_all_clear(report, as_planned=False)}, but the {whole} has {_risks(report)}"
+        noun = "cluster" if report.plan.is_existing else "plan"
+        opening = f"{_all_clear(report, as_planned=False)}, but the {noun} has {_risks(report)}"
     certified = "its hardware is certified and " if is_open else ""
     return f"{opening}. Microsoft supports a cluster only if {certified}it passes validation."
 
 
 def _risks(report: Report) -> str:
     total = report.points[Level.RISK]
-    left = len(group_by_cause(report.plan, (e for e in report.at(Level.RISK) if not e.is_waived)))
-    if not left:
+    unaccepted_count = len(
+        group_by_cause(
+            report.plan, (finding for finding in report.at(Level.RISK) if not finding.is_waived)
+        )
+    )
+    if not unaccepted_count:
         return pluralize(total, "accepted risk")
-    return pluralize(left, "risk" if left == total else "unaccepted risk")
+    return pluralize(unaccepted_count, "risk" if unaccepted_count == total else "unaccepted risk")
 
 
 def _all_clear(report: Report, *, as_planned: bool = True) -> str:
@@ -84,30 +88,30 @@ def why_not_buildable(report: Report) -> str:
 def why_unsupported(report: Report) -> str:
     """Return the verdict with the uncertified hardware, or else with the first finding."""
     findings = report.at(Level.UNSUPPORTED)
-    subjects = {each.subject for each in findings if each.rule.id == NOT_CERTIFIED}
+    subjects = {finding.subject for finding in findings if finding.rule.id == NOT_CERTIFIED}
     if not subjects:
         return f"This configuration is not vendor-supported. {_state_first(findings)}"
-    others = len({each.rule.id for each in findings}) - 1
-    more = f", and for {pluralize(others, 'other reason')}" if others else ""
+    others = len({finding.rule.id for finding in findings}) - 1
+    suffix = f", and for {pluralize(others, 'other reason')}" if others else ""
     hardware = describe_uncertified(report, subjects)
-    return f"Microsoft will not support this cluster because {hardware}{more}."
+    return f"Microsoft will not support this cluster because {hardware}{suffix}."
 
 
 def _state_first(findings: tuple[Finding, ...]) -> str:
     count = sum(count_findings(findings).values())
-    more = f" This is one of {count:,} such findings." if count > 1 else ""
-    return f"{findings[0].message}{more}"
+    suffix = f" This is one of {count:,} such findings." if count > 1 else ""
+    return f"{findings[0].message}{suffix}"
 
 
 def describe_uncertified(report: Report, subjects: set[str]) -> str:
     """Return a clause such as "its servers and 2 of its NICs are not certified"."""
     hardware = components(report.judged)
-    totals = Counter(each.kind for each in hardware)
-    affected = Counter(each.kind for each in hardware if each.subject in subjects)
+    totals = Counter(component.kind for component in hardware)
+    affected = Counter(component.kind for component in hardware if component.subject in subjects)
     if affected == totals:
         return "none of the hardware is certified"
     names = []
     for kind, count in affected.items():
-        whole = f"its {kind}" if totals[kind] == 1 else f"its {kind}s"
-        names.append(whole if count == totals[kind] else f"{count} of {whole}")
+        noun = f"its {kind}" if totals[kind] == 1 else f"its {kind}s"
+        names.append(noun if count == totals[kind] else f"{count} of {noun}")
     return f"{and_list(names)} {'is' if affected.total() == 1 else 'are'} not certified"

@@ -18,7 +18,9 @@ def height_mm(blocks: Iterable[Text | Callout | Table]) -> float:
             total += TABLE_HEAD_MM + _text_mm(block.note)
             for row in block.rows:
                 cells = zip(row, block.headings, strict=True)
-                total += ROW_GAP_MM + max(_text_mm(c.text, h.width - 1) for c, h in cells)
+                total += ROW_GAP_MM + max(
+                    _text_mm(cell.text, heading.width - 1) for cell, heading in cells
+                )
         else:
             total += _text_mm("".join(block.text)) + (
                 BOX_MM if isinstance(block, Callout) else LINE_MM
@@ -27,7 +29,7 @@ def height_mm(blocks: Iterable[Text | Callout | Table]) -> float:
 
 
 def _text_mm(text: str, percent: int = 100) -> float:
-    return LINE_MM * sum(len(wrap(each, CHARACTERS * percent // 100)) for each in text.splitlines())
+    return LINE_MM * sum(len(wrap(line, CHARACTERS * percent // 100)) for line in text.splitlines())
 
 
 def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
@@ -35,13 +37,13 @@ def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
 
     Each table comes with the place that lists all of its rows.
     """
-    shown = [each for each, _ in tables]
-    while height_mm(shown) > room_mm:
-        long = [i for i, each in enumerate(shown) if len(each.rows) > MIN_ROWS]
+    short_tables = [table for table, _ in tables]
+    while height_mm(short_tables) > room_mm:
+        long = [index for index, table in enumerate(short_tables) if len(table.rows) > MIN_ROWS]
         if not long:
             break
-        index = max(long, key=lambda i: len(shown[i].rows))
-        (whole, place), rows = tables[index], shown[index].rows[:-1]
+        index = max(long, key=lambda index: len(short_tables[index].rows))
+        (whole, place), rows = tables[index], short_tables[index].rows[:-1]
         note = f"See {place} for {len(whole.rows) - len(rows)} more. {whole.note}"
-        shown[index] = replace(whole, rows=rows, note=note.strip())
-    return shown
+        short_tables[index] = replace(whole, rows=rows, note=note.strip())
+    return short_tables

@@ -46,7 +46,7 @@ class Commands:
     def runs(self) -> list[tuple[str, bool]]:
         """Return the code as (text, is_blank) pairs, with ordinary spaces so that a copy runs."""
         code = "\n".join(self.lines).replace("\u00a0", " ")
-        return [(each[0], bool(each["blank"])) for each in QUOTED_OR_BLANK.finditer(code)]
+        return [(match[0], bool(match["blank"])) for match in QUOTED_OR_BLANK.finditer(code)]
 
 
 Instruction = str | Caution | Commands  # a string is an action
@@ -55,23 +55,34 @@ Instructions = Instruction | Iterable[Instruction]
 
 def instructions(given: Instructions) -> tuple[Instruction, ...]:
     """Return one instruction or several as a tuple, without those that are empty."""
-    found = (given,) if isinstance(given, str | Caution | Commands) else given
-    return tuple(each for each in found if (each.lines if isinstance(each, Commands) else each))
+    body = (given,) if isinstance(given, str | Caution | Commands) else given
+    return tuple(
+        instruction
+        for instruction in body
+        if (instruction.lines if isinstance(instruction, Commands) else instruction)
+    )
 
 
 def prose(body: Iterable[Instruction]) -> str:
     """Return the warnings and actions as one paragraph."""
-    texts = (each for each in body if not isinstance(each, Commands))
-    return " ".join(each if isinstance(each, str) else each.text for each in texts)
+    texts = (instruction for instruction in body if not isinstance(instruction, Commands))
+    return " ".join(text if isinstance(text, str) else text.text for text in texts)
 
 
 def plain_lines(body: Iterable[Instruction]) -> Iterator[str]:
     """Yield the instructions in order, for a place that has no formatting."""
-    for each in body:
-        if isinstance(each, Commands):
-            yield from filter(None, (each.lead, each.label and f"{each.label}:", *each.lines))
+    for instruction in body:
+        if isinstance(instruction, Commands):
+            yield from filter(
+                None,
+                (
+                    instruction.lead,
+                    instruction.label and f"{instruction.label}:",
+                    *instruction.lines,
+                ),
+            )
         else:
-            yield each if isinstance(each, str) else f"Warning: {each.text}"
+            yield instruction if isinstance(instruction, str) else f"Warning: {instruction.text}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,29 +111,35 @@ class StepBlock:
     @property
     def is_short(self) -> bool:
         return (
-            sum(len(e.lines) if isinstance(e, Commands) else 1 for e in self.body)
+            sum(len(part.lines) if isinstance(part, Commands) else 1 for part in self.body)
             <= MAX_UNBROKEN_LINES
         )
 
     @property
     def has_few_boxes(self) -> bool:
-        return sum(BOX_CHARACTERS + len(each.text) for each in self.boxes) <= ROW_CHARACTERS
+        return sum(BOX_CHARACTERS + len(checkbox.text) for checkbox in self.boxes) <= ROW_CHARACTERS
 
     @property
     def parts(self) -> list[Actions | Caution | Commands]:
         """Return the body with its actions numbered, across any warnings and commands."""
         body = instructions(
-            part for e in self.body for part in ((e.lead, e) if isinstance(e, Commands) else (e,))
+            part
+            for instruction in self.body
+            for part in (
+                (instruction.lead, instruction)
+                if isinstance(instruction, Commands)
+                else (instruction,)
+            )
         )
-        number = int(sum(isinstance(each, str) for each in body) > 1)
-        found: list[Actions | Caution | Commands] = []
-        for is_action, group in groupby(body, lambda each: isinstance(each, str)):
+        number = int(sum(isinstance(part, str) for part in body) > 1)
+        parts: list[Actions | Caution | Commands] = []
+        for is_action, group in groupby(body, lambda part: isinstance(part, str)):
             if is_action:
-                found.append(actions := Actions(tuple(map(str, group)), number))
+                parts.append(actions := Actions(tuple(map(str, group)), number))
                 number += len(actions.texts)
             else:
-                found += (each for each in group if not isinstance(each, str))
-        return found
+                parts += (part for part in group if not isinstance(part, str))
+        return parts
 
 
 @dataclass(frozen=True, slots=True)

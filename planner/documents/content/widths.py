@@ -15,7 +15,7 @@ def widen(planned: Sequence[float], longest: Sequence[float]) -> list[float]:
         min(word, max(width * MAX_SHARE, have)) for word, have in zip(longest, planned, strict=True)
     ]
     if sum(needed) >= width:
-        return [width * each / sum(needed) for each in needed]
+        return [width * need / sum(needed) for need in needed]
     spare = [max(0, have - need) for have, need in zip(planned, needed, strict=True)]
-    kept = (width - sum(needed)) / sum(spare)
-    return [need + more * kept for need, more in zip(needed, spare, strict=True)]
+    kept_share = (width - sum(needed)) / sum(spare)
+    return [need + extra * kept_share for need, extra in zip(needed, spare, strict=True)]

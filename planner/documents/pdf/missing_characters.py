@@ -21,15 +21,17 @@ class MissingCharactersWarning(UserWarning):
 
 def describe_missing(characters: str, *, on_server: bool = False) -> str:
     """Return a message that lists the characters that print as boxes and the fonts to install."""
-    listed = ", ".join(map(_label, characters[:MAX_LISTED]))
+    character_list = ", ".join(map(_label, characters[:MAX_LISTED]))
     if len(characters) > MAX_LISTED:
-        listed += f" and {len(characters) - MAX_LISTED} more"
+        character_list += f" and {len(characters) - MAX_LISTED} more"
     problem = (
         "The following characters print as boxes because no installed font supports them: "
-        f"{listed}. A PDF with missing characters does not conform to the PDF/UA accessibility "
-        "standard."
+        f"{character_list}. A PDF with missing characters does not conform to the PDF/UA "
+        "accessibility standard."
     )
-    packages = " and ".join(sorted({font for each in characters if (font := _package(each))}))
+    packages = " and ".join(
+        sorted({font for character in characters if (font := _package(character))})
+    )
     if not packages:
         return f"{problem} Replace these characters."
     install = f"install a suitable font ({packages} on Debian and Ubuntu)"
@@ -65,8 +67,10 @@ def collect_missing() -> Iterator[set[str]]:
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always", MissingCharactersWarning)
         yield missing
-    for each in caught:
-        if isinstance(each.message, MissingCharactersWarning):
-            missing.update(each.message.characters)
+    for warning in caught:
+        if isinstance(warning.message, MissingCharactersWarning):
+            missing.update(warning.message.characters)
         else:
-            warnings.warn_explicit(each.message, each.category, each.filename, each.lineno)
+            warnings.warn_explicit(
+                warning.message, warning.category, warning.filename, warning.lineno
+            )

@@ -19,7 +19,8 @@ CAPITAL, OTHER, CODE = 0.68, 0.54, 0.55
 def word_width(word: str, points: float, *, is_code: bool = False) -> float:
     """Estimate the width of a word in millimeters."""
     shares = (
-        CODE if is_code else WIDTHS.get(each, CAPITAL if each.isupper() else OTHER) for each in word
+        CODE if is_code else WIDTHS.get(character, CAPITAL if character.isupper() else OTHER)
+        for character in word
     )
     return sum(shares) * points * POINT_MM
 

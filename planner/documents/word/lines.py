@@ -93,7 +93,7 @@ class Lines:
 
         Each item is a pair of short texts for one column. ``width`` is the total, in millimeters.
         """
-        needs = [max(MIN_LETTERS, len(one), len(other)) for one, other in items]
+        needs = [max(MIN_LETTERS, len(label), len(value)) for label, value in items]
         return self._add_columns(
             container, items, [width * need / sum(needs) for need in needs], GAP_MM
         )

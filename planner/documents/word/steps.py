@@ -28,22 +28,24 @@ def write_step(lines: Lines, container: BlockContainer, block: StepBlock, _width
     title = lines.add(container, "Step Title", f"{block.number} {block.title}")
     for note in filter(None, (*block.tags, block.script)):
         title.add_run(f" · {note}").bold = False
-    written = [title]
+    paragraphs = [title]
     for part in block.parts:
         if isinstance(part, Actions):
             for number, text in enumerate(part.texts, part.start):
-                written.append(
+                paragraphs.append(
                     line := lines.add(container, "Step", f"{number}.\t{text}" if number else text)
                 )
                 _hang(line, NUMBER_MM if number else 0)
         elif isinstance(part, Caution):
-            written.append(line := lines.add(container, "Step", (Strong("Warning: "), part.text)))
+            paragraphs.append(
+                line := lines.add(container, "Step", (Strong("Warning: "), part.text))
+            )
             shade(line, tint(f"#{WARNING}", TINT), WARNING)
         else:
-            written.append(_commands(lines, container, part))
+            paragraphs.append(_commands(lines, container, part))
     if block.result:
-        written += _check(lines, container, block)
-    for line in written[:-1]:
+        paragraphs += _check(lines, container, block)
+    for line in paragraphs[:-1]:
         line.paragraph_format.keep_with_next = True
 
 

@@ -91,8 +91,8 @@ class _Rows:
                 bottom=edge,
             )
             line = self.cell(cell, source, is_strong=is_total)
-            for each in cell.paragraphs:
-                each.paragraph_format.keep_with_next = self.is_kept(index) or None
+            for paragraph in cell.paragraphs:
+                paragraph.paragraph_format.keep_with_next = self.is_kept(index) or None
             if is_result:
                 self.lines.mark(line, "Accent")
 

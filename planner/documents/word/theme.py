@@ -24,21 +24,23 @@ def use_theme(word: WordDocument, accent: str) -> None:
         return
     _set_accent(word, colour.encode())
     for root in (word.element, word.styles.element, word.part.numbering_part.element):
-        for each in root.iter():
-            named = each.get(qn("w:val") if each.tag == qn("w:color") else qn("w:color"), "")
-            if named.upper() == colour:
-                each.set(qn("w:themeColor"), ACCENT)
-            if each.get(qn("w:fill"), "").upper() == pale:
-                each.set(qn("w:themeFill"), ACCENT)
-                each.set(qn("w:themeFillTint"), f"{round(255 * TINT):02X}")
+        for element in root.iter():
+            element_color = element.get(
+                qn("w:val") if element.tag == qn("w:color") else qn("w:color"), ""
+            )
+            if element_color.upper() == colour:
+                element.set(qn("w:themeColor"), ACCENT)
+            if element.get(qn("w:fill"), "").upper() == pale:
+                element.set(qn("w:themeFill"), ACCENT)
+                element.set(qn("w:themeFillTint"), f"{round(255 * TINT):02X}")
 
 
 def _set_accent(word: WordDocument, colour: bytes) -> None:
     relations = word.part.rels
     ((name, old),) = (
-        (name, each.target_part)
-        for name, each in relations.items()
-        if each.reltype == RELATIONSHIP_TYPE.THEME
+        (name, relation.target_part)
+        for name, relation in relations.items()
+        if relation.reltype == RELATIONSHIP_TYPE.THEME
     )
     theme = FIRST_ACCENT.sub(rb"\g<1>" + colour, old.blob)
     del relations[name]
