@@ -2,9 +2,9 @@
 
 import ipaddress
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from planner.analysis.network_atc import uses_network_atc
-from planner.core.grouping import by_key
 from planner.core.name_resolution import dns_servers, lacks_dns_servers
 from planner.core.plan import Connection, Plan
 from planner.documents.build_steps.command_line import (
@@ -26,6 +26,16 @@ from planner.schema import Network, Node
 ETHERNET_HEADER = 14  # drivers include it in the frame size
 
 
+class AdapterSetting(NamedTuple):
+    """A command that changes one setting, split at the place where the adapter names go."""
+
+    before_names: str
+    after_names: str
+
+    def command_for(self, adapters: Data) -> str:
+        return f"{self.before_names} {argument(adapters, 'Name')} {self.after_names}"
+
+
 def address_commands(
     plan: Plan, connections: Sequence[Connection], node: Node, var: Variable
 ) -> Iterator[str]:
@@ -34,19 +44,18 @@ def address_commands(
     if is_2008r2(plan):
         yield from _netsh_commands(plan, node_connections, var)
         return
-    for connection in node_connections:
-        if is_moved_by_atc(plan, connection):
-            yield from _set_dns(plan, connection.network, interface_alias(plan, connection))
-        else:
-            yield from _address(plan, connection, address_data(plan, connection), var)
     # Adapters with the same setting share one command.
-    adapters_by_setting = by_key(
-        (setting, interface_alias(plan, connection))
-        for connection in node_connections
-        for setting in _settings(plan, connection)
-    )
-    for (before_name, after_name), adapters in adapters_by_setting.items():
-        yield f"{before_name} {argument(list(dict.fromkeys(adapters)), 'Name')} {after_name}"
+    adapters_by_setting: dict[AdapterSetting, list[str]] = {}
+    for connection in node_connections:
+        adapter = interface_alias(plan, connection)
+        if is_moved_by_atc(plan, connection):
+            yield from _set_dns(plan, connection.network, adapter)
+        else:
+            yield from _assign_address(plan, connection, address_data(plan, connection), var)
+        for setting in _settings(plan, connection):
+            adapters_by_setting.setdefault(setting, []).append(adapter)
+    for setting, adapters in adapters_by_setting.items():
+        yield setting.command_for(list(dict.fromkeys(adapters)))
 
 
 def is_moved_by_atc(plan: Plan, connection: Connection) -> bool:
@@ -64,10 +73,10 @@ def temporary_commands(plan: Plan, node: Node, var: Variable) -> Iterator[str]:
     if connection and is_2008r2(plan):
         yield from _netsh_address(plan, connection, connection.nics[0].name, var, is_first=True)
     elif connection:
-        yield from _address(plan, connection, temporary_data(plan, connection), var)
+        yield from _assign_address(plan, connection, temporary_data(plan, connection), var)
 
 
-def own_address(plan: Plan, connection: Connection, var: Variable) -> Value:
+def address_variable(plan: Plan, connection: Connection, var: Variable) -> Value:
     """Return a connection's IP address as a variable that has the same name in every step."""
     number = plan.connections_by_node[connection.node.name.casefold()].index(connection) + 1
     return var(f"ip{number}", connection.interface.address or placeholder("IP address"))
@@ -75,7 +84,8 @@ def own_address(plan: Plan, connection: Connection, var: Variable) -> Value:
 
 def remove_temporary_commands(plan: Plan, connection: Connection) -> Iterator[str]:
     """Yield the commands that reverse ``temporary_commands``."""
-    nic, network = connection.nics[0].name, connection.network
+    nic = connection.nics[0].name
+    network = connection.network
     if is_2008r2(plan):
         if not network.dhcp:
             yield netsh("interface ipv4 set address", name=nic, source="dhcp")
@@ -92,15 +102,15 @@ def remove_temporary_commands(plan: Plan, connection: Connection) -> Iterator[st
 
 
 def frame_size_command(adapters: Data, mtu: int) -> str:
-    before_name, after_name = _frame_size(mtu)
-    return f"{before_name} {argument(adapters, 'Name')} {after_name}"
+    return _frame_size(mtu).command_for(adapters)
 
 
-def _address(
-    plan: Plan, connection: Connection, entry: dict[str, Data], var: Variable
+def _assign_address(
+    plan: Plan, connection: Connection, adapter_data: dict[str, Data], var: Variable
 ) -> Iterator[str]:
-    nic, network = entry["Adapter"], connection.network
-    if vlan := entry.get("VlanId"):
+    nic = adapter_data["Adapter"]
+    network = connection.network
+    if vlan := adapter_data.get("VlanId"):
         yield command(f"Set-NetAdapter {NO_PROMPT}", Name=nic, VlanID=vlan)
         yield "Start-Sleep -Seconds 30"  # the NIC restarts
     if network.dhcp:
@@ -109,7 +119,7 @@ def _address(
         yield command(
             "New-NetIPAddress",
             InterfaceAlias=nic,
-            IPAddress=own_address(plan, connection, var),
+            IPAddress=address_variable(plan, connection, var),
             PrefixLength=_prefix_length(network),
             **omit_empty(DefaultGateway=network.gateway),
         )
@@ -130,21 +140,27 @@ def _dns_servers(plan: Plan, network: Network) -> tuple[str | None, ...]:
     return (None,) if lacks_dns_servers(plan, network) else dns_servers(plan, network)
 
 
-def _settings(plan: Plan, connection: Connection) -> Iterator[tuple[str, str]]:
-    """Yield the commands for an adapter's other settings, split where the adapter's name goes."""
+def _settings(plan: Plan, connection: Connection) -> Iterator[AdapterSetting]:
+    """Yield what an adapter needs besides its address and DNS servers."""
     network = connection.network
     if network.dns_registration is False:
-        yield "Set-DnsClient -InterfaceAlias", "-RegisterThisConnectionsAddress $false"
+        yield AdapterSetting(
+            "Set-DnsClient -InterfaceAlias", "-RegisterThisConnectionsAddress $false"
+        )
     if network.metric:
-        yield "Set-NetIPInterface -InterfaceAlias", f"-InterfaceMetric {network.metric}"
+        yield AdapterSetting(
+            "Set-NetIPInterface -InterfaceAlias", f"-InterfaceMetric {network.metric}"
+        )
     if mtu := adapter_mtu(connection):
         yield _frame_size(mtu)
     if address_data(plan, connection).get("WithoutSmb"):
-        yield "Disable-NetAdapterBinding -Name", "-ComponentID ms_msclient, ms_server"
+        yield AdapterSetting(
+            "Disable-NetAdapterBinding -Name", "-ComponentID ms_msclient, ms_server"
+        )
 
 
-def _frame_size(mtu: int) -> tuple[str, str]:
-    return (
+def _frame_size(mtu: int) -> AdapterSetting:
+    return AdapterSetting(
         "Set-NetAdapterAdvancedProperty -Name",
         f"-RegistryKeyword '*JumboPacket' -RegistryValue {mtu + ETHERNET_HEADER}",
     )
@@ -172,7 +188,8 @@ def _netsh_address(
     plan: Plan, connection: Connection, nic: str, var: Variable, *, is_first: bool
 ) -> Iterator[str]:
     """Yield the netsh commands for an address. Only an adapter's first one replaces the others."""
-    network, address = connection.network, connection.interface.address
+    network = connection.network
+    address = connection.interface.address
     if network.dhcp:
         yield netsh("interface ipv4 set address", name=nic, source="dhcp")
     elif address and ":" in address:
@@ -187,11 +204,15 @@ def _netsh_address(
         yield netsh(
             f"interface ipv4 {'set' if is_first else 'add'} address",
             name=nic,
-            **({"source": "static"} if is_first else {}),
-            address=own_address(plan, connection, var),
+            **omit_empty(source="static" if is_first else None),
+            address=address_variable(plan, connection, var),
             mask=str(ipaddress.ip_network(network.subnet).netmask) if network.subnet else None,
-            **({"gateway": network.gateway} if network.gateway else {}),
+            **omit_empty(gateway=network.gateway),
         )
+    yield from _netsh_dns(plan, network, nic)
+
+
+def _netsh_dns(plan: Plan, network: Network, nic: str) -> Iterator[str]:
     skips_dns_registration = network.dns_registration is False
     servers = _dns_servers(plan, network)
     if servers or skips_dns_registration:
@@ -199,7 +220,7 @@ def _netsh_address(
             "interface ipv4 set dnsservers",
             name=nic,
             source="static",
-            address=next(iter(servers), "none"),
+            address=servers[0] if servers else "none",
             register="none" if skips_dns_registration else "primary",
         )
     for server in servers[1:]:

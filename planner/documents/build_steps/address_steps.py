@@ -28,6 +28,7 @@ from planner.documents.build_steps.plan_terms import (
     is_2008r2,
 )
 from planner.documents.build_steps.repetition import Variable, per_node
+from planner.documents.content.steps import Instruction
 from planner.schema import Node
 
 SET_ADDRESSES = "Set-IP-addresses.ps1"
@@ -38,10 +39,9 @@ def management_access(plan: Plan) -> Iterator[Step]:
     if any(node.nics for node in plan.nodes):
         yield _rename_nics(plan)
     yield from nic_addresses(plan, before_domain=True)
-    if early := [
-        connection for node in plan.nodes if (connection := temporary_interface(plan, node))
-    ]:
-        yield _temporary_address(plan, early)
+    interfaces = [temporary_interface(plan, node) for node in plan.nodes]
+    if any(interfaces):
+        yield _temporary_address(plan, list(filter(None, interfaces)))
 
 
 def _rename_nics(plan: Plan) -> Step:
@@ -51,8 +51,12 @@ def _rename_nics(plan: Plan) -> Step:
                 yield netsh("interface set interface", name=None, newname=nic.name)
             else:
                 yield command("Rename-NetAdapter -Name <name>", NewName=nic.name)
-        if unused := [nic.name for nic in node.nics if "WithoutRdma" in rdma_settings(plan, [nic])]:
-            yield command("Disable-NetAdapterRdma", Name=unused, ErrorAction="SilentlyContinue")
+        if without_rdma := [
+            nic.name for nic in node.nics if "WithoutRdma" in rdma_settings(plan, [nic])
+        ]:
+            yield command(
+                "Disable-NetAdapterRdma", Name=without_rdma, ErrorAction="SilentlyContinue"
+            )
 
     return each_node(
         plan,
@@ -72,43 +76,47 @@ def _rename_nics(plan: Plan) -> Step:
 
 
 def nic_addresses(plan: Plan, *, before_domain: bool) -> Iterator[Step]:
-    """Yield the step for the physical NICs, which comes early if a node is managed through one."""
-    nic_connections = [
+    """Yield the step that assigns addresses to the physical NICs, if it belongs at this point.
+
+    This is called both before and after the domain join. The step comes before the join unless
+    every node can reach the domain through a temporary address.
+    """
+    is_needed_for_join = not all(temporary_interface(plan, node) for node in plan.nodes)
+    if before_domain != is_needed_for_join:
+        return
+    connections = [
         connection for connection in plan.connections if not behind_switch_or_team(connection)
     ]
-    can_wait = all(temporary_interface(plan, node) for node in plan.nodes)
-    if can_wait is before_domain or (plan.connections and not nic_connections):
-        return
-    dns_notes, manual_actions = (
-        _unknown_dns(plan, nic_connections),
-        [*adapter_order(plan, nic_connections)],
-    )
+    if connections or not plan.connections:
+        yield _assign_nic_addresses(plan, connections)
+
+
+def _assign_nic_addresses(plan: Plan, connections: Sequence[Connection]) -> Step:
+    dns_notes = _unknown_dns(plan, connections)
+    manual_actions = list(adapter_order(plan, connections))
     if is_2008r2(plan):
-        manual_actions += [*unbind_smb(plan, nic_connections), *frame_size(plan, nic_connections)]
-    if not nic_connections:
+        manual_actions += [*unbind_smb(plan, connections), *frame_size(plan, connections)]
+    if not connections:
         manual_actions.append(
             "Agree on the nodes' IP addresses and DNS servers with the network team, and set them."
         )
+    expected = _expected_addresses(first_connections(plan, connections))
     has_gateway = any(
-        connection.network.gateway or connection.network.dhcp for connection in nic_connections
+        connection.network.gateway or connection.network.dhcp for connection in connections
     )
-    yield each_node(
+    if has_gateway or not connections:
+        expected += ", with no more than one default gateway."
+    else:
+        expected += ", without a gateway."
+    commands = per_node(plan.nodes, partial(address_commands, plan, connections))
+    return each_node(
         plan,
         "Assign IP addresses to the NICs",
         key="assign-nic-addresses",
-        script=SET_ADDRESSES if nic_connections else "",
-        how=(
-            *dns_notes,
-            *per_node(plan.nodes, partial(address_commands, plan, nic_connections)),
-            *manual_actions,
-        ),
+        script=SET_ADDRESSES if connections else "",
+        how=(*dns_notes, *commands, *manual_actions),
         verify="ipconfig /all",
-        expected=_addresses_shown(first_connections(plan, nic_connections))
-        + (
-            ", with no more than one default gateway."
-            if has_gateway or not nic_connections
-            else ", without a gateway."
-        ),
+        expected=expected,
         automatic=not (dns_notes or manual_actions),
     )
 
@@ -133,101 +141,92 @@ def _temporary_address(plan: Plan, connections: Sequence[Connection]) -> Step:
             ),
         ),
         verify="ipconfig /all",
-        expected=_reachable(plan, [first]),
+        expected=_expected_connectivity(plan, [first]),
         automatic=not (tag or dns_notes),
     )
 
 
 def host_address_steps(plan: Plan) -> Iterator[Step]:
     """Yield the step that assigns addresses to the adapters on teams and virtual switches."""
-    virtual_connections = [
-        connection for connection in plan.connections if behind_switch_or_team(connection)
-    ]
-    first_node_connections = first_connections(plan, virtual_connections)
+    connections = list(filter(behind_switch_or_team, plan.connections))
+    first_node_connections = first_connections(plan, connections)
     if not first_node_connections:
         return
-    uses_netsh = is_2008r2(plan)
-    atc_adapters = [
-        interface_alias(plan, connection)
+    atc_checks = [
+        "Verify that Network ATC has moved the management IP address to "
+        f"{interface_alias(plan, connection)}."
         for connection in first_node_connections
         if is_moved_by_atc(plan, connection)
     ]
-    adapters_to_rename = dict.fromkeys(
-        interface_alias(plan, connection)
-        for connection in first_node_connections
-        if uses_netsh and connection.virtual_switch
-    )
-    dns_notes, manual_actions = (
-        _unknown_dns(plan, virtual_connections),
-        [*adapter_order(plan, virtual_connections)],
-    )
+    if len(atc_checks) == len(first_node_connections):
+        title = "Verify the management IP address"
+    else:
+        title = "Assign IP addresses to the host adapters"
+    renaming = list(_rename_virtual_adapters(plan, first_node_connections))
+    dns_notes = _unknown_dns(plan, connections)
+    commands = per_node(plan.nodes, partial(address_commands, plan, connections))
+    manual_actions = list(adapter_order(plan, connections))
     yield each_node(
         plan,
-        "Assign IP addresses to the host adapters"
-        if len(first_node_connections) > len(atc_adapters)
-        else "Verify the management IP address",
-        key="assign-virtual-addresses" if uses_netsh else "assign-host-addresses",
-        before_script="Rename each new virtual adapter as described above."
-        if adapters_to_rename
-        else "",
+        title,
+        key="assign-virtual-addresses" if is_2008r2(plan) else "assign-host-addresses",
+        before_script="Rename each new virtual adapter as described above." if renaming else "",
         script=SET_ADDRESSES,
-        how=(
-            *(
-                f"Verify that Network ATC has moved the management IP address to {adapter}."
-                for adapter in atc_adapters
-            ),
-            *(f"Rename the host's new virtual adapter to “{name}”." for name in adapters_to_rename),
-            run(
-                *(
-                    netsh("interface set interface", name=None, newname=name)
-                    for name in adapters_to_rename
-                )
-            ),
-            *dns_notes,
-            *per_node(plan.nodes, partial(address_commands, plan, virtual_connections)),
-            *manual_actions,
-        ),
+        how=(*atc_checks, *renaming, *dns_notes, *commands, *manual_actions),
         verify="ipconfig /all",
-        expected=_reachable(plan, first_node_connections),
-        automatic=not (dns_notes or manual_actions or adapters_to_rename),
+        expected=_expected_connectivity(plan, first_node_connections),
+        automatic=not (dns_notes or manual_actions or renaming),
     )
+
+
+def _rename_virtual_adapters(
+    plan: Plan, connections: Sequence[Connection]
+) -> Iterator[Instruction]:
+    """Yield how to name the host's virtual adapters, which only Windows Server 2008 R2 needs."""
+    if not is_2008r2(plan):
+        return
+    names = dict.fromkeys(
+        interface_alias(plan, connection) for connection in connections if connection.virtual_switch
+    )
+    commands = []
+    for name in names:
+        yield f"Rename the host's new virtual adapter to “{name}”."
+        commands.append(netsh("interface set interface", name=None, newname=name))
+    if commands:
+        yield run(*commands)
 
 
 def _unknown_dns(plan: Plan, connections: Sequence[Connection]) -> list[str]:
     """Return the instruction to set DNS servers that the scripts cannot take from the plan."""
-    is_unknown = any(lacks_dns_servers(plan, connection.network) for connection in connections)
-    note = "Ask the client which DNS servers to set."
-    return [note] * is_unknown
+    if any(lacks_dns_servers(plan, connection.network) for connection in connections):
+        return ["Ask the client which DNS servers to set."]
+    return []
 
 
-def _addresses_shown(connections: Sequence[Connection]) -> str:
+def _expected_addresses(connections: Sequence[Connection]) -> str:
     dhcp_networks = [
         connection.network.name for connection in connections if connection.network.dhcp
     ]
     static_count = len(connections) - len(dhcp_networks)
-    addresses_text = (
-        [f"the planned address{'es' * (static_count != 1)}"]
-        if static_count or not dhcp_networks
-        else []
-    )
+    phrases = []
+    if static_count == 1:
+        phrases.append("the planned address")
+    elif static_count > 1 or not connections:
+        phrases.append("the planned addresses")
     if dhcp_networks:
-        addresses_text.append(f"a DHCP lease on {and_list(dhcp_networks)}")
-    return f"shows {and_list(addresses_text)}"
+        phrases.append(f"a DHCP lease on {and_list(dhcp_networks)}")
+    return f"shows {and_list(phrases)}"
 
 
-def _reachable(plan: Plan, connections: Sequence[Connection]) -> str:
+def _expected_connectivity(plan: Plan, connections: Sequence[Connection]) -> str:
     """Return the expected result of configuring adapters, naming only what their networks have."""
     networks = [connection.network for connection in connections]
-    has_dns = any(
-        dns_servers(plan, network) or lacks_dns_servers(plan, network) for network in networks
-    )
-    targets = (
-        *(("its gateway",) if any(network.gateway for network in networks) else ()),
-        *(("its DNS servers",) if has_dns else ()),
-    )
-    addresses_text = _addresses_shown(connections)
-    return (
-        f"{addresses_text}, and the node reaches {and_list(targets)}."
-        if targets
-        else f"{addresses_text}."
-    )
+    targets = []
+    if any(network.gateway for network in networks):
+        targets.append("its gateway")
+    if any(dns_servers(plan, network) or lacks_dns_servers(plan, network) for network in networks):
+        targets.append("its DNS servers")
+    expected = _expected_addresses(connections)
+    if targets:
+        expected += f", and the node reaches {and_list(targets)}"
+    return f"{expected}."

@@ -22,7 +22,7 @@ from planner.documents.build_steps.storage_data import disk_data
 from planner.documents.content.steps import Caution, Instruction
 from planner.schema.fields import Version
 
-SINCE: dict[str, Version] = {"cloud": "2016", "usb": "2019"}
+MIN_VERSIONS: dict[str, Version] = {"cloud": "2016", "usb": "2019"}
 # The Set-ClusterQuorum parameter for each witness type, before 2012 R2 and from then on.
 PARAMETERS = {
     "none": ("NodeMajority", "NoWitness"),
@@ -45,15 +45,13 @@ def quorum(plan: Plan) -> Iterator[Step]:
     kind = plan.quorum.witness.type
     if plan.has_storage(*BLOCK):
         yield _add_disks(plan)
-    if kind is None or (kind in SINCE and not at_least(plan.oldest_version, SINCE[kind])):
-        yield once(
-            "Select a quorum witness",
-            DESK,
-            key="select-witness",
-            how=f"The planned witness type requires {version_name(SINCE[kind])} or later."
-            if kind
-            else "Decide which type of witness the cluster will use.",
-            expected="The chosen witness type is supported on the nodes' Windows Server version.",
+    if kind is None:
+        yield _select_witness("Decide which type of witness the cluster will use.")
+        return
+    min_version = MIN_VERSIONS.get(kind)
+    if min_version and not at_least(plan.oldest_version, min_version):
+        yield _select_witness(
+            f"The planned witness type requires {version_name(min_version)} or later."
         )
         return
     if kind == "file_share":
@@ -61,19 +59,32 @@ def quorum(plan: Plan) -> Iterator[Step]:
     yield _configure(plan, quorum_data(plan))
 
 
+def _select_witness(how: str) -> Step:
+    return once(
+        "Select a quorum witness",
+        DESK,
+        key="select-witness",
+        how=how,
+        expected="The chosen witness type is supported on the nodes' Windows Server version.",
+    )
+
+
 def _add_disks(plan: Plan) -> Step:
     names = [str(disk["Name"]) for disk in disk_data(plan) if "PassThrough" not in disk]
     # A storage pool has a cluster disk of its own, which must keep its name.
-    is_planned = (
+    rename_condition = (
         f"{literal(names, 'label')} -contains $volume.VolumeLabel" if uses_s2d(plan) else "$volume"
     )
+    list_disks = "Get-ClusterAvailableDisk"
+    if uses_storage_replica(plan):
+        list_disks += " -All"
     return once(
         "Add the disks to the cluster",
         key="add-cluster-disks",
         script="Add-cluster-disks.ps1",
         automatic=not uses_storage_replica(plan),
         commands=(
-            f"Get-ClusterAvailableDisk{' -All' * uses_storage_replica(plan)} | Add-ClusterDisk",
+            f"{list_disks} | Add-ClusterDisk",
             r"$disks = Get-WmiObject -Namespace root\MSCluster -Class MSCluster_Resource "
             "-Filter \"Type='Physical Disk'\"",
             *for_each(
@@ -81,7 +92,7 @@ def _add_disks(plan: Plan) -> Step:
                 Code("$disks"),
                 "$volume = $disk.GetRelated('MSCluster_Disk') | ForEach-Object "
                 "{ $_.GetRelated('MSCluster_DiskPartition') }",
-                f"if ({is_planned}) "
+                f"if ({rename_condition}) "
                 f"{{ (Get-ClusterResource -Name $disk.Name).Name = $volume.VolumeLabel }}",
             ),
         ),
@@ -91,7 +102,9 @@ def _add_disks(plan: Plan) -> Step:
 
 
 def _create_share(plan: Plan) -> Step:
-    path, name, domain = plan.quorum.witness.path, plan.cluster.name, plan.directory.domain
+    path = plan.quorum.witness.path
+    name = plan.cluster.name
+    domain = plan.directory.domain
     has_object = plan.directory.mode not in ("workgroup", "ad_detached")
     if has_object:
         account = f"the {name or 'cluster'} computer object"
@@ -119,40 +132,53 @@ def _create_share(plan: Plan) -> Step:
     )
 
 
-def _configure(plan: Plan, data: Entry) -> Step:
-    kind, without_vote = str(data["Witness"]), texts(data["NoVote"])
-    hotfix = "Install hotfix KB2494036, which adds node votes." * (
-        bool(without_vote) and is_2008r2(plan)
-    )
-    votes = len(plan.nodes) - len(without_vote)
-    state = {"none": "No witness is configured", "disk_only": "The quorum disk is online"}
-    voters = f"{pluralize(votes, 'node')} {'has' if votes == 1 else 'have'} an assigned vote"
+def _configure(plan: Plan, settings: Entry) -> Step:
+    kind = str(settings["Witness"])
+    title = "Configure quorum"
+    if kind == "none":
+        expected = "No witness is configured"
+    elif kind == "disk_only":
+        expected = "The quorum disk is online"
+    else:
+        title = "Configure the quorum witness"
+        expected = "The witness is online"
+    hotfix = ""
+    if nodes_without_vote := texts(settings["NoVote"]):
+        title += " and node votes"
+        if is_2008r2(plan):
+            hotfix = "Install hotfix KB2494036, which adds node votes."
+        if kind != "disk_only":
+            votes = len(plan.nodes) - len(nodes_without_vote)
+            expected += f", and {pluralize(votes, 'node has', 'nodes have')} an assigned vote"
     return once(
-        ("Configure quorum" if kind in state else "Configure the quorum witness")
-        + (" and node votes" if without_vote else ""),
+        title,
         key="configure-quorum",
         script="Set-quorum.ps1",
         automatic=kind != "cloud",
         how=(hotfix, INSTRUCTIONS.get(kind, "")),
-        commands=(_witness_command(plan, data), *_vote_commands(data)),
-        expected=state.get(kind, "The witness is online")
-        + ("." if kind == "disk_only" or not without_vote else f", and {voters}."),
+        commands=(_witness_command(plan, settings), *_vote_commands(settings)),
+        expected=f"{expected}.",
     )
 
 
-def _witness_command(plan: Plan, data: Entry) -> str:
-    kind, cmdlet = str(data["Witness"]), "Set-ClusterQuorum"
+def _witness_command(plan: Plan, settings: Entry) -> str:
+    kind = str(settings["Witness"])
+    cmdlet = "Set-ClusterQuorum"
     if kind == "cloud":
-        name, key = placeholder("storage account"), placeholder("access key")
+        name = placeholder("storage account")
+        key = placeholder("access key")
         return command(cmdlet, CloudWitness=ON, AccountName=name, AccessKey=key)
     if kind == "file_share_with_account":
-        return command(cmdlet, FileShareWitness=data["Place"], Credential=Code("(Get-Credential)"))
-    parameter = PARAMETERS[kind][at_least(plan.oldest_version, "2012r2")]
-    return command(cmdlet, **{parameter: data.get("Place", ON)})
+        return command(
+            cmdlet, FileShareWitness=settings["Place"], Credential=Code("(Get-Credential)")
+        )
+    old_parameter, new_parameter = PARAMETERS[kind]
+    parameter = new_parameter if at_least(plan.oldest_version, "2012r2") else old_parameter
+    return command(cmdlet, **{parameter: settings.get("Place", ON)})
 
 
-def _vote_commands(data: Entry) -> Iterator[str]:
-    nodes = texts(data["NoVote"])
+def _vote_commands(settings: Entry) -> Iterator[str]:
+    nodes = texts(settings["NoVote"])
     yield from (f"({command('Get-ClusterNode', Name=name)}).NodeWeight = 0" for name in nodes)
-    if "Dynamic" in data:
-        yield f"(Get-Cluster).DynamicQuorum = {1 if data['Dynamic'] else 0}"
+    if "Dynamic" in settings:
+        yield f"(Get-Cluster).DynamicQuorum = {1 if settings['Dynamic'] else 0}"

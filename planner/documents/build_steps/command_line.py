@@ -54,12 +54,13 @@ def placeholder(what: str) -> Code:
 
 def command(cmdlet: str, /, **parameters: Value | Switch) -> str:
     """Return a cmdlet call with named parameters. ``cmdlet`` may include literal arguments."""
-    parts = (
-        f"-{name}" if isinstance(value, Switch) else f"-{name} {argument(value, name)}"
-        for name, value in parameters.items()
-        if value is not OMIT
-    )
-    return " ".join((cmdlet, *parts))
+    parts = [cmdlet]
+    for name, value in parameters.items():
+        if not isinstance(value, Switch):
+            parts.append(f"-{name} {argument(value, name)}")
+        elif value is ON:
+            parts.append(f"-{name}")
+    return " ".join(parts)
 
 
 def argument(value: Value, name: str) -> str:
@@ -71,7 +72,7 @@ def argument(value: Value, name: str) -> str:
     if isinstance(value, str) and BARE.fullmatch(value):
         return value
     if isinstance(value, Sequence) and not isinstance(value, str):
-        return ", ".join(argument(element, name) for element in value or (None,))
+        return ", ".join(argument(element, name) for element in value) if value else f"<{name}>"
     return literal(value, name)
 
 
@@ -80,20 +81,20 @@ def literal(value: Value, name: str) -> str:
     if isinstance(value, Code):
         return value.text
     if isinstance(value, Sequence) and not isinstance(value, str):
-        return ", ".join(literal(element, name) for element in value or (None,))
+        return ", ".join(literal(element, name) for element in value) if value else f"<{name}>"
     text = write(value)
     return f"<{name}>" if text == "$null" else text
 
 
 def netsh(words: str, /, **options: Value) -> str:
     """Return a netsh command, whose options have the form ``name=value``."""
-    parts = (
-        f"{name}={literal(value, name)}"
-        if value is None or isinstance(value, Code)
-        else argument(f"{name}={value}", name)
-        for name, value in options.items()
-    )
-    return " ".join(("netsh", words, *parts))
+    parts = ["netsh", words]
+    for name, value in options.items():
+        if value is None or isinstance(value, Code):
+            parts.append(f"{name}={literal(value, name)}")
+        else:
+            parts.append(argument(f"{name}={value}", name))
+    return " ".join(parts)
 
 
 def block(head: str, lines: Iterable[str]) -> Iterator[str]:
@@ -103,17 +104,17 @@ def block(head: str, lines: Iterable[str]) -> Iterator[str]:
     yield "}"
 
 
-def _belongs_to(piece: str, word: str) -> bool:
+def _stays_with(piece: str, word: str) -> bool:
     """Return whether a word is a parameter's argument or part of a script block."""
     if word in ("{", "|") or piece.count("{") > piece.count("}"):
         return True
     return bool(PARAMETER.fullmatch(piece)) and not word.startswith("-")
 
 
-def _in_parts(word: str, max_length: int) -> str:
-    """Rewrite text that is too long for one line as an expression that joins shorter strings."""
+def _split_long_strings(word: str, max_length: int) -> str:
+    """Rewrite text that is too long for one line as an expression such as ``('ab' + 'cd')``."""
 
-    def join(quoted: re.Match[str]) -> str:
+    def as_concatenation(quoted: re.Match[str]) -> str:
         parts = [""]
         for character in CHARACTER.finditer(quoted[1]):
             if len(parts[-1]) >= max_length // 2:
@@ -121,9 +122,26 @@ def _in_parts(word: str, max_length: int) -> str:
             parts[-1] += character[0]
         return "('" + "' + '".join(parts) + "')"
 
-    if len(word) <= max_length or '"' in word.partition("'")[0]:
+    is_double_quoted = '"' in word.partition("'")[0]
+    if len(word) <= max_length or is_double_quoted:
         return word
-    return QUOTED.sub(join, f"'{word}'" if BARE.fullmatch(word) else word)
+    if BARE.fullmatch(word):
+        word = f"'{word}'"
+    return QUOTED.sub(as_concatenation, word)
+
+
+def _unbreakable_pieces(text: str, max_length: int) -> list[str]:
+    """Split a command at the places where a line may break."""
+    text = " ".join(_split_long_strings(word, max_length) for word in WORD.findall(text))
+    first_word, *other_words = WORD.findall(text)
+    pieces = [first_word]
+    for word in other_words:
+        longer_piece = f"{pieces[-1]} {word}"
+        if _stays_with(pieces[-1], word) and len(longer_piece) <= max_length:
+            pieces[-1] = longer_piece
+        else:
+            pieces.append(word)
+    return pieces
 
 
 def wrap_command(text: str, width: int = LINE_LENGTH) -> str:
@@ -138,36 +156,29 @@ def wrap_command(text: str, width: int = LINE_LENGTH) -> str:
     if text.startswith("#"):
         return textwrap.fill(text, width, subsequent_indent="# ")
     indent = text.removesuffix(text.lstrip())
-    max_length = width - MARGIN - len(indent)
-    pieces: list[str] = []
-    for word in WORD.findall(" ".join(_in_parts(word, max_length) for word in WORD.findall(text))):
-        if pieces and _belongs_to(pieces[-1], word) and len(f"{pieces[-1]} {word}") <= max_length:
-            pieces[-1] += f" {word}"
-        else:
-            pieces.append(word)
-    lines = [indent + pieces[0]]
-    for piece in pieces[1:]:
+    first_piece, *other_pieces = _unbreakable_pieces(text, width - MARGIN - len(indent))
+    lines = [indent + first_piece]
+    for piece in other_pieces:
         if len(f"{lines[-1]} {piece}{CONTINUED}") <= width:
             lines[-1] += f" {piece}"
-        else:
-            lines[-1] += "" if lines[-1].endswith(("|", ",", ";")) else CONTINUED
-            lines.append(indent + INDENT + piece)
+            continue
+        needs_backtick = not lines[-1].endswith(("|", ",", ";"))
+        if needs_backtick:
+            lines[-1] += CONTINUED
+        lines.append(indent + INDENT + piece)
     return "\n".join(lines)
 
 
 def wrapped(body: Iterable[Instruction]) -> tuple[Instruction, ...]:
     """Return instructions with their commands broken into lines that fit the page."""
+    return tuple(map(_wrap_instruction, body))
 
-    def wrap(commands: Commands) -> Commands:
-        width = LABELED_LENGTH if commands.label else LINE_LENGTH
-        lines = (
-            line
-            for statement in commands.lines
-            for line in wrap_command(statement, width).split("\n")
-        )
-        return replace(commands, lines=tuple(lines))
 
-    return tuple(
-        wrap(instruction) if isinstance(instruction, Commands) else instruction
-        for instruction in body
-    )
+def _wrap_instruction(instruction: Instruction) -> Instruction:
+    if not isinstance(instruction, Commands):
+        return instruction
+    width = LABELED_LENGTH if instruction.label else LINE_LENGTH
+    lines: list[str] = []
+    for line in instruction.lines:
+        lines += wrap_command(line, width).split("\n")
+    return replace(instruction, lines=tuple(lines))

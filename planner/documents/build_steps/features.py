@@ -37,8 +37,11 @@ WORKGROUP_ACCESS = (
 
 def roles_and_features(plan: Plan) -> Iterator[Step]:
     names = argument(features(plan), "Name")
-    hotfixes = [HOTFIXES_2012R2] * ("2012r2" in plan.node_versions)
-    hotfixes += [HOTFIX_2008R2] * (is_2008r2(plan) and len(plan.nodes) > 2)
+    hotfixes = []
+    if "2012r2" in plan.node_versions:
+        hotfixes.append(HOTFIXES_2012R2)
+    if is_2008r2(plan) and len(plan.nodes) > 2:
+        hotfixes.append(HOTFIX_2008R2)
     install = [f"Install-WindowsFeature -Name {names} -IncludeManagementTools -Restart"]
     if is_2008r2(plan):
         install = [
@@ -69,30 +72,27 @@ def initiators(plan: Plan) -> Iterator[Step]:
 
 
 def _management_computer(plan: Plan) -> Step:
-    old = is_2008r2(plan)
+    tools = "RSAT-Clustering, RSAT-Hyper-V-Tools"
+    if uses_storage_replica(plan):
+        tools += ", RSAT-Storage-Replica"
+    commands = [f"Install-WindowsFeature -Name {tools} -IncludeAllSubFeature"]
+    if is_2008r2(plan):
+        commands = [
+            "Import-Module -Name ServerManager",
+            "Add-WindowsFeature -Name RSAT-Clustering, RSAT-Hyper-V",
+        ]
     return once(
         "Install the management tools",
         "the management computer",
         key="install-management-tools",
         how=(
-            "On each node, use SConfig to allow remote management." * old,
-            WORKGROUP_ACCESS * (plan.directory.mode == "workgroup"),
+            "On each node, use SConfig to allow remote management." if is_2008r2(plan) else "",
+            WORKGROUP_ACCESS if plan.directory.mode == "workgroup" else "",
             "On a PC, add the Failover Clustering and Hyper-V management tools. On Windows "
             "Server, run:",
         ),
         expected="Hyper-V Manager connects to every node.",
-        commands=(
-            (
-                "Import-Module -Name ServerManager",
-                "Add-WindowsFeature -Name RSAT-Clustering, RSAT-Hyper-V",
-            )
-            if old
-            else (
-                "Install-WindowsFeature -Name RSAT-Clustering, RSAT-Hyper-V-Tools"
-                f"{', RSAT-Storage-Replica' if uses_storage_replica(plan) else ''} "
-                "-IncludeAllSubFeature",
-            )
-        ),
+        commands=commands,
     )
 
 
@@ -129,61 +129,75 @@ def _iscsi_initiator(plan: Plan) -> Step:
 
 def _check_wwpns(plan: Plan) -> Step:
     hbas = [hba for node in plan.nodes for hba in hbas_for(node, "fibre_channel")]
-    is_open = not hbas or any(hba.wwpn is None for hba in hbas)
-    has_several = any(len(hbas_for(node, "fibre_channel")) > 1 for node in plan.nodes)
-    identify = (
-        " To tell the ports apart, look up their WWPNs in the HBA's firmware setup or "
-        "management tool."
-        if any(map(is_direct, hbas))
-        else " To tell the ports apart, check which WWPN is logged in on each switch port."
-    )
+    are_wwpns_planned = bool(hbas) and all(hba.wwpn is not None for hba in hbas)
+    if are_wwpns_planned:
+        how = "List the WWPNs of the HBA ports."
+        expected = "Every port has its planned WWPN."
+    else:
+        how = (
+            "Record the WWPNs of the HBA ports. You will need them to register the node on the "
+            "array."
+        )
+        has_several_ports = any(len(hbas_for(node, "fibre_channel")) > 1 for node in plan.nodes)
+        if has_several_ports and any(map(is_direct, hbas)):
+            how += (
+                " To tell the ports apart, look up their WWPNs in the HBA's firmware setup or "
+                "management tool."
+            )
+        elif has_several_ports:
+            how += " To tell the ports apart, check which WWPN is logged in on each switch port."
+        expected = "The WWPN of every port is recorded."
+    list_wwpns = "Get-InitiatorPort | Format-Table -Property PortAddress, ConnectionType"
+    if is_2008r2(plan):
+        list_wwpns = (
+            r"Get-WmiObject -Namespace 'root\WMI' -Class MSFC_FibrePortHBAAttributes | "
+            "ForEach-Object { [BitConverter]::ToString($_.Attributes.PortWWN) }"
+        )
     return each_node(
         plan,
         "Check the WWPNs",
         key="check-wwpns",
         script="Check-WWPNs.ps1",
-        how=f"{'Record' if is_open else 'List'} the WWPNs of the HBA ports."
-        + (" You will need them to register the node on the array." if is_open else "")
-        + (identify if is_open and has_several else ""),
-        expected="The WWPN of every port is recorded."
-        if is_open
-        else "Every port has its planned WWPN.",
-        commands=(
-            r"Get-WmiObject -Namespace 'root\WMI' -Class MSFC_FibrePortHBAAttributes | "
-            "ForEach-Object { [BitConverter]::ToString($_.Attributes.PortWWN) }"
-            if is_2008r2(plan)
-            else "Get-InitiatorPort | Format-Table -Property PortAddress, ConnectionType",
-        ),
-        automatic=not is_open,
+        how=how,
+        expected=expected,
+        commands=[list_wwpns],
+        automatic=are_wwpns_planned,
     )
 
 
 def _compare_nodes(plan: Plan) -> Step:
-    old = is_2008r2(plan)
+    is_manual = is_2008r2(plan)
     has_hbas = any(node.hbas for node in plan.nodes)
-    installed = "Get-WindowsFeature | Where-Object { $_.Installed }"
-    commands = ["Import-Module -Name ServerManager", "Get-HotFix", "driverquery /v", installed]
-    if not old:
-        drivers = "(Get-NetAdapter -Physical).DriverVersion | Sort-Object -Unique"
-        start = command("$found = Invoke-Command", ComputerName=[node.name for node in plan.nodes])
+    list_features = "Get-WindowsFeature | Where-Object { $_.Installed }"
+    if is_manual:
         commands = [
-            *block(
-                f"{start} -ScriptBlock", ("(Get-HotFix).HotFixID", drivers, f"({installed}).Name")
-            ),
+            "Import-Module -Name ServerManager",
+            "Get-HotFix",
+            "driverquery /v",
+            list_features,
+        ]
+        expected = "The updates, drivers and features match"
+    else:
+        queries = (
+            "(Get-HotFix).HotFixID",
+            "(Get-NetAdapter -Physical).DriverVersion | Sort-Object -Unique",
+            f"({list_features}).Name",
+        )
+        invoke = command("$found = Invoke-Command", ComputerName=[node.name for node in plan.nodes])
+        commands = [
+            *block(f"{invoke} -ScriptBlock", queries),
             f"$found | Group-Object | Where-Object {{ $_.Count -lt {len(plan.nodes)} }}",
         ]
+        expected = "No update, driver or feature is listed as different"
+    if has_mixed_models(plan):
+        expected += ", except for the drivers of different devices"
     return once(
         "Compare the nodes",
-        "all nodes" if old else ONE_NODE,
+        "all nodes" if is_manual else ONE_NODE,
         key=COMPARE_NODES,
-        script="" if old else "Compare-nodes.ps1",
-        how="Compare the HBA driver versions manually." * has_hbas,
-        expected=(
-            "The updates, drivers and features match"
-            if old
-            else "No update, driver or feature is listed as different"
-        )
-        + (", except for the drivers of different devices." if has_mixed_models(plan) else "."),
+        script="" if is_manual else "Compare-nodes.ps1",
+        how="Compare the HBA driver versions manually." if has_hbas else "",
+        expected=f"{expected}.",
         commands=commands,
-        automatic=not (old or has_hbas),
+        automatic=not (is_manual or has_hbas),
     )

@@ -23,22 +23,23 @@ def file_server_steps(plan: Plan) -> Iterator[Step]:
 
 
 def constrained_servers(plan: Plan) -> list[StorageArray]:
-    """Return the file servers to which the build restricts SMB Multichannel.
+    """Return the file servers for which the build keeps SMB Multichannel on storage networks."""
+    if plan.is_existing:
+        return []
+    return [server for server in plan.arrays_of("smb") if _needs_constraint(plan, server)]
 
-    A server that has a planned port on any other network is left alone, and so is one whose
-    networks are the only ones that the nodes have.
-    """
-    return [
-        server
-        for server in (() if plan.is_existing else plan.arrays_of("smb"))
-        if (networks := storage_networks(plan, server))
-        and networks == port_networks(plan, server)
-        and any(connection.network not in networks for connection in plan.connections)
-    ]
+
+def _needs_constraint(plan: Plan, server: StorageArray) -> bool:
+    """Return whether a server is only on storage networks, while the nodes have others too."""
+    networks = storage_networks(plan, server)
+    if not networks or networks != port_networks(plan, server):
+        return False
+    return any(connection.network not in networks for connection in plan.connections)
 
 
 def _ping(plan: Plan, servers: list[StorageArray]) -> Step:
-    sentences, addresses = [], []
+    sentences = []
+    addresses = []
     for server in servers:
         networks = storage_networks(plan, server)
         names = {network.name.casefold() for network in networks}

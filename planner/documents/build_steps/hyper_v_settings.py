@@ -36,10 +36,11 @@ def host_settings(plan: Plan, *, cluster_version: Version | None = None) -> Iter
 
 
 def _settings(plan: Plan, cluster_version: Version) -> Step:
-    path, is_old = plan.host.vm_path, is_2008r2(plan)
+    path = plan.host.vm_path
+    is_manual = is_2008r2(plan)
     is_quick = hyper_v_data(plan)["MigrationType"] == "Quick"
     how = ""
-    if is_old:
+    if is_manual:
         how = (
             f"In {hyper_v_manager(plan)}, open the node's Hyper-V Settings, and set the Virtual "
             f"Hard Disks and Virtual Machines folders to {path or 'a folder on cluster storage'}. "
@@ -47,44 +48,46 @@ def _settings(plan: Plan, cluster_version: Version) -> Step:
         )
     return each_node(
         plan,
-        "Set the VM folders" if is_old or is_quick else "Configure VM folders and live migration",
+        "Set the VM folders"
+        if is_manual or is_quick
+        else "Configure VM folders and live migration",
         key="configure-vm-settings",
-        script="" if is_old else "Set-Hyper-V-host.ps1",
+        script="" if is_manual else "Set-Hyper-V-host.ps1",
         how=how,
-        commands=() if is_old else _settings_commands(plan, hyper_v_data(plan), cluster_version),
+        commands=() if is_manual else _settings_commands(plan, hyper_v_data(plan), cluster_version),
         expected="The nodes' MAC address ranges do not overlap.",
     )
 
 
-def _settings_commands(plan: Plan, data: Entry, cluster_version: Version) -> Iterator[str]:
-    yield command("New-Item", ItemType="Directory", Force=ON, Path=data["MachineFolder"])
+def _settings_commands(plan: Plan, settings: Entry, cluster_version: Version) -> Iterator[str]:
+    yield command("New-Item", ItemType="Directory", Force=ON, Path=settings["MachineFolder"])
     folders = command(
         "Set-VMHost",
-        VirtualMachinePath=data["MachineFolder"],
-        VirtualHardDiskPath=data["DiskFolder"],
+        VirtualMachinePath=settings["MachineFolder"],
+        VirtualHardDiskPath=settings["DiskFolder"],
     )
-    if data["MigrationType"] == "Quick":
+    if settings["MigrationType"] == "Quick":
         yield folders
     else:
-        yield from _migration_commands(plan, data, cluster_version, folders)
+        yield from _migration_commands(plan, settings, cluster_version, folders)
     yield "Get-VMHost | Format-List MacAddressMinimum, MacAddressMaximum"
 
 
 def _migration_commands(
-    plan: Plan, data: Entry, cluster_version: Version, set_host: str
+    plan: Plan, settings: Entry, cluster_version: Version, set_host: str
 ) -> Iterator[str]:
     yield command(
         set_host,
-        MaximumVirtualMachineMigrations=data["Simultaneous"],
-        VirtualMachineMigrationAuthenticationType=data.get("Authentication", OMIT),
-        VirtualMachineMigrationPerformanceOption=data.get("Performance", OMIT),
+        MaximumVirtualMachineMigrations=settings["Simultaneous"],
+        VirtualMachineMigrationAuthenticationType=settings.get("Authentication", OMIT),
+        VirtualMachineMigrationPerformanceOption=settings.get("Performance", OMIT),
     )
     if plan.directory.mode == "workgroup" and at_least(plan.oldest_version, "2025"):
         yield "Enable-VMMigration"
-    if limit := data.get("SmbBytesPerSecond"):
+    if limit := settings.get("SmbBytesPerSecond"):
         yield command("Set-SmbBandwidthLimit", Category="LiveMigration", BytesPerSecond=limit)
-    if data.get("Parallel") and at_least(cluster_version, "2022"):
-        yield f"(Get-Cluster).MaximumParallelMigrations = {data['Parallel']}"
+    if settings.get("Parallel") and at_least(cluster_version, "2022"):
+        yield f"(Get-Cluster).MaximumParallelMigrations = {settings['Parallel']}"
 
 
 def _smb_limit(plan: Plan) -> Iterator[Step]:
@@ -119,12 +122,13 @@ def _antivirus(plan: Plan) -> Iterator[Step]:
     if plan.host.antivirus is False:
         return
     drive = (plan.host.system_drive or "C:")[:2]
-    places = [
-        *([f"{drive}\\ClusterStorage"] if shared_volumes(plan) else []),
-        f"{drive}\\Windows\\Cluster",
-        *(["the witness disk"] if plan.quorum.witness.type in ("disk", "disk_only") else []),
-        "all VM folders",
-    ]
+    places = []
+    if shared_volumes(plan):
+        places.append(f"{drive}\\ClusterStorage")
+    places.append(f"{drive}\\Windows\\Cluster")
+    if plan.quorum.witness.type in ("disk", "disk_only"):
+        places.append("the witness disk")
+    places.append("all VM folders")
     processes = (name for name, since in PROCESSES.items() if at_least(plan.oldest_version, since))
     software = "the" if plan.host.antivirus else "any"
     yield each_node(
@@ -145,41 +149,51 @@ def _gpus(plan: Plan) -> Iterator[Step]:
     The cluster matches partitions by count and pools by name, so both must be the same on all
     nodes. Both require Windows Server 2025.
     """
-    vms, is_clustered = vms_with_gpu(plan), at_least(plan.oldest_version, "2025")
-    if is_clustered and any(map(uses_gpu_partition, vms)):
-        counts = {node.gpu_partitions for node in plan.nodes if node.gpu_partitions}
-        yield each_node(
-            plan,
-            "Partition the GPUs",
-            key="partition-gpus",
-            how=("Install the GPU vendor's driver and license.", "Partition each GPU."),
-            commands=(
-                command(
-                    "Set-VMHostPartitionableGpu",
-                    Name=placeholder("name from Get-VMHostPartitionableGpu"),
-                    PartitionCount=counts.pop() if len(counts) == 1 else None,
-                ),
-            ),
-            expected="Get-VMHostPartitionableGpu shows the same PartitionCount on all nodes.",
-        )
-    if all(map(uses_gpu_partition, vms)) or not at_least(plan.oldest_version, "2016"):
-        return
-    location = placeholder("location path")
-    dismount = command("Dismount-VMHostAssignableDevice", LocationPath=location, Force=ON)
-    pool = (
-        command("New-VMResourcePool", Name=GPU_POOL, ResourcePoolType="PciExpress"),
-        command(
-            "Add-VMHostAssignableDevice",
-            HostAssignableDevice=Code("(Get-VMHostAssignableDevice)"),
-            ResourcePoolName=GPU_POOL,
-        ),
+    vms = vms_with_gpu(plan)
+    if any(uses_gpu_partition(vm) for vm in vms) and at_least(plan.oldest_version, "2025"):
+        yield _partition_gpus(plan)
+    if any(not uses_gpu_partition(vm) for vm in vms) and at_least(plan.oldest_version, "2016"):
+        yield _release_whole_gpus(plan)
+
+
+def _partition_gpus(plan: Plan) -> Step:
+    counts = {node.gpu_partitions for node in plan.nodes if node.gpu_partitions}
+    partition = command(
+        "Set-VMHostPartitionableGpu",
+        Name=placeholder("name from Get-VMHostPartitionableGpu"),
+        PartitionCount=counts.pop() if len(counts) == 1 else None,
     )
-    yield each_node(
+    return each_node(
         plan,
-        "Create the GPU pool" if is_clustered else "Dismount the GPUs from the hosts",
+        "Partition the GPUs",
+        key="partition-gpus",
+        how=("Install the GPU vendor's driver and license.", "Partition each GPU."),
+        commands=[partition],
+        expected="Get-VMHostPartitionableGpu shows the same PartitionCount on all nodes.",
+    )
+
+
+def _release_whole_gpus(plan: Plan) -> Step:
+    title = "Dismount the GPUs from the hosts"
+    how = "Disable each GPU that is intended for a VM, and dismount it from the host."
+    location = placeholder("location path")
+    commands = [command("Dismount-VMHostAssignableDevice", LocationPath=location, Force=ON)]
+    if at_least(plan.oldest_version, "2025"):
+        title = "Create the GPU pool"
+        how += f" Then add the GPUs to a pool named “{GPU_POOL}”."
+        commands += [
+            command("New-VMResourcePool", Name=GPU_POOL, ResourcePoolType="PciExpress"),
+            command(
+                "Add-VMHostAssignableDevice",
+                HostAssignableDevice=Code("(Get-VMHostAssignableDevice)"),
+                ResourcePoolName=GPU_POOL,
+            ),
+        ]
+    return each_node(
+        plan,
+        title,
         key="create-gpu-pool",
-        how="Disable each GPU that is intended for a VM, and dismount it from the host."
-        + (f" Then add the GPUs to a pool named “{GPU_POOL}”." if is_clustered else ""),
-        commands=(dismount, *(pool if is_clustered else ())),
+        how=how,
+        commands=commands,
         expected="Get-VMHostAssignableDevice lists every GPU that is intended for a VM.",
     )

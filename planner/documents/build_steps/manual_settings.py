@@ -47,9 +47,12 @@ def unbind_smb(plan: Plan, connections: Sequence[Connection]) -> Iterator[str]:
 
 def frame_size(plan: Plan, connections: Iterable[Connection]) -> Iterator[str]:
     """Yield the instruction to enable jumbo frames on the NICs below ``connections``."""
-    jumbo_connections = [connection for connection in connections if jumbo_mtu(connection.network)]
-    if nics := dict.fromkeys(
-        nic.name for connection in jumbo_connections for nic in connection.nics
-    ):
-        mtu = max(connection.network.mtu or 0 for connection in jumbo_connections)
-        yield f"Set the jumbo frame size of {and_list(nics)} to {mtu:,} bytes {in_driver(plan)}."
+    nics = []
+    max_mtu = 0
+    for connection in connections:
+        if mtu := jumbo_mtu(connection.network):
+            nics += [nic.name for nic in connection.nics]
+            max_mtu = max(max_mtu, mtu)
+    if nics:
+        names = and_list(dict.fromkeys(nics))
+        yield f"Set the jumbo frame size of {names} to {max_mtu:,} bytes {in_driver(plan)}."

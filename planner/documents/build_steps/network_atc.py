@@ -33,8 +33,9 @@ def intent_data(plan: Plan) -> list[dict[str, Data]]:
 
 
 def _intent(plan: Plan, intent: Intent) -> dict[str, Data]:
-    switch, vlans = intent.virtual_switch, [network.vlan for network in intent.storage]
-    frames = max((jumbo_mtu(network) or 0 for network in intent.storage), default=0)
+    switch = intent.virtual_switch
+    vlans = [network.vlan for network in intent.storage]
+    max_mtu = max((jumbo_mtu(network) or 0 for network in intent.storage), default=0)
     nics = (nic for node in plan.nodes for nic in node.nics if nic.name in intent.nics)
     return {
         "Name": intent.name,
@@ -42,13 +43,12 @@ def _intent(plan: Plan, intent: Intent) -> dict[str, Data]:
         **dict.fromkeys(intent.types, True),
         **omit_empty(
             ManagementVlan=intent.management.vlan if intent.management else None,
-            JumboPacket=frames + ETHERNET_HEADER if frames else None,
+            JumboPacket=max_mtu + ETHERNET_HEADER if max_mtu else None,
             LoadBalancing=BALANCING.get(switch.load_balancing or "") if switch else None,
             Qos=_traffic_classes(plan) if intent.storage else None,
         ),
         **rdma_settings(plan, nics),
-        **({"StorageVlans": vlans} if vlans else {}),
-        **({"SrIov": switch.sr_iov} if switch and switch.sr_iov is not None else {}),
+        **omit_empty(StorageVlans=vlans, SrIov=switch.sr_iov if switch else None),
     }
 
 
@@ -61,7 +61,8 @@ def _traffic_classes(plan: Plan) -> dict[str, Data] | None:
     if node is None or not roce_nics(node):
         return None
     planned = traffic_classes(plan, node)
-    if planned == traffic_classes(replace(plan, host=Host()), node):
+    defaults = traffic_classes(replace(plan, host=Host()), node)
+    if planned == defaults:
         return None
     return traffic_class_data(planned)
 
@@ -102,17 +103,16 @@ def _intent_actions(plan: Plan) -> Iterator[Instruction]:
         *_cluster_commands(plan),
         lead="Keep Network ATC from overwriting the network names and live migration settings.",
     )
-    moved = (connection for connection in plan.connections if is_moved_by_atc(plan, connection))
-    if tagged := next((connection for connection in moved if is_tagged(plan, connection)), None):
-        reset = command("Set-NetAdapter", Name=tagged.nics[0].name, VlanID=0)
-        yield f"If a node loses its connection, remove its temporary VLAN ID with “{reset}”."
+    for connection in plan.connections:
+        if is_moved_by_atc(plan, connection) and is_tagged(plan, connection):
+            reset = command("Set-NetAdapter", Name=connection.nics[0].name, VlanID=0)
+            yield f"If a node loses its connection, remove its temporary VLAN ID with “{reset}”."
+            break
 
 
 def _intent_commands(intent: dict[str, Data]) -> Iterator[str]:
     """Yield the commands that store an intent's overrides in variables and then add the intent."""
-    overrides = list(_overrides(intent))
-    yield from (f"{variable} = {line}" for _, variable, line in overrides)
-    add = command(
+    add_intent = command(
         "Add-NetIntent",
         Name=intent["Name"],
         **{kind: ON for kind in ("Management", "Compute", "Storage") if kind in intent},
@@ -122,7 +122,10 @@ def _intent_commands(intent: dict[str, Data]) -> Iterator[str]:
             StorageVlans=intent.get("StorageVlans"),
         ),
     )
-    yield " ".join((add, *(f"-{parameter} {variable}" for parameter, variable, _ in overrides)))
+    for parameter, variable, create_override in _overrides(intent):
+        yield f"{variable} = {create_override}"
+        add_intent += f" -{parameter} {variable}"
+    yield add_intent
 
 
 def _overrides(intent: dict[str, Data]) -> Iterator[tuple[str, str, str]]:

@@ -1,7 +1,6 @@
 """Build steps that verify the connections between the nodes without changing them."""
 
 from collections.abc import Iterable, Iterator
-from itertools import chain
 
 from planner.core.grouping import by_key
 from planner.core.plan import Connection, Plan
@@ -13,59 +12,64 @@ from planner.documents.build_steps.plan_terms import (
     behind_switch_or_team,
     jumbo_mtu,
 )
-from planner.documents.build_steps.repetition import Variable, per_node
+from planner.documents.build_steps.repetition import per_node
 from planner.schema import Node
 
-IPV4_HEADERS, IPV6_HEADERS = 28, 48  # with the ICMP header, in bytes
+# The size of the IP and ICMP headers of a ping, in bytes.
+IPV4_HEADERS = 28
+IPV6_HEADERS = 48
 RDMA_CONNECTIONS = "netstat -xan"
 
 
 def check_connections(
     plan: Plan, connections: Iterable[Connection], *, created_by: str
 ) -> Iterator[Step]:
-    """Yield the step that pings the nodes on those of the connections that have a peer.
+    """Yield the step in which the nodes ping each other over ``connections``.
 
     ``created_by`` is the key of the last step that creates teams or virtual switches, if any.
     """
-    networks = by_key(
+    targets = list(_ping_targets(connections))
+    if not targets:
+        return
+    firewall_note = ""
+    if plan.host.firewall == "third_party":
+        firewall_note = "Allow ICMP echo requests through the firewall on all nodes."
+    commands = per_node(plan.nodes, lambda node, _: _ping_commands(node, targets))
+    has_virtual_adapters = any(map(behind_switch_or_team, targets))
+    yield each_node(
+        plan,
+        "Test connectivity between the nodes",
+        key="test-connectivity",
+        before_script=firewall_note,
+        script="Check-connections.ps1",
+        how=(firewall_note, *commands),
+        expected="Every address responds.",
+        together=True,
+        checks=created_by if has_virtual_adapters else "",
+    )
+
+
+def _ping_targets(connections: Iterable[Connection]) -> Iterator[Connection]:
+    """Yield the connections with an address that another node can reach, network by network."""
+    connections_by_network = by_key(
         (connection.network.name, connection)
         for connection in connections
         if connection.interface.address and not is_direct_iscsi(connection)
     )
-    shared = [
-        peers
-        for peers in networks.values()
-        if len({connection.node.name for connection in peers}) > 1
-    ]
+    for peers in connections_by_network.values():
+        if len({peer.node.name for peer in peers}) > 1:
+            yield from peers
 
-    def pings(node: Node, _: Variable) -> Iterator[str]:
-        node_networks = (
-            peers for peers in shared if any(connection.node is node for connection in peers)
-        )
-        by_size = by_key(
-            (_ping(connection), connection.interface.address)
-            for peers in node_networks
-            for connection in peers
-        )
-        for ping, addresses in by_size.items():
-            yield f"{literal(addresses, 'address')} | ForEach-Object {{ {ping} $_ }}"
 
-    firewall = "Allow ICMP echo requests through the firewall on all nodes." * (
-        plan.host.firewall == "third_party"
+def _ping_commands(node: Node, targets: list[Connection]) -> Iterator[str]:
+    """Yield one command per packet size, which pings the targets on the node's networks."""
+    node_networks = {target.network.name for target in targets if target.node is node}
+    reachable_targets = [target for target in targets if target.network.name in node_networks]
+    addresses_by_ping = by_key(
+        (_ping(target), target.interface.address) for target in reachable_targets
     )
-    has_virtual_adapters = any(map(behind_switch_or_team, chain.from_iterable(shared)))
-    if shared:
-        yield each_node(
-            plan,
-            "Test connectivity between the nodes",
-            key="test-connectivity",
-            before_script=firewall,
-            script="Check-connections.ps1",
-            how=(firewall, *per_node(plan.nodes, pings)),
-            expected="Every address responds.",
-            together=True,
-            checks=created_by if has_virtual_adapters else "",
-        )
+    for ping, addresses in addresses_by_ping.items():
+        yield f"{literal(addresses, 'address')} | ForEach-Object {{ {ping} $_ }}"
 
 
 def _ping(target: Connection) -> str:

@@ -34,14 +34,16 @@ def rdma_steps(plan: Plan) -> Iterator[Step]:
     nodes = [node for node in plan.nodes if rdma_nics(node)]
     if not nodes or is_2008r2(plan) or uses_network_atc(plan):
         return
-    has_rule = uses_iwarp(plan) and plan.host.firewall not in ("off", "third_party")
-    rules = (f"Enable-NetFirewallRule -Name {IWARP_RULE}",) * has_rule
-    # Windows Server 2012 has no separate class for the cluster heartbeat.
-    classes = (
-        f" {traffic_classes_text(plan)}."
-        if has_switched_roce(plan) and at_least(plan.oldest_version, "2012r2")
-        else ""
+    needs_firewall_rule = uses_iwarp(plan) and plan.host.firewall not in ("off", "third_party")
+    firewall_commands = (
+        (f"Enable-NetFirewallRule -Name {IWARP_RULE}",) if needs_firewall_rule else ()
     )
+    switch_check = ""
+    if has_switched_roce(plan):
+        switch_check = "Confirm that the switch ports use the same priorities and bandwidth shares."
+        # Windows Server 2012 has no separate class for the cluster heartbeat.
+        if at_least(plan.oldest_version, "2012r2"):
+            switch_check += f" {traffic_classes_text(plan)}."
     yield each_node(
         plan,
         "Enable RDMA",
@@ -49,15 +51,14 @@ def rdma_steps(plan: Plan) -> Iterator[Step]:
         nodes=[node.name for node in nodes],
         script="Configure-RDMA.ps1",
         how=(
-            f"Confirm that the switch ports use the same priorities and bandwidth shares.{classes}"
-            * has_switched_roce(plan),
+            switch_check,
             *per_node(nodes, lambda node, _: _commands(plan, node)),
-            run(*rules),
+            run(*firewall_commands),
         ),
         verify="Get-NetAdapterRdma",
         expected=f"shows that RDMA is enabled on {and_list(_adapters(plan, nodes[0]))}.",
-        unscripted=rules,
-        automatic=not (rules or has_switched_roce(plan)),
+        unscripted=firewall_commands,
+        automatic=not (firewall_commands or has_switched_roce(plan)),
     )
     yield from check_rdma(plan)
 
@@ -68,7 +69,8 @@ def _adapters(plan: Plan, node: Node) -> list[str]:
 
 
 def _commands(plan: Plan, node: Node) -> Iterator[str]:
-    for protocol, names in by_key((nic.rdma or "", nic.name) for nic in rdma_nics(node)).items():
+    nics_by_protocol = by_key((nic.rdma or "", nic.name) for nic in rdma_nics(node))
+    for protocol, names in nics_by_protocol.items():
         yield command(
             "Set-NetAdapterAdvancedProperty",
             Name=names,

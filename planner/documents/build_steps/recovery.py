@@ -40,79 +40,89 @@ def replica_data(plan: Plan) -> dict[str, Data]:
     The key ``Replicas`` lists the VM names and the replication interval of each recovery group (a
     set of VMs that are protected the same way). Return {} if no group uses Hyper-V Replica.
     """
-    groups: list[Data] = [
-        {
-            "Names": [name for vm in recovery.vms for name in vm_names(vm) if is_usable(name)],
-            "Seconds": round((recovery.minutes or 0) * 60),
-            # SQL Server needs a consistent write order across its disks.
-            **omit_empty(
-                KeepWriteOrder=[
-                    name
-                    for vm in recovery.vms
-                    if any(application.write_order for application in applications_of(plan, vm))
-                    for name in vm_names(vm)
-                ]
-            ),
-        }
-        for recovery in _by_replica(plan)
-    ]
-    return omit_empty(Replicas=groups)
+    return omit_empty(Replicas=[_group_data(plan, recovery) for recovery in _replica_groups(plan)])
+
+
+def _group_data(plan: Plan, recovery: GroupRecovery) -> dict[str, Data]:
+    names: list[str] = []
+    write_order_names: list[str] = []
+    for vm in recovery.vms:
+        names += filter(is_usable, vm_names(vm))
+        # SQL Server needs a consistent write order across its disks.
+        if any(application.write_order for application in applications_of(plan, vm)):
+            write_order_names += vm_names(vm)
+    return {
+        "Names": names,
+        "Seconds": round((recovery.minutes or 0) * 60),
+        **omit_empty(KeepWriteOrder=write_order_names),
+    }
 
 
 def replica_link_speeds(plan: Plan) -> str:
     """Return the planned bandwidth of the links that Hyper-V Replica uses, or "" if not set."""
-    speeds = {recovery.line_mbps for recovery in _by_replica(plan)}
+    speeds = {recovery.line_mbps for recovery in _replica_groups(plan)}
     return and_list(map(mbps, sorted(filter(None, speeds))))
 
 
-def _by_replica(plan: Plan) -> list[GroupRecovery]:
+def _replica_groups(plan: Plan) -> list[GroupRecovery]:
     groups = () if is_2008r2(plan) else recovery_groups(plan)
     return [recovery for recovery in groups if recovery.key == "hyper_v_replica"]
 
 
-def _manual_methods(plan: Plan) -> tuple[str, ...]:
+def _manual_methods(plan: Plan) -> list[str]:
     """Return the recovery methods that have no script and exist on the plan's Windows version."""
-    has_storage_replica = at_least(plan.oldest_version, "2016")
-    return ("application", "array", "azure", "backup", *(["storage_replica"] * has_storage_replica))
+    methods = ["application", "array", "azure", "backup"]
+    if at_least(plan.oldest_version, "2016"):
+        methods.append("storage_replica")
+    return methods
 
 
 def other_site(plan: Plan) -> Iterator[Step]:
-    if _by_replica(plan):
-        yield from _replica_steps(plan)
-    manual = [
-        recovery for recovery in recovery_groups(plan) if recovery.key in _manual_methods(plan)
+    """Yield the steps that copy each recovery group to the recovery site, and test the copies."""
+    replica_groups = _replica_groups(plan)
+    if replica_groups:
+        yield _prepare_replica(plan)
+        yield _start_replication(plan)
+    protected_groups = []
+    for recovery in recovery_groups(plan):
+        is_manual = recovery.key in _manual_methods(plan)
+        if is_manual:
+            yield _manual_step(plan, recovery)
+        if is_manual or recovery in replica_groups:
+            protected_groups.append(recovery)
+    if not protected_groups:
+        return
+    tpm_vms = list(_vms_needing_certificates(plan, protected_groups))
+    if tpm_vms:
+        yield _copy_certificates(tpm_vms)
+    yield once(
+        "Test disaster recovery",
+        OTHER_SITE,
+        key="test-recovery",
+        how=_test_instructions(plan, tpm_vms),
+        expected=_test_result(protected_groups),
+    )
+
+
+def _vms_needing_certificates(plan: Plan, groups: Sequence[GroupRecovery]) -> Iterator[str]:
+    for recovery in groups:
+        for vm in recovery.vms:
+            if recovery.key in ON_OTHER_HOSTS and has_tpm(plan, vm):
+                yield from vm_names(vm)
+
+
+def _test_result(groups: Sequence[GroupRecovery]) -> str:
+    objectives = [
+        f"{recovery.group.name} within {duration(recovery.group.down_hours * 60)}"
+        for recovery in groups
+        if recovery.group.down_hours
     ]
-    yield from (_step(plan, recovery) for recovery in manual)
-    if copied := [
-        recovery for recovery in recovery_groups(plan) if recovery in (*manual, *_by_replica(plan))
-    ]:
-        with_tpm = [
-            name
-            for recovery in copied
-            if recovery.key in ON_OTHER_HOSTS
-            for vm in recovery.vms
-            if has_tpm(plan, vm)
-            for name in vm_names(vm)
-        ]
-        if with_tpm:
-            yield _copy_certificates(with_tpm)
-        demands = [
-            f"{recovery.group.name} within {duration(recovery.group.down_hours * 60)}"
-            for recovery in copied
-            if recovery.group.down_hours
-        ]
-        yield once(
-            "Test disaster recovery",
-            OTHER_SITE,
-            key="test-recovery",
-            how=_test_instructions(plan, with_tpm),
-            expected=(
-                "The VMs are running within each group's recovery time objective: "
-                f"{join_names(demands, len(demands))}."
-            )
-            if demands
-            else "The VMs are running at the recovery site, and the recovery time is recorded.",
-        )
+    if not objectives:
+        return "The VMs are running at the recovery site, and the recovery time is recorded."
+    return (
+        "The VMs are running within each group's recovery time objective: "
+        f"{join_names(objectives, len(objectives))}."
+    )
 
 
 def _copy_certificates(names: Sequence[str]) -> Step:
@@ -130,7 +140,7 @@ def _copy_certificates(names: Sequence[str]) -> Step:
     )
 
 
-def _test_instructions(plan: Plan, with_tpm: Sequence[str]) -> Iterator[Instruction]:
+def _test_instructions(plan: Plan, tpm_vms: Sequence[str]) -> Iterator[Instruction]:
     yield Caution(
         "Connect the recovered VMs to an isolated network before you start them, and leave the "
         "production VMs running."
@@ -139,11 +149,11 @@ def _test_instructions(plan: Plan, with_tpm: Sequence[str]) -> Iterator[Instruct
         "Recover one VM from each group at the recovery site, together with any VMs that it "
         "depends on."
     )
-    if with_tpm:
-        yield f"Include {with_tpm[0]}, which has a virtual TPM."
+    if tpm_vms:
+        yield f"Include {tpm_vms[0]}, which has a virtual TPM."
     if needed := unprotected_dependencies(plan):
         yield f"Restore {join_names(vm.name for vm in needed)} from a backup."
-    if _by_replica(plan):
+    if _replica_groups(plan):
         yield run(
             "Start-VMFailover -VMName <replica VM> -AsTest", lead="Create a test copy of a replica."
         )
@@ -156,95 +166,106 @@ def _test_instructions(plan: Plan, with_tpm: Sequence[str]) -> Iterator[Instruct
 
 def _initial_copy_note(plan: Plan) -> str:
     """Return the duration of the initial replication, in which groups share the link to a site."""
-    by_site = by_key((recovery.group.target, recovery.copy_hours) for recovery in _by_replica(plan))
-    if any(None in hours for hours in by_site.values()):
+    copy_hours_by_site = by_key(
+        (recovery.group.target, recovery.copy_hours) for recovery in _replica_groups(plan)
+    )
+    if any(None in hours for hours in copy_hours_by_site.values()):
         return ""
-    longest = max(sum(filter(None, hours)) for hours in by_site.values())
+    longest = max(sum(filter(None, hours)) for hours in copy_hours_by_site.values())
     if not longest:
         return ""
     return f" At {replica_link_speeds(plan)}, it takes about {duration(longest * 60)}."
 
 
-def _replica_steps(plan: Plan) -> Iterator[Step]:
-    workgroup = plan.directory.mode == "workgroup"
-    protocol = "HTTPS" if workgroup else "HTTP"
-    rule = f"Hyper-V Replica {protocol} Listener"
-    connection: dict[str, Data | Code | Switch] = {
+def _connection_parameters(plan: Plan) -> dict[str, Data | Code | Switch]:
+    is_workgroup = plan.directory.mode == "workgroup"
+    return {
         "ReplicaServerName": placeholder("broker at the recovery site"),
-        "ReplicaServerPort": 443 if workgroup else 80,
-        "AuthenticationType": "Certificate" if workgroup else "Kerberos",
-        "CertificateThumbprint": placeholder("thumbprint") if workgroup else OMIT,
+        "ReplicaServerPort": 443 if is_workgroup else 80,
+        "AuthenticationType": "Certificate" if is_workgroup else "Kerberos",
+        "CertificateThumbprint": placeholder("thumbprint") if is_workgroup else OMIT,
     }
-    trust = (
-        "Install a replication certificate on every node at both sites."
-        if workgroup
-        else "The two sites must be in the same domain or in domains that trust each other. With "
-        "Kerberos, replication traffic is not encrypted, so use a private link or a VPN."
-    )
+
+
+def _prepare_replica(plan: Plan) -> Step:
+    if plan.directory.mode == "workgroup":
+        protocol = "HTTPS"
+        trust = "Install a replication certificate on every node at both sites."
+    else:
+        protocol = "HTTP"
+        trust = (
+            "The two sites must be in the same domain or in domains that trust each other. With "
+            "Kerberos, replication traffic is not encrypted, so use a private link or a VPN."
+        )
     if encrypted_csvs(plan):
         trust += " BitLocker does not protect the replicas unless you encrypt their volumes, too."
-    yield once(
+    return once(
         "Prepare both sites for Hyper-V Replica",
         "each node at both sites",
         key="prepare-replica",
         how=(
-            (
-                "In Failover Cluster Manager, add the Hyper-V Replica Broker role once to each "
-                "cluster, with an IP address and a name of up to 15 characters.",
-                "Configure the broker to accept replication from the other site and to store the "
-                "replicas on cluster storage.",
-                f"Enable the {rule} firewall rule on every node.",
-                f"{trust}",
-            )
+            "In Failover Cluster Manager, add the Hyper-V Replica Broker role once to each "
+            "cluster, with an IP address and a name of up to 15 characters.",
+            "Configure the broker to accept replication from the other site and to store the "
+            "replicas on cluster storage.",
+            f"Enable the Hyper-V Replica {protocol} Listener firewall rule on every node.",
+            trust,
         ),
         commands=(
             # Windows translates the display name of a rule, but not its name.
             command("Enable-NetFirewallRule", Name=f"VIRT-HVR{protocol}L-In-TCP-NoScope"),
-            command("Test-VMReplicationConnection", **connection),
+            command("Test-VMReplicationConnection", **_connection_parameters(plan)),
         ),
         expected="Test-VMReplicationConnection can reach the other site from every node.",
     )
-    takes = _initial_copy_note(plan)
-    groups = entries(replica_data(plan)["Replicas"])
-    ordered = [name for group in groups for name in texts(group.get("KeepWriteOrder"))]
-    has_interval = at_least(plan.oldest_version, "2012r2")
-    commands: list[str] = []
-    names_by_settings = by_key(
-        ((group["Seconds"], vm in ordered), vm) for group in groups for vm in texts(group["Names"])
+
+
+def _start_replication(plan: Plan) -> Step:
+    return once(
+        "Replicate the VMs with Hyper-V Replica",
+        key="replicate-vms",
+        before_script="Wait until after business hours, because the script starts the initial "
+        "replication.",
+        script="Copy-VMs-to-other-site.ps1",
+        how=f"Start the initial replication outside business hours.{_initial_copy_note(plan)}",
+        commands=_replication_commands(plan),
+        expected="Measure-VMReplication shows the health Normal for every replicated VM.",
     )
-    for (seconds, is_ordered), names in names_by_settings.items():
+
+
+def _replication_commands(plan: Plan) -> Iterator[str]:
+    """Yield one loop for each set of VMs that have the same interval and write order setting."""
+    groups = entries(replica_data(plan)["Replicas"])
+    write_order_names = {name for group in groups for name in texts(group.get("KeepWriteOrder"))}
+    names_by_settings: dict[tuple[Data, bool], list[str]] = {}
+    for group in groups:
+        for name in texts(group["Names"]):
+            settings = (group["Seconds"], name in write_order_names)
+            names_by_settings.setdefault(settings, []).append(name)
+    for (seconds, keeps_write_order), names in names_by_settings.items():
         enable = command(
             "Enable-VMReplication -VMName $name -ComputerName $node",
-            **connection,
-            ReplicationFrequencySec=seconds if has_interval else OMIT,
-            EnableWriteOrderPreservationAcrossDisks=is_ordered or OMIT,
+            **_connection_parameters(plan),
+            ReplicationFrequencySec=seconds if at_least(plan.oldest_version, "2012r2") else OMIT,
+            EnableWriteOrderPreservationAcrossDisks=keeps_write_order or OMIT,
         )
-        commands += for_each(
+        yield from for_each(
             "name",
             names,
             "$node = (Get-ClusterGroup -Name $name).OwnerNode.Name",
             enable,
             "Start-VMInitialReplication -VMName $name -ComputerName $node",
         )
-    yield once(
-        "Replicate the VMs with Hyper-V Replica",
-        key="replicate-vms",
-        before_script="Wait until after business hours, because the script starts the initial "
-        "replication.",
-        script="Copy-VMs-to-other-site.ps1",
-        how=f"Start the initial replication outside business hours.{takes}",
-        commands=commands,
-        expected="Measure-VMReplication shows the health Normal for every replicated VM.",
-    )
 
 
-def _step(plan: Plan, recovery: GroupRecovery) -> Step:
+def _manual_step(plan: Plan, recovery: GroupRecovery) -> Step:
     """Return the manual build step that sets up disaster recovery for one group of VMs.
 
     This covers every method other than Hyper-V Replica, such as Storage Replica or an off-site
     backup.
     """
-    group, names = recovery.group.name, join_names(vm.name for vm in recovery.vms)
+    group = recovery.group.name
+    names = join_names(vm.name for vm in recovery.vms)
     if recovery.key == "application":
         members = dict.fromkeys(
             application.own_copy for vm in recovery.vms for application in applications_of(plan, vm)

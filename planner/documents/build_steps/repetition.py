@@ -1,9 +1,15 @@
-"""Writes the commands for several nodes or items once, so that nobody has to edit them."""
+"""Writes the commands for several nodes or items once, so that nobody has to edit them.
+
+A writer is a function that yields the commands for one item. It passes every value that may differ
+between items through ``var``, as in ``command("Test-Connection", TargetName=var("ip", address))``.
+If the items turn out to have different addresses, the command is printed once with ``$ip``, and
+each item sets that variable. If they all have the same address, the command contains it directly.
+"""
 
 from collections.abc import Callable, Collection, Iterable, Iterator
-from typing import TypeVar
+from dataclasses import dataclass
+from typing import Generic, TypeVar
 
-from planner.core.grouping import by_key
 from planner.documents.build_steps.command_line import Code, Value, argument, block, literal
 from planner.documents.content.steps import Commands
 from planner.schema import Node
@@ -15,76 +21,106 @@ Writer = Callable[[T, Variable], Iterable[str]]
 Values = dict[str, Value]
 
 
+@dataclass(frozen=True, slots=True)
+class _Group(Generic[T]):
+    """Items that share their command lines. ``rows`` has the variable values of each item."""
+
+    lines: tuple[str, ...]
+    variables: list[str]
+    items: list[T]
+    rows: list[Values]
+
+
 def _write(
-    write: Writer[T], item: T, fixed: Collection[str] = ()
+    write: Writer[T], item: T, constants: Collection[str] = ()
 ) -> tuple[tuple[str, ...], Values]:
+    """Return an item's command lines, and the values of the variables in them.
+
+    Values whose names are in ``constants`` go into the lines instead of becoming variables.
+    """
     values: Values = {}
 
-    def variable(name: str, value: Value) -> Value:
-        if name in fixed:
+    def var(name: str, value: Value) -> Value:
+        if name in constants:
             return value
         values[name] = value
         return Code(f"${name}")
 
-    return tuple(write(item, variable)), values
+    lines = tuple(write(item, var))
+    return lines, values
 
 
-def _alike(
-    items: Iterable[T], write: Writer[T]
-) -> Iterator[tuple[tuple[str, ...], list[tuple[T, Values]]]]:
-    """Yield each distinct set of commands, with its items and the values in which they differ."""
-    templates = ((item, *_write(write, item)) for item in items)
-    for group in by_key(
-        (lines, (item, item_values)) for item, lines, item_values in templates if lines
-    ).values():
-        first, values = group[0]
-        fixed = {
-            name
-            for name in values
-            if all(item_values[name] == values[name] for _, item_values in group)
-        }
-        lines, varying = _write(write, first, fixed)
-        yield (
-            lines,
-            [(item, {name: item_values[name] for name in varying}) for item, item_values in group],
-        )
+def _group_by_commands(items: Iterable[T], write: Writer[T]) -> Iterator[_Group[T]]:
+    """Group the items whose commands differ only in their values, skipping those without any."""
+    groups: dict[tuple[str, ...], _Group[T]] = {}
+    for item in items:
+        lines, values = _write(write, item)
+        if not lines:
+            continue
+        if lines not in groups:
+            groups[lines] = _Group(lines, variables=list(values), items=[], rows=[])
+        groups[lines].items.append(item)
+        groups[lines].rows.append(values)
+    for group in groups.values():
+        yield _inline_constants(group, write)
+
+
+def _inline_constants(group: _Group[T], write: Writer[T]) -> _Group[T]:
+    """Write a group's commands again, with variables only for the values that really differ."""
+    constants = set()
+    for name, first_value in group.rows[0].items():
+        if all(row[name] == first_value for row in group.rows):
+            constants.add(name)
+    lines, values = _write(write, group.items[0], constants)
+    return _Group(lines, variables=list(values), items=group.items, rows=group.rows)
 
 
 def per_node(nodes: Collection[Node], write: Writer[Node]) -> Iterator[Commands]:
     """Yield a line with each node's own values, followed by the commands that use them."""
-    for lines, group in _alike(nodes, write):
-        lead = "Run this node's line, then the commands."
-        for node, values in group:
-            if line := "; ".join(
-                f"${name} = {literal(value, name)}" for name, value in values.items()
-            ):
-                yield Commands((line,), node.name, lead)
+    for group in _group_by_commands(nodes, write):
+        if group.variables:
+            lead = "Run this node's line, then the commands."
+            for node, row in zip(group.items, group.rows, strict=True):
+                assignments = [f"${name} = {literal(row[name], name)}" for name in group.variables]
+                yield Commands(("; ".join(assignments),), label=node.name, lead=lead)
                 lead = ""
-        names = [node.name for node, _ in group]
-        yield Commands(lines, ", ".join(names) if len(names) < len(nodes) else "")
+        is_for_all_nodes = len(group.items) == len(nodes)
+        label = "" if is_for_all_nodes else ", ".join(node.name for node in group.items)
+        yield Commands(group.lines, label=label)
 
 
 def per_item(function: str, items: Iterable[T], write: Writer[T]) -> Iterator[str]:
-    """Yield a loop over the items or, if more values differ, a function and a call per item."""
-    for lines, group in _alike(items, write):
-        names, rows = list(group[0][1]), [values for _, values in group]
-        if not names:
-            yield from lines * len(rows)
-        elif len(names) == 1 and isinstance(rows[0][names[0]], str):
-            literals = ", ".join(literal(row[names[0]], names[0]) for row in rows)
-            yield from block(f"foreach (${names[0]} in {literals})", lines)
+    """Yield the commands for all items, in the shortest form that fits.
+
+    Items that differ in a single string become a ``foreach`` loop. If they differ in more, the
+    commands become a PowerShell function named ``function``, with one call per item.
+    """
+    for group in _group_by_commands(items, write):
+        if not group.variables:
+            for _ in group.items:
+                yield from group.lines
+            continue
+        name, *other_names = group.variables
+        values = [row[name] for row in group.rows]
+        if not other_names and isinstance(values[0], str):
+            literals = ", ".join(literal(value, name) for value in values)
+            yield from for_each(name, Code(literals), *group.lines)
         else:
-            yield from block(f"function {function}(${', $'.join(names)})", lines)
-            for values in rows:
-                yield " ".join((function, *(_positional(values[name], name) for name in names)))
+            yield from _function_and_calls(function, group)
 
 
-def _positional(value: Value, name: str) -> str:
-    return (
-        f"({literal(value, name)})"
-        if isinstance(value, list | tuple) and value[1:]
-        else argument(value, name)
-    )
+def _function_and_calls(function: str, group: _Group[T]) -> Iterator[str]:
+    parameters = ", ".join(f"${name}" for name in group.variables)
+    yield from block(f"function {function}({parameters})", group.lines)
+    for row in group.rows:
+        arguments = " ".join(_positional_argument(row[name], name) for name in group.variables)
+        yield f"{function} {arguments}"
+
+
+def _positional_argument(value: Value, name: str) -> str:
+    if isinstance(value, list | tuple) and len(value) > 1:
+        return f"({literal(value, name)})"
+    return argument(value, name)
 
 
 def for_each(name: str, values: Value, *lines: str) -> Iterator[str]:

@@ -24,9 +24,11 @@ from planner.documents.build_steps.plan_terms import (
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import disk_data, formatting_node
 from planner.documents.content.steps import Caution, Commands
+from planner.schema import Volume
 
 NUMBER = Code("$number")
-DEFAULT_UNIT, MAX_DEFAULT_UNIT_GIB = 4096, 16384
+DEFAULT_UNIT_BYTES = 4096
+MAX_DEFAULT_UNIT_GIB = 16384
 ONLINE = (
     "Set-Disk -Number $number -IsOffline $false",
     "Set-Disk -Number $number -IsReadOnly $false",
@@ -39,15 +41,29 @@ LIST_LUNS = (
 
 
 def disks(plan: Plan) -> Iterator[Step]:
-    volumes = plan.volumes_on(*BLOCK)
-    if nodes := dict.fromkeys(filter(None, (formatting_node(plan, volume) for volume in volumes))):
-        yield _format_disks(plan, tuple(nodes))
+    nodes = []
+    for volume in plan.volumes_on(*BLOCK):
+        node = formatting_node(plan, volume)
+        if node and node not in nodes:
+            nodes.append(node)
+    if nodes:
+        yield _format_disks(plan, nodes)
     if uses_s2d(plan):
         yield _clear_drives(plan)
 
 
-def _format_disks(plan: Plan, nodes: tuple[str, ...]) -> Step:
-    is_formatted = any("PassThrough" not in disk for disk in disk_data(plan))
+def _format_disks(plan: Plan, nodes: list[str]) -> Step:
+    warning = "Formatting destroys all data. Confirm each disk's LUN, size and serial number first."
+    if len(plan.nodes) > 1:
+        warning += f" Leave the disks offline on {other_nodes(plan)}."
+    verify = ""
+    if all("PassThrough" in disk for disk in disk_data(plan)):
+        expected = "Every disk is initialized and offline."
+    elif is_2008r2(plan):
+        expected = "Every volume has its label."
+    else:
+        verify = "Get-Volume"
+        expected = "lists every label."
     return each_node(
         plan,
         "Initialize and format the disks",
@@ -57,62 +73,67 @@ def _format_disks(plan: Plan, nodes: tuple[str, ...]) -> Step:
         automatic=True,
         how=(
             run(LIST_LUNS, lead="Find each LUN's index."),
-            Caution(
-                "Formatting destroys all data. Confirm each disk's LUN, size and serial number "
-                "first."
-                + f" Leave the disks offline on {other_nodes(plan)}."
-                * (len(plan.nodes) > 1)
-            ),
-            *_format_commands(plan, names_node=len(nodes) > 1),
+            Caution(warning),
+            *_format_commands(plan, show_node=len(nodes) > 1),
         ),
-        verify="Get-Volume" * (is_formatted and not is_2008r2(plan)),
-        expected="Every disk is initialized and offline."
-        if not is_formatted
-        else "Every volume has its label."
-        if is_2008r2(plan)
-        else "lists every label.",
+        verify=verify,
+        expected=expected,
     )
 
 
-def _format_commands(plan: Plan, *, names_node: bool) -> Iterator[Commands]:
-    volumes = {disk_name(plan, volume): volume for volume in plan.volumes_on(*BLOCK)}
-    defined: tuple[str, ...] = ()
-    lead = "Run each disk's line."
-    for planned in disk_data(plan):
-        volume = volumes[str(planned["Name"])]
-        # Stating the default allocation unit lets all disks share one function.
-        has_default = (
-            planned.get("FileSystem") == "NTFS"
-            and 0 < (volume.size_gib or 0) < MAX_DEFAULT_UNIT_GIB
-        )
-        disk: Entry = {"UnitBytes": DEFAULT_UNIT, **planned} if has_default else planned
-        function = tuple(_diskpart(disk) if is_2008r2(plan) else _cmdlets(disk))
-        unit = disk.get("UnitBytes")
-        values = {"number": "<index>", "label": argument(disk["Name"], "label")}
-        if isinstance(unit, int):
-            values["unit"] = str(unit) if is_2008r2(plan) else f"{unit // 1024}KB"
-        if "MountPoint" in disk:
-            values["path"] = argument(disk["MountPoint"], "path")
-        if function != defined:
-            head = f"function PrepareDisk(${', $'.join(values)})"
-            yield run(
-                *block(head, function),
-                lead="Redefine the function for the next disks."
-                if defined
-                else "Define this function.",
-            )
-        label = (
-            f"On {disk['Node']}" * names_node,
-            (volume.array or "") * (len(plan.storage.arrays) > 1),
-            "" if volume.lun_id is None else f"LUN {volume.lun_id}",
-            f"{count_text(volume.size_gib)} GiB" if volume.size_gib else "",
-        )
-        yield Commands(
-            (" ".join(("PrepareDisk", *values.values())),),
-            " · ".join(filter(None, label)),
-            lead * (function != defined),
-        )
-        defined = function
+def _format_commands(plan: Plan, *, show_node: bool) -> Iterator[Commands]:
+    """Yield the PowerShell function PrepareDisk, and a call to it for each disk.
+
+    The function is defined again whenever a disk needs other commands than the one before it.
+    """
+    volume_by_disk = {disk_name(plan, volume): volume for volume in plan.volumes_on(*BLOCK)}
+    previous_body: list[str] = []
+    for planned_disk in disk_data(plan):
+        volume = volume_by_disk[str(planned_disk["Name"])]
+        disk = _with_default_unit(planned_disk, volume)
+        body = list(_diskpart(disk) if is_2008r2(plan) else _cmdlets(disk))
+        arguments = _disk_arguments(plan, disk)
+        lead = ""
+        if body != previous_body:
+            yield _define_function(list(arguments), body, is_first=not previous_body)
+            lead = "Run each disk's line."
+            previous_body = body
+        label_parts = [f"On {disk['Node']}"] if show_node else []
+        label_parts += _lun_details(plan, volume)
+        call = f"PrepareDisk {' '.join(arguments.values())}"
+        yield Commands((call,), label=" · ".join(label_parts), lead=lead)
+
+
+def _with_default_unit(disk: Entry, volume: Volume) -> Entry:
+    """Spell out the default NTFS allocation unit, so that more disks can share one function."""
+    if disk.get("FileSystem") == "NTFS" and 0 < (volume.size_gib or 0) < MAX_DEFAULT_UNIT_GIB:
+        return {"UnitBytes": DEFAULT_UNIT_BYTES, **disk}
+    return disk
+
+
+def _disk_arguments(plan: Plan, disk: Entry) -> dict[str, str]:
+    arguments = {"number": "<index>", "label": argument(disk["Name"], "label")}
+    unit_bytes = disk.get("UnitBytes")
+    if isinstance(unit_bytes, int):
+        arguments["unit"] = str(unit_bytes) if is_2008r2(plan) else f"{unit_bytes // 1024}KB"
+    if "MountPoint" in disk:
+        arguments["path"] = argument(disk["MountPoint"], "path")
+    return arguments
+
+
+def _define_function(parameters: list[str], body: list[str], *, is_first: bool) -> Commands:
+    variables = ", ".join(f"${name}" for name in parameters)
+    lead = "Define this function." if is_first else "Redefine the function for the next disks."
+    return run(*block(f"function PrepareDisk({variables})", body), lead=lead)
+
+
+def _lun_details(plan: Plan, volume: Volume) -> Iterator[str]:
+    if volume.array and len(plan.storage.arrays) > 1:
+        yield volume.array
+    if volume.lun_id is not None:
+        yield f"LUN {volume.lun_id}"
+    if volume.size_gib:
+        yield f"{count_text(volume.size_gib)} GiB"
 
 
 def _cmdlets(disk: Entry) -> Iterator[str]:
@@ -127,7 +148,7 @@ def _cmdlets(disk: Entry) -> Iterator[str]:
         yield "Set-Disk -Number $number -IsOffline $true"
         return
     yield "$partition = New-Partition -DiskNumber $number -UseMaximumSize"
-    unit = " -AllocationUnitSize $unit" * ("UnitBytes" in disk)
+    unit = " -AllocationUnitSize $unit" if "UnitBytes" in disk else ""
     yield (
         f"$partition | Format-Volume -FileSystem {disk['FileSystem']} -NewFileSystemLabel "
         f"$label{unit}"
@@ -151,7 +172,7 @@ def _diskpart(disk: Entry) -> Iterator[str]:
     if "PassThrough" in disk:
         lines.append("offline disk")
     else:
-        unit = " unit=$unit" * ("UnitBytes" in disk)
+        unit = " unit=$unit" if "UnitBytes" in disk else ""
         lines += ["create partition primary", f'format fs=ntfs label=""$label""{unit} quick']
     if str(disk.get("MountPoint")).endswith(":"):
         lines.append("assign letter=$($path[0])")

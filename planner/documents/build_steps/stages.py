@@ -25,7 +25,7 @@ from planner.documents.build_steps.preparation import paper_check, rack_and_cabl
 from planner.documents.build_steps.rdma_steps import rdma_steps
 from planner.documents.build_steps.recovery import other_site
 from planner.documents.build_steps.shared_disks import disks
-from planner.documents.build_steps.storage import storage_side
+from planner.documents.build_steps.storage import prepare_storage
 from planner.documents.build_steps.storage_connections import connect_storage
 from planner.documents.build_steps.switch_steps import switch_steps
 from planner.documents.build_steps.tpm_certificates import share_certificates
@@ -34,60 +34,39 @@ from planner.documents.build_steps.volumes import cluster_volumes
 
 
 def new_cluster(plan: Plan, moves: Moves) -> Iterator[BuildStage]:
-    yield BuildStage(
-        "Cable",
-        "the hardware is cabled and powered on",
-        (*paper_check(plan), *protect_existing_data(plan), *rack_and_cables(plan)),
-        "the teams' “Before the build” items",
-    )
+    yield _cable_stage(plan)
     yield install_stage(plan)
     yield network_stage(plan)
-    has_chap = any(array.chap in ("one_way", "mutual") for array in plan.arrays_of("iscsi"))
-    needs = ["the storage team's completed sheet"] * bool(physical_arrays(plan)) + [
-        "the CHAP credentials"
-    ] * has_chap
-    storage = (*initiators(plan), *storage_side(plan), *connect_storage(plan), *disks(plan))
-    yield BuildStage("Storage", "the storage is ready for the cluster", storage, and_list(needs))
-    parts = (validation, create, finish_directory, networks, quorum, cluster_volumes, host_settings)
-    yield BuildStage(
-        "Cluster",
-        "the cluster can run VMs",
-        tuple(step for part in parts for step in part(plan)),
-        "a domain administrator" * has_cno(plan),
+    yield _storage_stage(plan)
+    yield _cluster_stage(plan)
+    yield _test_stage(plan)
+    yield _vm_stage(plan, moves)
+
+
+def _cable_stage(plan: Plan) -> BuildStage:
+    return BuildStage(
+        "Cable",
+        goal="the hardware is cabled and powered on",
+        steps=(*paper_check(plan), *protect_existing_data(plan), *rack_and_cables(plan)),
+        needs="the teams' “Before the build” items",
     )
-    migration = tuple(move(plan, moves))
-    tests = (*create_test_vm(plan), *prove_cluster(plan))
-    yield BuildStage(
-        "Test",
-        "the cluster is ready for its workload",
-        tests,
-        "a Windows ISO file on cluster storage",
-    )
-    # VMs can be replicated only after they have arrived, and a migration takes weeks.
-    last = (
-        (hand_over(plan), *migration, *other_site(plan))
-        if migration
-        else (*virtual_machines(plan), *other_site(plan), hand_over(plan))
-    )
-    yield BuildStage("VMs", "the cluster is in service", (*share_certificates(plan), *last))
 
 
 def install_stage(plan: Plan) -> BuildStage:
-    parts = (
-        install_windows,
-        management_access,
-        join_domain,
-        updates_and_activation,
-        roles_and_features,
-    )
-    sheet = (
-        "" if plan.directory.mode == "workgroup" else " and the directory team's completed sheet"
-    )
+    needs = "the installation media"
+    if plan.directory.mode != "workgroup":
+        needs += " and the directory team's completed sheet"
     return BuildStage(
         "Install",
-        "every node runs Hyper-V",
-        tuple(step for part in parts for step in part(plan)),
-        f"the installation media{sheet}",
+        goal="every node runs Hyper-V",
+        steps=(
+            *install_windows(plan),
+            *management_access(plan),
+            *join_domain(plan),
+            *updates_and_activation(plan),
+            *roles_and_features(plan),
+        ),
+        needs=needs,
     )
 
 
@@ -99,6 +78,56 @@ def network_stage(plan: Plan) -> BuildStage:
     )
     return BuildStage(
         "Networks",
-        goal,
-        (*nic_addresses(plan, before_domain=False), *switch_steps(plan), *rdma_steps(plan)),
+        goal=goal,
+        steps=(*nic_addresses(plan, before_domain=False), *switch_steps(plan), *rdma_steps(plan)),
     )
+
+
+def _storage_stage(plan: Plan) -> BuildStage:
+    needs = []
+    if physical_arrays(plan):
+        needs.append("the storage team's completed sheet")
+    if any(array.chap in ("one_way", "mutual") for array in plan.arrays_of("iscsi")):
+        needs.append("the CHAP credentials")
+    return BuildStage(
+        "Storage",
+        goal="the storage is ready for the cluster",
+        steps=(*initiators(plan), *prepare_storage(plan), *connect_storage(plan), *disks(plan)),
+        needs=and_list(needs),
+    )
+
+
+def _cluster_stage(plan: Plan) -> BuildStage:
+    return BuildStage(
+        "Cluster",
+        goal="the cluster can run VMs",
+        steps=(
+            *validation(plan),
+            *create(plan),
+            *finish_directory(plan),
+            *networks(plan),
+            *quorum(plan),
+            *cluster_volumes(plan),
+            *host_settings(plan),
+        ),
+        needs="a domain administrator" if has_cno(plan) else "",
+    )
+
+
+def _test_stage(plan: Plan) -> BuildStage:
+    return BuildStage(
+        "Test",
+        goal="the cluster is ready for its workload",
+        steps=(*create_test_vm(plan), *prove_cluster(plan)),
+        needs="a Windows ISO file on cluster storage",
+    )
+
+
+def _vm_stage(plan: Plan, moves: Moves) -> BuildStage:
+    steps = list(share_certificates(plan))
+    if migration_steps := list(move(plan, moves)):
+        # A migration takes weeks, so the handover comes first. Replication must wait for the VMs.
+        steps += [hand_over(plan), *migration_steps, *other_site(plan)]
+    else:
+        steps += [*virtual_machines(plan), *other_site(plan), hand_over(plan)]
+    return BuildStage("VMs", goal="the cluster is in service", steps=tuple(steps))

@@ -17,8 +17,8 @@ HEAD = f"""\
 # This file lists the build steps in the order that {BUILD_NODE} runs them.
 # The plan values are in cluster.psd1.
 """
-ON_ANOTHER_NODE = "Remove-node.ps1"
-REJOIN = "Add-node.ps1"
+REMOVE_NODE = "Remove-node.ps1"
+ADD_NODE = "Add-node.ps1"
 
 
 def step_list(plan: Plan, *, moves: bool) -> str:
@@ -34,18 +34,19 @@ def step_list(plan: Plan, *, moves: bool) -> str:
 
 
 def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
-    all_steps = (step for stage in steps(plan, moves=() if moves else None) for step in stage.steps)
-    # The migration takes weeks, so Build-node.ps1 ends before it.
+    waves = () if moves else None
+    all_steps = [step for stage in steps(plan, moves=waves) for step in stage.steps]
+    # The migration takes weeks, so Build-node.ps1 ends before its first step.
     listed_steps = list(takewhile(lambda step: step.key != FIRST_STEP, all_steps))
     # A node's log has only the steps that are done on that node.
     per_node_numbers = {step.key: step.number for step in listed_steps if step.nodes}
     # In a rolling upgrade, each node rejoins the cluster before the next one is removed.
     is_node_away = False
     for step in listed_steps:
-        if step.script.endswith(ON_ANOTHER_NODE):
+        if step.script.endswith(REMOVE_NODE):
             is_node_away = True
         yield _step(step, alone=is_node_away, checks=per_node_numbers.get(step.checks))
-        if step.script.endswith(REJOIN):
+        if step.script.endswith(ADD_NODE):
             is_node_away = False
 
 
@@ -63,7 +64,7 @@ def _step(step: Step, *, alone: bool, checks: str | None) -> dict[str, Data]:
     ``alone`` suppresses ``Together``, for the steps of a rolling upgrade that nodes go through one
     at a time.
     """
-    location = "another node" if step.script.endswith(ON_ANOTHER_NODE) else step.where
+    location = "another node" if step.script.endswith(REMOVE_NODE) else step.where
     is_elsewhere = location not in (EVERY_NODE, ONE_NODE)
     waits_for_nodes = not alone and (location == ONE_NODE or step.together)
     return {

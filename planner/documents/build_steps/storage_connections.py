@@ -2,29 +2,19 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.storage_paths import paths_to, storage_ports
-from planner.core.array_types import uses_single_subnet
+from planner.analysis.connections.storage_paths import StoragePort, paths_to, storage_ports
 from planner.core.formatting import and_list, pluralize
-from planner.core.grouping import by_key
-from planner.core.plan import Connection, Plan
+from planner.core.plan import Plan
 from planner.core.standby import standby_ports
-from planner.documents.build_steps.address_commands import own_address
 from planner.documents.build_steps.command_line import (
     NO_PROMPT,
-    OMIT,
-    Code,
-    Value,
-    block,
     command,
-    literal,
     placeholder,
 )
-from planner.documents.build_steps.data_values import Entry, entries, texts
+from planner.documents.build_steps.data_values import Entry, texts
+from planner.documents.build_steps.iscsi_sessions import iscsi_steps
 from planner.documents.build_steps.model import Step, each_node, run
-from planner.documents.build_steps.node_data import node_data
 from planner.documents.build_steps.plan_terms import BLOCK, is_2008r2, uses_mpio
-from planner.documents.build_steps.psd1 import Data
-from planner.documents.build_steps.repetition import Variable, per_item, per_node
 from planner.documents.build_steps.storage_data import (
     POLICIES,
     claims_disks,
@@ -43,211 +33,52 @@ ALUA_DEFAULT = "round robin with subset"  # what the Microsoft DSM selects for a
 def connect_storage(plan: Plan) -> Iterator[Step]:
     """Yield the steps that configure MPIO and connect the nodes to their LUNs."""
     if plan.has_storage(*BLOCK):
-        yield from _claim(plan)
-        yield from _iscsi_steps(plan) if plan.has_storage("iscsi") else ()
+        if mpio := mpio_data(plan):
+            yield _claim_disks(plan, mpio)
+        elif uses_mpio(plan):
+            yield _install_vendor_dsm(plan)
+        if plan.has_storage("iscsi"):
+            yield from iscsi_steps(plan)
         yield from _set_timers(plan)
         yield _check_disks(plan)
 
 
-def _iscsi_steps(plan: Plan) -> Iterator[Step]:
-    ports = {
-        node.name: {port.kind for port in storage_ports(plan, node, "iscsi")} for node in plan.nodes
-    }
-    by_hba = [name for name, kinds in ports.items() if kinds == {"hbas"}]
-    if by_windows := [node for node in plan.nodes if node.name not in by_hba]:
-        sessions = {
-            node.name: entries(node_data(plan, node).get("Sessions")) for node in by_windows
-        }
-        counts = {len(node_sessions) for node_sessions in sessions.values()}
-        knows_targets = all(array.target for array in plan.arrays_of("iscsi"))
-        count = (
-            ("" if knows_targets else "at least ") + pluralize(max(counts), "session")
-            if len(counts) == 1 and max(counts)
-            else "every session"
-        )
-        yield each_node(
-            plan,
-            "Connect the iSCSI sessions",
-            key="connect-iscsi",
-            nodes=(node.name for node in by_windows),
-            before_script=" ".join(_single_subnet_notes(plan)),
-            script="Connect-iSCSI.ps1",
-            automatic=not is_2008r2(plan),
-            how=(
-                *_single_subnet_notes(plan),
-                *(
-                    _sessions_by_hand(plan, sessions)
-                    if is_2008r2(plan)
-                    else _connect(plan, sessions)
-                ),
-            ),
-            verify="" if is_2008r2(plan) else "Get-IscsiSession",
-            expected="Every session is connected and appears on the Favorite Targets tab."
-            if is_2008r2(plan)
-            else f"lists {count} as connected and persistent.",
-        )
-    if by_hba:
-        yield each_node(
-            plan,
-            "Connect the iSCSI HBAs",
-            key="connect-iscsi-hbas",
-            nodes=by_hba,
-            how=(
-                "Enter the IP addresses and targets in the HBA firmware or in the vendor's "
-                "management tool."
-            ),
-            expected="The HBAs list every session, and the sessions persist after a restart.",
-        )
-
-
-def _single_subnet_notes(plan: Plan) -> Iterator[str]:
-    if any(map(uses_single_subnet, plan.arrays_of("iscsi"))):
-        yield (
-            "If the vendor supplies a connection manager, use it instead, with the array's group "
-            "or discovery address. It may open a different number of sessions."
-        )
-
-
-def _sessions_by_hand(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instruction]:
-    sessions = [session for node_sessions in by_node.values() for session in node_sessions]
-    portals = dict.fromkeys(session["Portal"] for session in sessions if session["Portal"])
-    if any("Chap" in session for session in sessions):
-        yield (
-            "If the array requires CHAP for discovery, add the portals on the Discovery tab of "
-            "iSCSI Initiator."
-        )
-    yield run(
-        *(f"iscsicli QAddTargetPortal {portal}" for portal in portals),
-        "iscsicpl",
-        lead="Add the portals, and open iSCSI Initiator.",
+def _claim_disks(plan: Plan, mpio: Entry) -> Step:
+    how: list[Instruction] = [VENDOR_GUIDANCE]
+    if mpio["FibreChannel"] and not is_2008r2(plan):
+        list_ids = "Get-MPIOAvailableHW -BusType FibreChannel"
+        how.append(run(list_ids, lead="Find the array's vendor and product IDs."))
+    commands = _claim_commands(plan, mpio)
+    how.append(run(*commands, "Restart-Computer", lead="Claim the disks. The node restarts."))
+    policy = plan.storage.mpio.policy
+    is_standard_policy = not policy or policy.casefold() in (*POLICIES, ALUA_DEFAULT)
+    if not is_standard_policy:
+        how.append(f"Follow the vendor's guide to set the load balancing policy to {policy}.")
+    return each_node(
+        plan,
+        "Claim the disks for MPIO",
+        key="claim-disks",
+        before_script=VENDOR_GUIDANCE,
+        script="Claim-disks.ps1",
+        automatic=is_standard_policy,
+        how=how,
+        verify="mpclaim -h",
+        expected="lists the claimed hardware IDs.",
     )
-    if any(session.get("Chap") == "MUTUALCHAP" for session in sessions):
-        yield "For mutual CHAP, set the initiator's secret on the Configuration tab."
-    yield (
-        "For each session, select the target and click Connect. Add the connection to the "
-        f"favorite targets{' and enable multi-path' * uses_mpio(plan)}."
+
+
+def _install_vendor_dsm(plan: Plan) -> Step:
+    how = (
+        "Install the same DSM version on every node, and set the disk timeouts that the "
+        "vendor recommends."
     )
-    chap = ", and enter the CHAP name and secret" * any("Chap" in session for session in sessions)
-    yield f"Under Advanced, select the initiator and target IP addresses{chap}."
-    for name, node_sessions in by_node.items():
-        ends = by_key(
-            (session["Initiator"], str(session["Portal"]))
-            for session in node_sessions
-            if session["Initiator"] and session["Portal"]
-        )
-        if pairs := [f"from {start} to {and_list(ports)}" for start, ports in ends.items()]:
-            yield f"On {name}, connect {', and '.join(pairs)}."
-
-
-def _connect(plan: Plan, by_node: dict[str, list[Entry]]) -> Iterator[Instruction]:
-    chap = {
-        session["Array"]: session["Chap"]
-        for node_sessions in by_node.values()
-        for session in node_sessions
-        if "Chap" in session
-    }
-    logins = {array: f"$chap{number if number > 1 else ''}" for number, array in enumerate(chap, 1)}
-    if "MUTUALCHAP" in chap.values():
-        yield run(
-            "Set-IscsiChapSecret -ChapSecret <array secret>",
-            lead="Set the secret that authenticates the array. It must differ from the node's.",
-        )
-    for array, login in logins.items():
-        array_suffix = f" for {literal(array, 'array')}" * (len(logins) > 1)
-        yield run(
-            f"{login} = (Get-Credential).GetNetworkCredential()",
-            lead=f"Enter the node's CHAP name and secret{array_suffix}.",
-        )
-
-    def session(path: tuple[Value, Entry], var: Variable) -> Iterator[str]:
-        start, data = path
-        ends = {
-            "InitiatorPortalAddress": var("from", start),
-            "TargetPortalAddress": var("to", data.get("Portal")),
-        }
-        login = logins.get(data.get("Array"))
-        yield command("$portal = New-IscsiTargetPortal", **ends)
-        connect = command(
-            "Connect-IscsiTarget",
-            NodeAddress=data.get("Target") or Code("$target.NodeAddress"),
-            **ends,
-            IsPersistent=True,
-            IsMultipathEnabled=uses_mpio(plan),
-            AuthenticationType=data.get("Chap", OMIT),
-            ChapUsername=Code(f"{login}.UserName") if login else OMIT,
-            ChapSecret=Code(f"{login}.Password") if login else OMIT,
-        )
-        if data.get("Target"):
-            yield connect
-        else:  # some arrays present each LUN as a separate target
-            targets = "Get-IscsiTarget -IscsiTargetPortal $portal"
-            yield from block(f"foreach ($target in {targets})", [connect])
-
-    def sessions(node: Node, var: Variable) -> Iterator[str]:
-        connection_by_address: dict[Data, Connection] = {
-            connection.interface.address: connection
-            for connection in plan.connections_by_node[node.name.casefold()]
-            if connection.interface.address
-        }
-        paths = [
-            (
-                own_address(plan, connection, var)
-                if (connection := connection_by_address.get(session_data.get("Initiator")))
-                else None,
-                session_data,
-            )
-            for session_data in by_node[node.name] or [{}]
-        ]
-        return per_item("Connect", paths, session)
-
-    if not all(by_node.values()):
-        yield "Connect each iSCSI NIC to every array port on its network."
-    yield from per_node([node for node in plan.nodes if node.name in by_node], sessions)
-
-
-def _claim(plan: Plan) -> Iterator[Step]:
-    mpio = plan.storage.mpio
-    if not uses_mpio(plan):
-        return
-    if data := mpio_data(plan):
-        is_known = not mpio.policy or mpio.policy.casefold() in (*POLICIES, ALUA_DEFAULT)
-        needs_ids = bool(data["FibreChannel"]) and not is_2008r2(plan)
-        yield each_node(
-            plan,
-            "Claim the disks for MPIO",
-            key="claim-disks",
-            before_script=VENDOR_GUIDANCE,
-            script="Claim-disks.ps1",
-            automatic=is_known,
-            how=(
-                VENDOR_GUIDANCE,
-                run(
-                    "Get-MPIOAvailableHW -BusType FibreChannel" * needs_ids,
-                    lead="Find the array's vendor and product IDs.",
-                ),
-                run(
-                    *_claim_commands(plan, data),
-                    "Restart-Computer",
-                    lead="Claim the disks. The node restarts.",
-                ),
-                ""
-                if is_known
-                else "Follow the vendor's guide to set the load balancing policy to "
-                f"{mpio.policy}.",
-            ),
-            verify="mpclaim -h",
-            expected="lists the claimed hardware IDs.",
-        )
-        return
-    yield each_node(
+    if policy := plan.storage.mpio.policy:
+        how += f" Set the load balancing policy to {policy}."
+    return each_node(
         plan,
         "Install the array vendor's DSM",
         key="install-dsm",
-        how=(
-            "Install the same DSM version on every node, and set the disk timeouts that the "
-            "vendor recommends."
-        )
-        + (f" Set the load balancing policy to {mpio.policy}." if mpio.policy else ""),
+        how=how,
         expected="After a restart, all nodes list the same DSM version.",
     )
 
@@ -311,8 +142,8 @@ def _check_disks(plan: Plan) -> Step:
         if is_2008r2(plan)
         else "Get-Disk"
     )
-    paths = (list_paths(plan),) * claims_disks(plan)
-    has_tool = uses_mpio(plan) and not claims_disks(plan)
+    paths = (list_paths(plan),) if claims_disks(plan) else ()
+    has_vendor_dsm = uses_mpio(plan) and not claims_disks(plan)
     return each_node(
         plan,
         "Verify the disks and storage paths",
@@ -322,7 +153,7 @@ def _check_disks(plan: Plan) -> Step:
         how=(
             "Restart the node to prove that it reconnects, and list its disks.",
             run(listing, *paths),
-            "Count the paths to each LUN in the vendor's DSM tool." * has_tool,
+            "Count the paths to each LUN in the vendor's DSM tool." if has_vendor_dsm else "",
         ),
         unscripted=paths,
         expected=f"Each LUN is listed only once{_paths_text(plan)}.{_policy_text(plan)}",
@@ -350,17 +181,22 @@ def _paths_text(plan: Plan) -> str:
     if len(counts) > 1:
         return f" and has {min(counts)} to {max(counts)} paths, depending on the node and array"
     (count,) = counts
-    ports = [
-        [port for kind in BLOCK for port in storage_ports(plan, node, kind)] for node in plan.nodes
-    ]
-    pairs = [presenting_arrays(plan, array) for array in arrays]
-    parts = {
-        paths_to(plan, node, storage_array)
-        for node in plan.nodes
-        for pair in pairs
-        for storage_array in pair
-    }
-    shared = f", {count // 2} to each array" if parts == {count / 2} else ""
-    if count > 1 and all(len({port.name for port in node_ports}) == 1 for node_ports in ports):
-        shared = f", all through one {'NIC' if ports[0][0].kind == 'nics' else 'HBA port'}"
-    return f" and has {pluralize(count, 'path')}{shared}"
+    text = f" and has {pluralize(count, 'path')}"
+    if count > 1 and all(_has_one_storage_port(plan, node) for node in plan.nodes):
+        port = _block_storage_ports(plan, plan.nodes[0])[0]
+        return f"{text}, all through one {'NIC' if port.kind == 'nics' else 'HBA port'}"
+    counts_per_array: set[int] = set()
+    for array in arrays:
+        for presenter in presenting_arrays(plan, array):
+            counts_per_array.update(paths_to(plan, node, presenter) for node in plan.nodes)
+    if counts_per_array == {count / 2}:
+        return f"{text}, {count // 2} to each array"
+    return text
+
+
+def _block_storage_ports(plan: Plan, node: Node) -> list[StoragePort]:
+    return [port for kind in BLOCK for port in storage_ports(plan, node, kind)]
+
+
+def _has_one_storage_port(plan: Plan, node: Node) -> bool:
+    return len({port.name for port in _block_storage_ports(plan, node)}) == 1

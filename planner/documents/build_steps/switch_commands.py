@@ -15,8 +15,8 @@ from planner.documents.build_steps.connections import temporary_interface
 from planner.documents.build_steps.node_data import (
     host_adapter_data,
     lbfo_data,
-    own_adapters,
     own_switches,
+    scripted_adapters,
     virtual_switch_data,
 )
 from planner.documents.build_steps.plan_terms import (
@@ -53,7 +53,7 @@ def replaces_temporary(plan: Plan, node: Node) -> bool:
 
 def virtual_nics(plan: Plan, node: Node) -> list[dict[str, Data]]:
     connections = plan.connections_by_node[node.name.casefold()]
-    return host_adapter_data(plan, own_adapters(plan, connections))
+    return host_adapter_data(plan, scripted_adapters(plan, connections))
 
 
 def _team(plan: Plan, node: Node, team: NicTeam) -> Iterator[str]:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from planner.analysis.network_atc import uses_network_atc
 from planner.core.formatting import and_list
-from planner.core.plan import Plan, at_least
+from planner.core.plan import Connection, Plan, at_least
 from planner.documents.build_steps.address_commands import remove_temporary_commands
 from planner.documents.build_steps.address_steps import host_address_steps
 from planner.documents.build_steps.command_line import command
@@ -31,7 +31,7 @@ from planner.documents.build_steps.switch_commands import (
     virtual_nics,
 )
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema import NicTeam, Node, VirtualSwitch
+from planner.schema import Nic, NicTeam, Node, VirtualSwitch
 
 AT_CONSOLE = Caution("This step interrupts the network. Work at the console or through the BMC.")
 KEEP_CONSOLE = Caution("This step interrupts the network. Keep the node's console open.")
@@ -39,31 +39,36 @@ KEEP_CONSOLE = Caution("This step interrupts the network. Keep the node's consol
 
 def switch_steps(plan: Plan) -> Iterator[Step]:
     """Yield the steps in order. With Network ATC, most of them follow the cluster's creation."""
-    by_atc = uses_network_atc(plan)
+    uses_atc = uses_network_atc(plan)
     teams = list(_manual_teams(plan))
     yield from teams
     switches: list[Step] = []
     if is_2008r2(plan):
-        switches = [_old_switch(plan, switch) for switch in plan.virtual_switches]
+        switches = [_virtual_network_2008r2(plan, switch) for switch in plan.virtual_switches]
         addresses = list(host_address_steps(plan))
         # Hyper-V Manager can connect to a Server Core node only after the node has an address.
-        yield from switches + addresses if _shares_switch(plan) else addresses + switches
+        if _hosts_use_virtual_switch(plan):
+            yield from switches + addresses
+        else:
+            yield from addresses + switches
     elif plan.network_setup == "vmm" and plan.virtual_switches:
         switches = [_switches_of_vmm(plan)]
         yield from switches
-    elif not by_atc:
+    elif not uses_atc:
         switches = list(create_switches(plan))
         yield from switches
         yield from host_address_steps(plan)
     if plan.virtual_sans and plan.nodes and not is_2008r2(plan):
         yield _virtual_sans(plan)
-    ready = (
+    existing_connections = (
         connection
         for connection in plan.connections
-        if not (by_atc and behind_switch_or_team(connection))
+        if not (uses_atc and behind_switch_or_team(connection))
     )
-    creation = teams + switches
-    yield from check_connections(plan, ready, created_by=creation[-1].key if creation else "")
+    creation_steps = teams + switches
+    yield from check_connections(
+        plan, existing_connections, created_by=creation_steps[-1].key if creation_steps else ""
+    )
 
 
 def _manual_teams(plan: Plan) -> Iterator[Step]:
@@ -83,18 +88,23 @@ def create_switches(plan: Plan) -> Iterator[Step]:
     names = [switch.name for switch in own_switches(plan)]
     if not (teams or names or virtual_nics(plan, node)):
         return
+    switch_noun = "virtual switches" if len(names) > 1 else "virtual switch"
     if teams:
-        switches = f" and virtual switch{'es' * (len(names) > 1)}" if names else ""
-        title = f"Create the NIC team{'s' * (len(teams) > 1)}{switches}"
+        title = "Create the NIC teams" if len(teams) > 1 else "Create the NIC team"
+        if names:
+            title += f" and {switch_noun}"
     elif names:
-        title = f"Create the virtual switch{'es' if len(names) > 1 else ''} {and_list(names)}"
+        title = f"Create the {switch_noun} {and_list(names)}"
     else:
         title = "Create the remaining virtual NICs"
-    verify, result = "Get-NetAdapter", "lists the new vEthernet adapters."
+    verify = "Get-NetAdapter"
+    expected = "lists the new vEthernet adapters."
     if teams:
-        verify, result = "Get-NetLbfoTeam", f"shows {and_list(team.name for team in teams)} as Up."
+        verify = "Get-NetLbfoTeam"
+        expected = f"shows {and_list(team.name for team in teams)} as Up."
     elif not virtual_nics(plan, node):
-        verify, result = "Get-VMSwitch", f"lists {and_list(names)}."
+        verify = "Get-VMSwitch"
+        expected = f"lists {and_list(names)}."
     yield each_node(
         plan,
         title,
@@ -106,7 +116,7 @@ def create_switches(plan: Plan) -> Iterator[Step]:
             *_after_teaming(plan, teams),
         ),
         verify=verify,
-        expected=result,
+        expected=expected,
     )
 
 
@@ -132,13 +142,19 @@ def _after_teaming(plan: Plan, teams: list[NicTeam]) -> Iterator[str]:
 
 
 def _is_gigabit(plan: Plan, team: NicTeam) -> bool:
-    speeds = {nic.speed_gbps for node in plan.nodes for nic in plan.nics_below(node, team.name)[0]}
+    speeds = {nic.speed_gbps for node in plan.nodes for nic in _members(plan, node, team)}
     return speeds == {1}
+
+
+def _members(plan: Plan, node: Node, team: NicTeam) -> tuple[Nic, ...]:
+    nics, _, _ = plan.nics_below(node, team.name)
+    return nics
 
 
 def _virtual_sans(plan: Plan) -> Step:
     def create(node: Node, _: Variable) -> Iterator[str]:
-        for san in (virtual_san_data(node, virtual_san) for virtual_san in plan.virtual_sans):
+        for virtual_san in plan.virtual_sans:
+            san = virtual_san_data(node, virtual_san)
             yield command(
                 "New-VMSan",
                 Name=san["Name"],
@@ -164,23 +180,22 @@ def _switches_of_vmm(plan: Plan) -> Step:
     VMM does not manage virtual switches that were created elsewhere.
     """
     names = and_list(switch.name for switch in plan.virtual_switches)
-    has_adapters = _shares_switch(plan)
+    how = "Add the host to VMM and apply the logical switch."
+    if _hosts_use_virtual_switch(plan):
+        how += (
+            " Create a virtual NIC for each host network on that switch, with the address in "
+            "“Values”."
+        )
     return each_node(
         plan,
         f"Create {names} in VMM",
         key="create-vmm-switches",
-        how="Add the host to VMM and apply the logical switch."
-        + (
-            " Create a virtual NIC for each host network on that switch, with the address in "
-            "“Values”."
-            if has_adapters
-            else ""
-        ),
+        how=how,
         expected=f"Get-VMSwitch lists {names}, and ipconfig /all shows the planned addresses.",
     )
 
 
-def _shares_switch(plan: Plan) -> bool:
+def _hosts_use_virtual_switch(plan: Plan) -> bool:
     return any(connection.virtual_switch for connection in plan.connections)
 
 
@@ -212,90 +227,99 @@ def _select_team_type(team: NicTeam) -> Step:
 
 
 def _vendor_team(plan: Plan, team: NicTeam) -> Step:
-    split = vlan_adapters(plan, team)
-    nics = [nic.name for node in plan.nodes[:1] for nic in plan.nics_below(node, team.name)[0]]
-    first = next(filter(None, (temporary_interface(plan, node) for node in plan.nodes)), None)
-    sentences: list[Instruction] = []
-    commands: list[str] = []
-    # The vendor's teaming software would hide an address that is left on one of the team's NICs.
-    if first is not None and first.team is team:
-        sentences += [
-            AT_CONSOLE,
-            f"Remove the temporary IP address from {first.nics[0].name}, either manually or with "
-            "Set-temporary-address.ps1 -Undo.",
-        ]
-        commands += remove_temporary_commands(plan, first)
-        sentences.append(run(*commands))
-        if is_2008r2(plan) and is_tagged(plan, first):
-            sentences.append(f"Also remove its VLAN ID {in_driver(plan)}.")
-    members = f" from {and_list(nics)}" if nics else ""
-    sentences.append(f"Create the team{members} with the NIC vendor's teaming software.")
-    if split:
-        vlans = and_list(
-            f"{interface_alias(plan, connection)} ({vlan_text(connection.network)})"
-            for connection in split
-        )
-        sentences.append(f"Create one adapter for each VLAN, using the following names: {vlans}.")
-    sentences += frame_size(
-        plan, (connection for connection in plan.connections if connection.team is team)
-    )
-    if team.mode in ("static", "lacp"):
-        sentences.append("Then have the network team enable the port channel.")
-    if commands and _shares_switch(plan) and is_2008r2(plan) and has_server_core(plan):
-        sentences.append(
-            "Finally, assign the temporary IP address to the team, so that Hyper-V Manager can "
-            "connect to the node."
-        )
-    names = and_list(interface_alias(plan, connection) for connection in split)
+    adapters = [interface_alias(plan, connection) for connection in vlan_adapters(plan, team)]
+    if adapters:
+        expected = f"Windows lists the adapters {and_list(adapters)}, and all team members are up."
+    else:
+        expected = f"Windows shows a single adapter named {team.name}, and all team members are up."
     return each_node(
         plan,
         f"Create NIC team {team.name}",
         key=f"create-team:{team.name}",
-        how=sentences,
-        expected=f"Windows lists the adapters {names}, and all team members are up."
-        if split
-        else f"Windows shows a single adapter named {team.name}, and all team members are up.",
+        how=_vendor_team_actions(plan, team),
+        expected=expected,
     )
 
 
-def _old_switch(plan: Plan, switch: VirtualSwitch) -> Step:
+def _first_temporary_interface(plan: Plan) -> Connection | None:
+    for node in plan.nodes:
+        if connection := temporary_interface(plan, node):
+            return connection
+    return None
+
+
+def _vendor_team_actions(plan: Plan, team: NicTeam) -> Iterator[Instruction]:
+    temporary = _first_temporary_interface(plan)
+    address_removal = []
+    # The vendor's teaming software would hide an address that is left on one of the team's NICs.
+    if temporary is not None and temporary.team is team:
+        yield AT_CONSOLE
+        yield (
+            f"Remove the temporary IP address from {temporary.nics[0].name}, either manually or "
+            "with Set-temporary-address.ps1 -Undo."
+        )
+        address_removal = list(remove_temporary_commands(plan, temporary))
+        yield run(*address_removal)
+        if is_2008r2(plan) and is_tagged(plan, temporary):
+            yield f"Also remove its VLAN ID {in_driver(plan)}."
+    nics = _members(plan, plan.nodes[0], team) if plan.nodes else ()
+    members = f" from {and_list(nic.name for nic in nics)}" if nics else ""
+    yield f"Create the team{members} with the NIC vendor's teaming software."
+    adapters = [
+        f"{interface_alias(plan, connection)} ({vlan_text(connection.network)})"
+        for connection in vlan_adapters(plan, team)
+    ]
+    if adapters:
+        yield f"Create one adapter for each VLAN, using the following names: {and_list(adapters)}."
+    connections = [connection for connection in plan.connections if connection.team is team]
+    yield from frame_size(plan, connections)
+    if team.mode in ("static", "lacp"):
+        yield "Then have the network team enable the port channel."
+    creates_switch_remotely = is_2008r2(plan) and has_server_core(plan)
+    if address_removal and creates_switch_remotely and _hosts_use_virtual_switch(plan):
+        yield (
+            "Finally, assign the temporary IP address to the team, so that Hyper-V Manager can "
+            "connect to the node."
+        )
+
+
+def _virtual_network_2008r2(plan: Plan, switch: VirtualSwitch) -> Step:
     """Return the manual step that creates a virtual network on Windows Server 2008 R2.
 
     In that version, virtual networks can be created only in Hyper-V Manager.
     """
     kind = switch.type or "external"
     uplink = f" on {nic_models_text(plan, switch.via)}" if switch.via else ""
-    is_shared = any(connection.virtual_switch is switch for connection in plan.connections)
+    how: list[Instruction] = []
+    if any(connection.virtual_switch is switch for connection in plan.connections):
+        how.append(KEEP_CONSOLE if has_server_core(plan) else AT_CONSOLE)
+    how.append(
+        f"In {hyper_v_manager(plan)}, open Virtual Network Manager and create "
+        f"{'a' if kind == 'private' else 'an'} {kind} network{uplink}."
+    )
+    if kind == "external":
+        how += _host_sharing_2008r2(plan, switch)
     return each_node(
         plan,
         f"Create the virtual network {switch.name}",
         key=f"create-virtual-network:{switch.name}",
-        how=(
-            *((KEEP_CONSOLE if has_server_core(plan) else AT_CONSOLE,) if is_shared else ()),
-            f"In {hyper_v_manager(plan)}, open Virtual Network Manager and create "
-            f"{'a' if kind == 'private' else 'an'} {kind} network{uplink}.",
-            *(_old_sharing(plan, switch) if kind == "external" else ()),
-        ),
+        how=how,
         expected=(
             "Hyper-V Manager shows the virtual network with exactly the same name on every node."
         ),
     )
 
 
-def _old_sharing(plan: Plan, switch: VirtualSwitch) -> Iterator[str]:
+def _host_sharing_2008r2(plan: Plan, switch: VirtualSwitch) -> Iterator[str]:
     connections = first_connections(
         plan, (connection for connection in plan.connections if connection.virtual_switch is switch)
     )
-    share = "Allow" if connections or switch.allow_management_os else "Do not allow"
-    yield f"{share} the management operating system to share the adapter."
-    if connections and connections[0].network.vlan:
-        yield f"Enable virtual LAN identification, and enter VLAN {connections[0].network.vlan}."
-        if (
-            connections[0] == temporary_interface(plan, connections[0].node)
-            and connections[0].team is None
-        ):
-            yield (
-                "Then, at the node's console, remove the VLAN ID from "
-                f"{connections[0].nics[0].name} "
-                f"{in_driver(plan)}."
-            )
+    verb = "Allow" if connections or switch.allow_management_os else "Do not allow"
+    yield f"{verb} the management operating system to share the adapter."
+    if not connections or not connections[0].network.vlan:
+        return
+    connection = connections[0]
+    yield f"Enable virtual LAN identification, and enter VLAN {connection.network.vlan}."
+    if connection == temporary_interface(plan, connection.node) and connection.team is None:
+        nic = connection.nics[0].name
+        yield f"Then, at the node's console, remove the VLAN ID from {nic} {in_driver(plan)}."

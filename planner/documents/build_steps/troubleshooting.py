@@ -28,10 +28,8 @@ def remedies(plan: Plan) -> Iterator[Remedy]:
     yield Remedy(
         "rename-nics", "A NIC name is taken", "Give the port that has it another name first."
     )
-    if any(
-        (connection := temporary_interface(plan, node)) and is_tagged(plan, connection)
-        for node in plan.nodes
-    ):
+    temporary_connections = [temporary_interface(plan, node) for node in plan.nodes]
+    if any(is_tagged(plan, connection) for connection in temporary_connections if connection):
         yield Remedy(
             "assign-temporary-address",
             "The driver has no VLAN setting",
@@ -92,11 +90,11 @@ def _storage(plan: Plan) -> Iterator[Remedy]:
         yield Remedy("check-luns", "The array reserves LUN 0", "Use the next free ID.")
     if not is_2008r2(plan):
         has_chap = any(array.chap in ("one_way", "mutual") for array in plan.arrays_of("iscsi"))
+        cases = "CHAP for discovery and multiple targets" if has_chap else "multiple targets"
         yield Remedy(
             "connect-iscsi",
             "A session does not connect",
-            f"Run the step's script, which handles {'CHAP for discovery and ' * has_chap}multiple "
-            "targets.",
+            f"Run the step's script, which handles {cases}.",
         )
         yield Remedy(
             "format-disks",

@@ -107,16 +107,17 @@ def _verify_backups(plan: Plan) -> Step:
 
 
 def _pause_backups(plan: Plan) -> Step:
-    pause = plan.operations.updating == "cluster_aware"
+    uses_cau = plan.operations.updating == "cluster_aware"
+    disable_cau = command("Disable-CauClusterRole", ClusterName=plan.cluster.name)
     return once(
-        "Pause updates and backups" if pause else "Pause backups",
+        "Pause updates and backups" if uses_cau else "Pause backups",
         key="pause-backups",
-        script="Pause-updating.ps1" if pause else "",
+        script="Pause-updating.ps1" if uses_cau else "",
         how=(
-            f"Pause {'Cluster-Aware Updating and ' if pause else ''}the backup jobs while "
+            f"Pause {'Cluster-Aware Updating and ' if uses_cau else ''}the backup jobs while "
             "you remove and add nodes. Do not create or resize any disks until the last "
             "node has rejoined the cluster."
         ),
-        commands=[command("Disable-CauClusterRole", ClusterName=plan.cluster.name)] * pause,
+        commands=[disable_cau] if uses_cau else [],
         expected="All nodes have the status Up, and no backup or update is running.",
     )

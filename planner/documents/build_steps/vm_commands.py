@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
 from planner.core.formatting import join_names
-from planner.core.grouping import by_key
 from planner.core.host_ports import vm_switches
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan, at_least
@@ -30,7 +29,7 @@ from planner.schema.fields import Version
 STOP_ACTIONS = "the automatic stop action and the cluster's offline action"
 # Settings that only some VMs need: the key and value in the VM data, the first version that has
 # the setting, and the instruction.
-SETTINGS: tuple[tuple[str, object, Version, str], ...] = (
+MANUAL_SETTINGS: tuple[tuple[str, object, Version, str], ...] = (
     ("NoCheckpoints", True, "2016", "Disable checkpoints for {}."),
     ("StopAction", "ShutDown", "2008r2", f"Set {STOP_ACTIONS} to “Shut down” for {{}}."),
     ("StopAction", "TurnOff", "2008r2", f"Set {STOP_ACTIONS} to “Turn off” for {{}}."),
@@ -59,6 +58,7 @@ SETTINGS: tuple[tuple[str, object, Version, str], ...] = (
 )
 NAME = Code("$name")
 TIME_SERVICE = "2497F4DE-E9FA-4204-80E4-4B75C46419C0"  # Windows translates its name, but not its ID
+Setting = tuple[str, ...]  # the command lines that apply one setting to the VM in $name
 
 
 def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
@@ -67,12 +67,18 @@ def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
     ``without`` is the key of a setting that the caller describes itself.
     """
     groups = vm_groups(plan)
-    total = sum(vm.count for vm in plan.vms)
-    for key, value, since, instruction in SETTINGS:
-        names = [name for vm in groups if vm.get(key) == value for name in texts(vm["Names"])]
-        if names and key != without and at_least(plan.oldest_version, since):
-            names_text = vm_list(natural_sorted(names))
-            yield instruction.format("all VMs" if len(names) == total > 2 else names_text)
+    vm_count = sum(vm.count for vm in plan.vms)
+    for key, value, since, instruction in MANUAL_SETTINGS:
+        if key == without or not at_least(plan.oldest_version, since):
+            continue
+        names = []
+        for group in groups:
+            if group.get(key) == value:
+                names += texts(group["Names"])
+        if vm_count > 2 and len(names) == vm_count:
+            yield instruction.format("all VMs")
+        elif names:
+            yield instruction.format(vm_list(natural_sorted(names)))
     if vms_with_owners := [vm.name for vm in plan.vms if vm.owners and vm.highly_available]:
         yield f"Set the possible owners of {join_names(vms_with_owners, MAX_NAMES)}."
     if local_vms := [vm.name for vm in plan.vms if not vm.highly_available]:
@@ -83,75 +89,87 @@ def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
 def device_settings(plan: Plan) -> Iterator[str]:
     """Yield an instruction for each kind of host device that VMs use."""
     has_san = plan.has_storage("fibre_channel")
-    plain = {
-        "Attach the pass-through disks to {}.": [
-            vm for vm in plan.vms if any(disk.format == "pass_through" for disk in vm.disks)
-        ],
-        "Add the virtual Fibre Channel HBAs to {}.": [
-            vm
-            for vm in plan.vms
-            if (vm.hbas or (vm.virtual_fibre_channel and has_san)) and not is_2008r2(plan)
-        ],
-        "Enable SR-IOV for the planned NICs of {}.": [
-            vm for vm in plan.vms if any(nic.sr_iov for nic in vm.nics) and not is_2008r2(plan)
-        ],
-    }
-    for instruction, vms in plain.items():
-        if vms:
-            yield instruction.format(join_names((vm.name for vm in vms), MAX_NAMES))
+    pass_through_vms = []
+    hba_vms = []
+    sr_iov_vms = []
+    for vm in plan.vms:
+        if any(disk.format == "pass_through" for disk in vm.disks):
+            pass_through_vms.append(vm.name)
+        if vm.hbas or (vm.virtual_fibre_channel and has_san):
+            hba_vms.append(vm.name)
+        if any(nic.sr_iov for nic in vm.nics):
+            sr_iov_vms.append(vm.name)
+    if pass_through_vms:
+        yield f"Attach the pass-through disks to {join_names(pass_through_vms, MAX_NAMES)}."
+    if hba_vms and not is_2008r2(plan):
+        yield f"Add the virtual Fibre Channel HBAs to {join_names(hba_vms, MAX_NAMES)}."
+    if sr_iov_vms and not is_2008r2(plan):
+        yield f"Enable SR-IOV for the planned NICs of {join_names(sr_iov_vms, MAX_NAMES)}."
 
 
 def _memory(size_gib: Data) -> Code:
+    """Return a memory size in GB if it is a multiple of a quarter, and otherwise in MB."""
     if isinstance(size_gib, float) and size_gib % 0.25:
         return Code(f"{memory_mib(size_gib)}MB")
     return gigabytes(size_gib)
 
 
 def create_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
-    """Yield the commands that create the VMs, and then those that only some of them need."""
-    guests = list(dict.fromkeys(vm["GuestOS"] for vm in groups))
-    images = {guest: Code(f"$iso{number}") for number, guest in enumerate(guests, start=1)}
+    """Yield the commands that create the VMs, and then those that only some of them need.
+
+    Each of the ``groups`` holds the script data of identical VMs, as ``vm_groups`` returns it.
+    """
+    guests = list(dict.fromkeys(group["GuestOS"] for group in groups))
+    iso_variables = {}
     if len(guests) > 1:
-        yield from (
-            f"{code.text} = <ISO path> # {literal(guest, 'OS')[:50]}"
-            for guest, code in images.items()
-        )
+        for number, guest in enumerate(guests, start=1):
+            iso_variables[guest] = Code(f"$iso{number}")
+            yield f"$iso{number} = <ISO path> # {literal(guest, 'OS')[:50]}"
 
-    def create(vm: Entry, var: Variable) -> Iterator[str]:
-        image = var("iso", images[vm["GuestOS"]]) if len(guests) > 1 else placeholder("ISO path")
-        lines = tuple(_new_vm(plan, vm, var, image))
-        return _for_vms(var("names", vm["Names"]), lines)
-
-    def add_disk(pair: tuple[Entry, Entry], var: Variable) -> Iterator[str]:
-        attach = "Add-VMHardDiskDrive -VMName $name -Path $disk -ControllerType SCSI"
-        return _for_vms(var("names", pair[0]["Names"]), (*_new_disk(pair[1], var), attach))
+    def create(group: Entry, var: Variable) -> Iterator[str]:
+        image: Value = placeholder("ISO path")
+        if iso_variables:
+            image = var("iso", iso_variables[group["GuestOS"]])
+        lines = tuple(_new_vm(plan, group, var, image))
+        return _for_vms(var("names", group["Names"]), lines)
 
     yield from per_item("CreateVMs", groups, create)
-    yield from per_item(
-        "AddDisk", [(vm, disk) for vm in groups for disk in entries(vm["Disks"])[1:]], add_disk
-    )
-    yield from _where_needed(groups, partial(_guest_commands, plan))
+    # The first disk is created with the VM.
+    data_disks = [(group, disk) for group in groups for disk in entries(group["Disks"])[1:]]
+    yield from per_item("AddDisk", data_disks, _add_disk)
+    yield from _loop_per_setting(groups, partial(_optional_settings, plan))
+
+
+def _add_disk(group_and_disk: tuple[Entry, Entry], var: Variable) -> Iterator[str]:
+    group, disk = group_and_disk
+    attach = "Add-VMHardDiskDrive -VMName $name -Path $disk -ControllerType SCSI"
+    return _for_vms(var("names", group["Names"]), (*_new_disk(disk, var), attach))
 
 
 def _for_vms(names: Value, lines: Iterable[str]) -> Iterator[str]:
+    """Yield the lines with ``$name`` set to each VM name, in a loop unless there is only one."""
     if isinstance(names, list) and len(names) == 1:
-        return iter((f"$name = {literal(names, 'name')}", *lines))
-    return for_each("name", names, *lines)
-
-
-def _where_needed(
-    groups: Sequence[Entry], write: Callable[[Entry], Iterable[tuple[str, ...]]]
-) -> Iterator[str]:
-    """Yield each set of commands once, for all VMs that need it."""
-    needed = by_key(
-        (lines, name) for vm in groups for lines in write(vm) for name in texts(vm["Names"])
-    )
-    for lines, names in needed.items():
+        yield f"$name = {literal(names, 'name')}"
+        yield from lines
+    else:
         yield from for_each("name", names, *lines)
 
 
+def _loop_per_setting(
+    groups: Sequence[Entry], settings_of: Callable[[Entry], Iterable[Setting]]
+) -> Iterator[str]:
+    """Yield the commands for each setting once, in a loop over all VMs that need it."""
+    names_by_setting: dict[Setting, list[str]] = {}
+    for group in groups:
+        for setting in settings_of(group):
+            names_by_setting.setdefault(setting, []).extend(texts(group["Names"]))
+    for setting, names in names_by_setting.items():
+        yield from for_each("name", names, *setting)
+
+
 def _new_disk(disk: Entry, var: Variable) -> Iterator[str]:
-    folder, file = var("folder", disk["Folder"]), var("file", disk["File"])
+    folder = var("folder", disk["Folder"])
+    file = var("file", disk["File"])
     yield f"$disk = {literal(folder, 'folder')}, $name, {literal(file, 'file')} -join '\\'"
     if disk["Kind"] == "Differencing":
         yield 'New-VHD -Path $disk -Differencing -ParentPath (Read-Host -Prompt "Parent of $disk")'
@@ -177,10 +195,10 @@ def _new_vm(plan: Plan, vm: Entry, var: Variable, image: Value) -> Iterator[str]
     )
     yield _processor_command(plan, var("cpus", vm["Processors"]))
     yield "Set-VMMemory -VMName $name -DynamicMemoryEnabled $false"
-    for nic in entries(vm["Nics"])[:1]:
+    if nics := entries(vm["Nics"]):
         # A new VM comes with a default adapter, which makes way for the planned ones.
         yield "Remove-VMNetworkAdapter -VMName $name"
-        yield from _new_nic(nic, var)
+        yield from _new_nic(nics[0], var)
     if vm.get("Generation", 1) == 1:  # only this generation comes with a DVD drive
         yield command("Set-VMDvdDrive", VMName=NAME, Path=image)
     else:
@@ -213,9 +231,9 @@ def _processor_command(plan: Plan, count: Value) -> str:
     )
 
 
-def _guest_commands(plan: Plan, vm: Entry) -> Iterator[tuple[str, ...]]:
+def _optional_settings(plan: Plan, vm: Entry) -> Iterator[Setting]:
     for nic in entries(vm["Nics"])[1:]:
-        yield tuple(_new_nic(nic, lambda _, value: value))
+        yield tuple(_new_nic(nic, var=lambda _, value: value))  # with values, not variables
     if vm.get("StaticMac"):
         yield tuple(
             for_each(
@@ -226,7 +244,10 @@ def _guest_commands(plan: Plan, vm: Entry) -> Iterator[tuple[str, ...]]:
             )
         )
     if vm.get("MaximumGB"):
-        limits = {f"{bound}Bytes": _memory(vm[f"{bound}GB"]) for bound in ("Minimum", "Maximum")}
+        limits = {
+            "MinimumBytes": _memory(vm["MinimumGB"]),
+            "MaximumBytes": _memory(vm["MaximumGB"]),
+        }
         yield (command("Set-VMMemory -VMName $name -DynamicMemoryEnabled $true", **limits),)
     if (template := vm.get("SecureBoot")) and vm.get("Generation") == 2:
         setting = "EnableSecureBoot" if template == "Off" else "SecureBootTemplate"
@@ -287,13 +308,14 @@ def configure_commands(plan: Plan) -> Iterator[Commands]:
 
 
 def _add_role(plan: Plan) -> str:
-    return "Add-ClusterVirtualMachineRole -VirtualMachine $name" + " -Name $name" * is_2008r2(plan)
+    add_role = "Add-ClusterVirtualMachineRole -VirtualMachine $name"
+    return f"{add_role} -Name $name" if is_2008r2(plan) else add_role
 
 
 def role_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
     """Yield the commands that make VMs clustered roles, with their priorities and owners."""
 
-    def settings(vm: Entry) -> Iterator[tuple[str, ...]]:
+    def settings(vm: Entry) -> Iterator[Setting]:
         resources = "Get-ClusterGroup -Name $name | Get-ClusterResource"
         if vm.get("Priority") not in (None, PRIORITIES["medium"]) and not is_2008r2(plan):
             yield (f"(Get-ClusterGroup -Name $name).Priority = {vm['Priority']}",)
@@ -314,4 +336,4 @@ def role_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
         )
     elif names:
         yield from _for_vms(names, [_add_role(plan)])
-    yield from _where_needed(clustered, settings)
+    yield from _loop_per_setting(clustered, settings)

@@ -50,12 +50,12 @@ MIRROR_TIER: Entry = {"ResiliencySettingName": "Mirror", "NumberOfDataCopies": 4
 def cluster_volumes(plan: Plan) -> Iterator[Step]:
     """Yield the steps that create the Cluster Shared Volumes and set up their cache."""
     if shared_volumes(plan):
-        yield from (_create(plan), *_encrypt(plan), *_test(plan), *_storage_replica(plan))
+        yield from (_create(plan), *_encrypt(plan), *_test_ownership(plan), *_storage_replica(plan))
 
 
 def _volume_commands(plan: Plan, volume: Entry, var: Variable) -> Iterator[str]:
     name = var("name", volume["Name"])
-    yield _volume_command(volume, var)
+    yield _create_command(volume, var)
     if not _needs_rename(plan, volume):
         return
     folder = name if volume["Folder"] == volume["Name"] else volume["Folder"]
@@ -79,16 +79,16 @@ def _volume_commands(plan: Plan, volume: Entry, var: Variable) -> Iterator[str]:
 def _create(plan: Plan) -> Step:
     data = storage_data(plan)
     volumes = entries(data["Volumes"])
+    renames_folders = any(_needs_rename(plan, volume) for volume in volumes)
+    warning = Caution("Renaming a CSV's folder breaks the paths of any VMs on it.")
     return once(
         "Create the Cluster Shared Volumes",
         key="create-csvs",
         script="Create-volumes.ps1",
         automatic=True,
-        how=Caution("Renaming a CSV's folder breaks the paths of any VMs on it.")
-        if any(_needs_rename(plan, volume) for volume in volumes)
-        else "",
+        how=warning if renames_folders else "",
         commands=(
-            *(["(Get-Cluster).EnableSharedVolumes = 'Enabled/NoticeRead'"] * is_2008r2(plan)),
+            "(Get-Cluster).EnableSharedVolumes = 'Enabled/NoticeRead'" if is_2008r2(plan) else "",
             *map(_tier_command, entries(data.get("StorageTiers"))),
             *per_item("CreateVolume", volumes, partial(_volume_commands, plan)),
             *_cache_commands(plan),
@@ -104,6 +104,7 @@ def _encrypt(plan: Plan) -> Iterator[Step]:
         return
     volumes = entries(storage_data(plan)["Volumes"])
     encrypted = [volume for volume in volumes if volume["Name"] in names]
+    subject = "Each volume" if len(names) > 1 else names[0]
     protector: tuple[str, ...]
     if at_least(plan.oldest_version, "2022"):
         unlocking = (
@@ -149,7 +150,7 @@ def _encrypt(plan: Plan) -> Iterator[Step]:
             "End maintenance mode.",
             run("$csv | Resume-ClusterResource"),
         ),
-        expected=f"{'Each volume' if names[1:] else names[0]} is fully encrypted, online and out "
+        expected=f"{subject} is fully encrypted, online and out "
         "of maintenance mode, and its recovery password is stored outside the cluster.",
     )
 
@@ -179,7 +180,7 @@ def _tier_command(tier: Entry) -> str:
     )
 
 
-def _volume_command(volume: Entry, var: Variable) -> str:
+def _create_command(volume: Entry, var: Variable) -> str:
     name = var("name", volume["Name"])
     if "Pooled" not in volume:
         return command("Add-ClusterSharedVolume", Name=name)
@@ -202,8 +203,10 @@ def _volume_command(volume: Entry, var: Variable) -> str:
 
 def _needs_rename(plan: Plan, volume: Entry) -> bool:
     """Return whether a volume's folder does not get its planned name from Windows."""
-    is_named = at_least(plan.oldest_version, "2019") and "Pooled" in volume
-    return "Folder" in volume and not (is_named and volume["Folder"] == volume["Name"])
+    if "Folder" not in volume:
+        return False
+    is_named_after_volume = at_least(plan.oldest_version, "2019") and "Pooled" in volume
+    return not is_named_after_volume or volume["Folder"] != volume["Name"]
 
 
 def _cache_commands(plan: Plan) -> Iterator[str]:
@@ -217,7 +220,7 @@ def _cache_commands(plan: Plan) -> Iterator[str]:
         yield "Get-ClusterSharedVolume | Set-ClusterParameter -Name CsvEnableBlockCache -Value 1"
 
 
-def _test(plan: Plan) -> Iterator[Step]:
+def _test_ownership(plan: Plan) -> Iterator[Step]:
     if len(plan.nodes) < 2:
         return
     has_state = at_least(plan.oldest_version, "2012r2")
@@ -245,37 +248,40 @@ def _test(plan: Plan) -> Iterator[Step]:
         how=(
             run(
                 *per_item("MoveVolume", entries(storage_data(plan)["Volumes"]), move),
-                "Get-ClusterSharedVolumeState" * has_state,
+                "Get-ClusterSharedVolumeState" if has_state else "",
             ),
             "From each node, create and delete a file on every volume.",
         ),
-        expected="Every volume is writable." + (_states(plan) if has_state else ""),
+        expected="Every volume is writable." + (_expected_io_modes(plan) if has_state else ""),
     )
 
 
-def _reaches_all_nodes(plan: Plan, volume: Volume, connected: set[str]) -> bool:
+def _reaches_all_nodes(plan: Plan, volume: Volume, connected_arrays: set[str]) -> bool:
     """Return whether every node is known to have its own path to a LUN."""
     array = plan.array_by_name.get((volume.array or "").casefold())
     if array is None or uses_storage_replica(plan):
         return False
-    return array.name in connected and all(is_presented(plan, volume, node) for node in plan.nodes)
+    return array.name in connected_arrays and all(
+        is_presented(plan, volume, node) for node in plan.nodes
+    )
 
 
-def _states(plan: Plan) -> str:
+def _expected_io_modes(plan: Plan) -> str:
     """Return the sentences about the I/O mode that healthy volumes report, where it is certain."""
     volumes = shared_volumes(plan)
-    connected = {
+    connected_arrays = {
         array.name
         for array in plan.storage.arrays
         if all(paths_to(plan, node, array) for node in plan.nodes)
     }
-    refs, direct = [], []
+    refs = []
+    direct = []
     for volume in volumes:
         is_pooled = plan.storage_of(volume) == POOL
         # ReFS is the default in a storage pool, and NTFS on a LUN.
         if (volume.file_system or ("refs" if is_pooled else "ntfs")) == "refs":
             refs.append(volume)
-        elif not is_pooled and _reaches_all_nodes(plan, volume, connected):
+        elif not is_pooled and _reaches_all_nodes(plan, volume, connected_arrays):
             direct.append(volume)
     text = ""
     if direct:
@@ -298,14 +304,12 @@ def _storage_replica(plan: Plan) -> Iterator[Step]:
         "the management computer",
         key="set-up-storage-replica",
         how=(
-            (
-                "The build kit does not cover this step, so follow Microsoft's guide “Stretch "
-                "cluster replication using shared storage”. Initialize the destination and log "
-                "LUNs as GPT disks, format them and add them to the cluster.",
-                "Check the link and the log size with Test-SRTopology.",
-                f"Replicate each volume that will hold VMs {pairs} in {mode}, and wait for the "
-                "initial synchronization to finish.",
-            )
+            "The build kit does not cover this step, so follow Microsoft's guide “Stretch "
+            "cluster replication using shared storage”. Initialize the destination and log "
+            "LUNs as GPT disks, format them and add them to the cluster.",
+            "Check the link and the log size with Test-SRTopology.",
+            f"Replicate each volume that will hold VMs {pairs} in {mode}, and wait for the "
+            "initial synchronization to finish.",
         ),
         expected="Get-SRGroup reports the status ContinuouslyReplicating for every group.",
     )
