@@ -11,6 +11,7 @@ from planner.analysis.failures.phrases import names_text
 from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.documents.acceptance.conditions import (
+    POOL_IS_REPAIRED,
     has_cache_drives,
     has_pool,
     storage_is_repaired,
@@ -56,15 +57,16 @@ REPAIRS = {
 
 def failure_title(parts: Sequence[Component]) -> str:
     """Return a test's title, which names the components if a plan often has several such tests."""
-    title, is_named = (
-        TITLES[parts[0].kind],
-        parts[0].kind in ("nic", "hba", "switch", "link", "site"),
-    )
-    return f"{title} ({names_text({component.last for component in parts})})" if is_named else title
+    kind = parts[0].kind
+    if kind in ("nic", "hba", "switch", "link", "site"):
+        names = names_text({part.last for part in parts})
+        return f"{TITLES[kind]} ({names})"
+    return TITLES[kind]
 
 
 def precautions(impact: Impact) -> Iterator[Caution]:
-    plan, (part,) = impact.plan, impact.parts
+    plan = impact.plan
+    (part,) = impact.parts
     if part.kind == "drive":
         yield Caution(
             "Identify the drive by its serial number in the pool, so that you do not pull a boot "
@@ -93,8 +95,9 @@ def precautions(impact: Impact) -> Iterator[Caution]:
 
 
 def how_to_fail(impact: Impact) -> str:
-    """Return the instruction that causes the failure whose impact is ``impact``."""
-    plan, (part,) = impact.plan, impact.parts
+    """Return the instruction that causes a failure."""
+    plan = impact.plan
+    (part,) = impact.parts
     if part.kind == "drive":
         return (
             f"If the drives are hot-swappable, pull {drive_text(plan, part)} from {part.names[0]}."
@@ -102,7 +105,8 @@ def how_to_fail(impact: Impact) -> str:
     if part.kind in CABLES:
         return "Move the test VM to the node, and unplug the cable."
     if part.kind == "switch":
-        return f"Power off the {'whole stack' if stack_members(plan, part.last)[1:] else 'switch'}."
+        is_stacked = len(stack_members(plan, part.last)) > 1
+        return "Power off the whole stack." if is_stacked else "Power off the switch."
     if part.kind == "site":
         return _fail_site(plan, part.last)
     if part.kind == "controller" and (impact.paused or impact.without_standby):
@@ -132,12 +136,12 @@ def drive_text(plan: Plan, part: Component) -> str:
 
 
 def _fail_site(plan: Plan, site: str) -> str:
-    devices = and_list([*_at(site, plan.nodes), *_at(site, plan.switches)])
+    devices = and_list([*_names_at_site(site, plan.nodes), *_names_at_site(site, plan.switches)])
     text = (
         f"With the test VM running at {with_kind('site', site)}, cut the power to {devices} "
         "all at once."
     )
-    if arrays := _at(site, plan.storage.arrays):
+    if arrays := _names_at_site(site, plan.storage.arrays):
         text += (
             f" At the same time, follow the vendor's procedure to take {names_text(arrays)} "
             "offline."
@@ -147,59 +151,80 @@ def _fail_site(plan: Plan, site: str) -> str:
 
 def how_to_restore(impact: Impact) -> str:
     """Return the instruction that undoes a failure and waits until the cluster is healthy."""
-    plan, (part,) = impact.plan, impact.parts
-    if part.kind == "site":
-        # What the nodes depend on starts before the nodes.
-        groups = (plan.switches, plan.storage.arrays, plan.nodes)
-        names = filter(None, (and_list(_at(part.last, group)) for group in groups))
-        action, signs = f"power on {', then '.join(names)}", ["all nodes are Up"]
-    else:
-        action, sign = REPAIRS[part.kind]
-        signs = [sign]
-    is_witness_link = part.kind == "link" and _leads_only_to_witness(plan, part.last)
-    if is_witness_link:
-        signs = ["the witness is Online and all nodes can reach it"]
-    if part.kind == "feed" and impact.now.broken.nodes:
-        action += " and start the nodes that lost power"
-    has_lost_nodes = bool(impact.now.broken.nodes or impact.out)
-    if has_lost_nodes and part.kind not in ("node", "site"):
-        signs.append("all nodes are Up")
-    if len(impact.unmanaged) == len(plan.nodes):
-        signs.append("the cluster name is Online")
-    signs += _storage_access_is_back(impact)
-    is_replicated = any(array.replicates_to for array in plan.storage.arrays)
-    resyncs = is_replicated and part.kind in ("site", "link", "array") and not is_witness_link
-    if resyncs:
-        signs.append("replication is back in sync")
-    if has_lost_nodes or impact.rerouted or part.kind == "controller":
-        signs += storage_is_repaired(plan)
-    elif has_pool(plan) and part.kind not in ("witness", "feed"):
-        signs += storage_is_repaired(plan)[:1]
-    text = f"Check the result, then {action}. Wait until {and_list(signs)}."
-    if uses_storage_replica(plan) and resyncs:
+    signs = [*_signs_of_cluster_recovery(impact), *_signs_of_storage_recovery(impact)]
+    text = f"Check the result, then {_repair_action(impact)}. Wait until {and_list(signs)}."
+    if uses_storage_replica(impact.plan) and _interrupts_replication(impact):
         text += " Move any CSV that failed over back to a node at its original site."
     return text
 
 
-def _storage_access_is_back(impact: Impact) -> Iterator[str]:
+def _repair_action(impact: Impact) -> str:
+    plan = impact.plan
+    (part,) = impact.parts
+    if part.kind == "site":
+        # What the nodes depend on starts before the nodes.
+        groups = (plan.switches, plan.storage.arrays, plan.nodes)
+        names = [and_list(_names_at_site(part.last, devices)) for devices in groups]
+        return "power on " + ", then ".join(filter(None, names))
+    action, _ = REPAIRS[part.kind]
+    if part.kind == "feed" and impact.now.broken.nodes:
+        action += " and start the nodes that lost power"
+    return action
+
+
+def _signs_of_cluster_recovery(impact: Impact) -> Iterator[str]:
+    (part,) = impact.parts
+    if part.kind == "site":
+        yield "all nodes are Up"
+    elif _is_witness_link(impact.plan, part):
+        yield "the witness is Online and all nodes can reach it"
+    else:
+        _, sign = REPAIRS[part.kind]
+        yield sign
+    if _has_lost_nodes(impact) and part.kind not in ("node", "site"):
+        yield "all nodes are Up"
+    if len(impact.unmanaged) == len(impact.plan.nodes):
+        yield "the cluster name is Online"
+
+
+def _signs_of_storage_recovery(impact: Impact) -> Iterator[str]:
+    (part,) = impact.parts
     if any(loss.kind == "array" for loss in lost_paths(impact)):
         yield "all storage paths are back"
     if impact.far:
         yield "every cluster disk has returned to its normal status"
+    if _interrupts_replication(impact):
+        yield "replication is back in sync"
+    if _has_lost_nodes(impact) or impact.rerouted or part.kind == "controller":
+        yield from storage_is_repaired(impact.plan)
+    elif has_pool(impact.plan) and part.kind not in ("witness", "feed"):
+        yield POOL_IS_REPAIRED
 
 
-def _leads_only_to_witness(plan: Plan, link: str) -> bool:
-    """Return whether a site link ends at a site that has the witness, but no nodes or arrays."""
-    site = (plan.quorum.witness.site or "").casefold()
-    ends = (
-        end
-        for site_link in plan.site_links
-        if site_link.name == link
-        for end in (site_link.a, site_link.b)
-    )
-    is_end = any(end and end.casefold() == site for end in ends)
-    return is_end and not _at(site, (*plan.nodes, *plan.storage.arrays))
+def _has_lost_nodes(impact: Impact) -> bool:
+    return bool(impact.now.broken.nodes or impact.out)
 
 
-def _at(site: str, devices: Iterable[Node | Switch | StorageArray]) -> list[str]:
+def _interrupts_replication(impact: Impact) -> bool:
+    (part,) = impact.parts
+    if part.kind not in ("site", "link", "array") or _is_witness_link(impact.plan, part):
+        return False
+    return any(array.replicates_to for array in impact.plan.storage.arrays)
+
+
+def _is_witness_link(plan: Plan, part: Component) -> bool:
+    """Return whether a component is a link to a site with the witness, but no nodes or arrays."""
+    site = plan.quorum.witness.site
+    if part.kind != "link" or not site:
+        return False
+    if _names_at_site(site, (*plan.nodes, *plan.storage.arrays)):
+        return False
+    for link in plan.site_links:
+        ends = [end.casefold() for end in (link.a, link.b) if end]
+        if link.name == part.last and site.casefold() in ends:
+            return True
+    return False
+
+
+def _names_at_site(site: str, devices: Iterable[Node | Switch | StorageArray]) -> list[str]:
     return [device.name for device in devices if (device.site or "").casefold() == site.casefold()]

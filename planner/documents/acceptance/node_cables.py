@@ -7,7 +7,7 @@ from planner.core.host_ports import is_direct
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.paths import path
 from planner.core.plan import Plan
-from planner.schema import Node
+from planner.schema import Network, Node
 
 
 class NodeLink(NamedTuple):
@@ -17,26 +17,28 @@ class NodeLink(NamedTuple):
     networks: tuple[str, ...]
 
 
-def node_link(plan: Plan, node: str, port: str) -> NodeLink | None:
+def node_link(plan: Plan, node_name: str, port: str) -> NodeLink | None:
     """Return the link that a node's port belongs to, or None if it leads to no known node."""
-    networks = [
-        connection.network
-        for connection in plan.connections_by_node[node.casefold()]
-        if any(nic.name == port and is_direct(nic) for nic in connection.nics)
-    ]
-    if partner := direct_partners(plan).get(path("nodes", node, "nics", port)):
-        ends = {node, partner.device.name} if isinstance(partner.device, Node) else set()
-    elif physical_arrays(plan) and any("iscsi" in network.purposes for network in networks):
-        return None
-    else:
-        ends = {
-            connection.node.name
-            for connection in plan.connections
-            if connection.network in networks
-        }
+    networks = []
+    for connection in plan.connections_by_node[node_name.casefold()]:
+        if any(nic.name == port and is_direct(nic) for nic in connection.nics):
+            networks.append(connection.network)
+    ends = _nodes_on_cable(plan, node_name, port, networks)
     if len(ends) != 2:
         return None
     return NodeLink(
-        tuple(member.name for member in plan.nodes if member.name in ends),
-        tuple(sorted(network.name for network in networks)),
+        nodes=tuple(node.name for node in plan.nodes if node.name in ends),
+        networks=tuple(sorted(network.name for network in networks)),
     )
+
+
+def _nodes_on_cable(plan: Plan, node_name: str, port: str, networks: list[Network]) -> set[str]:
+    far_end = direct_partners(plan).get(path("nodes", node_name, "nics", port))
+    if far_end:
+        return {node_name, far_end.device.name} if isinstance(far_end.device, Node) else {node_name}
+    # The plan does not name the far end, so it follows from the networks on the cable.
+    if physical_arrays(plan) and any("iscsi" in network.purposes for network in networks):
+        return {node_name}  # the cable leads to an array
+    return {
+        connection.node.name for connection in plan.connections if connection.network in networks
+    }

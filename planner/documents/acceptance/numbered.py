@@ -15,6 +15,7 @@ from planner.documents.acceptance.test_cases import FAILURE_FACTS, choose_failov
 from planner.documents.acceptance.vms import OPERATIONS, VMS
 from planner.documents.build_steps import steps
 from planner.rules.facts import facts
+from planner.schema.fields import Version
 
 LETTER = "A"  # recorded progress tells tests from build steps by this prefix
 # The facts that a build step verifies, so that no test has to repeat it.
@@ -45,28 +46,39 @@ def numbered_tests(plan: Plan) -> tuple[tuple[str, tuple[AcceptanceTest, ...]], 
     if plan.is_existing or upgrade_obstacle(plan):
         return ()
     groups = {
-        "Cluster": _written(plan, CLUSTER),
-        "Networks": _written(plan, NETWORKS),
-        "Storage": _written(plan, STORAGE),
-        "Virtual machines": _written(plan, VMS),
+        "Cluster": _write_tests(plan, CLUSTER),
+        "Networks": _write_tests(plan, NETWORKS),
+        "Storage": _write_tests(plan, STORAGE),
+        "Virtual machines": _write_tests(plan, VMS),
         "Failure tests": choose_failover_tests(plan).tests,
-        "Operations": _written(plan, OPERATIONS),
+        "Operations": _write_tests(plan, OPERATIONS),
     }
-    numbers = (f"{LETTER}{number}" for number in count(1))
-    return tuple(
-        (title, tuple(replace(test, number=next(numbers)) for test in tests))
-        for title, tests in groups.items()
-        if tests
-    )
+    numbers = count(1)  # continues across the groups
+    numbered_groups = []
+    for title, tests in groups.items():
+        if tests:
+            group = tuple(replace(test, number=f"{LETTER}{next(numbers)}") for test in tests)
+            numbered_groups.append((title, group))
+    return tuple(numbered_groups)
 
 
-def _written(plan: Plan, tests: Iterable[FunctionalTest]) -> tuple[AcceptanceTest, ...]:
+def _write_tests(plan: Plan, tests: Iterable[FunctionalTest]) -> tuple[AcceptanceTest, ...]:
     return tuple(filter(None, (test.for_plan(plan) for test in tests)))
 
 
 def tested_facts(plan: Plan) -> set[str]:
     """Return the IDs of the facts behind a plan's tests that hold for its Windows version."""
-    version, fact_by_id = version_in_operation(plan), facts()
-    cited = {fact for _, tests in numbered_tests(plan) for test in tests for fact in test.facts}
-    cited.update(*(STEP_FACTS.get(step.key, ()) for stage in steps(plan) for step in stage.steps))
-    return {fact for fact in cited if version in (fact_by_id[fact].versions or (version,))}
+    fact_ids: set[str] = set()
+    for _, tests in numbered_tests(plan):
+        for test in tests:
+            fact_ids.update(test.facts)
+    for stage in steps(plan):
+        for step in stage.steps:
+            fact_ids.update(STEP_FACTS.get(step.key, ()))
+    version = version_in_operation(plan)
+    return {fact_id for fact_id in fact_ids if _holds_for(fact_id, version)}
+
+
+def _holds_for(fact_id: str, version: Version) -> bool:
+    versions = facts()[fact_id].versions
+    return not versions or version in versions

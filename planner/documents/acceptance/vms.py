@@ -1,5 +1,7 @@
 """Acceptance tests for the VMs and for everyday operations, such as maintenance and backup."""
 
+from collections.abc import Iterator
+
 from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.core.vms import virtual_nics_by_vlan
@@ -24,24 +26,31 @@ MAINTENANCE = "Updating or restarting a node"
 def vm_networks(plan: Plan) -> Wording | None:
     if all(switch.type in ("internal", "private") for switch in plan.virtual_switches):
         return None
-    gateways = {network.vlan: network.gateway for network in plan.networks_for("vm")}
-    vlans = sorted({*gateways, *virtual_nics_by_vlan(plan)} - {None}, key=lambda vlan: vlan or 0)
-    bare = [str(vlan) for vlan in vlans if vlan and not gateways.get(vlan)]
-    targets = [
-        (f"the gateway ({gateways[vlan]}) on " if gateways.get(vlan) else "another computer on ")
-        + (f"VLAN {vlan}" if vlan else "the untagged network")
-        for vlan in vlans
-        if str(vlan) not in bare or not bare[1:]
-    ]
-    if bare[1:]:
-        targets.append(f"another computer on each of VLANs {and_list(bare)}")
-    ping = f"From the VM, ping {and_list(targets) or 'another computer on its network'}."
-    if vlans[1:]:
+    gateway_by_vlan = {network.vlan: network.gateway for network in plan.networks_for("vm")}
+    used_vlans = {*gateway_by_vlan, *virtual_nics_by_vlan(plan)}
+    vlans = sorted(vlan for vlan in used_vlans if vlan is not None)
+    targets = and_list(_ping_targets(vlans, gateway_by_vlan))
+    ping = f"From the VM, ping {targets or 'another computer on its network'}."
+    if len(vlans) > 1:
         ping = (
             "Connect it to one network at a time by changing its VLAN ID and IP address. "
             f"{ping} Restore the original settings afterward."
         )
-    return Wording(("Run the test VM on each node in turn.", f"{ping}"), "The pings succeed.")
+    return Wording(("Run the test VM on each node in turn.", ping), "The pings succeed.")
+
+
+def _ping_targets(vlans: list[int], gateway_by_vlan: dict[int | None, str | None]) -> Iterator[str]:
+    """Yield what to ping on each VLAN. Several VLANs without a gateway share one phrase."""
+    without_gateway = [vlan for vlan in vlans if vlan and not gateway_by_vlan.get(vlan)]
+    combined_vlans = without_gateway if len(without_gateway) > 1 else []
+    for vlan in vlans:
+        network = f"VLAN {vlan}" if vlan else "the untagged network"
+        if gateway := gateway_by_vlan.get(vlan):
+            yield f"the gateway ({gateway}) on {network}"
+        elif vlan not in combined_vlans:
+            yield f"another computer on {network}"
+    if combined_vlans:
+        yield f"another computer on each of VLANs {and_list(map(str, combined_vlans))}"
 
 
 def _limit_during_tests(plan: Plan) -> MaintenanceLimit | None:
