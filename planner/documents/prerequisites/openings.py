@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from ipaddress import ip_address
 
 from planner.analysis.placement.live_migration import can_live_migrate
@@ -50,21 +51,18 @@ def openings(plan: Plan) -> Iterator[Opening]:
 def _administration(plan: Plan) -> Iterator[Opening]:
     if not plan.nodes:
         return
-    services: list[tuple[tuple[str, ...], str]] = (
-        [(("2179",), "VM console access")] if plan.vms else []
+    cluster_ips = _sorted_addresses(cluster_ip.address for cluster_ip in plan.cluster.addresses)
+    allow = partial(
+        Opening,
+        source="administrators",
+        target=f"{EVERY_NODE} and the cluster" if cluster_ips else EVERY_NODE,
+        target_addresses=(*node_addresses(plan, "management"), *cluster_ips),
     )
+    if plan.vms:
+        yield allow(ports=("2179",), reason="VM console access")
     if has_server_core(plan) or at_least(plan.oldest_version, "2012"):
-        services.append((("5985",), "WinRM"))
-    services.append((("135", "445", DYNAMIC), "management consoles"))
-    cluster = _in_order(cluster_ip.address for cluster_ip in plan.cluster.addresses)
-    for ports, reason in services:
-        yield Opening(
-            source="administrators",
-            target=f"{EVERY_NODE} and the cluster" if cluster else EVERY_NODE,
-            target_addresses=(*node_addresses(plan, "management"), *cluster),
-            ports=ports,
-            reason=reason,
-        )
+        yield allow(ports=("5985",), reason="WinRM")
+    yield allow(ports=("135", "445", DYNAMIC), reason="management consoles")
 
 
 def node_addresses(plan: Plan, *purposes: str) -> tuple[str, ...]:
@@ -75,10 +73,11 @@ def node_addresses(plan: Plan, *purposes: str) -> tuple[str, ...]:
         for connection in plan.connections
         if connection.network.name in networks
     )
-    return _in_order(addresses)
+    return _sorted_addresses(addresses)
 
 
-def _in_order(addresses: Iterable[str | None]) -> tuple[str, ...]:
+def _sorted_addresses(addresses: Iterable[str | None]) -> tuple[str, ...]:
+    """Return the distinct addresses in numerical order, with IPv4 before IPv6."""
     distinct_addresses = set(filter(None, addresses))
     return tuple(
         sorted(distinct_addresses, key=lambda address: (":" in address, int(ip_address(address))))
@@ -89,53 +88,54 @@ def _between_nodes(plan: Plan) -> Iterator[Opening]:
     if len(plan.nodes) < 2:
         return
     addresses = node_addresses(plan, "management", "cluster", "live_migration", "smb")
-    services: list[tuple[str, tuple[str, ...], str, str]] = [
-        ("TCP and UDP", ("3343",), "Cluster service", "PORT-01"),
-        ("TCP", ("135", DYNAMIC), "RPC", "PORT-03"),
-        ("TCP", ("445",), "SMB", "PORT-04"),
-    ]
+    allow = partial(
+        Opening,
+        source=EVERY_NODE,
+        source_addresses=addresses,
+        target=OTHER_NODES,
+        target_addresses=addresses,
+    )
+    yield allow(
+        protocol="TCP and UDP", ports=("3343",), reason="Cluster service", facts=("PORT-01",)
+    )
+    yield allow(ports=("135", DYNAMIC), reason="RPC", facts=("PORT-03",))
+    yield allow(ports=("445",), reason="SMB", facts=("PORT-04",))
     if can_live_migrate(plan):
-        services.append(("TCP", ("6600",), "live migration", "PORT-06"))
+        yield allow(ports=("6600",), reason="live migration", facts=("PORT-06",))
     if uses_iwarp(plan):
-        services.append(("TCP", ("5445",), "SMB Direct over iWARP", ""))
+        yield allow(ports=("5445",), reason="SMB Direct over iWARP")
     if uses_storage_replica(plan):
-        services.append(("TCP", ("5445", "5985"), "Storage Replica", ""))
+        yield allow(ports=("5445", "5985"), reason="Storage Replica")
     elif at_least(plan.oldest_version, "2012"):
-        services.append(("TCP", ("5985",), "WinRM", ""))
-    services.append(("ICMP", (), "cluster validation", "PORT-02"))
-    for protocol, ports, reason, fact in services:
-        yield Opening(
-            source=EVERY_NODE,
-            source_addresses=addresses,
-            target=OTHER_NODES,
-            target_addresses=addresses,
-            protocol=protocol,
-            ports=ports,
-            reason=reason,
-            facts=(fact,) if fact else (),
-        )
+        yield allow(ports=("5985",), reason="WinRM")
+    yield allow(protocol="ICMP", reason="cluster validation", facts=("PORT-02",))
 
 
 def _directory(plan: Plan) -> Iterator[Opening]:
     if not plan.nodes:
         return
-    servers, source = plan.directory.dns_servers, plan.host.time_source
-    services: list[tuple[str, tuple[str, ...], str, tuple[str, ...], str]] = []
+    dns_servers = plan.directory.dns_servers
+    allow = partial(Opening, source=EVERY_NODE, source_addresses=node_addresses(plan, "management"))
     if plan.directory.mode != "workgroup":
-        services += [("the domain controllers", servers, *port) for port in DOMAIN_PORTS]
-    else:
-        services += [("the DNS servers", servers, "TCP and UDP", ("53",), "DNS")] if servers else []
-        services.append((source or "the time source", (), "UDP", ("123",), "time synchronization"))
-    for target, addresses, protocol, ports, reason in services:
-        yield Opening(
-            source=EVERY_NODE,
-            source_addresses=node_addresses(plan, "management"),
-            target=target,
-            target_addresses=addresses,
-            protocol=protocol,
-            ports=ports,
-            reason=reason,
+        for protocol, ports, reason in DOMAIN_PORTS:
+            yield allow(
+                target="the domain controllers",
+                target_addresses=dns_servers,
+                protocol=protocol,
+                ports=ports,
+                reason=reason,
+            )
+        return
+    if dns_servers:
+        yield allow(
+            target="the DNS servers",
+            target_addresses=dns_servers,
+            protocol="TCP and UDP",
+            ports=("53",),
+            reason="DNS",
         )
+    time_source = plan.host.time_source or "the time source"
+    yield allow(target=time_source, protocol="UDP", ports=("123",), reason="time synchronization")
 
 
 def _storage(plan: Plan) -> Iterator[Opening]:
@@ -145,7 +145,7 @@ def _storage(plan: Plan) -> Iterator[Opening]:
             source=EVERY_NODE,
             source_addresses=node_addresses(plan, "iscsi"),
             target=f"every iSCSI portal{' at its site' if uses_storage_replica(plan) else ''}",
-            target_addresses=_in_order(ports),
+            target_addresses=_sorted_addresses(ports),
             ports=("3260",),
             reason="storage traffic",
             facts=("PORT-07",),
@@ -155,7 +155,7 @@ def _storage(plan: Plan) -> Iterator[Opening]:
             source=EVERY_NODE,
             source_addresses=node_addresses(plan, "smb"),
             target=array.name,
-            target_addresses=_in_order(port.address for port in array.ports),
+            target_addresses=_sorted_addresses(port.address for port in array.ports),
             ports=("445", "5445") if uses_iwarp(plan) else ("445",),
             reason="SMB storage",
         )
@@ -169,7 +169,8 @@ def _storage(plan: Plan) -> Iterator[Opening]:
 
 
 def _witness(plan: Plan) -> Iterator[Opening]:
-    witness, addresses = plan.quorum.witness, node_addresses(plan, "management")
+    witness = plan.quorum.witness
+    addresses = node_addresses(plan, "management")
     if witness.type == "cloud" and at_least(plan.oldest_version, "2016"):
         yield Opening(
             source=EVERY_NODE,

@@ -46,22 +46,27 @@ def _is_ethernet(plan: Plan, link: SwitchLink) -> bool:
 def _link(plan: Plan, link: SwitchLink) -> Prerequisite:
     if link.stacked:
         return need(f"{link.a} and {link.b} are stacked and operate as one switch")
-    return need(
-        f"{link.a} and {link.b} are linked" + " with one LACP port channel" * (link.cables > 1),
-        *_link_settings(plan, link_networks(plan, link)),
-    )
+    statement = f"{link.a} and {link.b} are linked"
+    if link.cables > 1:
+        statement += " with one LACP port channel"
+    return need(statement, *_link_settings(plan, link_networks(plan, link)))
+
+
+def _unlinked_networks(plan: Plan) -> list[Network]:
+    return [network for network in plan.networks if lacks_link(plan, network)]
 
 
 def _omitted_links(plan: Plan) -> Iterator[Prerequisite]:
-    unlinked_networks = (network for network in plan.networks if lacks_link(plan, network))
-    for names, networks in by_key(
-        (switches_by_network(plan)[network.name], network) for network in unlinked_networks
-    ).items():
-        sites = {(plan.switch_by_name[name.casefold()].site or "").casefold() for name in names}
+    networks_by_switches = by_key(
+        (switches_by_network(plan)[network.name], network) for network in _unlinked_networks(plan)
+    )
+    for names, networks in networks_by_switches.items():
+        switches = [plan.switch_by_name[name.casefold()] for name in names]
+        sites = {switch.site.casefold() for switch in switches if switch.site}
         yield need(
             f"The ports that link {_names(plan, names)} are configured",
-            "The VLANs must be stretched between the sites." if len(sites - {""}) > 1 else "",
-            _carry(networks),
+            "The VLANs must be stretched between the sites." if len(sites) > 1 else "",
+            _vlan_sentence(networks),
             "The link must be at least as fast as the nodes' ports.",
             *_link_settings(plan, networks),
         )
@@ -82,46 +87,54 @@ def carries_roce(plan: Plan, networks: Sequence[Network]) -> bool:
 
 
 def _uplinks(plan: Plan) -> Iterator[Prerequisite]:
-    if bundled := [uplink.switch for uplink in uplinks(plan) if uplink.cables > 1]:
-        yield need(f"The uplink cables of {names_in_sentence(bundled)} use LACP port channels")
-    for switches, networks in by_key(
-        (lacking_uplink(plan, network), network) for network in plan.networks
-    ).items():
+    if names := [uplink.switch for uplink in uplinks(plan) if uplink.cables > 1]:
+        yield need(f"The uplink cables of {names_in_sentence(names)} use LACP port channels")
+    missing_uplinks = by_key((lacking_uplink(plan, network), network) for network in plan.networks)
+    for switches, networks in missing_uplinks.items():
         if switches:
             ports = f"The ports that connect {_names(plan, switches)} to the client's network"
-            yield need(f"{ports} are configured", _carry(networks))
+            yield need(f"{ports} are configured", _vlan_sentence(networks))
 
 
 def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
-    """Yield the loop prevention prerequisite if the links and uplinks can form a loop."""
-    unlinked_networks = [network for network in plan.networks if lacks_link(plan, network)]
-    uplink_switches = uplinked(plan).union(
-        *(lacking_uplink(plan, network) for network in plan.networks)
-    )
+    """Yield the loop prevention prerequisite if the links and uplinks can form a loop.
+
+    Links and uplinks that the plan needs but omits count too, because they will be cabled.
+    """
+    uplink_switches = set(uplinked(plan))
+    for network in plan.networks:
+        uplink_switches.update(lacking_uplink(plan, network))
     groups = {linked_groups(plan)[link.a] for link in links}
-    groups |= {switches_by_network(plan)[network.name] for network in unlinked_networks}
-    looped = [group for group in groups if _has_loop(plan, group, uplink_switches)]
-    if not looped:
+    groups |= {switches_by_network(plan)[network.name] for network in _unlinked_networks(plan)}
+    loop_switches: set[str] = set()
+    for group in groups:
+        if _has_loop(plan, group, uplink_switches):
+            loop_switches.update(group)
+    if not loop_switches:
         return
-    names = frozenset().union(*looped)
-    crossing = {
-        *unlinked_networks,
-        *(network for link in links if link.a in names for network in link_networks(plan, link)),
-    }
-    private = [
+    pair = "both switches" if len(loop_switches) == 2 else "each switch pair"
+    details = [f"With MLAG, bundle the uplinks of {pair}."]
+    private_networks = _private_networks(plan, [link for link in links if link.a in loop_switches])
+    if private_networks and loop_switches & uplink_switches:
+        details.append(
+            "Spanning tree must block an uplink, never the link that carries "
+            f"{and_list(private_networks)} traffic."
+        )
+    yield need(
+        f"Loops through {_names(plan, loop_switches)} are prevented by MLAG, RSTP or MSTP", *details
+    )
+
+
+def _private_networks(plan: Plan, links: Sequence[SwitchLink]) -> list[str]:
+    """Name the networks that depend on ``links`` or an omitted link, and cannot use an uplink."""
+    on_links = set(_unlinked_networks(plan))
+    for link in links:
+        on_links.update(link_networks(plan, link))
+    return [
         network.name
         for network in plan.networks
-        if network in crossing and not uses_uplinks(plan, network)
+        if network in on_links and not uses_uplinks(plan, network)
     ]
-    pair = "both switches" if len(names) == 2 else "each switch pair"
-    yield need(
-        f"Loops through {_names(plan, names)} are prevented by MLAG, RSTP or MSTP",
-        f"With MLAG, bundle the uplinks of {pair}.",
-        "Spanning tree must block an uplink, never the link that carries "
-        f"{and_list(private)} traffic."
-        if private and names & uplink_switches
-        else "",
-    )
 
 
 def _has_loop(plan: Plan, group: Set[str], uplink_switches: Set[str]) -> bool:
@@ -129,20 +142,26 @@ def _has_loop(plan: Plan, group: Set[str], uplink_switches: Set[str]) -> bool:
 
     ``uplink_switches`` are the switches that have or need an uplink. A stack counts as one switch.
     """
-    pairs = {
-        frozenset((stack_of(plan, link.a), stack_of(plan, link.b)))
-        for link in switch_links(plan)
-        if link.a in group and link.b in group
-    }
-    is_ring = sum(len(pair) == 2 for pair in pairs) >= len({stack_of(plan, name) for name in group})
-    return is_ring or len({stack_of(plan, name) for name in group & uplink_switches}) > 1
+    stacks = {stack_of(plan, name) for name in group}
+    linked_pairs = set()
+    for link in switch_links(plan):
+        if link.a in group and link.b in group:
+            ends = frozenset((stack_of(plan, link.a), stack_of(plan, link.b)))
+            if len(ends) == 2:
+                linked_pairs.add(ends)
+    is_ring = len(linked_pairs) >= len(stacks)  # without a ring, N switches have N - 1 links
+    stacks_with_uplink = {stack_of(plan, name) for name in group & uplink_switches}
+    return is_ring or len(stacks_with_uplink) > 1
 
 
-def _carry(networks: Sequence[Network]) -> str:
-    others = trunk_text(network for network in networks if network.vlan != 0)
-    if untagged := and_list(network.name for network in networks if network.vlan == 0):
-        return f"Leave {untagged} traffic untagged{others and f', and allow {others}'}."
-    return others and f"Allow {others}."
+def _vlan_sentence(networks: Sequence[Network]) -> str:
+    tagged = trunk_text(network for network in networks if network.vlan != 0)
+    untagged = and_list(network.name for network in networks if network.vlan == 0)
+    if untagged and tagged:
+        return f"Leave {untagged} traffic untagged, and allow {tagged}."
+    if untagged:
+        return f"Leave {untagged} traffic untagged."
+    return f"Allow {tagged}." if tagged else ""
 
 
 def _names(plan: Plan, names: Set[str]) -> str:
