@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 
 from planner.documents.netbox.objects import Item
-from planner.documents.netbox.rest import BATCH, RefusedError, Row
+from planner.documents.netbox.rest import BATCH_SIZE, RefusedError, Row
 
 Write = Callable[[list[Row]], list[Row] | None]
 
@@ -22,8 +22,8 @@ def send_in_batches(
     while True:
         pending = [(item, row) for item, row in rows if item not in responses]
         errors.clear()
-        for start in range(0, len(pending), BATCH):
-            responses |= _send_batch(pending[start : start + BATCH], write, errors)
+        for start in range(0, len(pending), BATCH_SIZE):
+            responses |= _send_batch(pending[start : start + BATCH_SIZE], write, errors)
         if not errors or len(errors) == len(pending):
             return responses, errors
 
@@ -38,13 +38,16 @@ def _send_batch(
     NetBox rejects the whole batch if a single object is invalid, so a rejected batch is split
     in half recursively. The error for each invalid item is stored in ``errors``.
     """
+    items = [item for item, _ in rows]
     try:
-        responses = write([row for _, row in rows]) or [{}] * len(rows)
+        responses = write([payload for _, payload in rows])
     except RefusedError as error:
         if len(rows) == 1:
-            errors[rows[0][0]] = str(error)
+            errors[items[0]] = str(error)
             return {}
         half = len(rows) // 2
         first = _send_batch(rows[:half], write, errors)
         return first | _send_batch(rows[half:], write, errors)
-    return {item: row for (item, _), row in zip(rows, responses, strict=True)}
+    if not responses:  # updates return nothing
+        return {item: {} for item in items}
+    return dict(zip(items, responses, strict=True))

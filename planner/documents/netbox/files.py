@@ -1,6 +1,6 @@
 """Exports a plan as CSV files for NetBox 4 bulk import, one per model, numbered in import order.
 
-The reduced set in ``FEW`` is enough for a NetBox instance with a single client, and external
+The set in ``REDUCED_FILES`` is enough for a NetBox instance with a single client, and external
 programs rely on its file names. The columns match NetBox's import forms (``forms/bulk_import.py``
 in each of its apps).
 """
@@ -12,17 +12,17 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 from planner.core.plan import Plan
 from planner.documents.content.document import NO_BREAK
 from planner.documents.netbox.mapping import BASE_UNIT, netbox_objects
-from planner.documents.netbox.objects import KINDS, TAG_COLOUR, Item, Value, slug
+from planner.documents.netbox.objects import KINDS, TAG_COLOR, Item, Value, slug
 from planner.importers.table_export import csv_text
 from planner.importers.text_tables import escape_formula
 
 Row = dict[str, str]
-FIRST = (1980, 1, 1, 0, 0, 0)  # fixed timestamp, so that the ZIP file is reproducible
+ZIP_TIMESTAMP = (1980, 1, 1, 0, 0, 0)  # fixed timestamp, so that the ZIP file is reproducible
 FILES = {kind: f"{number:02}-{kind}" for number, kind in enumerate(("tags", *KINDS), 1)}
 # Other clients may use the same names for these objects, so the files refer to them by their unique
 # description.
-DESCRIBED = ("clusters", "devices", "virtual-machines", "vlans")
-FEW = {  # the kind and the columns of each file
+KINDS_BY_DESCRIPTION = ("clusters", "devices", "virtual-machines", "vlans")
+REDUCED_FILES = {  # the kind and the columns of each file
     "01-sites": ("sites", "name slug status"),
     "02-manufacturers": ("manufacturers", "name slug"),
     "03-device-types": ("device-types", "manufacturer model slug u_height"),
@@ -46,37 +46,40 @@ def netbox_files(plan: Plan, base_unit: int = BASE_UNIT) -> dict[str, list[Row]]
     """Return the rows of every NetBox import file by file name, in import order."""
     objects = netbox_objects(plan, base_unit)
     tag = slug(objects.tag)
-    tag_row = {"name": objects.tag, "slug": tag, "color": TAG_COLOUR, "weight": "1000"}
+    tag_row = {"name": objects.tag, "slug": tag, "color": TAG_COLOR, "weight": "1000"}
     files = {FILES["tags"]: [tag_row]}
-    primary = {
-        address: "is_oob" if name == "oob_ip" else "is_primary"
-        for _, name, address in objects.primary
-    }
+    flag_by_address = {}
+    for _, field, address in objects.primary:
+        flag_by_address[address] = "is_oob" if field == "oob_ip" else "is_primary"
     for kind, items in objects.items.items():
-        tag_column = {} if KINDS[kind].common else {"tags": tag}
-        files[FILES[kind]] = rows = []
+        rows = []
         for item in items.values():
-            primary_flag = {primary[item]: "true"} if item in primary else {}
-            rows.append(_row(item) | primary_flag | tag_column)
+            row = _row(item)
+            if flag := flag_by_address.get(item):
+                row[flag] = "true"
+            if not KINDS[kind].common:
+                row["tags"] = tag
+            rows.append(row)
+        files[FILES[kind]] = rows
     return files
 
 
 def few_netbox_files(plan: Plan) -> dict[str, list[Row]]:
-    """Return the rows of the reduced set of NetBox import files (``FEW``), keyed by file name.
+    """Return the rows of the import files in ``REDUCED_FILES``, keyed by file name.
 
     These files are suitable only for a NetBox instance that holds a single client's data, because
     they identify devices and VLANs by values that another client could also use.
     """
     items = netbox_objects(plan).items
     files = {}
-    for name, (kind, columns) in FEW.items():
-        rows = [_row(item, described=()) | _site_of_vlan(item) for item in items[kind].values()]
-        needed = "device" if kind == "ip-addresses" else "name"  # skip VM and cluster IPs
-        files[name] = [
-            {column: row.get(column, "") for column in columns.split()}
-            for row in rows
-            if needed == "name" or row.get(needed)
-        ]
+    for name, (kind, columns) in REDUCED_FILES.items():
+        rows = []
+        for item in items[kind].values():
+            cells = _row(item, by_description=()) | _site_of_vlan(item)
+            if kind == "ip-addresses" and not cells.get("device"):
+                continue  # the address of a VM or of the cluster
+            rows.append({column: cells.get(column, "") for column in columns.split()})
+        files[name] = rows
     return files
 
 
@@ -95,24 +98,24 @@ def _site_of_vlan(item: Item) -> Row:
 def netbox_zip(plan: Plan, *, every: bool = False, base_unit: int = BASE_UNIT) -> bytes:
     """Return the non-empty import files as a ZIP file.
 
-    The ZIP file has the reduced set in ``FEW`` unless ``every`` is true.
+    The ZIP file has the reduced set in ``REDUCED_FILES`` unless ``every`` is true.
     """
     files = netbox_files(plan, base_unit) if every else few_netbox_files(plan)
     buffer = io.BytesIO()
     with ZipFile(buffer, "w", ZIP_DEFLATED) as archive:
         for name, rows in files.items():
             if rows:
-                archive.writestr(ZipInfo(f"{name}.csv", FIRST), _csv(rows))
+                archive.writestr(ZipInfo(f"{name}.csv", ZIP_TIMESTAMP), _csv(rows))
     return buffer.getvalue()
 
 
 def _csv(rows: list[Row]) -> str:
     columns = list(dict.fromkeys(column for row in rows for column in row))
     cells = ([row.get(column, "") for column in columns] for row in rows)
-    return csv_text([columns, *cells], _after_no_break_space)
+    return csv_text([columns, *cells], _escape_for_netbox)
 
 
-def _after_no_break_space(text: str) -> str:
+def _escape_for_netbox(text: str) -> str:
     """Prefix text with a non-breaking space if a spreadsheet would treat it as a formula.
 
     NetBox strips whitespace from each cell (``parse_csv``), whereas the apostrophe used in our
@@ -121,19 +124,20 @@ def _after_no_break_space(text: str) -> str:
     return text if escape_formula(text) == text else f"{NO_BREAK}{text}"
 
 
-def _row(item: Item, described: Collection[str] = DESCRIBED) -> Row:
+def _row(item: Item, by_description: Collection[str] = KINDS_BY_DESCRIPTION) -> Row:
     """Return the CSV row for a NetBox item.
 
-    ``described`` lists the NetBox models whose objects the row refers to by their description field
+    ``by_description`` lists the NetBox models whose objects the row refers to by description
     instead of by name.
     """
     row: Row = {}
-    for name, value in (item.first | item.values).items():
+    for name, value in (item.initial | item.values).items():
         if name in SIDES and isinstance(value, tuple):
-            row |= _port(value[0], f"{SIDES[name]}_", f"{SIDES[name]}_name", described)
-            row[f"{SIDES[name]}_type"] = "dcim.interface"
+            side = SIDES[name]
+            row |= _interface_cells(value[0], f"{side}_", f"{side}_name", by_description)
+            row[f"{side}_type"] = "dcim.interface"
         elif name == "assigned_object" and isinstance(value, Item):
-            row |= _port(value, "", "interface", described)
+            row |= _interface_cells(value, "", "interface", by_description)
         elif name == "scope" and isinstance(value, Item):
             row |= {"scope_type": "dcim.site", "scope_name": _text(value)}
         elif name == "device_type" and isinstance(value, Item):
@@ -141,40 +145,39 @@ def _row(item: Item, described: Collection[str] = DESCRIBED) -> Row:
         elif name == "vlan" and isinstance(value, Item):
             row |= {"vlan_group": _text(value.values["group"]), name: _text(value.values["vid"])}
         elif name not in ("assigned_object", "scope"):
-            row[_column(name, value, described)] = _text(value, described)
+            row[_column(name, value, by_description)] = _text(value, by_description)
     return row
 
 
-def _port(port: Item, before: str, name: str, described: Collection[str]) -> Row:
-    """Return the two CSV cells that identify an interface: its device or VM, and its name.
-
-    ``before`` is a prefix for the header of the device or VM column, and ``name`` is the header of
-    the interface name column. ``described`` lists the NetBox models whose objects are identified by
-    description instead of by name.
-    """
-    owner = OWNERS[port.kind]
-    column = _column(f"{before}{owner}", port.values[owner], described)
-    return {column: _text(port.values[owner], described), name: _text(port)}
+def _interface_cells(
+    interface: Item, owner_prefix: str, name_column: str, by_description: Collection[str]
+) -> Row:
+    """Return the two CSV cells that identify an interface: its owner (device or VM) and name."""
+    owner_field = OWNERS[interface.kind]
+    owner = interface.values[owner_field]
+    owner_column = _column(owner_prefix + owner_field, owner, by_description)
+    return {owner_column: _text(owner, by_description), name_column: _text(interface)}
 
 
-def _column(name: str, value: Value, described: Collection[str]) -> str:
+def _column(name: str, value: Value, by_description: Collection[str]) -> str:
     """Return the CSV column name for a field.
 
     The name gets the suffix ".description" if the field refers to objects of a model in
-    ``described``, which NetBox then looks up by their description.
+    ``by_description``, which NetBox then looks up by their description.
     """
-    is_vlan = name in ("untagged_vlan", "tagged_vlans") and "vlans" in described
-    is_described = isinstance(value, Item) and value.kind in described
+    is_vlan = name in ("untagged_vlan", "tagged_vlans") and "vlans" in by_description
+    is_described = isinstance(value, Item) and value.kind in by_description
     return f"{name}.description" if is_vlan or is_described else name
 
 
-def _text(value: Value, described: Collection[str] = DESCRIBED) -> str:
+def _text(value: Value, by_description: Collection[str] = KINDS_BY_DESCRIPTION) -> str:
     if isinstance(value, tuple):
-        return ",".join(_text(item, described) for item in value)
+        return ",".join(_text(item, by_description) for item in value)
     if isinstance(value, Item):
+        if value.kind in by_description:
+            return str(value.initial["description"])
         field = "model" if value.kind == "device-types" else "name"
-        is_described = value.kind in described
-        return str(value.first["description"] if is_described else value.values[field])
+        return str(value.values[field])
     if isinstance(value, bool):
         return str(value).lower()
     if value is None:

@@ -2,8 +2,6 @@
 
 from typing import NamedTuple
 
-from planner.documents.netbox.rows import ENDS
-
 
 class Key(NamedTuple):
     """A set of fields whose values uniquely identify a NetBox object.
@@ -30,18 +28,20 @@ class Identity(NamedTuple):
     keys: tuple[Key, ...]
 
 
-NAMED = Identity("name__ie", "name", (Key(("name",)),))
-IN_VM = Identity("virtual_machine_id", "virtual_machine", (Key(("virtual_machine", "name")),))
+BY_NAME = Identity("name__ie", "name", (Key(("name",)),))
+BY_VM_AND_NAME = Identity(
+    "virtual_machine_id", "virtual_machine", (Key(("virtual_machine", "name")),)
+)
 IDENTITIES = {
-    "manufacturers": NAMED,
+    "manufacturers": BY_NAME,
     "device-types": Identity("model__ie", "model", (Key(("manufacturer", "model")),)),
-    "device-roles": NAMED,
-    "cluster-types": NAMED,
-    "tenants": NAMED,
-    "sites": NAMED,
+    "device-roles": BY_NAME,
+    "cluster-types": BY_NAME,
+    "tenants": BY_NAME,
+    "sites": BY_NAME,
     "racks": Identity("site_id", "site", (Key(("site", "name")),)),
-    "vlan-groups": NAMED,
-    "vrfs": NAMED,
+    "vlan-groups": BY_NAME,
+    "vrfs": BY_NAME,
     "vlans": Identity(
         "group_id",
         "group",
@@ -62,12 +62,14 @@ IDENTITIES = {
         ),
     ),
     "interfaces": Identity("device_id", "device", (Key(("device", "name")),)),
-    "cables": Identity("device_id", "", (Key(ENDS[:1]), Key(ENDS[1:], own=True))),
+    "cables": Identity(
+        "device_id", "", (Key(("a_terminations",)), Key(("b_terminations",), own=True))
+    ),
     "virtual-machines": Identity(
         "cluster_id", "cluster", (Key(("cluster", "name")), Key(("name",), own=True))
     ),
-    "vm-interfaces": IN_VM,
-    "virtual-disks": IN_VM,
+    "vm-interfaces": BY_VM_AND_NAME,
+    "virtual-disks": BY_VM_AND_NAME,
     "ip-addresses": Identity(
         "vrf_id",
         "vrf",

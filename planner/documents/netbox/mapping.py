@@ -13,10 +13,10 @@ from planner.core.plan import Plan
 from planner.documents.build_steps.plan_terms import interface_alias
 from planner.documents.build_steps.switch_ports import port_networks
 from planner.documents.netbox.objects import (
-    LONG,
-    LONGEST,
-    MARK,
-    SHORT,
+    MAX_DESCRIPTION,
+    MAX_NAME,
+    MAX_SHORT_NAME,
+    TAG_PREFIX,
     Item,
     Objects,
     Value,
@@ -27,7 +27,7 @@ from planner.documents.netbox.objects import (
 from planner.schema import Cable, Hba, Network, Nic, Node, Vm
 
 ROLES = {"Server": "2196f3", "Switch": "4caf50", "Storage": "ff9800"}  # role name to color
-COLOURS = {  # in NetBox's notation
+COLORS = {  # in NetBox's notation
     "blue": "2196f3",
     "yellow": "ffeb3b",
     "red": "f44336",
@@ -52,11 +52,13 @@ ETHERNET = {
     400: "400gbase-x-qsfpdd",
 }
 FIBRE_CHANNEL = {8: "8gfc-sfpp", 16: "16gfc-sfpp", 32: "32gfc-sfp28", 128: "128gfc-qsfp28"}
-OTHER, VIRTUAL, LAG = "other", "virtual", "lag"
-OF_VLANS = ("mode", "untagged_vlan", "tagged_vlans")  # fields of an interface
-USUAL_RACK = 42  # rack units; plans do not store rack heights
+OTHER = "other"
+VIRTUAL = "virtual"
+LAG = "lag"
+VLAN_FIELDS = ("mode", "untagged_vlan", "tagged_vlans")  # fields of an interface
+DEFAULT_RACK_HEIGHT = 42  # rack units; plans do not store rack heights
 BASE_UNIT = 1000  # the default of NetBox's RAM_BASE_UNIT and DISK_BASE_UNIT settings
-SERIAL = 50  # maximum length of a serial number
+MAX_SERIAL = 50  # maximum length of a serial number
 
 
 def netbox_objects(plan: Plan, base_unit: int = BASE_UNIT) -> Objects:
@@ -76,25 +78,21 @@ class _Mapping:
         self.base_unit = base_unit
         client = plan.client.name or plan.title
         names = dict.fromkeys((client, plan.title))
-        self.made = Objects(truncate_with_hash(f"{MARK}: {', '.join(names)}", LONG))
-        self.tenant = self._add_named_item("tenants", truncate_with_hash(client, LONG))
+        self.export = Objects(truncate_with_hash(f"{TAG_PREFIX}: {', '.join(names)}", MAX_NAME))
+        self.tenant = self._add_named_item("tenants", truncate_with_hash(client, MAX_NAME))
         # Clients may use the same subnets, so each gets its own VRF, within which NetBox still
         # rejects duplicates.
         vrf: Values = {"name": self.tenant.name, "tenant": self.tenant}
-        self.vrf = self.made.add("vrfs", (self.tenant.name,), vrf, {"enforce_unique": True})
-        self.sites = {site.name.casefold(): self._site(site.name) for site in plan.sites}
-        self.home = next(iter(self.sites.values())) if self.sites else self._site(plan.title)
-        places = list(dict.fromkeys(self._site_of(node.site) for node in plan.nodes))
-        self.place = places[0] if len(places) == 1 else None  # None: the cluster is stretched
+        self.vrf = self.export.add("vrfs", (self.tenant.name,), vrf, {"enforce_unique": True})
+        self.sites = {site.name.casefold(): self._add_site(site.name) for site in plan.sites}
+        self.default_site = (
+            next(iter(self.sites.values())) if self.sites else self._add_site(plan.title)
+        )
+        node_sites = {self._site_of(node.site) for node in plan.nodes}
+        self.cluster_site = node_sites.pop() if len(node_sites) == 1 else None  # None if stretched
         self.devices: dict[str, Item] = {}
         self.sockets: dict[Item, tuple[str, ...]] = {}  # the socket cabled to each far-end port
-        tops = [
-            rack_position.top
-            for rack in racks(plan)
-            for shelf in rack.shelves
-            for rack_position in shelf
-        ]
-        self.rack_height = max(USUAL_RACK, *map(ceil, tops), 0)
+        self.rack_height = _rack_height(plan)
         self.units = self._rack_units()
         self.cluster = self._add_cluster()
 
@@ -108,7 +106,7 @@ class _Mapping:
             self._add_device(array, "Storage", array.vendor or "")
             for port in array.ports:
                 wwpn = port.wwpn if plan.type_of(array) == "fibre_channel" else None
-                interface = self._port(
+                interface = self._add_interface(
                     array.name, port.name, OTHER, wwn=wwpn, **self._access_port_values(port.network)
                 )
                 self._add_address(port.address, interface, port.network)
@@ -123,174 +121,183 @@ class _Mapping:
         for vm in plan.vms:
             for name in instance_names(vm):
                 self._add_vm(vm, name)
-        return self.made
+        return self.export
 
     def _add_named_item(self, kind: str, name: str, **initial: Value) -> Item:
-        return self.made.add(kind, (name,), {"name": name, "slug": slug(name)}, initial)
+        return self.export.add(kind, (name,), {"name": name, "slug": slug(name)}, initial)
 
-    def _site(self, name: str) -> Item:
+    def _add_site(self, name: str) -> Item:
         """Add a NetBox site, prefixing its name with the client's so that it stays unique.
 
         A plan without sites uses its title as the site name, which keeps its racks separate from
         those of other plans.
         """
-        full = f"{self.plan.client.name} - {name}" if self.plan.client.name else name
-        values: Values = {"name": truncate_with_hash(full, LONG), "tenant": self.tenant}
-        values["slug"] = slug(truncate_with_hash(full, LONG))
-        return self.made.add(
-            "sites", (full,), values, {"status": "planned"}, truncate_with_hash(full, LONG)
-        )
+        full_name = f"{self.plan.client.name} - {name}" if self.plan.client.name else name
+        site_name = truncate_with_hash(full_name, MAX_NAME)
+        values: Values = {"name": site_name, "tenant": self.tenant, "slug": slug(site_name)}
+        return self.export.add("sites", (full_name,), values, {"status": "planned"}, site_name)
 
     def _site_of(self, name: str | None) -> Item:
-        return self.sites.get((name or "").casefold(), self.home)
+        return self.sites.get((name or "").casefold(), self.default_site)
 
     def _add_network(self, network: Network) -> None:
-        vlan = self._vlan(network.vlan, network)
-        if network.subnet:
-            prefix = str(ip_network(network.subnet, strict=False))
-            values: Values = {"prefix": prefix, "vrf": self.vrf, "tenant": self.tenant}
-            initial: Values = {
-                "status": "active",
-                "description": truncate_with_hash(network.name, LONGEST),
-            }
-            self.made.add("prefixes", (prefix,), values | ({"vlan": vlan} if vlan else {}), initial)
+        vlan = self._add_vlan(network.vlan, network)
+        if not network.subnet:
+            return
+        prefix = str(ip_network(network.subnet, strict=False))
+        values: Values = {"prefix": prefix, "vrf": self.vrf, "tenant": self.tenant}
+        if vlan:
+            values["vlan"] = vlan
+        description = truncate_with_hash(network.name, MAX_DESCRIPTION)
+        initial: Values = {"status": "active", "description": description}
+        self.export.add("prefixes", (prefix,), values, initial)
 
-    def _vlan(self, number: int | None, network: Network | None) -> Item | None:
-        """Add a VLAN to its site's VLAN group, because other sites may reuse the VLAN ID."""
+    def _add_vlan(self, number: int | None, network: Network | None) -> Item | None:
+        """Add a VLAN to its site's VLAN group, because other sites may reuse the VLAN ID.
+
+        A VLAN that spans several sites goes into a group for the whole tenant.
+        """
         if not number:
             return None
-        site_name = network.site if network else None
-        place = self._site_of(site_name) if site_name else self.place or self.tenant
-        scope: Values = {"scope": place} if place.kind == "sites" else {}
-        group_values: Values = {"name": place.name, "slug": slug(place.name), "tenant": self.tenant}
-        group = self.made.add("vlan-groups", (place.name,), group_values | scope)
-        name = truncate_with_hash(network.name if network else f"VLAN {number}", SHORT)
+        site = self._site_of(network.site) if network and network.site else self.cluster_site
+        owner = site or self.tenant
+        group_values: Values = {"name": owner.name, "slug": slug(owner.name), "tenant": self.tenant}
+        if site:
+            group_values["scope"] = site
+        group = self.export.add("vlan-groups", (owner.name,), group_values)
+        name = truncate_with_hash(network.name if network else f"VLAN {number}", MAX_SHORT_NAME)
         values: Values = {"vid": number, "name": name, "group": group, "tenant": self.tenant}
-        description = _about(str(number), place).replace(",", ";")  # VLAN lists are comma-separated
+        # The import files list VLANs by their descriptions, separated by commas.
+        description = _unique_description(str(number), owner).replace(",", ";")
         initial: Values = {"status": "active", "description": description}
-        return self.made.add(
-            "vlans", (place.name, str(number)), values, initial, f"{number} {name}"
-        )
+        key = (owner.name, str(number))
+        return self.export.add("vlans", key, values, initial, f"{number} {name}")
 
     def _access_port_values(self, network: str | None) -> Values:
         """Return the VLAN settings for a port that belongs to a single network."""
         planned_network = self.plan.network_by_name.get((network or "").casefold())
         return _vlan_mode(
-            self._vlan(planned_network.vlan, planned_network) if planned_network else None, ()
+            self._add_vlan(planned_network.vlan, planned_network) if planned_network else None, ()
         )
 
     def _add_cluster(self) -> Item:
-        name = truncate_with_hash(self.plan.cluster.name or self.plan.title, LONG)
+        name = truncate_with_hash(self.plan.cluster.name or self.plan.title, MAX_NAME)
         kind = self._add_named_item("cluster-types", CLUSTER_TYPE)
         values: Values = {"name": name, "type": kind, "tenant": self.tenant}
-        values["scope"] = self.place
-        initial: Values = {"status": "planned", "description": _about(name, self.tenant)}
-        return self.made.add("clusters", (name,), values, initial)
+        values["scope"] = self.cluster_site
+        initial: Values = {
+            "status": "planned",
+            "description": _unique_description(name, self.tenant),
+        }
+        return self.export.add("clusters", (name,), values, initial)
 
     def _rack_units(self) -> dict[str, float]:
         """Return the rack unit of each device that does not share its position with another."""
         units = {}
         for rack in racks(self.plan):
             for shelf in rack.shelves:
-                if len(shelf) == 1 and shelf[0].bottom >= 1 and not shelf[0].bottom * 2 % 1:
-                    units[shelf[0].device.name.casefold()] = shelf[0].bottom
-                elif not any(
-                    getattr(rack_position.device, "chassis", None) for rack_position in shelf
-                ):
-                    names = ", ".join(rack_position.device.name for rack_position in shelf)
-                    reason = (
-                        "several devices share this position"
-                        if len(shelf) > 1
-                        else "the position is not a valid rack unit"
-                    )
-                    self.made.left_out.append(f"rack unit for {names} in {rack.name}: {reason}")
+                devices = [position.device for position in shelf]
+                unit = shelf[0].bottom
+                if len(devices) > 1:
+                    reason = "several devices share this position"
+                elif unit < 1 or unit % 0.5 != 0:  # NetBox counts in half units
+                    reason = "the position is not a valid rack unit"
+                else:
+                    units[devices[0].name.casefold()] = unit
+                    continue
+                is_chassis = any(getattr(device, "chassis", None) for device in devices)
+                if not is_chassis:
+                    names = ", ".join(device.name for device in devices)
+                    self.export.left_out.append(f"rack unit for {names} in {rack.name}: {reason}")
         return units
 
-    def _add_device(self, device: Device, role: str, vendor: str, serial: str | None = "") -> None:
+    def _add_device_type(self, device: Device, vendor: str) -> Item:
         model = device.model or NOT_CHOSEN
         if not vendor and device.model:  # switches have no vendor field: "Dell PowerSwitch S5248F"
-            vendor, _, model_name = device.model.partition(" ")
-            model = model_name or model
-        manufacturer = self._add_named_item(
-            "manufacturers", truncate_with_hash(vendor or NOT_CHOSEN, LONG)
-        )
-        model = truncate_with_hash(model, LONG)
-        kind = self.made.add(
-            "device-types",
-            (manufacturer.name, model),
-            {
-                "manufacturer": manufacturer,
-                "model": model,
-                "slug": slug(f"{manufacturer.name} {model}"),
-            },
-            {"u_height": device.height_units or 1},
-        )
+            vendor, _, model_without_vendor = device.model.partition(" ")
+            model = model_without_vendor or model
+        vendor = truncate_with_hash(vendor or NOT_CHOSEN, MAX_NAME)
+        model = truncate_with_hash(model, MAX_NAME)
+        manufacturer = self._add_named_item("manufacturers", vendor)
+        values: Values = {
+            "manufacturer": manufacturer,
+            "model": model,
+            "slug": slug(f"{manufacturer.name} {model}"),
+        }
+        initial: Values = {"u_height": device.height_units or 1}
+        return self.export.add("device-types", (manufacturer.name, model), values, initial)
+
+    def _add_device(self, device: Device, role: str, vendor: str, serial: str | None = "") -> None:
         site = self._site_of(device.site)
-        name = truncate_with_hash(device.name, SHORT)
+        name = truncate_with_hash(device.name, MAX_SHORT_NAME)
         values: Values = {
             "name": name,
             "role": self._add_named_item("device-roles", role, color=ROLES[role]),
-            "device_type": kind,
+            "device_type": self._add_device_type(device, vendor),
             "site": site,
             "tenant": self.tenant,
         }
-        values |= {"cluster": self.cluster} if isinstance(device, Node) else {}
-        values |= {"serial": truncate_with_hash(serial, SERIAL)} if serial else {}
-        values |= self._place(device, site) if device.rack else {}
-        initial: Values = {"status": "planned", "description": _about(name, site)}
-        device_item = self.made.add("devices", (site.name, name), values, initial, name)
+        if isinstance(device, Node):
+            values["cluster"] = self.cluster
+        if serial:
+            values["serial"] = truncate_with_hash(serial, MAX_SERIAL)
+        if device.rack:
+            values["rack"] = self._add_rack(device.rack, site)
+            if unit := self.units.get(device.name.casefold()):
+                values |= {"position": unit, "face": "front"}
+        initial: Values = {"status": "planned", "description": _unique_description(name, site)}
+        device_item = self.export.add("devices", (site.name, name), values, initial, name)
         self.devices[device.name.casefold()] = device_item
 
-    def _place(self, device: Device, site: Item) -> Values:
-        name = truncate_with_hash(device.rack or "", LONG)
+    def _add_rack(self, name: str, site: Item) -> Item:
+        name = truncate_with_hash(name, MAX_NAME)
         values: Values = {"name": name, "site": site, "tenant": self.tenant}
         initial: Values = {"status": "planned", "u_height": min(self.rack_height, 100), "width": 19}
-        rack = self.made.add("racks", (site.name, name), values, initial)
-        unit = self.units.get(device.name.casefold())
-        return {"rack": rack} | ({"position": unit, "face": "front"} if unit else {})
+        return self.export.add("racks", (site.name, name), values, initial)
 
-    def _port(self, device: str, port: str, medium: str, **values: Value) -> Item:
+    def _add_interface(self, device: str, port: str, medium: str, **fields: Value) -> Item:
         """Add a NetBox interface named ``port`` to the device named ``device``.
 
-        ``medium`` is the NetBox interface type, and ``values`` are further NetBox fields. If the
-        type is unknown (``OTHER``), it is set only on creation, so that later syncs do not
-        overwrite a type that someone enters in NetBox.
+        ``medium`` is the NetBox interface type, and ``fields`` are its other values. An unknown
+        type (``OTHER``) or WWN does not overwrite a value that someone enters in NetBox.
         """
-        type_values: Values = {"type": medium} if medium != OTHER else {}
-        other_values = {name: value for name, value in values.items() if name != "wwn" or value}
-        identity: Values = {
+        values: Values = {
             "device": self.devices[device.casefold()],
-            "name": truncate_with_hash(port, SHORT),
+            "name": truncate_with_hash(port, MAX_SHORT_NAME),
         }
-        return self.made.add(
-            "interfaces", (device, port), identity | type_values | other_values, {"type": medium}
-        )
+        if medium != OTHER:
+            values["type"] = medium
+        if not fields.get("wwn"):
+            fields.pop("wwn", None)
+        return self.export.add("interfaces", (device, port), values | fields, {"type": medium})
 
     def _add_ports(self, node: Node) -> None:
         """Add a node's team, NIC, HBA and BMC interfaces, teams first since NICs refer to them."""
         members = {nic.team: nic for nic in node.nics if nic.team}
         teams = {team.name for team in self.plan.teams if team.kind != "set"}
         for name in sorted(teams & members.keys()):
-            self._port(node.name, name, LAG, **self._nic_vlan_values(node, members[name]))
+            self._add_interface(node.name, name, LAG, **self._nic_vlan_values(node, members[name]))
         for nic in node.nics:
-            lag = self.made.get("interfaces", node.name, nic.team) if nic.team in teams else None
+            lag = self.export.get("interfaces", node.name, nic.team) if nic.team in teams else None
             vlans = _vlan_mode(None, ()) if lag else self._nic_vlan_values(node, nic)
-            self._port(node.name, nic.name, _medium(ETHERNET, nic.speed_gbps), lag=lag, **vlans)
+            self._add_interface(
+                node.name, nic.name, _medium(ETHERNET, nic.speed_gbps), lag=lag, **vlans
+            )
         for hba in node.hbas:
             medium = _medium_of_hba(hba)
-            interface = self._port(
+            interface = self._add_interface(
                 node.name, hba.name, medium, wwn=hba.wwpn, **self._access_port_values(hba.network)
             )
             self._add_address(hba.address, interface, hba.network)
         if node.management_address or node.management_switch:
-            interface = self._port(node.name, BMC, ETHERNET[1], mgmt_only=True)
+            interface = self._add_interface(node.name, BMC, ETHERNET[1], mgmt_only=True)
             address = self._add_address(node.management_address, interface, None)
             self._make_primary(interface.values["device"], "oob_ip", address)
 
     def _nic_vlan_values(self, node: Node, nic: Nic) -> Values:
         untagged, tagged = port_networks(self.plan, node, nic)
-        untagged_vlans = (self._vlan(network.vlan, network) for network in untagged)
-        tagged_vlans = (self._vlan(network.vlan, network) for network in tagged)
+        untagged_vlans = (self._add_vlan(network.vlan, network) for network in untagged)
+        tagged_vlans = (self._add_vlan(network.vlan, network) for network in tagged)
         return _vlan_mode(
             next(filter(None, untagged_vlans), None), tuple(filter(None, tagged_vlans))
         )
@@ -300,7 +307,7 @@ class _Mapping:
         primary = None
         for connection in self.plan.connections_by_node[node.name.casefold()]:
             vlans = self._access_port_values(connection.network.name)
-            interface = self._port(
+            interface = self._add_interface(
                 node.name, interface_alias(self.plan, connection), VIRTUAL, **vlans
             )
             address = self._add_address(
@@ -312,41 +319,41 @@ class _Mapping:
 
     def _make_primary(self, owner: Value, field: str, address: Item | None) -> None:
         if isinstance(owner, Item) and address:
-            version = ip_address(address.name).version
-            self.made.primary.append(
-                (owner, f"{field}{version}" if field == "primary_ip" else field, address)
-            )
+            if field == "primary_ip":  # NetBox has the fields primary_ip4 and primary_ip6
+                field += str(ip_address(address.name).version)
+            self.export.primary.append((owner, field, address))
 
     def _add_address(
-        self, address: str | None, port: Item | None, network: str | None
+        self, address: str | None, port: Item | None, network_name: str | None
     ) -> Item | None:
         """Add an IP address with its prefix length. Without a port, it is a cluster address."""
         if not address:
             return None
-        planned_network = self.plan.network_by_name.get((network or "").casefold())
-        planned_network = (
-            planned_network
-            if planned_network and planned_network.subnet
-            else network_with(self.plan, address)
-        )
+        network = self.plan.network_by_name.get((network_name or "").casefold())
+        if network is None or not network.subnet:
+            network = network_with(self.plan, address)
         host = ip_address(address)
-        subnet = (
-            ip_network(planned_network.subnet, strict=False)
-            if planned_network and planned_network.subnet
-            else None
-        )
-        length = subnet.prefixlen if subnet else host.max_prefixlen
-        values: Values = {"address": f"{host}/{length}", "vrf": self.vrf}
-        values |= {"tenant": self.tenant, "assigned_object": port}
-        values |= {} if port else {"role": "vip"}
-        description = truncate_with_hash(
-            planned_network.name if planned_network else self.cluster.name, LONGEST
-        )
-        initial: Values = {"status": "active", "description": description}
-        address_item = self.made.add("ip-addresses", (str(host),), values, initial)
-        if address_item.values["assigned_object"] is not port:
+        prefix_length: int = host.max_prefixlen
+        if network and network.subnet:
+            prefix_length = ip_network(network.subnet, strict=False).prefixlen
+        values: Values = {
+            "address": f"{host}/{prefix_length}",
+            "vrf": self.vrf,
+            "tenant": self.tenant,
+            "assigned_object": port,
+        }
+        if port is None:
+            values["role"] = "vip"
+        description = network.name if network else self.cluster.name
+        initial: Values = {
+            "status": "active",
+            "description": truncate_with_hash(description, MAX_DESCRIPTION),
+        }
+        address_item = self.export.add("ip-addresses", (str(host),), values, initial)
+        is_duplicate = address_item.values["assigned_object"] is not port
+        if is_duplicate:
             owner = port.name if port else self.cluster.name
-            self.made.left_out.append(
+            self.export.left_out.append(
                 f"IP address {host} for {owner}: used more than once in the plan"
             )
             return None
@@ -358,19 +365,19 @@ class _Mapping:
         The label, color and length are exported only if a user entered them, not if they are merely
         suggested.
         """
-        end = self.made.get("interfaces", port.device.name, port.name)
+        end = self.export.get("interfaces", port.device.name, port.name)
         partner = direct_partners(self.plan).get(port.subject)
         if end is None or port.subject in second_ends(self.plan):
             return
         if partner:
-            other = self.made.get("interfaces", partner.device.name, partner.name)
+            other = self.export.get("interfaces", partner.device.name, partner.name)
         else:
             other = self._switch_port(port, end)
         if other is None:
             return
         if other in self.sockets:
             if self.sockets[other] != port.socket:  # devices on one socket share a cable
-                self.made.left_out.append(
+                self.export.left_out.append(
                     f"cable for {end.name}: {other.name} is already connected to another cable"
                 )
             return
@@ -378,7 +385,7 @@ class _Mapping:
         values: Values = {"a_terminations": (end,), "b_terminations": (other,)}
         values |= _cable_values(port.entered, partner.entered if partner else Cable())
         name = f"{end.name} to {other.name}"
-        self.made.add("cables", (port.subject,), values, {"status": "planned"}, name)
+        self.export.add("cables", (port.subject,), values, {"status": "planned"}, name)
 
     def _switch_port(self, port: CabledPort, end: Item) -> Item | None:
         """Add and return the NetBox interface for the switch port that ``port`` is cabled to.
@@ -389,50 +396,76 @@ class _Mapping:
         if not port.switch or not port.switch_port or port.switch.casefold() not in self.devices:
             return None
         team = end.values.get("lag")
-        above = team if isinstance(team, Item) else end
-        vlans = {name: above.values[name] for name in OF_VLANS if above.values.get(name)}
-        medium = str(end.first["type"])
-        return self._port(port.switch, port.switch_port, medium, **vlans)
+        vlan_source = team if isinstance(team, Item) else end
+        vlans = {
+            name: vlan_source.values[name] for name in VLAN_FIELDS if vlan_source.values.get(name)
+        }
+        medium = str(end.initial["type"])
+        return self._add_interface(port.switch, port.switch_port, medium, **vlans)
 
     def _add_vm(self, vm: Vm, name: str) -> None:
-        name = truncate_with_hash(name, SHORT)
+        name = truncate_with_hash(name, MAX_SHORT_NAME)
         values: Values = {"name": name, "cluster": self.cluster, "tenant": self.tenant}
-        values |= {"vcpus": vm.vcpus} if vm.vcpus else {}
-        values |= {"memory": round(vm.memory_gib * self.base_unit)} if vm.memory_gib else {}
-        initial: Values = {"status": "planned", "description": _about(name, self.cluster)}
-        vm_item = self.made.add("virtual-machines", (name,), values, initial)
+        if vm.vcpus:
+            values["vcpus"] = vm.vcpus
+        if vm.memory_gib:
+            values["memory"] = round(vm.memory_gib * self.base_unit)
+        initial: Values = {
+            "status": "planned",
+            "description": _unique_description(name, self.cluster),
+        }
+        vm_item = self.export.add("virtual-machines", (name,), values, initial)
         primary = None
         for nic in vm.nics:
             networks = (*self.plan.networks_for("vm"), *self.plan.networks)
             network = next((network for network in networks if network.vlan == nic.vlan), None)
-            vlans = _vlan_mode(self._vlan(nic.vlan, network), ())
+            vlans = _vlan_mode(self._add_vlan(nic.vlan, network), ())
             identity: Values = {
                 "virtual_machine": vm_item,
-                "name": truncate_with_hash(nic.name, SHORT),
+                "name": truncate_with_hash(nic.name, MAX_SHORT_NAME),
             }
-            port = self.made.add("vm-interfaces", (name, nic.name), identity | vlans)
+            port = self.export.add("vm-interfaces", (name, nic.name), identity | vlans)
             if vm.count == 1:
                 primary = self._add_address(nic.address, port, None) or primary
         self._make_primary(vm_item, "primary_ip", primary)
         for disk in vm.disks:
             if disk.size_gib:
                 size: Values = {"size": round(disk.size_gib * self.base_unit)}
-                size |= {"virtual_machine": vm_item, "name": truncate_with_hash(disk.name, SHORT)}
-                self.made.add("virtual-disks", (name, disk.name), size)
+                size |= {
+                    "virtual_machine": vm_item,
+                    "name": truncate_with_hash(disk.name, MAX_SHORT_NAME),
+                }
+                self.export.add("virtual-disks", (name, disk.name), size)
 
 
-def _about(name: str, place: Item) -> str:
+def _rack_height(plan: Plan) -> int:
+    """Return a height in rack units that has room for the highest device in any rack."""
+    height = DEFAULT_RACK_HEIGHT
+    for rack in racks(plan):
+        for shelf in rack.shelves:
+            for position in shelf:
+                height = max(height, ceil(position.top))
+    return height
+
+
+def _unique_description(name: str, place: Item) -> str:
     """Return a unique NetBox description for an object, in the form "<name> of <place>".
 
     ``place`` is the NetBox object that it belongs to, such as a site or tenant. The import files
     refer to the object by this description.
     """
-    return truncate_with_hash(f"{name} of {place.first.get('description', place.name)}", LONGEST)
+    return truncate_with_hash(
+        f"{name} of {place.initial.get('description', place.name)}", MAX_DESCRIPTION
+    )
 
 
 def _vlan_mode(untagged: Item | None, tagged: tuple[Item, ...]) -> Values:
-    mode = "tagged" if tagged else "access" if untagged else None
-    return dict(zip(OF_VLANS, (mode, untagged, tuple(dict.fromkeys(tagged))), strict=True))
+    mode = None
+    if tagged:
+        mode = "tagged"
+    elif untagged:
+        mode = "access"
+    return {"mode": mode, "untagged_vlan": untagged, "tagged_vlans": tuple(dict.fromkeys(tagged))}
 
 
 def _medium(media: dict[int, str], speed_gbps: float | None) -> str:
@@ -447,9 +480,11 @@ def _medium_of_hba(hba: Hba) -> str:
 
 def _cable_values(near: Cable, far: Cable) -> Values:
     """Return the label, color and length that a user entered at either end of a cable."""
-    label = near.label or far.far_label
-    color = near.colour or far.colour
-    length = near.length_metres or far.length_metres
-    values: Values = {"label": truncate_with_hash(label, LONG)} if label else {}
-    values |= {"color": COLOURS[color]} if color else {}
-    return values | ({"length": length, "length_unit": "m"} if length else {})
+    values: Values = {}
+    if label := near.label or far.far_label:
+        values["label"] = truncate_with_hash(label, MAX_NAME)
+    if color := near.colour or far.colour:
+        values["color"] = COLORS[color]
+    if length := near.length_metres or far.length_metres:
+        values |= {"length": length, "length_unit": "m"}
+    return values

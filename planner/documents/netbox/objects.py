@@ -6,8 +6,13 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from typing import NamedTuple
 
-SHORT, LONG, LONGEST = 64, 100, 200  # maximum field lengths in NetBox
-MARK, TAG_COLOUR = "Clusterwright", "3f51b5"  # prefix and color of plan tags
+# Maximum field lengths in NetBox.
+MAX_SHORT_NAME = 64  # for devices, interfaces, VLANs, VMs and virtual disks
+MAX_NAME = 100
+MAX_DESCRIPTION = 200
+# Each plan has a tag that marks its objects.
+TAG_PREFIX = "Clusterwright"
+TAG_COLOR = "3f51b5"
 
 
 class Kind(NamedTuple):
@@ -24,15 +29,17 @@ class Kind(NamedTuple):
 
 
 KINDS = {  # in dependency order
-    "manufacturers": Kind("dcim/manufacturers", "manufacturer", "manufacturers", True),
-    "device-types": Kind("dcim/device-types", "device type", "device types", True),
-    "device-roles": Kind("dcim/device-roles", "device role", "device roles", True),
-    "cluster-types": Kind("virtualization/cluster-types", "cluster type", "cluster types", True),
-    "tenants": Kind("tenancy/tenants", "tenant", "tenants", True),
-    "sites": Kind("dcim/sites", "site", "sites", True),
-    "racks": Kind("dcim/racks", "rack", "racks", True),
-    "vlan-groups": Kind("ipam/vlan-groups", "VLAN group", "VLAN groups", True),
-    "vrfs": Kind("ipam/vrfs", "VRF", "VRFs", True),
+    "manufacturers": Kind("dcim/manufacturers", "manufacturer", "manufacturers", common=True),
+    "device-types": Kind("dcim/device-types", "device type", "device types", common=True),
+    "device-roles": Kind("dcim/device-roles", "device role", "device roles", common=True),
+    "cluster-types": Kind(
+        "virtualization/cluster-types", "cluster type", "cluster types", common=True
+    ),
+    "tenants": Kind("tenancy/tenants", "tenant", "tenants", common=True),
+    "sites": Kind("dcim/sites", "site", "sites", common=True),
+    "racks": Kind("dcim/racks", "rack", "racks", common=True),
+    "vlan-groups": Kind("ipam/vlan-groups", "VLAN group", "VLAN groups", common=True),
+    "vrfs": Kind("ipam/vrfs", "VRF", "VRFs", common=True),
     "vlans": Kind("ipam/vlans", "VLAN", "VLANs"),
     "prefixes": Kind("ipam/prefixes", "prefix", "prefixes"),
     "clusters": Kind("virtualization/clusters", "cluster", "clusters"),
@@ -51,14 +58,14 @@ class Item:
     """A NetBox object that the plan calls for. Its field values may refer to other items.
 
     ``kind`` is its NetBox model, and ``name`` is for display. ``values`` holds the fields that
-    every sync updates from the plan. ``first`` holds the fields that are set only on creation, so
+    every sync updates from the plan. ``initial`` holds the fields that are set only on creation, so
     that users can change them in NetBox later.
     """
 
     kind: str
     name: str
     values: "Values"
-    first: "Values"
+    initial: "Values"
 
 
 Value = str | float | bool | Item | tuple[Item, ...] | None
@@ -86,15 +93,15 @@ class Objects:
         kind: str,
         key: tuple[str, ...],
         values: Values,
-        first: Values | None = None,
+        initial: Values | None = None,
         name: str = "",
     ) -> Item:
         """Add an object of the NetBox model ``kind`` and return its ``Item``.
 
         If that model already has an item with ``key``, ignoring case, return the existing item
-        instead. ``values`` are updated on every sync, whereas ``first`` is set only on creation.
+        instead. ``values`` are updated on every sync, whereas ``initial`` is set only on creation.
         """
-        item = Item(kind, name or " ".join(key), values, first or {})
+        item = Item(kind, name or " ".join(key), values, initial or {})
         return self.items[kind].setdefault(_casefold_key(key), item)
 
     def get(self, kind: str, *key: str) -> Item | None:
@@ -109,9 +116,9 @@ def slug(text: str) -> str:
     """Return a NetBox slug for a name, adding a hash if needed to keep different names distinct."""
     plain = unicodedata.normalize("NFKD", text).encode("ascii", "ignore").decode().lower()
     plain = re.sub(r"[^a-z0-9]+", "-", plain).strip("-")
-    if plain.replace("-", " ") == text.casefold() and len(plain) <= SHORT:
+    if plain.replace("-", " ") == text.casefold() and len(plain) <= MAX_SHORT_NAME:
         return plain
-    return f"{plain[:SHORT]}-{_digest(text.casefold())}".strip("-")
+    return f"{plain[:MAX_SHORT_NAME]}-{_digest(text.casefold())}".strip("-")
 
 
 def truncate_with_hash(text: str, max_length: int) -> str:

@@ -9,14 +9,14 @@ from urllib.parse import urlencode, urlsplit
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
 Row = dict[str, Any]
-LOCAL = ("localhost", "127.0.0.1", "::1")
+LOCAL_HOSTS = ("localhost", "127.0.0.1", "::1")
 TIMEOUT_S = 180  # NetBox itself gives up after two minutes
 PAGE = 500
 TAGS = "extras/tags"
-BATCH = 50  # objects per write request; a batch takes NetBox several seconds
-FILTERED = 100  # filter values per URL
-OLDEST = (4, 3)  # clusters have a scope since 4.2, VLAN groups a tenant since 4.3
-REFUSED = (400, 409, 500)  # NetBox returns 500 for some duplicates within one request
+BATCH_SIZE = 50  # objects per write request; a batch takes NetBox several seconds
+MAX_FILTER_VALUES = 100  # filter values per URL
+MIN_VERSION = (4, 3)  # clusters have a scope since 4.2, VLAN groups a tenant since 4.3
+REFUSAL_STATUSES = (400, 409, 500)  # NetBox returns 500 for some duplicates within one request
 
 
 class NetBoxError(Exception):
@@ -37,7 +37,8 @@ class _NoRedirects(HTTPRedirectHandler):
 class NetBox:
     def __init__(self, url: str, token: str) -> None:
         parts = urlsplit(url)
-        if parts.scheme != "https" and not (parts.scheme == "http" and parts.hostname in LOCAL):
+        is_local_http = parts.scheme == "http" and parts.hostname in LOCAL_HOSTS
+        if parts.scheme != "https" and not is_local_http:
             raise NetBoxError(f"the URL {url} must start with https:// to protect the API token")
         self.url = url.rstrip("/").removesuffix("/api")
         scheme = "Bearer" if token.startswith("nbt_") else "Token"  # v2 or v1 token
@@ -50,10 +51,10 @@ class NetBox:
 
     def version(self) -> str:
         """Return the NetBox version, or raise ``NetBoxError`` if it is older than 4.3."""
-        response = self._ask("GET", "status/")
+        response = self._request("GET", "status/")
         version = str(response.get("netbox-version", "")) if isinstance(response, dict) else ""
         numbers = tuple(int(part) for part in version.split(".")[:2] if part.isdecimal())
-        if len(numbers) < len(OLDEST) or numbers < OLDEST:
+        if len(numbers) < len(MIN_VERSION) or numbers < MIN_VERSION:
             raise NetBoxError(
                 f"NetBox 4.3 or later is required, but {self.url} reported "
                 f"{f'version {version}' if version else 'no version'}"
@@ -69,8 +70,8 @@ class NetBox:
         additional fields slow the query down.
         """
         filter_values = sorted({str(value) for value in values})
-        for start in range(0, len(filter_values), FILTERED):
-            terms = [(name, value) for value in filter_values[start : start + FILTERED]]
+        for start in range(0, len(filter_values), MAX_FILTER_VALUES):
+            terms = [(name, value) for value in filter_values[start : start + MAX_FILTER_VALUES]]
             yield from self._pages(path, [*terms, ("fields", ",".join(fields))])
 
     def _pages(self, path: str, terms: Sequence[tuple[str, str]]) -> Iterator[Row]:
@@ -82,7 +83,7 @@ class NetBox:
         offset = 0
         while True:
             page = {"limit": PAGE, "offset": offset, "ordering": "id"}
-            response = self._ask("GET", f"{path}/?{urlencode([*terms, *page.items()])}")
+            response = self._request("GET", f"{path}/?{urlencode([*terms, *page.items()])}")
             rows: list[Row] = response["results"]
             yield from rows
             offset += len(rows)
@@ -91,17 +92,17 @@ class NetBox:
 
     def create(self, path: str, rows: Sequence[Row]) -> list[Row]:
         """Create objects atomically, and return them in the same order."""
-        created_rows: list[Row] = self._ask("POST", f"{path}/", rows)
+        created_rows: list[Row] = self._request("POST", f"{path}/", rows)
         return created_rows
 
     def change(self, path: str, rows: Sequence[Row]) -> None:
         """Update objects atomically, identifying each by its ``id``."""
-        self._ask("PATCH", f"{path}/", rows)
+        self._request("PATCH", f"{path}/", rows)
 
     def delete(self, path: str, rows: Sequence[Row]) -> None:
-        self._ask("DELETE", f"{path}/", [{"id": row["id"]} for row in rows])
+        self._request("DELETE", f"{path}/", [{"id": row["id"]} for row in rows])
 
-    def _ask(self, method: str, path: str, rows: Sequence[Row] | None = None) -> Any:
+    def _request(self, method: str, path: str, rows: Sequence[Row] | None = None) -> Any:
         request = Request(  # noqa: S310 - its scheme was checked
             f"{self.url}/api/{path}",
             None if rows is None else json.dumps(rows).encode(),
@@ -133,7 +134,7 @@ class NetBox:
             message = " ".join(error_messages(json.loads(error.read())))
         except (ValueError, HTTPException, OSError):
             message = str(error.reason)
-        if writes and error.code in REFUSED:
+        if writes and error.code in REFUSAL_STATUSES:
             return RefusedError(message)
         return NetBoxError(f"{self.url} returned HTTP status {error.code}: {message}")
 

@@ -36,9 +36,11 @@ class Result:
     obsolete: dict[str, list[Row]] = field(default_factory=lambda: defaultdict(list))
 
 
-def describe_change(item: Item, row: Row, new: Row) -> ObjectChange:
-    texts = {}
-    for name in new:
-        field = name.removesuffix("_id").removesuffix("_type")
-        texts[field] = text(row.get(field)), text(item.values[field])
-    return ObjectChange(item.kind, item.name, texts)
+def describe_change(item: Item, row: Row, patch: Row) -> ObjectChange:
+    """Describe how ``patch`` changes the NetBox object ``row`` to match the planned ``item``."""
+    fields = {}
+    for name in patch:
+        # A reference such as "scope" is sent as the two fields "scope_type" and "scope_id".
+        field_name = name.removesuffix("_id").removesuffix("_type")
+        fields[field_name] = (text(row.get(field_name)), text(item.values[field_name]))
+    return ObjectChange(item.kind, item.name, fields)

@@ -3,18 +3,18 @@
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-from planner.documents.netbox.objects import MARK, Item, slug
+from planner.documents.netbox.objects import TAG_PREFIX, Item, slug
 from planner.documents.netbox.rest import Row
 
 ENDS = ("a_terminations", "b_terminations")  # the two ends of a cable
 
 
-def marks(row: Row) -> set[str]:
+def plan_tags(row: Row) -> set[str]:
     """Return the slugs of the tags that mark which plans a NetBox object belongs to."""
-    return {tag["slug"] for tag in row.get("tags", ()) if tag["slug"].startswith(slug(MARK))}
+    return {tag["slug"] for tag in row.get("tags", ()) if tag["slug"].startswith(slug(TAG_PREFIX))}
 
 
-def current(value: Any) -> Any:
+def as_payload_value(value: Any) -> Any:
     """Convert a field value from a NetBox response to the form that write requests use.
 
     For example, a nested object becomes its ID, and a choice becomes its plain value.
@@ -22,22 +22,30 @@ def current(value: Any) -> Any:
     if isinstance(value, dict):
         return value["value"] if "value" in value else value.get("id")
     if isinstance(value, list):
-        if value and "object_id" in value[0]:
-            return [{field: end[field] for field in ("object_type", "object_id")} for end in value]
+        if value and "object_id" in value[0]:  # the terminations of a cable
+            return [
+                {"object_type": end["object_type"], "object_id": end["object_id"]} for end in value
+            ]
         return sorted(related["id"] for related in value)
     return value
 
 
 def differences(row: Row, payload: Row) -> Row:
     """Return the entries of the API ``payload`` that differ from the NetBox object ``row``."""
-    new = {
-        name: value for name, value in payload.items() if not _same(current(row.get(name)), value)
-    }
-    if new.keys() & set(ENDS):
-        ends = [[end for name in ENDS for end in current(cable[name])] for cable in (row, payload)]
-        if all(end in ends[0] for end in ends[1]):  # same cable with its ends swapped
-            return {name: value for name, value in new.items() if name not in ENDS}
-    return new
+    changes = {}
+    for name, value in payload.items():
+        if not _same(as_payload_value(row.get(name)), value):
+            changes[name] = value
+    if any(name in changes for name in ENDS):
+        existing_ends = _cable_ends(row)
+        are_ends_only_swapped = all(end in existing_ends for end in _cable_ends(payload))
+        if are_ends_only_swapped:
+            return {name: value for name, value in changes.items() if name not in ENDS}
+    return changes
+
+
+def _cable_ends(cable: Row) -> list[Row]:
+    return [end for name in ENDS for end in as_payload_value(cable[name])]
 
 
 def _same(old: Any, new: Any) -> bool:
@@ -46,7 +54,7 @@ def _same(old: Any, new: Any) -> bool:
     return bool(old == new) or (old in (None, "", False) and new in (None, "", False))
 
 
-def keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
+def lookup_keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
     """Yield a NetBox object's values for ``fields`` as one tuple, for use as a lookup key.
 
     Yield nothing if one of those fields is empty. If the fields are a cable's ends, yield an
@@ -56,7 +64,7 @@ def keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
         for name in fields:
             yield from ((end["object_type"], end["object_id"]) for end in row.get(name) or ())
         return
-    key = tuple(_normalize_key_value(name, current(row.get(name))) for name in fields)
+    key = tuple(_normalize_key_value(name, as_payload_value(row.get(name))) for name in fields)
     if not any(part in (None, "") for part in key):
         yield key
 
@@ -67,8 +75,16 @@ def _normalize_key_value(name: str, value: Any) -> Any:
     return value.casefold() if isinstance(value, str) else value
 
 
-def by_key(rows: Iterable[Row], fields: Sequence[str]) -> dict[tuple[Any, ...], Row]:
-    return {key: row for row in rows for key in keys(row, fields)}
+def index_rows(rows: Iterable[Row], fields: Sequence[str]) -> dict[tuple[Any, ...], Row]:
+    return {key: row for row in rows for key in lookup_keys(row, fields)}
+
+
+def find_row(index: dict[tuple[Any, ...], Row], payload: Row, fields: Sequence[str]) -> Row | None:
+    """Return the object in ``index`` that has the same values for ``fields`` as ``payload``."""
+    for key in lookup_keys(payload, fields):
+        if key in index:
+            return index[key]
+    return None
 
 
 def text(value: Any) -> str:
@@ -78,8 +94,11 @@ def text(value: Any) -> str:
     if isinstance(value, dict):
         return str(value.get("display") or value.get("label") or "")
     if isinstance(value, list | tuple):
-        return ", ".join(
-            text(element.get("object", element) if isinstance(element, dict) else element)
-            for element in value
-        )
+        return ", ".join(map(_element_text, value))
     return "" if value is None else str(value)
+
+
+def _element_text(element: Any) -> str:
+    if isinstance(element, dict) and "object" in element:  # a cable termination wraps its port
+        return text(element["object"])
+    return text(element)

@@ -9,8 +9,8 @@ from planner.documents.netbox.batches import Write, send_in_batches
 from planner.documents.netbox.identities import IDENTITIES
 from planner.documents.netbox.objects import (
     KINDS,
-    SHORT,
-    TAG_COLOUR,
+    MAX_SHORT_NAME,
+    TAG_COLOR,
     Item,
     Objects,
     format_object_count,
@@ -20,10 +20,20 @@ from planner.documents.netbox.objects import (
 from planner.documents.netbox.payloads import referenced_items, to_payload
 from planner.documents.netbox.rest import TAGS, NetBox, Row
 from planner.documents.netbox.result import ObjectChange, Result, describe_change
-from planner.documents.netbox.rows import ENDS, by_key, current, differences, keys, marks, text
+from planner.documents.netbox.rows import (
+    ENDS,
+    as_payload_value,
+    differences,
+    find_row,
+    index_rows,
+    plan_tags,
+    text,
+)
 
-PRIMARY = ("primary_ip4", "primary_ip6", "oob_ip")
-ADDRESSED = ("devices", "virtual-machines")  # kinds that have the PRIMARY fields
+PRIMARY_IP_FIELDS = ("primary_ip4", "primary_ip6", "oob_ip")
+KINDS_WITH_PRIMARY_IP = ("devices", "virtual-machines")
+# The fields in which two objects of a kind must differ.
+UNIQUE_FIELDS = {"cables": ENDS, "devices": ("rack", "position"), "vlans": ("group", "name")}
 COMMON_FIELDS = ("id", "display", "tags", "device")  # fields read for every object
 
 
@@ -47,8 +57,8 @@ class Sync:
         self.rows: dict[str, dict[int, Row]] = {kind: {} for kind in KINDS}
         self.new_device_ids: set[int] = set()  # NetBox adds their ports from templates
         self.unread_kinds: set[str] = set()  # kinds with objects that could not be looked up
-        self.blocked: set[Item] = set()
-        self.new: set[Item] = set()
+        self.skipped_cables: set[Item] = set()
+        self.created: set[Item] = set()
         self.assigned_elsewhere: set[Item] = set()  # IP addresses of another interface
         self.dry_run_ids = count(-1, -1)
         self.is_site_pending = False  # whether the cluster's site still has to be set
@@ -58,7 +68,7 @@ class Sync:
     def run(self) -> Result:
         self.tag_exists = any(self.netbox.read(TAGS, "slug", [self.tag], ("id",)))
         if self.writes and not self.tag_exists:
-            tag = {"name": self.objects.tag, "slug": self.tag, "color": TAG_COLOUR}
+            tag = {"name": self.objects.tag, "slug": self.tag, "color": TAG_COLOR}
             self.netbox.create(TAGS, [tag])
         for kind in KINDS:
             self._sync_model(kind, list(self.objects.items[kind].values()))
@@ -75,11 +85,13 @@ class Sync:
         """
         items = [item for item in items if self._check_dependencies(item)]
         existing_rows = self._find(kind, items)
-        new = {item for item in items if item not in existing_rows and item not in self.blocked}
+        new = {
+            item for item in items if item not in existing_rows and item not in self.skipped_cables
+        }
         while True:
-            updatable = [item for item in existing_rows if self._can_refer(item)]
+            updatable = [item for item in existing_rows if self._references_exist(item)]
             self._change(kind, [(item, existing_rows.pop(item)) for item in updatable])
-            creatable = [item for item in items if item in new and self._can_refer(item)]
+            creatable = [item for item in items if item in new and self._references_exist(item)]
             new.difference_update(creatable)
             self._create(kind, creatable)
             if not updatable and not creatable:
@@ -107,7 +119,7 @@ class Sync:
             )
         return not missing
 
-    def _can_refer(self, item: Item) -> bool:
+    def _references_exist(self, item: Item) -> bool:
         return all(reference in self.ids for reference in referenced_items(item))
 
     def _refuse(self, item: Item, reason: str) -> None:
@@ -119,84 +131,83 @@ class Sync:
         Objects that have this plan's tag but match no item are recorded in ``result.obsolete``.
         """
         payloads = {item: to_payload(item.values, self.ids) for item in items}
-        rows = self._read(kind, payloads)
+        unmatched = self._read(kind, payloads)
         row_by_item: dict[Item, Row] = {}
         for key in IDENTITIES[kind].keys:
-            free = [row for row in rows.values() if not key.own or self._is_own(row)]
-            existing = by_key(free, ENDS if kind == "cables" else key.fields)
+            candidates = list(unmatched.values())
+            if key.own:
+                candidates = [row for row in candidates if self._is_own(row)]
+            # An existing cable matches with either of its ends.
+            index = index_rows(candidates, ENDS if kind == "cables" else key.fields)
             for item, payload in payloads.items():
-                row = next(
-                    (
-                        existing[lookup]
-                        for lookup in keys(payload, key.fields)
-                        if lookup in existing
-                    ),
-                    None,
-                )
-                if row and item not in row_by_item and row["id"] in rows:
-                    row_by_item[item] = rows.pop(row["id"])
-        self.ids |= {item: row["id"] for item, row in row_by_item.items()}
-        self.rows[kind] |= {row["id"]: row for row in row_by_item.values()}
-        self._resolve_conflicts(kind, payloads, list(rows.values()))
+                match = find_row(index, payload, key.fields)
+                if match and item not in row_by_item and match["id"] in unmatched:
+                    row_by_item[item] = unmatched.pop(match["id"])
+        for item, row in row_by_item.items():
+            self._remember(item, row)
+        other_rows = list(unmatched.values())
+        self._resolve_conflicts(kind, payloads, other_rows)
         if kind not in self.unread_kinds:
-            self.result.obsolete[kind] += [row for row in rows.values() if self.tag in marks(row)]
-        return {item: row for item, row in row_by_item.items() if item not in self.blocked}
+            self.result.obsolete[kind] += [row for row in other_rows if self.tag in plan_tags(row)]
+        return {item: row for item, row in row_by_item.items() if item not in self.skipped_cables}
+
+    def _remember(self, item: Item, row: Row) -> None:
+        """Record which NetBox object a planned item is, so that other items can refer to it."""
+        self.ids[item] = row["id"]
+        self.rows[item.kind][row["id"]] = row
 
     def _read(self, kind: str, payloads: Mapping[Item, Row]) -> dict[int, Row]:
-        """Fetch the NetBox objects of the model ``kind`` that may belong to the plan, by ID.
-
-        These are the objects that could match a planned item or that have this plan's tag.
-        ``payloads`` maps each planned item to its API payload.
-        """
-        identity = IDENTITIES[kind]
-        values = {payload.get(identity.by) for payload in payloads.values()}
-        if kind == "cables":
-            devices = (end.values["device"] for item in payloads for end in referenced_items(item))
-            values = {self.ids[device] for device in devices if isinstance(device, Item)}
-        filter_values = [value for value in values if isinstance(value, str) or (value or 0) > 0]
-        fields = {name for item, payload in payloads.items() for name in (*item.values, *payload)}
-        fields |= {*COMMON_FIELDS, *(PRIMARY if kind in ADDRESSED else ())}
+        """Fetch the objects that could match a planned item or have the plan's tag, by ID."""
+        fields = set(COMMON_FIELDS)
+        for item, payload in payloads.items():
+            fields.update(item.values.keys(), payload.keys())
+        if kind in KINDS_WITH_PRIMARY_IP:
+            fields.update(PRIMARY_IP_FIELDS)
         path = KINDS[kind].path
-        rows = {
-            row["id"]: row for row in self.netbox.read(path, identity.filter, filter_values, fields)
-        }
+        filter_values = self._filter_values(kind, payloads)
+        rows = list(self.netbox.read(path, IDENTITIES[kind].filter, filter_values, fields))
         if self.tag_exists and not KINDS[kind].common:
-            rows |= {row["id"]: row for row in self.netbox.read(path, "tag", [self.tag], fields)}
-        return rows
+            rows += self.netbox.read(path, "tag", [self.tag], fields)
+        return {row["id"]: row for row in rows}
+
+    def _filter_values(self, kind: str, payloads: Mapping[Item, Row]) -> list[object]:
+        """Return the names, or the IDs of parent objects, by which to search for planned items."""
+        values = {payload.get(IDENTITIES[kind].by) for payload in payloads.values()}
+        if kind == "cables":
+            devices = [end.values["device"] for item in payloads for end in referenced_items(item)]
+            values = {self.ids[device] for device in devices if isinstance(device, Item)}
+        # A negative ID belongs to an object that exists only in a dry run.
+        return [value for value in values if isinstance(value, str) or (value or 0) > 0]
 
     def _resolve_conflicts(
-        self, kind: str, payloads: Mapping[Item, Row], others: Sequence[Row]
+        self, kind: str, payloads: Mapping[Item, Row], other_rows: Sequence[Row]
     ) -> None:
-        """Adjust planned items whose port, rack unit or VLAN name is already taken in NetBox.
+        """Adjust planned items whose port, rack unit or VLAN name is taken by ``other_rows``.
 
-        ``payloads`` maps the planned items to their API payloads, and ``others`` are the NetBox
-        objects that match no item. A conflicting cable is skipped, a device loses its rack
-        position, and a VLAN gets its ID appended to its name.
+        A conflicting cable is skipped, a device loses its rack position, and a VLAN gets its ID
+        appended to its name.
         """
-        fields = {"cables": ENDS, "devices": ("rack", "position"), "vlans": ("group", "name")}
-        occupants = by_key(others, fields[kind]) if kind in fields else {}
-        for item, payload in payloads.items() if occupants else ():
-            row = next(
-                (occupants[key] for key in keys(payload, fields[kind]) if key in occupants), None
-            )
+        if kind not in UNIQUE_FIELDS:
+            return
+        occupants = index_rows(other_rows, UNIQUE_FIELDS[kind])
+        for item, payload in payloads.items():
+            row = find_row(occupants, payload, UNIQUE_FIELDS[kind])
             if row is None:
                 continue
+            occupant = row["display"]
             if kind == "cables":
-                self.blocked.add(item)
-                self._refuse(
-                    item,
-                    f"the port is already connected to another cable in NetBox ({row['display']})",
-                )
+                self.skipped_cables.add(item)
+                reason = f"the port is already connected to another cable in NetBox ({occupant})"
+                self._refuse(item, reason)
             elif kind == "devices":
-                unit = f"rack unit {item.values.pop('position'):g} for {item.name}"
-                self.result.refused.append(
-                    f"{unit}: already occupied by {row['display']} in NetBox"
-                )
+                unit = item.values.pop("position")
                 del item.values["face"]
-            else:  # two plans may use the same VLAN name, so append the VLAN ID
-                item.values["name"] = truncate_with_hash(
-                    f"{item.values['name']} {item.values['vid']}", SHORT
+                self.result.refused.append(
+                    f"rack unit {unit:g} for {item.name}: already occupied by {occupant} in NetBox"
                 )
+            else:
+                unique_name = f"{item.values['name']} {item.values['vid']}"
+                item.values["name"] = truncate_with_hash(unique_name, MAX_SHORT_NAME)
 
     def _change(self, kind: str, pairs: Sequence[tuple[Item, Row]]) -> None:
         if KINDS[kind].common:
@@ -204,59 +215,70 @@ class Sync:
             return
         patches: list[tuple[Item, Row]] = []
         for item, row in pairs:
-            new = differences(row, to_payload(item.values, self.ids))
-            is_from_template = not marks(row) and current(row.get("device")) in self.new_device_ids
-            patch: Row = {}
-            if not new:
-                self.result.unchanged += 1
-            elif self._is_own(row) or is_from_template:
-                patch = dict(new)
-                self.result.changed.append(describe_change(item, row, new))
-            elif "assigned_object_id" in new:
-                self.assigned_elsewhere.add(item)
-                self._refuse(item, f"already exists in NetBox and is assigned to {_owner(row)}")
-                continue
-            else:
-                self.result.others.append(describe_change(item, row, new))
-            is_shared = bool(marks(row)) and self.tag not in marks(row)
-            self.result.shared += is_shared
-            if is_from_template or is_shared:
-                patch["tags"] = [
-                    *({"slug": tag["slug"]} for tag in row["tags"]),
-                    {"slug": self.tag},
-                ]
-            if patch:
+            if patch := self._compare(item, row):
                 patches.append((item, {"id": row["id"], **patch}))
         if self.writes:
             self._clear_blocking_values(kind, [patch for _, patch in patches])
-            self._send(self._recreate_moved_cables(kind, patches), partial(self._patch, kind))
+            remaining_patches = self._recreate_moved_cables(kind, patches)
+            self._send(remaining_patches, partial(self._patch, kind))
+
+    def _compare(self, item: Item, row: Row) -> Row:
+        """Record how a NetBox object differs from its item, and return the fields to update.
+
+        Values are updated only on the plan's own objects, and on the ports that NetBox has just
+        created from a device type's template. Another plan's object only gets this plan's tag.
+        """
+        changes = differences(row, to_payload(item.values, self.ids))
+        tags = plan_tags(row)
+        is_from_template = not tags and as_payload_value(row.get("device")) in self.new_device_ids
+        patch: Row = {}
+        if not changes:
+            self.result.unchanged += 1
+        elif self._is_own(row) or is_from_template:
+            patch = dict(changes)
+            self.result.changed.append(describe_change(item, row, changes))
+        elif "assigned_object_id" in changes:
+            self.assigned_elsewhere.add(item)
+            self._refuse(item, f"already exists in NetBox and is assigned to {_owner(row)}")
+            return {}
+        else:
+            self.result.others.append(describe_change(item, row, changes))
+        is_newly_shared = bool(tags) and self.tag not in tags
+        if is_newly_shared:
+            self.result.shared += 1
+        if is_from_template or is_newly_shared:
+            existing_tags = [{"slug": tag["slug"]} for tag in row["tags"]]
+            patch["tags"] = [*existing_tags, {"slug": self.tag}]
+        return patch
 
     def _clear_blocking_values(self, kind: str, patches: Sequence[Row]) -> None:
-        """Temporarily clear the NetBox values that would make the given updates fail.
-
-        For example, two devices cannot swap rack units until their positions have been cleared.
-        """
-        if kind == "clusters" and not self.is_site_pending:  # its nodes change site afterward
+        """Temporarily clear the NetBox values that would make the given updates fail."""
+        if kind == "clusters" and not self.is_site_pending:
+            # A cluster can get its new site only after its nodes have moved there.
             for patch in patches:
                 if "scope_id" in patch:
-                    patch |= {"scope_type": None, "scope_id": None}
+                    patch.update(scope_type=None, scope_id=None)
                     self.is_site_pending = True
-        if kind == "devices":  # two devices may swap rack units
-            moved = [
-                {"id": patch["id"], "position": None} for patch in patches if "position" in patch
-            ]
-            if len(moved) > 1:
-                self._patch(kind, moved)
-        if kind == "ip-addresses":  # NetBox cannot reassign a primary IP address
-            ids = {patch["id"] for patch in patches if "assigned_object_id" in patch}
-            for owner in ADDRESSED:
-                for row in self.rows[owner].values():
-                    cleared_fields = {
-                        name: None for name in PRIMARY if current(row.get(name)) in ids
-                    }
-                    if cleared_fields:
-                        self._patch(owner, [{"id": row["id"], **cleared_fields}])
-                        row |= cleared_fields
+        elif kind == "devices":
+            # Two devices cannot swap rack units until their positions have been cleared.
+            device_ids = [patch["id"] for patch in patches if "position" in patch]
+            if len(device_ids) > 1:
+                self._patch(kind, [{"id": device_id, "position": None} for device_id in device_ids])
+        elif kind == "ip-addresses":
+            # NetBox cannot reassign an address while it is a primary IP address.
+            self._unset_primary({patch["id"] for patch in patches if "assigned_object_id" in patch})
+
+    def _unset_primary(self, address_ids: set[int]) -> None:
+        for kind in KINDS_WITH_PRIMARY_IP:
+            for row in self.rows[kind].values():
+                cleared_fields = {
+                    name: None
+                    for name in PRIMARY_IP_FIELDS
+                    if as_payload_value(row.get(name)) in address_ids
+                }
+                if cleared_fields:
+                    self._patch(kind, [{"id": row["id"], **cleared_fields}])
+                    row.update(cleared_fields)
 
     def _recreate_moved_cables(
         self, kind: str, patches: Sequence[tuple[Item, Row]]
@@ -271,8 +293,7 @@ class Sync:
             return patches
         self.netbox.delete(KINDS[kind].path, [patch for _, patch in moved])
         for item, row in self._send_new(kind, [item for item, _ in moved]).items():
-            self.ids[item] = row["id"]
-            self.rows[kind][row["id"]] = row
+            self._remember(item, row)
         return [patch for patch in patches if patch not in moved]
 
     def _create(self, kind: str, items: Sequence[Item]) -> None:
@@ -281,9 +302,8 @@ class Sync:
         else:
             created_rows = {item: {"id": next(self.dry_run_ids)} for item in items}
         for item, row in created_rows.items():
-            self.new.add(item)
-            self.ids[item] = row["id"]
-            self.rows[kind][row["id"]] = row
+            self.created.add(item)
+            self._remember(item, row)
             self.result.created[kind].append(item.name)
         if kind == "devices" and self.writes:
             self.new_device_ids |= {row["id"] for row in created_rows.values()}
@@ -292,7 +312,7 @@ class Sync:
 
     def _send_new(self, kind: str, items: Sequence[Item]) -> dict[Item, Row]:
         tags = {} if KINDS[kind].common else {"tags": [{"slug": self.tag}]}
-        rows = [(item, to_payload(item.first | item.values, self.ids) | tags) for item in items]
+        rows = [(item, to_payload(item.initial | item.values, self.ids) | tags) for item in items]
         return self._send(rows, partial(self.netbox.create, KINDS[kind].path))
 
     def _send(self, rows: Sequence[tuple[Item, Row]], write: Write) -> dict[Item, Row]:
@@ -312,9 +332,9 @@ class Sync:
             row = self.rows[owner.kind].get(self.ids.get(owner, 0))
             if row is None or address not in self.ids or address in self.assigned_elsewhere:
                 continue
-            if owner in self.new:
+            if owner in self.created:
                 patches[owner.kind][owner][name] = self.ids[address]
-            elif self._is_own(row) and current(row.get(name)) != self.ids[address]:
+            elif self._is_own(row) and as_payload_value(row.get(name)) != self.ids[address]:
                 patches[owner.kind][owner][name] = self.ids[address]
                 texts = {name: (text(row.get(name)), address.name)}
                 self.result.changed.append(ObjectChange(owner.kind, owner.name, texts))
@@ -328,7 +348,7 @@ class Sync:
 
     def _is_own(self, row: Row) -> bool:
         """Return whether a NetBox object is tagged as belonging to this plan and no other plan."""
-        return marks(row) == {self.tag}
+        return plan_tags(row) == {self.tag}
 
 
 def _owner(address: Row) -> str:
