@@ -151,7 +151,8 @@ class StorageForm(StepForm):
         else:
             count = str(controllers(self.plan) or "")
         reasons = {}
-        if self.storage_type == "smb":
+        is_stored_with_standby = self.answers.standby and self.plan.storage.type == "smb"
+        if self.storage_type == "smb" and not is_stored_with_standby:
             reasons["standby"] = "A standby controller requires a storage array."
             self._deselect_standby()
         options = [
@@ -166,8 +167,7 @@ class StorageForm(StepForm):
     def _deselect_standby(self) -> None:
         """Select two active controllers if standby is left over from another storage type."""
         stored_selection = "standby" if self.answers.standby else ""
-        is_unchanged = self.answers.standby and self.storage_type == self.plan.storage.type
-        if self.sent.get("controllers", stored_selection) == "standby" and not is_unchanged:
+        if self.sent.get("controllers", stored_selection) == "standby":
             self.override_input("controllers", "2")
 
     def _ask_for_hbas(self) -> None:

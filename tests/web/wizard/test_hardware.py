@@ -93,3 +93,12 @@ def test_selecting_smb_makes_a_standby_controller_active(web, store, storage):
 
     values = open_step(web, row, "storage").values
     assert (values["storage"], values["controllers"]) == ("smb", "2")
+
+
+def test_stored_standby_controller_stays_selectable_for_smb(web, store):
+    row = store(quick_start({"storage": "iSCSI, Dell EqualLogic PS6210"}))
+
+    open_step(web, row, "storage").apply(storage="smb")
+
+    page = open_step(web, row, "storage")
+    assert page.values.get("controllers") in page.offered("controllers")
