@@ -43,9 +43,12 @@ def plan_of(key: ContentKey) -> Plan:
     if len(stored) < len(set(key)):
         missing = apps.get_model("planner", "Plan").DoesNotExist
         raise missing("a section no longer exists because its plan was deleted")
-    named = zip(sections.TOP_KEYS, key, strict=True)
+    section_digests = zip(sections.TOP_KEYS, key, strict=True)
     return sections.plan_from_sections(
-        {section: unpack_section(section, stored[digest].data) for section, digest in named}
+        {
+            section: unpack_section(section, stored[digest].data)
+            for section, digest in section_digests
+        }
     )
 
 
@@ -65,7 +68,7 @@ def section_from_text(section: str, text: bytes) -> dict[str, Any]:
     The dict has the same form as the result of ``section_content``. The JSON must be trusted.
     """
     content: Any = part_from_text(_shape(section), text)
-    values = {each.name: getattr(content, each.name) for each in fields(content)}
+    values = {member.name: getattr(content, member.name) for member in fields(content)}
     keys = sections.node_keys(section)
     if keys:
         nodes = tuple({key: getattr(node, key) for key in keys} for node in values["nodes"])
@@ -88,14 +91,14 @@ def _shape(section: str) -> type:
 
 
 def _class(name: str, members: list[tuple[str, Any, Field[Any]]]) -> type:
-    made: type = make_dataclass(
+    new_class: type = make_dataclass(
         name, members, kw_only=True, namespace={"__pydantic_config__": STRICT}
     )
-    return made
+    return new_class
 
 
 def _member(part: type, key: str) -> tuple[str, Any, Field[Any]]:
-    known = next(each for each in fields(part) if each.name == key)
-    if known.default_factory is not MISSING:
-        return key, field_annotations(part)[key], field(default_factory=known.default_factory)
-    return key, field_annotations(part)[key], field(default=known.default)
+    original = next(member for member in fields(part) if member.name == key)
+    if original.default_factory is not MISSING:
+        return key, field_annotations(part)[key], field(default_factory=original.default_factory)
+    return key, field_annotations(part)[key], field(default=original.default)

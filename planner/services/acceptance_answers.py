@@ -38,7 +38,9 @@ def not_confirmed(reply: ClientReply) -> list[AssumptionAnswer]:
     details = order_details(reply)
     lines = (line.rpartition(": ") for line in reply.text.splitlines() if line not in details)
     return [
-        AssumptionAnswer(text, said) for text, _, said in lines if text and said in (NO, UNSURE)
+        AssumptionAnswer(text, answer)
+        for text, _, answer in lines
+        if text and answer in (NO, UNSURE)
     ]
 
 

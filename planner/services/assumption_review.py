@@ -22,24 +22,24 @@ Device = TypeVar("Device", Node, Switch, StorageArray)
 def with_answers(plan: Plan, reply: ClientReply) -> Plan:
     """Return the plan with the client's answers in its notes, and in its values where possible."""
     answers = not_confirmed(reply)
-    if any(each.has_one_circuit for each in answers):
+    if any(answer.has_one_circuit for answer in answers):
         plan = _on_one_circuit(plan)
-    notes = (f"{each} ({reply.name}, {date_text(reply.at)})" for each in answers)
+    notes = (f"{answer} ({reply.name}, {date_text(reply.at)})" for answer in answers)
     return replace(plan, notes="\n\n".join(filter(None, (plan.notes, *notes))))
 
 
 def _on_one_circuit(plan: Plan) -> Plan:
     """Return the plan with all devices of a site connected to the same power feed."""
     devices = powered_components(plan)
-    name = next((each.power_feeds[0] for each in devices if each.power_feeds), "A")
-    has_sites = len({each.site for each in devices if each.site}) > 1
+    name = next((device.power_feeds[0] for device in devices if device.power_feeds), "A")
+    has_sites = len({device.site for device in devices if device.site}) > 1
 
     def connect(parts: tuple[Device, ...]) -> tuple[Device, ...]:
         return tuple(
-            replace(each, power_feeds=(f"{each.site} {name}" if has_sites and each.site else name,))
-            if each in devices
-            else each
-            for each in parts
+            replace(part, power_feeds=(f"{part.site} {name}" if has_sites and part.site else name,))
+            if part in devices
+            else part
+            for part in parts
         )
 
     storage = replace(plan.storage, arrays=connect(plan.storage.arrays))
@@ -59,9 +59,9 @@ def review_assumptions(*, row: PlanRow, reply: ClientReply, by: User, apply: boo
     reply.refresh_from_db(fields=["read_at"])
     if not to_review(reply):
         return False
-    for each in (clusters_of_project(row).values() or [row]) if apply else ():
-        plan = with_answers(load_stored_plan(each), reply)
+    for target in (clusters_of_project(row).values() or [row]) if apply else ():
+        plan = with_answers(load_stored_plan(target), reply)
         summary = "Applied the client's answers to our assumptions"
-        save_plan(row=each, plan=plan, version=each.version, by=by, summary=summary)
+        save_plan(row=target, plan=plan, version=target.version, by=by, summary=summary)
     settle_reply(reply=reply, answer="", by=by)
     return True

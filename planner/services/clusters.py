@@ -25,7 +25,7 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
     overview, stored = move_overview(row, plan)
     parts, split, pools = overview.parts, overview.split, stored.settings.pools
     exports = split_export(stored.inventory, parts, overview.existing.counted, split, pools)
-    given = imported_vms(row, plan)
+    imported = imported_vms(row, plan)
     settings = replace(stored.settings, clusters=ClusterSplit())
     rows = []
     for part, export in zip(parts, exports, strict=True):
@@ -36,8 +36,10 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
             summary=f"Created by splitting {row.title} into multiple clusters",
         )
         names = {vm.name.casefold() for vm in part.vms}
-        own = [each for each in given if each.name.casefold() in names]
-        finish_import(row=new, vm_import=None, given=own)
+        cluster_vms = [
+            imported_vm for imported_vm in imported if imported_vm.name.casefold() in names
+        ]
+        finish_import(row=new, vm_import=None, given=cluster_vms)
         copy_move(new, replace(stored, inventory=export, settings=settings))
         rows.append(new)
         rows[0].project.add_plan(new, cluster=part.name)

@@ -36,11 +36,11 @@ def remove_guest(*, guest: Guest, by: User) -> None:
     """Remove a guest from a plan, keeping their comments and changes."""
     plan, user = guest.plan, guest.user
     guest.delete()
-    left = user == by
+    is_leaving = user == by
     audit.record(
         team=plan.team,
-        kind="guest.left" if left else "guest.removed",
-        text="left the plan" if left else f"removed guest {user}",
+        kind="guest.left" if is_leaving else "guest.removed",
+        text="left the plan" if is_leaving else f"removed guest {user}",
         by=by,
         plan=plan,
     )

@@ -44,8 +44,12 @@ class KnownModel:
         if model and isinstance(model.part, Node) and (cores := model.part.processor.cores):
             facts.append(f"{pluralize(cores, 'core')}.")
         if model:
-            found = model.get_certification(self.version)
-            status = value_text(Certification, "status", found.status) if found else "Not checked"
+            certification = model.get_certification(self.version)
+            status = (
+                value_text(Certification, "status", certification.status)
+                if certification
+                else "Not checked"
+            )
             facts.append(f"{status} for {version_name(self.version)}.")
         if self.item and self.version in self.item.stale:
             facts.append("Check the certification again.")
@@ -60,7 +64,7 @@ class KnownModel:
         from a server of this model in the newest other plan that uses it.
         """
         nodes = load_stored_plan(self.latest).nodes if self.latest else ()
-        node = next((each for each in nodes if same_name(model_name(each), self.name)), None)
+        node = next((node for node in nodes if same_name(model_name(node), self.name)), None)
         nics = [model_of(nic).without_notes() for nic in node.nics if nic.model] if node else []
         if self.item:
             return self.item.model, nics
@@ -78,25 +82,27 @@ def known_models(
     The size is 0 unless the library is too large to list, so that the user has to search it.
     """
     (items,), size = offer_hardware(row.team, [Wanted(SLUGS[like.kind], name)], search)
-    models = {each.entry.name: KnownModel(each.entry.name, like.version, each) for each in items}
+    models = {item.entry.name: KnownModel(item.entry.name, like.version, item) for item in items}
     if like.kind is Node:
         others = NodeRow.objects.filter(plan__team=row.team_id, plan__deleted_at=None)
         others = others.exclude(plan__in=PlanRow.objects.of_project(row)).exclude(model=None)
         projects = Count("plan__project", distinct=True)
         servers = others.values("vendor", "model").annotate(plans=projects, latest=Max("plan"))
         common = servers.order_by("-plans", "vendor", "model")[:MAX_SERVERS]
-        latest = row.team.plans.in_bulk([each["latest"] for each in common])
+        latest = row.team.plans.in_bulk([usage["latest"] for usage in common])
         nodes = stored_servers(latest.values())
-        for each in common:
-            found_name = model_name(Node(name="-", vendor=each["vendor"], model=each["model"]))
-            known = models.get(found_name, KnownModel(found_name, like.version))
-            same = (
-                e for e in nodes.get(each["latest"], ()) if same_name(model_name(e), found_name)
+        for usage in common:
+            found_name = model_name(Node(name="-", vendor=usage["vendor"], model=usage["model"]))
+            known_model = models.get(found_name, KnownModel(found_name, like.version))
+            matching_nodes = (
+                node
+                for node in nodes.get(usage["latest"], ())
+                if same_name(model_name(node), found_name)
             )
             models[found_name] = replace(
-                known,
-                plans=each["plans"],
-                latest=latest[each["latest"]],
-                server=next(same, None),
+                known_model,
+                plans=usage["plans"],
+                latest=latest[usage["latest"]],
+                server=next(matching_nodes, None),
             )
     return models, size

@@ -23,8 +23,8 @@ def set_link_password(*, link: PublicLink, password: str, by: User) -> None:
     """Set or remove a link's password. Visitors who entered the old one must enter the new one."""
     hashed = make_password(password) if password else ""
     link_queryset(link).update(password=hashed, wrong_tries=0, tried_at=None)
-    done = "changed the password for" if password else "removed the password from"
-    record_link_event(link, "password", f"{done} the link \u201c{link}\u201d", by=by)
+    action = "changed the password for" if password else "removed the password from"
+    record_link_event(link, "password", f"{action} the link \u201c{link}\u201d", by=by)
 
 
 def is_link_password(link: PublicLink, password: str) -> bool:
@@ -44,5 +44,5 @@ def is_link_password(link: PublicLink, password: str) -> bool:
 
 
 def _count_attempt(this_link: QuerySet[PublicLink], now: datetime.datetime) -> bool:
-    left = this_link.filter(Q(wrong_tries__lt=MAX_WRONG_PASSWORDS))
-    return left.update(wrong_tries=F("wrong_tries") + 1, tried_at=now) == 1
+    unlocked_link = this_link.filter(Q(wrong_tries__lt=MAX_WRONG_PASSWORDS))
+    return unlocked_link.update(wrong_tries=F("wrong_tries") + 1, tried_at=now) == 1

@@ -12,7 +12,7 @@ def update_mentions(comment: Comment, *, now: Iterable[User], before: Iterable[U
     """Record whom a comment mentions ``now``, given whom it mentioned ``before`` it was edited."""
     people = set(now) - {comment.by}
     comment.unseen_mentions.exclude(user__in=people).delete()
-    added = [UnseenMention(comment=comment, user=each) for each in people.difference(before)]
+    added = [UnseenMention(comment=comment, user=user) for user in people.difference(before)]
     UnseenMention.objects.bulk_create(added, ignore_conflicts=True)
 
 

@@ -36,8 +36,8 @@ def authorize(
     rows = PlanRow.objects.with_roles_of(user)
     related = ("team", "changed_by", "project__first_plan")
     row = rows.visible_to(user).select_related(*related).get(code=code)
-    reached = [row, *rows.filter(pk__in=[each.pk for each in others])] if others else [row]
-    if not all(action in allowed_actions(each, for_team=for_team) for each in reached):
+    affected_plans = [row, *rows.filter(pk__in=[plan.pk for plan in others])] if others else [row]
+    if not all(action in allowed_actions(plan, for_team=for_team) for plan in affected_plans):
         raise NotAllowedError(is_guest=not is_member(row))
     return row
 

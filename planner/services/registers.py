@@ -51,10 +51,12 @@ def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
         return None
     checked = set()
     for revision in revisions:
-        names = revision.digests["engagement"]  # the section with the title and the client
-        if names not in checked and origin.matches(revision_plan(revision)):
+        engagement_digest = revision.digests[
+            "engagement"
+        ]  # the section with the title and the client
+        if engagement_digest not in checked and origin.matches(revision_plan(revision)):
             return revision
-        checked.add(names)
+        checked.add(engagement_digest)
     return None
 
 

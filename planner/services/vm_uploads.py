@@ -53,7 +53,7 @@ def read_again(upload: VmImport, columns: ColumnsByList) -> VmImportJob:
             sizes=upload.sizes,
             content=upload.files,
             origin=upload.origin,
-            columns=[asdict(each) for assigned in columns.values() for each in assigned],
+            columns=[asdict(column) for assigned in columns.values() for column in assigned],
             vm_import=upload,
         )
     )
@@ -110,11 +110,11 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
 
 def _assigned_columns(job: VmImportJob) -> list[AssignedColumn]:
     """Return the job's own choice of columns, or else the team's, unless the user is a guest."""
-    of_team = VmListColumns.objects.filter(
+    team_lists = VmListColumns.objects.filter(
         team=job.plan.team_id, team__memberships__user=job.requested_by_id
     )
-    columns = job.columns or (column for each in of_team for column in each.columns)
-    return [AssignedColumn(**each) for each in columns]
+    columns = job.columns or (column for saved_list in team_lists for column in saved_list.columns)
+    return [AssignedColumn(**column) for column in columns]
 
 
 def hold_inventory(

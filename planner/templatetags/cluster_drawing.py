@@ -24,11 +24,11 @@ def cluster_drawing(
     ``caption`` replaces the key, and ``thumbnail`` renders only a decorative SVG. The other
     arguments are those of ``DrawingOptions``, and may be empty.
     """
-    chosen = DrawingOptions(**{name: value for name, value in options.items() if value})
-    wide = draw_cluster(plan, chosen)
+    drawing_options = DrawingOptions(**{name: value for name, value in options.items() if value})
+    wide = draw_cluster(plan, drawing_options)
     if thumbnail:
         return {"thumbnail": page_svg(wide, decorative=True)}
-    narrow = draw_cluster(plan, replace(chosen, narrow=True))
+    narrow = draw_cluster(plan, replace(drawing_options, narrow=True))
     return {
         "thumbnail": "",
         "variants": [_variant("wide", wide), _variant("narrow", narrow)],

@@ -26,7 +26,7 @@ def editor_result(context: Context) -> dict[str, str]:
         "page": page,
         "row": row,
         "unreadable": context.get("unreadable", False),
-        "panels": [each for each in summary.panels if each and each.tab == tab],
+        "panels": [panel for panel in summary.panels if panel and panel.tab == tab],
     }
     return {
         "board": render_to_string("grid/_result.html", values),

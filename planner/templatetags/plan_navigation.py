@@ -68,7 +68,7 @@ class Location:
     def row(self) -> PlanRow:
         """Return the option that the user is in."""
         code = self.match.kwargs.get("code")
-        return next((each for each in self.rows if each.code == code), self.shown)
+        return next((plan for plan in self.rows if plan.code == code), self.shown)
 
     def url_in(self, other: PlanRow) -> str:
         """Return the URL of this page in another option, or else of the nearest page it has."""
@@ -94,60 +94,69 @@ def _locate(context: Context) -> Location | None:
 @register.inclusion_tag("_plan_nav.html", takes_context=True)
 def plan_nav(context: Context) -> dict[str, object]:
     """Show the plan bar, which is the first row of a plan's navigation."""
-    if not (here := _locate(context)):
+    if not (location := _locate(context)):
         return {}
-    row, page = here.row, here.page
-    own, *others = visible_areas(is_guest=here.is_guest)
+    row, page = location.row, location.page
+    overview_area, *others = visible_areas(is_guest=location.is_guest)
     return {
-        "request": here.request,
+        "request": location.request,
         "row": row,
-        "areas": [(each, each.pages[0].url(row.code), page in each.pages) for each in others],
-        "section": next((each.title for each in others if page in each.pages), "Sections"),
-        "is_own": page in own.pages,
-        "has_download": here.route not in WITH_OWN_DOWNLOAD,
+        "areas": [(area, area.pages[0].url(row.code), page in area.pages) for area in others],
+        "section": next((area.title for area in others if page in area.pages), "Sections"),
+        "is_own": page in overview_area.pages,
+        "has_download": location.route not in WITH_OWN_DOWNLOAD,
         "is_proposal": page.word == "proposal",
-        "viewers": vars(here.shown).get("viewers", ()),
+        "viewers": vars(location.shown).get("viewers", ()),
     }
 
 
 @register.inclusion_tag("_option_switcher.html", takes_context=True)
 def option_switcher(context: Context) -> dict[str, object]:
     """Name the current option or cluster, and link to the same page of the others."""
-    here = _locate(context)
-    if not here or not (here.row.letter or here.row.cluster):
+    location = _locate(context)
+    if not location or not (location.row.letter or location.row.cluster):
         return {}
-    options = project_options(here.rows, is_guest=here.is_guest)
+    options = project_options(location.rows, is_guest=location.is_guest)
     return {
         "current": next(
-            (each for each in options if each.row == here.row), ProjectOption(here.row, "")
+            (option for option in options if option.row == location.row),
+            ProjectOption(location.row, ""),
         ),
-        "option_links": [(each, here.url_in(each.row)) for each in options],
+        "option_links": [(option, location.url_in(option.row)) for option in options],
     }
 
 
 @register.inclusion_tag("_client_decision.html", takes_context=True)
 def client_decision(context: Context) -> dict[str, object]:
     """Warn that the client accepted another option, or an earlier state of this design."""
-    if not (here := _locate(context)):
+    if not (location := _locate(context)):
         return {}
-    if not here.row.is_closed:
+    if not location.row.is_closed:
         # Most pages do not load the project's status, so they first look for an accepted option.
-        project = here.shown.project
-        applies = not here.is_guest and (project.accepted_id or here.route in WITH_OWN_DOWNLOAD)
+        project = location.shown.project
+        applies = not location.is_guest and (
+            project.accepted_id or location.route in WITH_OWN_DOWNLOAD
+        )
         return {"changed": list(changed_designs([project]))} if applies else {}
-    accepted = next((each for each in here.rows if each.pk == here.row.project.accepted_id), None)
-    return {"row": here.row, "accepted": accepted, "url": accepted and here.url_in(accepted)}
+    accepted = next(
+        (plan for plan in location.rows if plan.pk == location.row.project.accepted_id), None
+    )
+    return {
+        "row": location.row,
+        "accepted": accepted,
+        "url": accepted and location.url_in(accepted),
+    }
 
 
 @register.inclusion_tag("_plan_pages.html", takes_context=True)
 def plan_pages(context: Context) -> dict[str, object]:
     """Show the pages of the current section, which are the second row of a plan's navigation."""
-    here = _locate(context)
-    if not here or here.route == "plan":  # the other pages of its area lead back to it
+    location = _locate(context)
+    if not location or location.route == "plan":  # the other pages of its area lead back to it
         return {}
-    row, page = here.row, here.page
-    current, counts = next(each for each in AREAS if page in each.pages), _count_comments(here)
-    pages = [each for each in current.pages if each.word != "plan"]
+    row, page = location.row, location.page
+    current, counts = next(area for area in AREAS if page in area.pages), _count_comments(location)
+    pages = [area_page for area_page in current.pages if area_page.word != "plan"]
     if PAGES["move"] in pages and not has_migration(row):
         pages.remove(PAGES["move"])
         if page.word == "move":  # it is then a subpage of the page that links to it
@@ -155,15 +164,18 @@ def plan_pages(context: Context) -> dict[str, object]:
     return {
         "current": current,
         "overview": PAGES["plan"] in current.pages and PAGES["plan"].url(row.code),
-        "pages": [(each, each.url(row.code), each is page, counts[each.word]) for each in pages],
-        "is_exact": here.route == page.route,
+        "pages": [
+            (area_page, area_page.url(row.code), area_page is page, counts[area_page.word])
+            for area_page in pages
+        ],
+        "is_exact": location.route == page.route,
     }
 
 
-def _count_comments(here: Location) -> Counter[str]:
+def _count_comments(location: Location) -> Counter[str]:
     """Count the plan's open comments by the slug of the page that they refer to."""
-    counts = Counter(comments=sum(here.shown.open_comments.values()))
-    for section, count in here.shown.open_comments.items():
+    counts = Counter(comments=sum(location.shown.open_comments.values()))
+    for section, count in location.shown.open_comments.items():
         if section in BY_SLUG:
             counts[BY_SLUG[section].page] += count
     return counts

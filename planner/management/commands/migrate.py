@@ -20,10 +20,12 @@ class Command(migrate.Command):
     def handle(self, *args: Any, **options: Any) -> None:
         prefix = options["migration_name"]
         if options["app_label"] == "planner" and prefix:
-            known = MigrationLoader(None).disk_migrations
-            squashed = known["planner", SQUASHED]
+            migrations = MigrationLoader(None).disk_migrations
+            squashed = migrations["planner", SQUASHED]
             matches = [
-                (app, name) for app, name in known if app == "planner" and name.startswith(prefix)
+                (app, name)
+                for app, name in migrations
+                if app == "planner" and name.startswith(prefix)
             ]
             target = matches[0] if len(matches) == 1 else None  # Django reports a bad prefix
             runs_migrations = not (

@@ -49,30 +49,32 @@ class AssignableProjectValue(ProjectValue):
 class CompatiblePlanQuerySet(StatusSourceQuerySet[Row]):
     def update(self, **values: Any) -> int:
         """Update the plans, and the projects for those fields that have moved there."""
-        moved, own = _split_fields(values)
-        if not moved:
+        moved_fields, plan_fields = _split_fields(values)
+        if not moved_fields:
             return super().update(**values)
         with transaction.atomic():
             plan_ids = set(self.values_list("pk", flat=True))  # The update may change what matches.
             plans = self.model.objects.filter(pk__in=plan_ids)
             plans.lock()
-            for name in moved:
+            for name in moved_fields:
                 _update_projects(plans, name, values[name])
-            plans.update(**{name: values[name] for name in own})
+            plans.update(**{name: values[name] for name in plan_fields})
         return len(plan_ids)
 
     def bulk_update(
         self, objs: Iterable[Row], fields: Iterable[str], batch_size: int | None = None
     ) -> int:
         """Save the fields of these plans, including those that have moved to their projects."""
-        moved, own = _split_fields(fields)
-        if not moved:
-            return super().bulk_update(objs, own, batch_size)
+        moved_fields, plan_fields = _split_fields(fields)
+        if not moved_fields:
+            return super().bulk_update(objs, plan_fields, batch_size)
         plans = list(objs)
         with transaction.atomic():
             for plan in plans:
-                plan.save(update_fields=moved)
-            return super().bulk_update(plans, own, batch_size) if own else len(plans)
+                plan.save(update_fields=moved_fields)
+            return (
+                super().bulk_update(plans, plan_fields, batch_size) if plan_fields else len(plans)
+            )
 
 
 class CompatiblePlan(StatusSource):
@@ -118,8 +120,8 @@ class CompatiblePlan(StatusSource):
         plan = cast("Plan", self)
         project_fields = self.unsaved_project_fields
         if update_fields is not None:
-            moved, update_fields = _split_fields(update_fields)
-            project_fields &= {name.removesuffix("_id") for name in moved}
+            moved_fields, update_fields = _split_fields(update_fields)
+            project_fields &= {name.removesuffix("_id") for name in moved_fields}
             if "project" in update_fields or "project_id" in update_fields:
                 update_fields.append("added_to")
         if update_fields is None or "added_to" in update_fields:
@@ -141,15 +143,15 @@ class CompatiblePlan(StatusSource):
             self.unsaved_project_fields = frozenset()
             super().refresh_from_db(using, fields, from_queryset)
             return
-        own = []
+        plan_fields = []
         for name in fields:
             relation, _, field = FORMER_FIELDS["Plan"].get(name, name).rpartition("__")
             if relation:
                 cast("Plan", self).project.refresh_from_db(using, [field])
                 self.unsaved_project_fields -= {field.removesuffix("_id")}
             else:
-                own.append(field)
-        super().refresh_from_db(using, own, from_queryset)
+                plan_fields.append(field)
+        super().refresh_from_db(using, plan_fields, from_queryset)
 
     @property
     def offers(self) -> models.QuerySet[Offer]:
@@ -173,13 +175,13 @@ class CompatiblePlan(StatusSource):
 
 def _split_fields(names: Iterable[str]) -> tuple[list[str], list[str]]:
     """Return the fields that are written to the project, and the plan's own."""
-    moved, own = [], []
+    moved_fields, plan_fields = [], []
     for name in names:
         if isinstance(getattr(CompatiblePlan, name, None), AssignableProjectValue):
-            moved.append(name)
+            moved_fields.append(name)
         else:
-            own.append(name)
-    return moved, own
+            plan_fields.append(name)
+    return moved_fields, plan_fields
 
 
 def _update_projects(plans: models.QuerySet[Plan], name: str, value: Any) -> None:

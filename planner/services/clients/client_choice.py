@@ -22,7 +22,7 @@ class ClientChange(enum.StrEnum):
     ASK = "ask"  # no choice has been made yet, and the user can be asked
 
 
-CHOICES = {each.value: each for each in (ClientChange.RENAME, ClientChange.DIFFERENT)}
+CHOICES = {choice.value: choice for choice in (ClientChange.RENAME, ClientChange.DIFFERENT)}
 
 
 class ClientQuestionError(Exception):
@@ -121,17 +121,19 @@ def _can_return(row: PlanRow) -> bool:
     Revisions saved for the current client can be hidden, but the former client would still see
     their changes in the plan. These changes must therefore be undone first.
     """
-    kinds: set[type[Model]] = {*client_change.BY_REVISION, *client_change.BY_TIME}
-    work = {kind: "plan" for kind in kinds - {Revision, Export} if hasattr(kind, "plan")}
-    work[Offer] = Offer.plan_lookup
+    models: set[type[Model]] = {*client_change.BY_REVISION, *client_change.BY_TIME}
+    plan_lookups = {
+        model: "plan" for model in models - {Revision, Export} if hasattr(model, "plan")
+    }
+    plan_lookups[Offer] = Offer.plan_lookup
     for option in PlanRow.objects.of_project(row):
         start = client_change.client_start(option)
         if start is None:  # this option was added for the present client
             return False
         if option.digests != start.digests:
             return False
-        for kind, lookup in work.items():
-            since = client_change.since_revision(kind, start.number, start.made_at)
-            if kind._base_manager.filter(since, **{lookup: option}).exists():
+        for model, lookup in plan_lookups.items():
+            since = client_change.since_revision(model, start.number, start.made_at)
+            if model._base_manager.filter(since, **{lookup: option}).exists():
                 return False
     return True

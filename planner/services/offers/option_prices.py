@@ -32,8 +32,14 @@ def option_prices(row: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, 
 def _sent_without_work(first: PlanRow, current: Draft) -> dict[str, int | None]:
     """Return the unchanged totals that were sent before promised work needed a price."""
     missing = current.prepared.proposal.open
-    keys = {each.key for each in missing} - {each.key for each in missing if each.reason != "work"}
-    sent = released_offer(first) if keys else None
-    if sent is None:
+    keys = {open_price.key for open_price in missing} - {
+        open_price.key for open_price in missing if open_price.reason != "work"
+    }
+    sent_offer = released_offer(first) if keys else None
+    if sent_offer is None:
         return {}
-    return {key: total(sent, key) for key in keys if total(sent, key) == total(current.offer, key)}
+    return {
+        key: total(sent_offer, key)
+        for key in keys
+        if total(sent_offer, key) == total(current.offer, key)
+    }

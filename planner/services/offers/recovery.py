@@ -30,17 +30,19 @@ def recover_renamed_client(*, row: PlanRow, by: User) -> None:
     offers = list(since_client_change(first.project.offers.select_for_update(), first))
     if len(offers) < 2:
         return
-    kept = next((each for each in offers if each.releases.exists()), offers[-1])
+    main_offer = next((offer for offer in offers if offer.releases.exists()), offers[-1])
     for other in reversed(offers):
-        if other == kept:
+        if other == main_offer:
             continue
         if other.releases.exists():  # releases never change, so they keep their revisions
-            _add_revision(kept, other.document, "Proposal from before the client was renamed", by)
+            _add_revision(
+                main_offer, other.document, "Proposal from before the client was renamed", by
+            )
         else:
-            other.revisions.update(offer=kept, number=F("number") + kept.version)
-            kept.version += other.version
+            other.revisions.update(offer=main_offer, number=F("number") + main_offer.version)
+            main_offer.version += other.version
             other.delete()
-    _add_revision(kept, kept.document, RECOVERED, by)
+    _add_revision(main_offer, main_offer.document, RECOVERED, by)
 
 
 def _add_revision(offer: Offer, document: str, summary: str, by: User) -> None:

@@ -30,9 +30,14 @@ class OptionRename(PlanChange):
     @property
     def former_names(self) -> list[str]:
         old, new = (
-            [e.cluster.name, *(node.name for node in e.nodes)] for e in (self.old, self.new)
+            [plan.cluster.name, *(node.name for node in plan.nodes)]
+            for plan in (self.old, self.new)
         )
-        return [was for was, now in zip(old, new, strict=True) if was and was != now]
+        return [
+            old_name
+            for old_name, new_name in zip(old, new, strict=True)
+            if old_name and old_name != new_name
+        ]
 
 
 def group_options(
@@ -42,7 +47,14 @@ def group_options(
     groups: list[list[PlanRow]] = []
     for row in rows:
         plan = load_stored_plan(row)
-        group = next((e for e in groups if all(same(load_stored_plan(o), plan) for o in e)), None)
+        group = next(
+            (
+                group
+                for group in groups
+                if all(same(load_stored_plan(member), plan) for member in group)
+            ),
+            None,
+        )
         if group:
             group.append(row)
         else:
@@ -70,8 +82,10 @@ def align_title(*, row: PlanRow, by: User) -> list[PlanRow]:
 def _align(row: PlanRow, by: User, aligned: Callable[[PlanRow, Plan, Plan], Plan]) -> list[PlanRow]:
     lock_project(row)
     source = snapshot(row)
-    plans = {each: load_stored_plan(each) for each in open_options(row, by) if each != row}
-    changes = [PlanChange(each, plan, aligned(each, plan, source)) for each, plan in plans.items()]
+    plans = {option: load_stored_plan(option) for option in open_options(row, by) if option != row}
+    changes = [
+        PlanChange(option, plan, aligned(option, plan, source)) for option, plan in plans.items()
+    ]
     return store_together(changes, by)
 
 
@@ -84,12 +98,14 @@ def offered_renames(row: PlanRow, number: int, user: User) -> list[OptionRename]
     if not row.letter or number <= row.client_since:
         return []
     current = load_stored_plan(row)
-    old, new = (replace(plan_as_of(row, e, current), vms=()) for e in (number - 1, number))
+    old, new = (
+        replace(plan_as_of(row, version, current), vms=()) for version in (number - 1, number)
+    )
     moves = moved_paths(old, new)
     nodes = {
-        node.name: names_in(there)[-1]
+        node.name: names_in(new_path)[-1]
         for node in old.nodes
-        if (there := moves.get(path("nodes", node.name).casefold()))
+        if (new_path := moves.get(path("nodes", node.name).casefold()))
     }
     is_renamed = old.cluster.name and new.cluster.name and old.cluster.name != new.cluster.name
     renames = []

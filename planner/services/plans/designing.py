@@ -38,8 +38,8 @@ def with_what_follows(row: PlanRow, before: Plan, after: Plan, user: User) -> tu
     designed = design(before, after, other_clusters(row, user))
     if designed is after or not is_committed(row):
         return designed, False
-    named = follow_assumed(before, after, except_for=("/address", "/gateway", "/vlan"))
-    return named, named != designed
+    with_new_names = follow_assumed(before, after, except_for=("/address", "/gateway", "/vlan"))
+    return with_new_names, with_new_names != designed
 
 
 def note_held_back(row: PlanRow) -> None:

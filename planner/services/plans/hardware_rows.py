@@ -44,11 +44,13 @@ class HardwareRows(NamedTuple):
 
 def may_change_rows(old: Plan, new: Plan) -> bool:
     """Return False if only VMs, assumptions or network settings differ, which no row records."""
-    was, now = (
-        ([(e.name, e.purposes) for e in each.networks], vm_switches(each)) for each in (old, new)
+    old_networks, new_networks = (
+        ([(network.name, network.purposes) for network in plan.networks], vm_switches(plan))
+        for plan in (old, new)
     )
     return (
-        was != now or replace(old, vms=new.vms, assumed=new.assumed, networks=new.networks) != new
+        old_networks != new_networks
+        or replace(old, vms=new.vms, assumed=new.assumed, networks=new.networks) != new
     )
 
 

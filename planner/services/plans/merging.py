@@ -52,12 +52,12 @@ class StaleSaveError(Exception):
 class FaultyPlanError(plan_json.InvalidPlanError):
     """Raised when a plan has broken references. Nothing is saved."""
 
-    def __init__(self, plan: Plan, wrong: tuple[ReferenceFault, ...]) -> None:
+    def __init__(self, plan: Plan, faults: tuple[ReferenceFault, ...]) -> None:
         self.plan = plan
-        self.references = wrong
+        self.references = faults
         super().__init__(
-            plan_json.PlanError(plan_json.place_in_document(each.place), each.message)
-            for each in wrong
+            plan_json.PlanError(plan_json.place_in_document(fault.place), fault.message)
+            for fault in faults
         )
 
 
@@ -89,19 +89,19 @@ def plan_to_store(
     if version == row.version:
         return validate_and_normalize(plan, current)
     plan, base = canonical(plan), digests_of(row, version)
-    mine = {each: section_document(plan, each)[0] for each in sections.TOP_KEYS}
-    joined = _merge_sections(base, (mine, plan), (row.digests, current))
-    if joined is not None and plan.assumed == current.assumed:
-        return joined
+    my_digests = {section: section_document(plan, section)[0] for section in sections.TOP_KEYS}
+    merged_plan = _merge_sections(base, (my_digests, plan), (row.digests, current))
+    if merged_plan is not None and plan.assumed == current.assumed:
+        return merged_plan
     before = plan_with(base)
     sides = _valid_choices(row, current, plan, before, choices or ConflictChoices())
     merged = merge_edits(before, plan, current, sides)
     if merged.open:
         last = last_change(
-            row, {sections.section_of(each.place[::2]) for each in merged.open}, version
+            row, {sections.section_of(conflict.place[::2]) for conflict in merged.open}, version
         )
-        own: dict[str, Side] = {each.key: "mine" for each in merged.open}
-        both = merge_edits(before, plan, current, {**sides, **own})
+        keep_mine: dict[str, Side] = {conflict.key: "mine" for conflict in merged.open}
+        both = merge_edits(before, plan, current, {**sides, **keep_mine})
         raise StaleSaveError(
             merged.clashes,
             merged.open,
@@ -133,15 +133,17 @@ def _merge_sections(
     """
     my_changes = sections.changed_sections(base, mine[0])
     their_changes = sections.changed_sections(base, theirs[0])
-    if any(e in their_changes and mine[0][e] != theirs[0][e] for e in my_changes):
+    if any(
+        change in their_changes and mine[0][change] != theirs[0][change] for change in my_changes
+    ):
         return None
-    joined = sections.plan_from_sections(
+    merged_plan = sections.plan_from_sections(
         {
-            each: sections.section_content(mine[1] if each in my_changes else theirs[1], each)
-            for each in sections.TOP_KEYS
+            key: sections.section_content(mine[1] if key in my_changes else theirs[1], key)
+            for key in sections.TOP_KEYS
         }
     )
-    return None if reference_faults(joined) else canonical(joined)
+    return None if reference_faults(merged_plan) else canonical(merged_plan)
 
 
 def _valid_choices(
@@ -157,7 +159,13 @@ def _valid_choices(
         return choices.sides
     if not 1 <= choices.seen < row.version:
         return {}
-    shown = merge_edits(before, plan, plan_as_of(row, choices.seen, current)).clashes
-    now = {each.key: each for each in merge_edits(before, plan, current).clashes}
-    same = {each.key for each in shown if now.get(each.key) == each}
-    return {key: side for key, side in choices.sides.items() if key in same}
+    shown_conflicts = merge_edits(before, plan, plan_as_of(row, choices.seen, current)).clashes
+    current_conflicts = {
+        conflict.key: conflict for conflict in merge_edits(before, plan, current).clashes
+    }
+    unchanged_keys = {
+        conflict.key
+        for conflict in shown_conflicts
+        if current_conflicts.get(conflict.key) == conflict
+    }
+    return {key: side for key, side in choices.sides.items() if key in unchanged_keys}

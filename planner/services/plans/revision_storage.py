@@ -45,11 +45,11 @@ def write_revision(
     if old is not None:
         comments.follow_renames(row=row, old=old, new=new)
     changed = [
-        each
-        for each in sections.TOP_KEYS
-        if old is None or sections.section_differs(old, new, each)
+        section
+        for section in sections.TOP_KEYS
+        if old is None or sections.section_differs(old, new, section)
     ]
-    documents = texts or {each: packed_section(new, each) for each in changed}
+    documents = texts or {section: packed_section(new, section) for section in changed}
     store_section_documents(documents.values())
     revision = Revision(
         plan=row,
@@ -58,7 +58,7 @@ def write_revision(
         author_number=by.pk,
         made_at=timezone.now(),
         summary=summary or _summarize_changes(old, new, changed),
-        digests={**row.digests, **{each: digest for each, (digest, _) in documents.items()}},
+        digests={**row.digests, **{section: digest for section, (digest, _) in documents.items()}},
         rule_pack=pack_version(),
         verdict_before=None if row.rule_pack == OPEN else row.verdict,
         stage_before=None if row.rule_pack == OPEN else row.stage,
@@ -90,7 +90,7 @@ def _summarize_changes(old: Plan | None, new: Plan, changed: Iterable[str]) -> s
     sections instead.
     """
     summary = "" if old is None else changes_summary(old, new)
-    return summary or ", ".join(sections.TITLES[each] for each in changed)
+    return summary or ", ".join(sections.TITLES[section] for section in changed)
 
 
 def store_section_documents(documents: Iterable[tuple[str, bytes]]) -> None:
@@ -99,15 +99,15 @@ def store_section_documents(documents: Iterable[tuple[str, bytes]]) -> None:
     Sections that are already stored are locked too. A concurrent plan deletion either waits and
     then sees the new revision, or has already deleted a section, which is then stored again.
     """
-    wanted = {
+    document_by_digest = {
         digest: SectionDocument(digest=digest, data=data) for digest, data in sorted(documents)
     }
-    missing = set(wanted)
+    missing = set(document_by_digest)
     while missing:
         SectionDocument.objects.bulk_create(
-            [wanted[digest] for digest in sorted(missing)], ignore_conflicts=True
+            [document_by_digest[digest] for digest in sorted(missing)], ignore_conflicts=True
         )
-        missing = set(wanted) - _lock_documents(set(wanted))
+        missing = set(document_by_digest) - _lock_documents(set(document_by_digest))
 
 
 def drop_documents(digests: set[str]) -> None:
@@ -116,10 +116,10 @@ def drop_documents(digests: set[str]) -> None:
     Call this inside a transaction.
     """
     _lock_documents(digests)
-    used: set[str] = set()
-    for of_revision in Revision.objects.values_list("digests", flat=True).iterator():
-        used.update(digests.intersection(of_revision.values()))
-    SectionDocument.objects.filter(digest__in=digests - used).delete()
+    digests_in_use: set[str] = set()
+    for revision_digests in Revision.objects.values_list("digests", flat=True).iterator():
+        digests_in_use.update(digests.intersection(revision_digests.values()))
+    SectionDocument.objects.filter(digest__in=digests - digests_in_use).delete()
 
 
 def _lock_documents(digests: set[str]) -> set[str]:

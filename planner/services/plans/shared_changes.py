@@ -58,8 +58,8 @@ def open_options(row: PlanRow, user: User, action: Action = Action.EDIT) -> list
         return []
     rows = PlanRow.objects.allowed(user, action).of_project(row).filter(cluster=None)
     rows = rows.select_related("team", "project").order_by("letter")
-    found = [each for each in rows if not each.is_closed]
-    return found if row in found else []
+    options = [plan for plan in rows if not plan.is_closed]
+    return options if row in options else []
 
 
 def saved_together(row: PlanRow, user: User) -> list[PlanRow]:
@@ -131,7 +131,7 @@ def shared_changes(
             resize = designs and not is_committed(other)
             changed = _follow_title(follow_workload(changed, old, new, resize=resize), old, new)
         changes.append(PlanChange(other, plan, changed))
-    return [each for each in changes if each.old != each.new]
+    return [change for change in changes if change.old != change.new]
 
 
 def with_title_of(plan: Plan, source: Plan) -> Plan:
@@ -151,18 +151,18 @@ def _follow_title(plan: Plan, old: Plan, new: Plan) -> Plan:
 def _reverted(row: PlanRow, plan: Plan, undone: Revision) -> PlanChange | None:
     """Return the change that undoes an option's part of the save ``undone``, if it has one."""
     revisions = row.revisions.filter(batch=undone.batch, number__gt=row.history_from)
-    own = revisions.first() if undone.batch else None
-    if own is None:
+    revision = revisions.first() if undone.batch else None
+    if revision is None:
         return None
     merged = merge_edits(
-        plan_as_of(row, own.number, plan), plan_as_of(row, own.number - 1, plan), plan
+        plan_as_of(row, revision.number, plan), plan_as_of(row, revision.number - 1, plan), plan
     )
     if merged.open:
-        values = join_names(each.description for each in merged.open)
+        values = join_names(conflict.description for conflict in merged.open)
         raise SharedChangeError(f"The same values were edited later in {row.part}: {values}.")
     if merged.faults:
         raise SharedChangeError(f"Later changes in {row.part} depend on it.")
-    return PlanChange(row, plan, merged.plan, undoes=own.number)
+    return PlanChange(row, plan, merged.plan, undoes=revision.number)
 
 
 def authorize_shared(
@@ -176,13 +176,15 @@ def authorize_shared(
     """
     if not (others or for_team):
         return
-    rows = [each.row for each in others]
+    rows = [other.row for other in others]
     try:
         authorize(by, change.row.code, Action.EDIT, for_team=for_team, others=rows)
     except NotAllowedError:
         parts = {
             "client details": change.old.client != change.new.client,
-            "client requirements": any(e.old.requirements != e.new.requirements for e in others),
+            "client requirements": any(
+                other.old.requirements != other.new.requirements for other in others
+            ),
         }
         raise SharedChangeError(
             f"The {' and '.join(name for name in parts if parts[name])} apply to the whole "

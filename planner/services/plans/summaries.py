@@ -18,16 +18,16 @@ def without_bookkeeping(summary: str) -> str:
 
     The stored text cannot be corrected, because it is part of the revision's hash.
     """
-    prefix = next((each for each in (UNDONE, REDONE) if summary.startswith(each)), "")
+    prefix = next((marker for marker in (UNDONE, REDONE) if summary.startswith(marker)), "")
     phrases = summary.removeprefix(prefix).split("; ")
-    kept = [each for each in phrases if not BOOKKEEPING.match(each)]
-    return prefix + "; ".join(kept or [ASSUMPTIONS_UPDATED])
+    visible_phrases = [phrase for phrase in phrases if not BOOKKEEPING.match(phrase)]
+    return prefix + "; ".join(visible_phrases or [ASSUMPTIONS_UPDATED])
 
 
 def undo_summary(undone: str) -> str:
     """Return the summary of a revision that undoes one with the summary ``undone``."""
-    what = without_bookkeeping(undone).removeprefix(UNDONE).removeprefix(REDONE)
-    return (REDONE if undone.startswith(UNDONE) else UNDONE) + what.removeprefix(WIZARD)
+    description = without_bookkeeping(undone).removeprefix(UNDONE).removeprefix(REDONE)
+    return (REDONE if undone.startswith(UNDONE) else UNDONE) + description.removeprefix(WIZARD)
 
 
 def carried_summary(change: PlanChange, summary: str) -> str:

@@ -37,9 +37,9 @@ def reviews_by_project(projects: Collection[int]) -> dict[int, list[Review]]:
     Pending requests come first, then the answers, newest first. A request is left out if its
     reviewer can no longer answer it.
     """
-    able = {"user": OuterRef("reviewer"), "role__in": ALLOWED[Action.APPROVE]}
-    member = Membership.objects.filter(team=OuterRef("plan__team"), **able)
-    guest = Guest.objects.filter(plan=OuterRef("plan"), former_client="", **able)
+    may_approve = {"user": OuterRef("reviewer"), "role__in": ALLOWED[Action.APPROVE]}
+    member = Membership.objects.filter(team=OuterRef("plan__team"), **may_approve)
+    guest = Guest.objects.filter(plan=OuterRef("plan"), former_client="", **may_approve)
     can_answer = (Exists(member) | Exists(guest)) & Q(reviewer__is_active=True)
     reviews = (
         Review.objects.filter(plan__project__in=projects)
@@ -48,10 +48,10 @@ def reviews_by_project(projects: Collection[int]) -> dict[int, list[Review]]:
         .defer("offer_revision__document")
         .order_by(F("answered_at").desc(nulls_first=True), "pk")
     )
-    found: dict[int, list[Review]] = defaultdict(list)
-    for each in of_present_client(reviews, "plan"):
-        found[each.plan.project_id].append(each)
-    return found
+    by_project: dict[int, list[Review]] = defaultdict(list)
+    for review in of_present_client(reviews, "plan"):
+        by_project[review.plan.project_id].append(review)
+    return by_project
 
 
 def approval_progress(
@@ -68,16 +68,16 @@ def approval_progress(
     time of the last publication, which ends an approval.
     """
     latest: dict[int | None, Review] = {}
-    for each in reviews:
-        if _time(each) > after and (not each.answer or _is_current(each, plans, offer)):
-            latest.setdefault(each.reviewer_id, each)
+    for review in reviews:
+        if _time(review) > after and (not review.answer or _is_current(review, plans, offer)):
+            latest.setdefault(review.reviewer_id, review)
     returned, approved, pending = (
-        [each for each in latest.values() if each.answer == answer]
+        [review for review in latest.values() if review.answer == answer]
         for answer in (Answer.RETURNED, Answer.APPROVED, Answer.NONE)
     )
     if returned:
         return _progress("returned", returned)
-    if pending and all(each.is_advisory for each in approved):
+    if pending and all(review.is_advisory for review in approved):
         return _progress("pending", pending)
     return _progress("approved", approved) if approved else None
 
@@ -85,10 +85,10 @@ def approval_progress(
 def _progress(state: State, reviews: Sequence[Review]) -> ApprovalProgress:
     return ApprovalProgress(
         state=state,
-        who=and_list(sorted(str(each.reviewer or "a former member") for each in reviews)),
+        who=and_list(sorted(str(review.reviewer or "a former member") for review in reviews)),
         since=min(map(_time, reviews)),
         plan=str(reviews[0].plan.code),
-        is_advisory=all(each.is_advisory for each in reviews),
+        is_advisory=all(review.is_advisory for review in reviews),
     )
 
 
@@ -100,9 +100,12 @@ def _is_current(review: Review, plans: Sequence[PlanRow], offer: Offer | None) -
     """Return whether nothing that the reviewer saw has been changed since they answered."""
     if offer is None:
         return review.revision is not None and review.revision.number == review.plan.version
-    seen = review.offer_revision
-    if seen is None or (seen.offer_id, seen.number) != (offer.pk, offer.version):
+    reviewed_offer = review.offer_revision
+    if reviewed_offer is None or (reviewed_offer.offer_id, reviewed_offer.number) != (
+        offer.pk,
+        offer.version,
+    ):
         return False
-    versions = {each.letter or "A": each.version for each in reversed(plans)}
-    versions |= {f"cluster {each.cluster}": each.version for each in plans if each.cluster}
+    versions = {plan.letter or "A": plan.version for plan in reversed(plans)}
+    versions |= {f"cluster {plan.cluster}": plan.version for plan in plans if plan.cluster}
     return all(versions.get(key) == number for key, number in review.plans.items())

@@ -27,7 +27,7 @@ class ChangedDesign:
     def editors(self) -> list[str]:
         """Return the names of everyone who has saved the plan since, the most recent first."""
         later = self.row.revisions.filter(number__gt=self.accepted).select_related("author")
-        return list(dict.fromkeys(str(each.author or "a former member") for each in later))
+        return list(dict.fromkeys(str(revision.author or "a former member") for revision in later))
 
 
 def changed_designs(projects: Sequence[Project]) -> Iterator[ChangedDesign]:
@@ -37,11 +37,11 @@ def changed_designs(projects: Sequence[Project]) -> Iterator[ChangedDesign]:
     client was deciding.
     """
     releases = list(_accepted_releases(projects))
-    published = Q(pk__in=[each.revision_id for each in releases if not each.has_prices])
-    for option in (each for release in releases for each in (release.plans or {}).values()):
-        for each in (option, *option.get("clusters", {}).values()):
-            published |= Q(plan__code=each["code"], number=each["revision"])
-    plans = PlanRow.objects.filter(project__in=[each.plan.project_id for each in releases])
+    published = Q(pk__in=[release.revision_id for release in releases if not release.has_prices])
+    for option in (plan for release in releases for plan in (release.plans or {}).values()):
+        for reference in (option, *option.get("clusters", {}).values()):
+            published |= Q(plan__code=reference["code"], number=reference["revision"])
+    plans = PlanRow.objects.filter(project__in=[release.plan.project_id for release in releases])
     rows = plans.filter(deleted_at=None).select_related("project").in_bulk()
     for revision in Revision.objects.filter(published, plan__in=list(rows)).order_by("plan_id"):
         row = rows[revision.plan_id]
@@ -60,7 +60,7 @@ def _accepted_releases(projects: Sequence[Project]) -> Iterable[Release]:
             accepted |= Q(pk=status.proposal_id)
         elif status.release:
             accepted |= Q(plan=project.first_plan_id, offer=None, number=status.release)
-    first_plans = [each.first_plan_id for each in projects]
+    first_plans = [project.first_plan_id for project in projects]
     return Release.objects.filter(accepted, plan__in=first_plans).select_related("plan")
 
 

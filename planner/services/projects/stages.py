@@ -58,10 +58,10 @@ def enter_stage(
         update_accepted(row)
     elif stage == "accepted":
         options = options_to_accept(first)
-        chosen = [each for each in options if len(options) == 1 or each.letter == option]
-        if not chosen:
+        matching_options = [plan for plan in options if len(options) == 1 or plan.letter == option]
+        if not matching_options:
             raise NoOptionError
-        row = chosen[0]
+        row = matching_options[0]
         Project.objects.filter(pk=project.pk).update(accepted=row)
         event_text += f" (option {option})" if len(options) > 1 else ""
     audit.record(team=row.team, kind="plan.stage", text=event_text, by=by, plan=first)
@@ -80,7 +80,7 @@ def options_to_accept(first: PlanRow) -> list[PlanRow]:
     options = PlanRow.objects.of_project(first).filter(deleted_at=None).order_by("letter")
     releases = Release.objects.filter(offer__project=first.project_id, withdrawn_at=None)
     plans = releases.order_by("-number").values_list("plans", flat=True).first()
-    offered = options.filter(code__in=[each["code"] for each in (plans or {}).values()])
+    offered = options.filter(code__in=[plan["code"] for plan in (plans or {}).values()])
     return list(offered) or list(options)
 
 

@@ -130,13 +130,15 @@ def compute_statuses(projects: Sequence[Project]) -> Iterator[tuple[Project, Pro
     The number of queries does not depend on the number of projects. The progress of the build is
     taken from the option that the client accepted.
     """
-    plans = {pk for each in projects for pk in (each.first_plan_id, each.accepted_id) if pk}
+    plans = {
+        pk for project in projects for pk in (project.first_plan_id, project.accepted_id) if pk
+    }
 
     def load_by_plan(model: type[Model], plan: str, *large: str) -> dict[int, list[Any]]:
         rows_by_plan = defaultdict(list)
-        mine = model._default_manager.filter(**{f"{plan}__in": plans}).defer(*large)
-        for each in of_present_client(mine, plan).annotate(of_plan=F(plan)):
-            rows_by_plan[each.of_plan].append(each)
+        records = model._default_manager.filter(**{f"{plan}__in": plans}).defer(*large)
+        for record in of_present_client(records, plan).annotate(of_plan=F(plan)):
+            rows_by_plan[record.of_plan].append(record)
         return rows_by_plan
 
     if not projects:
@@ -149,7 +151,7 @@ def compute_statuses(projects: Sequence[Project]) -> Iterator[tuple[Project, Pro
     links = defaultdict(list)
     for link in of_present_client(ShareLink.objects.filter(plan__in=plans), "plan").with_maker():
         links[link.plan_id].append(link)
-    reviews = reviews_by_project([each.pk for each in projects])
+    reviews = reviews_by_project([project.pk for project in projects])
     rows = PlanRow.objects.filter(project__in=projects).in_project_order()
     plans_of = by_key((row.project_id, row) for row in rows.only(*PlanRow.status_fields, "version"))
     for project in projects:
@@ -157,7 +159,7 @@ def compute_statuses(projects: Sequence[Project]) -> Iterator[tuple[Project, Pro
         built = project.accepted_id or key
         history = _History(
             project=project,
-            proposals=[each for each in releases[key] if each.has_prices],
+            proposals=[release for release in releases[key] if release.has_prices],
             releases=_of_plan_alone(releases[key]),
             replies=replies[key],
             offers=offers[key],
@@ -172,7 +174,7 @@ def compute_statuses(projects: Sequence[Project]) -> Iterator[tuple[Project, Pro
 
 
 def _of_plan_alone(releases: Iterable[Release]) -> list[Release]:
-    return [each for each in releases if not each.has_prices]
+    return [release for release in releases if not release.has_prices]
 
 
 def _valid(releases: Sequence[Release]) -> Sequence[Release]:
@@ -230,18 +232,26 @@ class _History:
         else:
             before = next(dropwhile(_is_for_build, _valid(self.releases)), None)
             self.sent = before if before and before.status == APPROVAL else None
-        self.questions = [each for each in self.replies if each.kind == Kind.QUESTION]
-        self.unanswered = [each for each in self.questions if not each.read_at]
-        sent = self.sent and self.sent.pk
-        decisions = [e for e in self.replies if e.kind != Kind.QUESTION and e.release_id == sent]
-        accepted = [each for each in decisions if each.kind == Kind.ACCEPTED]
+        self.questions = [reply for reply in self.replies if reply.kind == Kind.QUESTION]
+        self.unanswered = [
+            client_reply for client_reply in self.questions if not client_reply.read_at
+        ]
+        release_id = self.sent and self.sent.pk
+        decisions = [
+            reply
+            for reply in self.replies
+            if reply.kind != Kind.QUESTION and reply.release_id == release_id
+        ]
+        accepted = [
+            client_reply for client_reply in decisions if client_reply.kind == Kind.ACCEPTED
+        ]
         self.decision = next(iter((*accepted, *decisions)), None)
-        self.linked = [e.made_at for e in self.links if self.sent and _shows(e, self.sent)]
-        self.linked += [each.at for each in self.replies if each.release_id == sent]
+        self.linked = [link.made_at for link in self.links if self.sent and _shows(link, self.sent)]
+        self.linked += [reply.at for reply in self.replies if reply.release_id == release_id]
 
     def status(self) -> ProjectStatus:
         dates = self._dates()
-        stage: ProjectStage = [each for each in STAGES if each in dates and each != "asked"][-1]
+        stage: ProjectStage = [stage for stage in STAGES if stage in dates and stage != "asked"][-1]
         if stage == "sent" and self.unanswered:
             stage = "asked"
         elif stage == "sent":
@@ -251,7 +261,9 @@ class _History:
         reply = self.unanswered[-1] if self.unanswered else self.decision
         entered = "accepted" in dates and dates["accepted"] == self.project.accepted_at
         option = self.decision.option_key if self.decision else ""
-        chosen = next((each for each in self.plans if each.pk == self.project.accepted_id), None)
+        accepted_plan = next(
+            (plan for plan in self.plans if plan.pk == self.project.accepted_id), None
+        )
         return ProjectStatus(
             stage=stage,
             dates=dates,
@@ -261,8 +273,11 @@ class _History:
             until=self.sent.valid_until if self.sent else None,
             reply=reply.pk if reply else 0,
             who=str(reply or ""),
-            option=chosen.letter if entered and chosen else option,
-            lacks_option=stage == "accepted" and entered and not chosen and len(self.plans) > 1,
+            option=accepted_plan.letter if entered and accepted_plan else option,
+            lacks_option=stage == "accepted"
+            and entered
+            and not accepted_plan
+            and len(self.plans) > 1,
             is_declined=stage == "sent" and self.decision is not None,
             questions=len(self.unanswered),
             answers=len(self._unchecked),
@@ -287,9 +302,9 @@ class _History:
         """Return the approval of the proposal, or of the build plan once the project is won."""
         offer = None if is_sold else next(iter(self.offers), None)
         published = self.proposals[:1] + ([] if offer else self.built_from[:1])
-        after = max([self.start, *(each.issued_at for each in published)])
+        after = max([self.start, *(release.issued_at for release in published)])
         built = self.project.accepted_id if is_sold and not self.first.cluster else None
-        reviews = [each for each in self.reviews if built in (None, each.plan_id)]
+        reviews = [review for review in self.reviews if built in (None, review.plan_id)]
         return approval_progress(reviews, plans=self.plans, offer=offer, after=after)
 
     def _dates(self) -> dict[ProjectStage, datetime.datetime]:
@@ -302,14 +317,20 @@ class _History:
         published_at = self.sent.issued_at if self.sent else self.start
         if self.sent and (times := [*self.linked, *filter(None, [self.sent.sent_at])]):
             dates["sent"] = max(published_at, min(times))
-            if question_dates := [e.at for e in self.questions if e.at >= self.sent.issued_at]:
+            if question_dates := [
+                client_reply.at
+                for client_reply in self.questions
+                if client_reply.at >= self.sent.issued_at
+            ]:
                 dates["asked"] = question_dates[0]
         entered = {
             stage: timestamp
             for stage, column in ENTERED.items()
             if (timestamp := getattr(self.project, column)) and timestamp >= self.start
         }
-        accepted = [each.issued_at for each in self.for_build[-1:]]  # building implies acceptance
+        accepted = [
+            release.issued_at for release in self.for_build[-1:]
+        ]  # building implies acceptance
         if self.decision and self.decision.kind == Kind.ACCEPTED:
             accepted.append(self.decision.at)
         if self.sent and "accepted" in entered:
@@ -318,20 +339,34 @@ class _History:
             dates["accepted"] = min(accepted)
         if "ordered" in entered:
             dates["ordered"] = entered["ordered"]
-        built = [e.issued_at for e in self.for_build if e.status == Release.Status.AS_BUILT]
+        built = [
+            release.issued_at
+            for release in self.for_build
+            if release.status == Release.Status.AS_BUILT
+        ]
         if begun := dates.get("accepted") or dates.get("ordered"):
-            built += [e.uploaded_at for e in self.reports if e.uploaded_at >= begun]
+            built += [
+                validation_file.uploaded_at
+                for validation_file in self.reports
+                if validation_file.uploaded_at >= begun
+            ]
         if built:
             dates["built"] = min(built)
         # A proposal for a cluster that is already running starts a new project.
-        if "operation" in entered and all(e.made_at <= entered["operation"] for e in self.offers):
+        if "operation" in entered and all(
+            offer.made_at <= entered["operation"] for offer in self.offers
+        ):
             dates["operation"] = entered["operation"]
         return dates
 
     @property
     def _unchecked(self) -> list[datetime.datetime]:
         """Return when the client submitted each answer that the team has not reviewed yet."""
-        return [e.answered_at for e in self.answers if e.answered_at and not e.decided_at]
+        return [
+            question.answered_at
+            for question in self.answers
+            if question.answered_at and not question.decided_at
+        ]
 
     def _waiting_on(
         self,
@@ -344,7 +379,7 @@ class _History:
         ``stage`` is the project's current sales stage, and ``dates`` says when each stage was
         reached.
         """
-        if waiting := [*(each.at for each in self.unanswered), *self._unchecked]:
+        if waiting := [*(client_reply.at for client_reply in self.unanswered), *self._unchecked]:
             return WaitingOn.TEAM, min(waiting)
         if stage == "ordered" and self.decision and to_review(self.decision):
             return WaitingOn.TEAM, self.decision.at
@@ -357,14 +392,25 @@ class _History:
         since = dates[stage]
         if stage == "draft":  # also before a release is sent, and after it was withdrawn
             releases = (*self.proposals[:1], *self.releases[:1])
-            return WaitingOn.TEAM, max([since, *(e.withdrawn_at or e.issued_at for e in releases)])
+            return WaitingOn.TEAM, max(
+                [since, *(release.withdrawn_at or release.issued_at for release in releases)]
+            )
         if stage == "sent" and self.sent:
             if self.decision:
                 return WaitingOn.TEAM, self.decision.at
             if self.sent.valid_until and self.sent.valid_until < timezone.localdate():
                 end = datetime.datetime.combine(self.sent.valid_until + DAY, datetime.time.min)
                 return WaitingOn.TEAM, timezone.make_aware(end)
-            return WaitingOn.OTHERS, max([since, *(e.read_at for e in self.questions if e.read_at)])
+            return WaitingOn.OTHERS, max(
+                [
+                    since,
+                    *(
+                        client_reply.read_at
+                        for client_reply in self.questions
+                        if client_reply.read_at
+                    ),
+                ]
+            )
         others = {"ordered": WaitingOn.OTHERS, "operation": WaitingOn.NOBODY}
         return others.get(stage, WaitingOn.TEAM), since
 
@@ -374,5 +420,5 @@ class _History:
             return f"release {self.proposals[0].pk}"
         if not self.offers:
             return ""
-        plans = " ".join(str(each.version) for each in self.plans if not each.deleted_at)
+        plans = " ".join(str(plan.version) for plan in self.plans if not plan.deleted_at)
         return f"draft {self.offers[0].pk} {self.offers[0].version} {plans}"

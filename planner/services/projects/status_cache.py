@@ -27,9 +27,9 @@ def refresh_statuses(projects: Iterable[Project]) -> None:
     """Recompute and store the status of those projects whose cached status has expired."""
     today = timezone.localdate()
     expired = {
-        each.pk: each
-        for each in projects
-        if each.waiting_on is None or (each.status_valid_until or today) < today
+        project.pk: project
+        for project in projects
+        if project.waiting_on is None or (project.status_valid_until or today) < today
     }
     if not expired:
         return
@@ -40,11 +40,11 @@ def refresh_statuses(projects: Iterable[Project]) -> None:
         locked = list(rows.order_by("pk"))
         _set_statuses(locked)
         Project.objects.bulk_update(locked, CACHED)
-    for each in locked:
+    for project in locked:
         for name in CACHED:
-            setattr(expired[each.pk], name, getattr(each, name))
+            setattr(expired[project.pk], name, getattr(project, name))
     # If the database is not writable, the status is computed without being stored.
-    _set_statuses([each for each in expired.values() if each.waiting_on is None])
+    _set_statuses([project for project in expired.values() if project.waiting_on is None])
 
 
 def refresh_newest_statuses(rows: PlanQuerySet, limit: int = MAX_PER_REQUEST) -> int:
