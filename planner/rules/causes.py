@@ -68,29 +68,36 @@ RULES_BY_CAUSE = {
         directory.dns-on-this-cluster-only
     """,
 }
-CAUSES = {rule: cause for cause, rules in RULES_BY_CAUSE.items() for rule in rules.split()}
+CAUSES = {rule_id: cause for cause, rules in RULES_BY_CAUSE.items() for rule_id in rules.split()}
 SECOND_SWITCH = "Move one of each pair of connections to a second, independent switch."
 
 
 def group_by_cause(plan: Plan, findings: Iterable[Finding]) -> dict[Cause, list[Finding]]:
     """Group the findings other than open questions, with the most severe first in each group."""
-    ordered = sorted((e for e in findings if e.missing is None), key=lambda each: each.level.rank)
-    return by_key((_cause(plan, each), each) for each in ordered)
+    ordered = sorted(
+        (finding for finding in findings if finding.missing is None),
+        key=lambda finding: finding.level.rank,
+    )
+    return by_key((_cause(plan, finding), finding) for finding in ordered)
 
 
 def nodes_of(plan: Plan, finding: Finding) -> list[Node]:
     """Return the node that is a finding's subject, or else all nodes."""
-    return [e for e in plan.nodes if path("nodes", e.name) == finding.subject] or [*plan.nodes]
+    return [node for node in plan.nodes if path("nodes", node.name) == finding.subject] or [
+        *plan.nodes
+    ]
 
 
 def _cause(plan: Plan, finding: Finding) -> Cause:
-    rule = finding.rule.id
+    rule_id = finding.rule.id
     if stacks := {stack_of(plan, name) for name in _single_switches(plan, finding) if name}:
-        names = tuple(each.name for each in plan.switches if stack_of(plan, each.name) in stacks)
+        names = tuple(
+            switch.name for switch in plan.switches if stack_of(plan, switch.name) in stacks
+        )
         return Cause(path("switch", *sorted(stacks)), remedy=SECOND_SWITCH, switches=names)
-    if rule.startswith("paths.") and any(node.hbas for node in nodes_of(plan, finding)):
-        return Cause(rule)  # A network card does not replace an HBA.
-    return CAUSES.get(rule) or Cause(rule)
+    if rule_id.startswith("paths.") and any(node.hbas for node in nodes_of(plan, finding)):
+        return Cause(rule_id)  # A network card does not replace an HBA.
+    return CAUSES.get(rule_id) or Cause(rule_id)
 
 
 def _single_switches(plan: Plan, finding: Finding) -> Iterator[str | None]:
@@ -100,16 +107,20 @@ def _single_switches(plan: Plan, finding: Finding) -> Iterator[str | None]:
         case "survival.team-on-one-switch":
             yield from (stack for _, stack in teams_on_one_switch(plan))
         case "redundancy.shared-switch" | "single_points.single-switch" if subject == "switches":
-            names = (each.part.last for each in single_points(plan) if each.part.kind == "switch")
+            names = (
+                point.part.last for point in single_points(plan) if point.part.kind == "switch"
+            )
             yield from (name for name in names if len(stack_members(plan, name)) > 1)
         case "redundancy.shared-switch" | "single_points.single-switch":
-            yield from (e.name for e in plan.switches if path("switches", e.name) == subject)
+            yield from (
+                switch.name for switch in plan.switches if path("switches", switch.name) == subject
+            )
         case "reach.array-on-one-switch":
-            arrays = (each for each in plan.storage.arrays if array_subject(each) == subject)
+            arrays = (array for array in plan.storage.arrays if array_subject(array) == subject)
             yield from (port.switch for array in arrays for port in active_ports(array))
         case "paths.one-switch":
             for node in nodes_of(plan, finding):
                 for kind in ON_SWITCHES:
-                    used = {port.switch for port in storage_ports(plan, node, kind)}
-                    if len({fabric_of(plan, each) for each in used}) == 1:
-                        yield from used
+                    switches = {port.switch for port in storage_ports(plan, node, kind)}
+                    if len({fabric_of(plan, switch) for switch in switches}) == 1:
+                        yield from switches

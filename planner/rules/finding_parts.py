@@ -28,16 +28,16 @@ MEMORY_RULES = ("capacity.too-little-memory", "capacity.too-little-memory-after-
 
 def parts_of(finding: Finding, plan: Plan) -> Iterator[str]:
     """Yield paths in the plan. A finding's subject is often wider, such as all of the storage."""
-    rule = finding.rule.id
+    rule_id = finding.rule.id
     section, name, part = (*names_in(finding.subject), "", "", "")[:3]
-    nodes = [e for e in plan.nodes if section != "nodes" or name in ("", e.name)]
+    nodes = [node for node in plan.nodes if section != "nodes" or name in ("", node.name)]
     if section == "switches" or part in ("nics", "hbas") or name in ("arrays", "volumes"):
         yield finding.subject
-    elif section == "networks" or not ABOUT_PORTS.isdisjoint((rule, rule.partition(".")[0])):
+    elif section == "networks" or not ABOUT_PORTS.isdisjoint((rule_id, rule_id.partition(".")[0])):
         for node in nodes:
             for port in ports_of(finding, plan, node):
                 yield path("nodes", node.name, "nics" if port in node.nics else "hbas", port.name)
-    elif rule in MEMORY_RULES:
+    elif rule_id in MEMORY_RULES:
         least = min((node.memory_gib or 0 for node in nodes), default=0)
         yield from (path("nodes", node.name) for node in nodes if node.memory_gib == least)
     elif section in ("cluster", "directory"):
@@ -50,16 +50,25 @@ def parts_of(finding: Finding, plan: Plan) -> Iterator[str]:
 
 def ports_of(finding: Finding, plan: Plan, node: Node) -> Iterable[Nic | Hba]:
     """Return the ports of a node that a finding about its connections concerns."""
-    rule, subject = finding.rule.id, finding.subject
-    if rule.startswith(("paths.", "reach.")):
+    rule_id, subject = finding.rule.id, finding.subject
+    if rule_id.startswith(("paths.", "reach.")):
         names = {port.name for port in storage_ports(plan, node, plan.storage.type)}
         return [port for port in ports(node) if port.name in names] or node.nics
-    if rule in POINTS:
-        names = {each.part.last for each in POINTS[rule](plan) if node.name in each.nodes}
+    if rule_id in POINTS:
+        names = {point.part.last for point in POINTS[rule_id](plan) if node.name in point.nodes}
         return [nic for nic in node.nics if names & {nic.name, nic.card}]
     connections = plan.connections_by_node[node.name.casefold()]
-    if rule == "redundancy.shared-card":
-        return [nic for e in connections if "management" in e.network.purposes for nic in e.nics]
+    if rule_id == "redundancy.shared-card":
+        return [
+            nic
+            for connection in connections
+            if "management" in connection.network.purposes
+            for nic in connection.nics
+        ]
     in_team = [nic for nic in node.nics if nic.team and path("teams", nic.team) == subject]
-    on_network = (e.nics for e in connections if path("networks", e.network.name) == subject)
+    on_network = (
+        connection.nics
+        for connection in connections
+        if path("networks", connection.network.name) == subject
+    )
     return in_team or [nic for nics in on_network for nic in nics] or node.nics

@@ -54,7 +54,7 @@ def policy_from_settings(settings: Mapping[str, Any]) -> TeamPolicy:
 
 
 def _faults(content: dict[str, Any]) -> Iterator[FieldFault]:
-    chosen: list[str] = []
+    listed_rules: list[str] = []
     for key, value in content.items():
         if key in LIMITS:
             yield from _figure_faults(key, value)
@@ -65,9 +65,9 @@ def _faults(content: dict[str, Any]) -> Iterator[FieldFault]:
             yield FieldFault(key, "must be a list of rule IDs")
         else:
             for index, rule_id in enumerate(value):
-                if fault := rule_fault(str(rule_id), key, chosen):
+                if fault := rule_fault(str(rule_id), key, listed_rules):
                     yield FieldFault(f"{key}[{index}]", fault)
-                chosen.append(str(rule_id))
+                listed_rules.append(str(rule_id))
 
 
 def _figure_faults(key: str, value: Any) -> Iterator[FieldFault]:
@@ -95,6 +95,6 @@ def rule_fault(rule_id: str, choice: str, chosen: Collection[str]) -> str:
     if rule_id in chosen:
         return f"{rule_id} is listed twice. Remove one of the entries."
     if choice in ("raised", "silenced") and Level.ADVICE not in rule.levels.values():
-        what = "ignored" if choice == "silenced" else "raised"
-        return f"{rule_id} cannot be {what} because its level is higher than Recommendation."
+        action = "ignored" if choice == "silenced" else "raised"
+        return f"{rule_id} cannot be {action} because its level is higher than Recommendation."
     return ""

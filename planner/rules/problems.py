@@ -82,19 +82,21 @@ class Problem:
         """Return the paths of the hardware to mark in the drawing."""
         if self.cause.switches:
             return tuple(path("switches", name) for name in self.cause.switches)
-        found = (part for each in self.findings[:MAX_PINNED] for part in parts_of(each, self.plan))
-        return tuple(dict.fromkeys(found))
+        paths = (
+            part for finding in self.findings[:MAX_PINNED] for part in parts_of(finding, self.plan)
+        )
+        return tuple(dict.fromkeys(paths))
 
 
 def problems(plan: Plan, report: Report) -> tuple[Problem, ...]:
     """Return the problems that need attention, without open questions and accepted findings."""
-    return as_problems(plan, (each for each in report.findings if not each.is_waived))
+    return as_problems(plan, (finding for finding in report.findings if not finding.is_waived))
 
 
 def as_problems(plan: Plan, findings: Iterable[Finding]) -> tuple[Problem, ...]:
     """Group findings by cause, and sort the groups by level and then by the harm they can do."""
-    found = (_problem(plan, *each) for each in group_by_cause(plan, findings).items())
-    return tuple(sorted(found, key=_urgency))
+    unsorted = (_problem(plan, *group) for group in group_by_cause(plan, findings).items())
+    return tuple(sorted(unsorted, key=_urgency))
 
 
 def _urgency(problem: Problem) -> tuple[int, int]:
@@ -105,7 +107,7 @@ def _urgency(problem: Problem) -> tuple[int, int]:
 def _problem(plan: Plan, cause: Cause, findings: Sequence[Finding]) -> Problem:
     rule = findings[0].rule
     title, remedy, harm = rule.title, rule.remedy, _usual_harm(plan, cause)
-    if any(each.rule.id != rule.id for each in findings):
+    if any(finding.rule.id != rule.id for finding in findings):
         title, remedy = cause.title or title, cause.remedy or remedy
     if len({stack_of(plan, name) for name in cause.switches}) == 1:
         title = f"No redundancy for {one_unit(plan, cause.switches[0])}"
@@ -138,11 +140,11 @@ def _suspects(
 
 def _outage(plan: Plan, part: Component) -> tuple[Harm, str] | None:
     """Rate and describe the outage that a component's failure causes, without placing any VMs."""
-    after = worse_than_failover(SharedResults(plan), part)
-    if not (after and after.is_outage) or assess([after]).is_undecided:
+    impact = worse_than_failover(SharedResults(plan), part)
+    if not (impact and impact.is_outage) or assess([impact]).is_undecided:
         return None
-    if not after.now.running:
+    if not impact.now.running:
         return Harm.ALL_VMS_STOP, "the cluster stops"
-    if after.offer.isolates and not after.offer.stops:
+    if impact.offer.isolates and not impact.offer.stops:
         return Harm.ALL_VMS_UNREACHABLE, "users can lose access to all VMs"
     return Harm.ALL_VMS_STOP, "all VMs stop"

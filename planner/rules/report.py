@@ -79,7 +79,7 @@ class Finding:
             "remedy": self.rule.remedy,
             "source": self.rule.source.url,
             "fixes": [
-                each.name for each in fixes_for(plan, self.rule.id, self.subject, self.missing)
+                fix.name for fix in fixes_for(plan, self.rule.id, self.subject, self.missing)
             ],
             "accepted": accepted
             and {
@@ -133,7 +133,7 @@ class Report:
         The verdict Unsupported takes precedence over open questions, so it does not by itself mean
         that the cluster can be built.
         """
-        return any(f.rule.worst is Level.BLOCKER for f in self.at(Level.UNKNOWN))
+        return any(finding.rule.worst is Level.BLOCKER for finding in self.at(Level.UNKNOWN))
 
     @cached_property
     def counts(self) -> dict[str, int]:
@@ -181,7 +181,11 @@ class Report:
         if self.acceptable:
             return []
         grave = {"not_buildable": Level.BLOCKER, "unsupported": Level.UNSUPPORTED}.get(self.verdict)
-        titles = (f.rule.title for f in self.findings if f.level is grave or f.policy == "refused")
+        titles = (
+            finding.rule.title
+            for finding in self.findings
+            if finding.level is grave or finding.policy == "refused"
+        )
         return list(dict.fromkeys(titles))
 
     @cached_property
@@ -201,7 +205,10 @@ class Report:
             return "not_buildable"
         if self.counts[Level.UNSUPPORTED]:
             return "unsupported"
-        if any(f.level is Level.UNKNOWN and f.rule.worst in GRAVE for f in self.findings):
+        if any(
+            finding.level is Level.UNKNOWN and finding.rule.worst in GRAVE
+            for finding in self.findings
+        ):
             return "incomplete"
         return "supported"
 
@@ -213,17 +220,20 @@ class Report:
         """
         worst = _DECIDING_LEVEL.get(self.verdict)
         ids = {
-            f.rule.id
-            for f in self.findings
-            if f.policy == "refused"
-            or (f.level is worst and (worst is not Level.UNKNOWN or f.rule.worst in GRAVE))
+            finding.rule.id
+            for finding in self.findings
+            if finding.policy == "refused"
+            or (
+                finding.level is worst
+                and (worst is not Level.UNKNOWN or finding.rule.worst in GRAVE)
+            )
         }
         return tuple(sorted(ids))
 
     @property
     def has_faults(self) -> bool:
         """Return whether a blocker, unsupported finding or risk is still to be resolved."""
-        return any(each.level in FAULTS and not each.is_waived for each in self.findings)
+        return any(finding.level in FAULTS and not finding.is_waived for finding in self.findings)
 
     @property
     def acceptable(self) -> bool:
@@ -258,17 +268,27 @@ class Report:
         A pattern is an object's path in the plan, in which ``*`` matches any single name, such as
         ``nodes/*/nics``.
         """
-        return tuple(f for f in self.findings if any(_is_within(f.subject, p) for p in patterns))
+        return tuple(
+            finding
+            for finding in self.findings
+            if any(_is_within(finding.subject, pattern) for pattern in patterns)
+        )
 
     def at(self, level: Level | str) -> tuple[Finding, ...]:
-        return tuple(f for f in self.findings if f.level == level)
+        return tuple(finding for finding in self.findings if finding.level == level)
 
     @property
     def obsolete_acceptances(self) -> list[AcceptedFinding]:
         """Return the acceptances stored in the plan whose findings no longer occur."""
-        open_findings = {(f.rule.id, f.subject.casefold()) for f in self.all_findings}
-        lines = self.plan.accepted
-        return [each for each in lines if (each.rule, each.subject.casefold()) not in open_findings]
+        open_findings = {
+            (finding.rule.id, finding.subject.casefold()) for finding in self.all_findings
+        }
+        acceptances = self.plan.accepted
+        return [
+            acceptance
+            for acceptance in acceptances
+            if (acceptance.rule, acceptance.subject.casefold()) not in open_findings
+        ]
 
     accepted_once = obsolete_acceptances  # its name in version 1.1.0
 
@@ -294,15 +314,24 @@ def _asks_for_certification(finding: Finding) -> bool:
 
 def count_findings(findings: Iterable[Finding]) -> dict[str, int]:
     """Count findings by level, where all locations that one rule reports are one finding."""
-    reported = {(each.level, each.rule.id) for each in findings}
-    return {str(level): sum(found is level for found, _ in reported) for level in Level}
+    reported = {(finding.level, finding.rule.id) for finding in findings}
+    return {
+        str(level): sum(reported_level is level for reported_level, _ in reported)
+        for level in Level
+    }
 
 
 def _count_questions(findings: Iterable[Finding]) -> int:
-    return len({question_key(f.subject, f.missing) for f in findings if f.missing is not None})
+    return len(
+        {
+            question_key(finding.subject, finding.missing)
+            for finding in findings
+            if finding.missing is not None
+        }
+    )
 
 
 def _is_within(subject: str, pattern: str) -> bool:
     parts = subject.split("/")
-    wanted = pattern.split("/")
-    return len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted))
+    pattern_parts = pattern.split("/")
+    return len(parts) >= len(pattern_parts) and all(map(fnmatchcase, parts, pattern_parts))

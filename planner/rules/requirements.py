@@ -19,11 +19,13 @@ def answer_requirements(
     ``report`` is the result of checking the plan against the rules. ``requirements`` defaults to
     those stored in that plan.
     """
-    asked = report.plan.requirements if requirements is None else requirements
+    to_answer = report.plan.requirements if requirements is None else requirements
     support = support_answer(report)
     return tuple(
-        AnsweredRequirement(number, each, answer_requirement(report.judged, each, support))
-        for number, each in enumerate(asked, start=1)
+        AnsweredRequirement(
+            number, requirement, answer_requirement(report.judged, requirement, support)
+        )
+        for number, requirement in enumerate(to_answer, start=1)
     )
 
 
@@ -34,17 +36,21 @@ def support_answer(report: Report) -> Answer:
     while any open question could lead to such a finding, even a question that is not due until a
     later project stage.
     """
-    titles = list(dict.fromkeys(f.rule.title for f in report.findings if f.level in GRAVE))
+    titles = list(
+        dict.fromkeys(finding.rule.title for finding in report.findings if finding.level in GRAVE)
+    )
     if titles:
-        rest = f" and {len(titles) - MAX_TITLES} more" if len(titles) > MAX_TITLES else ""
-        return Answer(False, f"{'; '.join(titles[:MAX_TITLES])}{rest}.")
+        overflow = f" and {len(titles) - MAX_TITLES} more" if len(titles) > MAX_TITLES else ""
+        return Answer(False, f"{'; '.join(titles[:MAX_TITLES])}{overflow}.")
     open_rules = {
-        f.rule.id for f in report.all_findings if f.level is Level.UNKNOWN and f.rule.worst in GRAVE
+        finding.rule.id
+        for finding in report.all_findings
+        if finding.level is Level.UNKNOWN and finding.rule.worst in GRAVE
     }
     if open_rules:
         number = pluralize(len(open_rules), "support check")
         return Answer(None, f"{number} cannot be completed until the open questions are answered.")
-    vendor_rules = sum(RULES[each].cites_microsoft for each in report.passed)
+    vendor_rules = sum(RULES[rule_id].cites_microsoft for rule_id in report.passed)
     return Answer(
         True, f"The design passed {vendor_rules:,} checks based on Microsoft's documentation."
     )

@@ -70,7 +70,7 @@ def needed_media(plan: Plan) -> Iterator[tuple[Node, NeededMedia, str]]:
     """Yield (node, oldest usable media, reason) for each node that needs updated setup media."""
     for node in plan.nodes:
         version = plan.version_of(node)
-        for each in NEEDED_MEDIA:
-            if each.version == version and (reason := each.reason(plan, node)):
-                yield node, each, reason
+        for media in NEEDED_MEDIA:
+            if media.version == version and (reason := media.reason(plan, node)):
+                yield node, media, reason
                 break

@@ -41,9 +41,10 @@ def _is_atc_selected(plan: Plan) -> bool:
 )
 def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     if _is_atc_selected(plan) and not at_least(plan.oldest_version, "2025"):
-        runs = version_name(plan.oldest_version)
+        os_name = version_name(plan.oldest_version)
         message = (
-            f"Network ATC requires Windows Server 2025 on every node, but the plan includes {runs}."
+            "Network ATC requires Windows Server 2025 on every node, but the plan includes "
+            f"{os_name}."
         )
         yield Problem(SETUP, message, plan.oldest_version, names_version=True)
 
@@ -69,11 +70,11 @@ def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
 )
 def existing_cluster(plan: Plan) -> Iterator[Problem | Unknown]:
     if plan.cluster.upgrade_from is not None:
-        before = version_name(plan.cluster.upgrade_from)
+        old_version = version_name(plan.cluster.upgrade_from)
         yield Problem(
             SETUP,
             "Network ATC is selected, but the nodes will keep their existing virtual switches "
-            f"after the upgrade from {before}.",
+            f"after the upgrade from {old_version}.",
         )
 
 
@@ -91,12 +92,12 @@ def existing_cluster(plan: Plan) -> Iterator[Problem | Unknown]:
 )
 def type_twice(plan: Plan) -> Iterator[Problem | Unknown]:
     for kind in ("Management", "Storage"):
-        found = [and_list(intent.nics) for intent in intents(plan) if kind in intent.types]
-        if len(found) > 1:
+        nic_lists = [and_list(intent.nics) for intent in intents(plan) if kind in intent.types]
+        if len(nic_lists) > 1:
             yield Problem(
                 SETUP,
                 f"{kind} traffic is split across multiple Network ATC intents: one on "
-                f"{', and another on '.join(found)}.",
+                f"{', and another on '.join(nic_lists)}.",
             )
 
 
@@ -123,13 +124,13 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
     """
     typical = typical_node(plan)
     for intent in intents(plan):
-        usual = (nic for nic in (typical.nics if typical else ()) if nic.name in intent.nics)
-        wanted = next(filter(None, map(_describe_nic, usual)), "")
+        typical_nics = (nic for nic in (typical.nics if typical else ()) if nic.name in intent.nics)
+        expected_type = next(filter(None, map(_describe_nic, typical_nics)), "")
         for node in plan.nodes:
             nics = {nic.name.casefold(): nic for nic in node.nics}
             missing = [name for name in intent.nics if name.casefold() not in nics]
-            own = (nics[name.casefold()] for name in intent.nics if name not in missing)
-            kinds = tuple(dict.fromkeys(filter(None, map(_describe_nic, own))))
+            intent_nics = (nics[name.casefold()] for name in intent.nics if name not in missing)
+            kinds = tuple(dict.fromkeys(filter(None, map(_describe_nic, intent_nics))))
             subject = path("nodes", node.name)
             if missing:
                 yield Problem(
@@ -137,12 +138,12 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
                     f"{node.name} is missing {and_list(missing)}, which Network ATC requires on "
                     "every node.",
                 )
-            elif kinds and kinds != (wanted,):
-                what = "different NIC types" if len(kinds) > 1 else kinds[0]
-                message = f"{node.name} uses {what} for {and_list(intent.nics)}"
+            elif kinds and kinds != (expected_type,):
+                nic_type = "different NIC types" if len(kinds) > 1 else kinds[0]
+                message = f"{node.name} uses {nic_type} for {and_list(intent.nics)}"
                 if len(kinds) > 1:
                     message += f": {and_list(kinds)}"
-                others = "" if wanted in kinds else f", but other nodes use {wanted}"
+                others = "" if expected_type in kinds else f", but other nodes use {expected_type}"
                 yield Problem(subject, f"{message}{others}.")
 
 
@@ -171,19 +172,19 @@ def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
 
     Also report each virtual switch that has more RDMA NICs than storage networks.
     """
-    reported: dict[str, str] = {}
-    for each in plan.connections:
-        if each.virtual_switch is not None and host_adapter(plan, each) is None:
-            reported.setdefault(each.network.name, each.virtual_switch.name)
-    for network, switch in reported.items():
+    switch_by_network: dict[str, str] = {}
+    for connection in plan.connections:
+        if connection.virtual_switch is not None and host_adapter(plan, connection) is None:
+            switch_by_network.setdefault(connection.network.name, connection.virtual_switch.name)
+    for network, switch in switch_by_network.items():
         message = (
             f"Network ATC will not create the host virtual NIC for the {network} network on "
             f"virtual switch {switch}, so a script will create it instead."
         )
         yield Problem(path("networks", network), message)
     for intent in intents(plan):
-        lacking = len(intent.nics) - len(intent.storage)
-        if intent.virtual_switch and intent.storage and lacking > 0:
+        missing_networks = len(intent.nics) - len(intent.storage)
+        if intent.virtual_switch and intent.storage and missing_networks > 0:
             subject = path("virtual_switches", intent.virtual_switch.name)
             nics, networks = len(intent.nics), pluralize(len(intent.storage), "storage network")
             message = (
@@ -250,12 +251,12 @@ def virtual_switch(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: _is_atc_selected(plan) and "iscsi" in plan.storage_types,
 )
 def iscsi_nic(plan: Plan) -> Iterator[Problem | Unknown]:
-    taken = {name.casefold() for intent in intents(plan) for name in intent.nics}
+    managed_nics = {name.casefold() for intent in intents(plan) for name in intent.nics}
     nics: dict[str, dict[str, None]] = {}
-    for each in plan.connections:
-        if "iscsi" in each.network.purposes:
-            here = [nic.name for nic in each.nics if nic.name.casefold() in taken]
-            nics.setdefault(each.network.name, {}).update(dict.fromkeys(here))
+    for connection in plan.connections:
+        if "iscsi" in connection.network.purposes:
+            nic_names = [nic.name for nic in connection.nics if nic.name.casefold() in managed_nics]
+            nics.setdefault(connection.network.name, {}).update(dict.fromkeys(nic_names))
     for network, names in nics.items():
         if names:
             message = (
@@ -344,9 +345,11 @@ def fits(plan: Plan) -> Iterator[Problem | Unknown]:
     storage = [intent for intent in intents(plan) if intent.storage]
     if not storage or len(plan.nodes) < 2 or not _can_be_set_up(plan):
         return
-    changed = with_network_atc(plan)
+    atc_plan = with_network_atc(plan)
     checks = (type_twice, unlike_nics, host_network, virtual_switch, iscsi_nic)
-    if uses_network_atc(changed) and not any(chain.from_iterable(c(changed) for c in checks)):
+    if uses_network_atc(atc_plan) and not any(
+        chain.from_iterable(check(atc_plan) for check in checks)
+    ):
         nics = and_list(name for intent in storage for name in intent.nics)
         yield Problem(
             SETUP,

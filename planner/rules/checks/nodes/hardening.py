@@ -22,7 +22,7 @@ def _describe_hardening(plan: Plan, *settings: str) -> str:
     them.
     """
     labels = choices("Host", "hardening")
-    return join_names(labels[each] for each in settings if each in plan.host.hardening)
+    return join_names(labels[setting] for setting in settings if setting in plan.host.hardening)
 
 
 @rule(
@@ -41,9 +41,10 @@ def _describe_hardening(plan: Plan, *settings: str) -> str:
     applies=is_hardened,
 )
 def stops_the_cluster_service(plan: Plan) -> Iterator[Problem | Unknown]:
-    if named := _describe_hardening(plan, *NO_CUSTOM_PACKAGES):
+    if settings := _describe_hardening(plan, *NO_CUSTOM_PACKAGES):
         message = (
-            f"Security hardening on the hosts ({named}) prevents the Cluster service from starting."
+            f"Security hardening on the hosts ({settings}) prevents the Cluster service from "
+            "starting."
         )
         yield Problem("host", message, plan.oldest_version)
 

@@ -15,14 +15,14 @@ from planner.schema import Node, StorageArray, Switch
 
 def _has_owner(*devices: Node | StorageArray | Switch) -> bool:
     """Return whether the plan says for any of the devices whether the client owns it."""
-    return any(each.owned is not None for each in devices)
+    return any(device.owned is not None for device in devices)
 
 
 def _questions(plan: Plan, *topics: Topic) -> Iterator[Unknown]:
     return (
-        Unknown(e.subject, e.field, is_assumed=True)
-        for e in guessed_hardware(plan)
-        if e.topic in topics
+        Unknown(guess.subject, guess.field, is_assumed=True)
+        for guess in guessed_hardware(plan)
+        if guess.topic in topics
     )
 
 

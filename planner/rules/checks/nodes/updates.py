@@ -180,7 +180,8 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
         faults = [fault for fault in FAULTS if any(fault.is_in(plan, node) for node in nodes)]
         if level and faults:
             effects = " ".join(
-                f"{e.effect[0].upper()}{e.effect[1:]} (fixed in {e.cured_by})." for e in faults
+                f"{fault.effect[0].upper()}{fault.effect[1:]} (fixed in {fault.cured_by})."
+                for fault in faults
             )
             issues = "known issues" if len(faults) > 1 else "a known issue"
             names = join_names(node.name for node in nodes)

@@ -40,12 +40,12 @@ def _in_virtualization_mode(plan: Plan) -> bool:
     facts=("MGT-07", "MGT-08", "MGT-09"),
 )
 def refused(plan: Plan) -> Iterator[Problem | Unknown]:
-    for each in conditions(plan) if _in_virtualization_mode(plan) else ():
-        if each.refusal:
+    for condition in conditions(plan) if _in_virtualization_mode(plan) else ():
+        if condition.refusal:
             yield Problem(
                 "operations",
                 "Windows Admin Center virtualization mode cannot manage this cluster. "
-                f"{each.refusal}",
+                f"{condition.refusal}",
             )
 
 

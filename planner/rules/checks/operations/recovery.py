@@ -25,16 +25,16 @@ def has_groups(plan: Plan) -> bool:
     return bool(plan.recovery)
 
 
-def _subject(each: GroupRecovery) -> str:
-    return path("recovery", each.group.name)
+def _subject(recovery: GroupRecovery) -> str:
+    return path("recovery", recovery.group.name)
 
 
-def _title(each: GroupRecovery) -> str:
-    return choices("RecoveryGroup", "method")[each.key or "backup"]
+def _title(recovery: GroupRecovery) -> str:
+    return choices("RecoveryGroup", "method")[recovery.key or "backup"]
 
 
 def _by_method(plan: Plan, *keys: str) -> Iterator[GroupRecovery]:
-    return (each for each in recovery_groups(plan) if each.key in keys)
+    return (recovery for recovery in recovery_groups(plan) if recovery.key in keys)
 
 
 @rule(
@@ -56,11 +56,14 @@ def _by_method(plan: Plan, *keys: str) -> Iterator[GroupRecovery]:
 )
 def method_too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     version = plan.oldest_version
-    for each in recovery_groups(plan):
-        if each.method is not None and not at_least(version, each.method.since):
-            needs = f"requires {version_name(each.method.since)} or later"
-            message = f"The recovery group “{each.group.name}” uses {_title(each)}, which {needs}."
-            yield Problem(_subject(each), message, version)
+    for recovery in recovery_groups(plan):
+        if recovery.method is not None and not at_least(version, recovery.method.since):
+            needs = f"requires {version_name(recovery.method.since)} or later"
+            message = (
+                f"The recovery group “{recovery.group.name}” uses {_title(recovery)}, which "
+                f"{needs}."
+            )
+            yield Problem(_subject(recovery), message, version)
 
 
 @rule(
@@ -88,38 +91,38 @@ def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
     Report an open question if the method is unknown, or if it is unknown how much data the method
     could lose.
     """
-    for each in recovery_groups(plan):
-        group, method = each.group, each.method
-        if method is None or each.minutes is None:
-            yield Unknown(_subject(each), "lost_minutes")
+    for recovery in recovery_groups(plan):
+        group, method = recovery.group, recovery.method
+        if method is None or recovery.minutes is None:
+            yield Unknown(_subject(recovery), "lost_minutes")
             continue
-        allowed = group.lost_minutes
-        if each.key == "stretched_cluster" and len(node_sites(plan)) < 2:
+        rpo_minutes = group.lost_minutes
+        if recovery.key == "stretched_cluster" and len(node_sites(plan)) < 2:
             message = (
                 f"The recovery group “{group.name}” allows no data loss, which requires nodes in "
                 "two sites"
             )
-            yield Problem(_subject(each), f"{message} with a round-trip time of 5 ms or less.")
+            yield Problem(_subject(recovery), f"{message} with a round-trip time of 5 ms or less.")
             continue
-        if allowed is not None and each.minutes > allowed:
-            loses = (
-                f"With the “{_title(each)}” method, up to {duration(each.minutes)} of data can "
-                "be lost"
+        if rpo_minutes is not None and recovery.minutes > rpo_minutes:
+            data_loss = (
+                f"With the “{_title(recovery)}” method, up to {duration(recovery.minutes)} of "
+                "data can be lost"
             )
-            allows = (
+            objective = (
                 f"the recovery group “{group.name}” has an RPO of "
-                f"{duration(allowed) if allowed else 'zero'}"
+                f"{duration(rpo_minutes) if rpo_minutes else 'zero'}"
             )
-            yield Problem(_subject(each), f"{loses}, but {allows}.")
+            yield Problem(_subject(recovery), f"{data_loss}, but {objective}.")
         elif group.down_hours is not None and group.down_hours < method.hours[0]:
-            takes = (
-                f"Recovery with the “{_title(each)}” method takes at least "
+            time_needed = (
+                f"Recovery with the “{_title(recovery)}” method takes at least "
                 f"{pluralize(method.hours[0], 'hour')}"
             )
-            allows = (
+            objective = (
                 f"the recovery group “{group.name}” has an RTO of {duration(group.down_hours * 60)}"
             )
-            yield Problem(_subject(each), f"{takes}, but {allows}.")
+            yield Problem(_subject(recovery), f"{time_needed}, but {objective}.")
 
 
 @rule(
@@ -140,17 +143,17 @@ def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=has_groups,
 )
 def application_forbids_it(plan: Plan) -> Iterator[Problem | Unknown]:
-    for each in recovery_groups(plan):
-        wrong: dict[str, list[Vm]] = {}
-        for vm in each.vms:
+    for recovery in recovery_groups(plan):
+        vms_by_application: dict[str, list[Vm]] = {}
+        for vm in recovery.vms:
             for application in applications_of(plan, vm):
-                if _forbids(application, each.key):
-                    wrong.setdefault(application.name, []).append(vm)
-        for name, vms in wrong.items():
+                if _forbids(application, recovery.key):
+                    vms_by_application.setdefault(application.name, []).append(vm)
+        for name, vms in vms_by_application.items():
             names = join_names(vm.name for vm in vms)
-            runs = "runs" if len(vms) == 1 else "run"
-            message = f"{names} {runs} {name}, which does not support {_title(each)}."
-            yield Problem(_subject(each), message)
+            verb = "runs" if len(vms) == 1 else "run"
+            message = f"{names} {verb} {name}, which does not support {_title(recovery)}."
+            yield Problem(_subject(recovery), message)
 
 
 def _forbids(application: Application, key: str | None) -> bool:
@@ -182,11 +185,11 @@ def _forbids(application: Application, key: str | None) -> bool:
     applies=has_groups,
 )
 def disk_not_copied(plan: Plan) -> Iterator[Problem | Unknown]:
-    for each in _by_method(plan, "hyper_v_replica", "azure"):
-        for vm in each.vms:
-            if reason := _not_copied(vm, to_azure=each.key == "azure"):
-                message = f"{vm.name} uses {reason}, which {_title(each)} cannot replicate."
-                yield Problem(_subject(each), message)
+    for recovery in _by_method(plan, "hyper_v_replica", "azure"):
+        for vm in recovery.vms:
+            if reason := _not_copied(vm, to_azure=recovery.key == "azure"):
+                message = f"{vm.name} uses {reason}, which {_title(recovery)} cannot replicate."
+                yield Problem(_subject(recovery), message)
 
 
 def _not_copied(vm: Vm, *, to_azure: bool) -> str:
@@ -212,17 +215,17 @@ def _not_copied(vm: Vm, *, to_azure: bool) -> str:
     applies=has_groups,
 )
 def more_than_one_volume(plan: Plan) -> Iterator[Problem | Unknown]:
-    for each in _by_method(plan, "storage_replica") if plan.edition == "standard" else ():
-        names = {name for vm in each.vms for name in volumes_of(vm)}
+    for recovery in _by_method(plan, "storage_replica") if plan.edition == "standard" else ():
+        names = {name for vm in recovery.vms for name in volumes_of(vm)}
         volumes = [plan.volume_by_name[name.casefold()] for name in names]
         gib = sum(volume.size_gib or 0 for volume in volumes)
         if len(volumes) > 1 or gib > STANDARD_GIB:
-            has = f"{format_rounded(gib)} GiB on {pluralize(len(volumes), 'volume')}"
+            usage = f"{format_rounded(gib)} GiB on {pluralize(len(volumes), 'volume')}"
             message = (
-                f"The recovery group “{each.group.name}” uses {has}, which exceeds the Storage "
-                "Replica limit for Standard edition."
+                f"The recovery group “{recovery.group.name}” uses {usage}, which exceeds the "
+                "Storage Replica limit for Standard edition."
             )
-            yield Problem(_subject(each), message)
+            yield Problem(_subject(recovery), message)
 
 
 @rule(
@@ -242,22 +245,25 @@ def line_too_slow(plan: Plan) -> Iterator[Problem | Unknown]:
 
     The link must carry the changed data of all recovery groups that replicate to that target.
     """
-    lines: dict[str, list[GroupRecovery]] = {}
-    for each in recovery_groups(plan):
-        if each.needed_mbps is not None and each.line_mbps:
-            lines.setdefault((each.group.target or "").casefold(), []).append(each)
-    for groups in lines.values():
-        needed = sum(each.needed_mbps or 0 for each in groups)
-        line = max(each.line_mbps or 0 for each in groups)
-        if needed > line:
-            names = join_names(f"“{each.group.name}”" for each in groups)
+    groups_by_target: dict[str, list[GroupRecovery]] = {}
+    for recovery in recovery_groups(plan):
+        if recovery.needed_mbps is not None and recovery.line_mbps:
+            groups_by_target.setdefault((recovery.group.target or "").casefold(), []).append(
+                recovery
+            )
+    for groups in groups_by_target.values():
+        needed_mbps = sum(recovery.needed_mbps or 0 for recovery in groups)
+        link_mbps = max(recovery.line_mbps or 0 for recovery in groups)
+        if needed_mbps > link_mbps:
+            names = join_names(f"“{recovery.group.name}”" for recovery in groups)
             noun = "group" if len(groups) == 1 else "groups"
             message = (
-                f"Replicating changes for the recovery {noun} {names} requires {needed:,.0f} Mbit/s"
+                f"Replicating changes for the recovery {noun} {names} requires {needed_mbps:,.0f} "
+                "Mbit/s"
             )
             yield Problem(
                 _subject(groups[0]),
-                f"{message}, but the link provides only {format_rounded(line)} Mbit/s.",
+                f"{message}, but the link provides only {format_rounded(link_mbps)} Mbit/s.",
             )
 
 
@@ -274,15 +280,15 @@ def line_too_slow(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=has_groups,
 )
 def long_first_copy(plan: Plan) -> Iterator[Problem | Unknown]:
-    for each in recovery_groups(plan):
-        if (each.copy_hours or 0) > LONG_COPY_HOURS:
-            takes = duration((each.copy_hours or 0) * 60)
+    for recovery in recovery_groups(plan):
+        if (recovery.copy_hours or 0) > LONG_COPY_HOURS:
+            time_needed = duration((recovery.copy_hours or 0) * 60)
             message = (
-                f"Initial replication of the recovery group “{each.group.name}” will take {takes} "
-                "at"
+                f"Initial replication of the recovery group “{recovery.group.name}” will take "
+                f"{time_needed} at"
             )
             yield Problem(
-                _subject(each), f"{message} {format_rounded(each.line_mbps or 0)} Mbit/s."
+                _subject(recovery), f"{message} {format_rounded(recovery.line_mbps or 0)} Mbit/s."
             )
 
 
@@ -299,11 +305,11 @@ def long_first_copy(plan: Plan) -> Iterator[Problem | Unknown]:
 )
 def copy_in_the_same_site(plan: Plan) -> Iterator[Problem | Unknown]:
     sites = node_sites(plan)
-    for each in recovery_groups(plan):
-        target = each.group.target
+    for recovery in recovery_groups(plan):
+        target = recovery.group.target
         if target and len(sites) == 1 and same_name(sites[0], target):
             yield Problem(
-                _subject(each),
-                f"The recovery group “{each.group.name}” is replicated to {target}, which is the "
-                "site where the cluster runs.",
+                _subject(recovery),
+                f"The recovery group “{recovery.group.name}” is replicated to {target}, which is "
+                "the site where the cluster runs.",
             )

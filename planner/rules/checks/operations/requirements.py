@@ -27,8 +27,8 @@ def missed(plan: Plan) -> Iterator[Problem | Unknown]:
 
     Other rules report open questions for missing values.
     """
-    for number, each in enumerate(plan.requirements, start=1):
-        answer = answer_requirement(plan, each, FOUND_ELSEWHERE)
+    for number, requirement in enumerate(plan.requirements, start=1):
+        answer = answer_requirement(plan, requirement, FOUND_ELSEWHERE)
         if answer.is_met is False:
             message = f"Requirement R{number} is not met. {answer.reason}"
-            yield Problem(path("requirements", each.name), message)
+            yield Problem(path("requirements", requirement.name), message)

@@ -33,20 +33,24 @@ def too_many_cables(plan: Plan) -> Iterator[Problem | Unknown]:
     The SAS rules cover SAS ports that are not marked as cabled, which may be spares.
     """
     cables = list(array_cables(plan).values())
-    for end, same in by_key((cable.named, cable) for cable in cables).items():
-        if end is not None and len(same) > 1:
+    for end, port_cables in by_key((cable.named, cable) for cable in cables).items():
+        if end is not None and len(port_cables) > 1:
             message = (
                 f"Port {end.port.name} on {end.array.name} is assigned to more than one direct "
-                f"cable: {join_names(map(_name, same))}."
+                f"cable: {join_names(map(_name, port_cables))}."
             )
             yield Problem(array_subject(end.array), message)
-    for storage, own in by_key((cable.start.storage, cable) for cable in cables).items():
+    for storage, storage_cables in by_key((cable.start.storage, cable) for cable in cables).items():
         arrays = plan.arrays_of(storage)
-        left = [c for c in own if c.end is None and c.named is None and c.start.port.direct_cable]
-        if left and all(array.ports for array in arrays):
+        unconnected = [
+            cable
+            for cable in storage_cables
+            if cable.end is None and cable.named is None and cable.start.port.direct_cable
+        ]
+        if unconnected and all(array.ports for array in arrays):
             message = (
-                f"The nodes have {pluralize(len(own), 'direct cable')} to "
+                f"The nodes have {pluralize(len(storage_cables), 'direct cable')} to "
                 f"{join_names(array.name for array in arrays)}, but no array port is available "
-                f"for {join_names(map(_name, left))}."
+                f"for {join_names(map(_name, unconnected))}."
             )
             yield Problem(array_subject(arrays[0]) if len(arrays) == 1 else "storage", message)

@@ -33,7 +33,9 @@ def not_confirmed(plan: Plan) -> Iterator[Problem | Unknown]:
     mirrors = join_names(network.name for network in mirror_networks(plan))
     for array in hosted_arrays(plan):
         if array.runs_on_nodes is None:
-            hosts = join_names(n.name for port in array.ports if (n := host_of(plan, array, port)))
+            hosts = join_names(
+                node.name for port in array.ports if (node := host_of(plan, array, port))
+            )
             mirror = f" and mirrors its data over {mirrors}" if mirrors else ""
             message = (
                 f"{array.name} uses the IP addresses of {hosts}, so it is treated as storage "

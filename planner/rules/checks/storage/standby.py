@@ -54,7 +54,8 @@ def no_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
         nodes = [
             node.name
             for node in plan.nodes
-            if {each.target in standby for each in cabled_paths(plan, node, array)} == {True}
+            if {storage_path.target in standby for storage_path in cabled_paths(plan, node, array)}
+            == {True}
         ]
         if nodes:
             message = f"{join_names(nodes)} can reach only the standby controller of {array.name}."
@@ -79,8 +80,14 @@ def single_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
         standby, nodes = standby_ports(array), []
         for node in plan.nodes:
             cabled = cabled_paths(plan, node, array)
-            active = independent_ports(tuple(e.port for e in cabled if e.target not in standby))
-            if active == 1 < independent_ports(tuple(each.port for each in cabled)):
+            active = independent_ports(
+                tuple(
+                    storage_path.port
+                    for storage_path in cabled
+                    if storage_path.target not in standby
+                )
+            )
+            if active == 1 < independent_ports(tuple(storage_path.port for storage_path in cabled)):
                 nodes.append(node.name)
         if nodes:
             message = (
@@ -110,11 +117,11 @@ def assumed_addresses(plan: Plan) -> Iterator[Problem | Unknown]:
     for array in plan.arrays_of("iscsi"):
         if standby_ports(array):
             continue
-        at = ("storage", "arrays", array.name, "ports")
+        ports_path = ("storage", "arrays", array.name, "ports")
         names = [
             port.name
             for port in standby_ports(with_expected_standby(array))
-            if port.address and is_assumed(plan, *at, port.name, "address")
+            if port.address and is_assumed(plan, *ports_path, port.name, "address")
         ]
         if names:
             message = (

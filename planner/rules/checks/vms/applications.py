@@ -87,14 +87,16 @@ def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
         if application.growing_disks is not False:
             continue
         for vm in vms:
-            wrong = {
+            unsupported_disks = {
                 disk.name: kind
                 for part in split_by_volume(vm)
                 for disk in part.disks
                 if (kind := _describe_unsupported_disk(disk, shares))
             }
-            if wrong:
-                disks = join_names(f"its “{name}” disk is {kind}" for name, kind in wrong.items())
+            if unsupported_disks:
+                disks = join_names(
+                    f"its “{name}” disk is {kind}" for name, kind in unsupported_disks.items()
+                )
                 yield Problem(vm_subject(vm), f"{vm.name} runs {application.name}, but {disks}.")
 
 
@@ -168,7 +170,7 @@ def too_many_vcpus(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: any(array.replicates_to for array in plan.storage.arrays),
 )
 def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
-    copied = {
+    array_by_volume = {
         volume.name.casefold(): array.name
         for volume in plan.storage.volumes
         if (array := plan.array_by_name.get(array_of_volume(plan, volume) or ""))
@@ -177,7 +179,9 @@ def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
     for application, vms in applications(plan):
         for vm in vms if application.copied_storage is False else ():
             volumes = map(str.casefold, volumes_of(vm))
-            arrays = dict.fromkeys(copied[volume] for volume in volumes if volume in copied)
+            arrays = dict.fromkeys(
+                array_by_volume[volume] for volume in volumes if volume in array_by_volume
+            )
             if arrays:
                 message = f"{vm.name} runs {application.name} on {join_names(arrays)}, which"
                 yield Problem(vm_subject(vm), f"{message} replicates to another array.")
@@ -249,9 +253,9 @@ def shared_disk_backup(plan: Plan) -> Iterator[Problem | Unknown]:
         for vm, disk in (disks if names else ())
         if disk.name in names and (vm.name in members or VHD_SET.search(disk.name))
     ):
-        listed = join_names(disk.name for disk in shared)
+        disk_names = join_names(disk.name for disk in shared)
         message = (
-            f"{vm.name} has {pluralize(len(shared), 'shared virtual disk')} ({listed}), but the "
-            "plan does not mention an in-guest backup."
+            f"{vm.name} has {pluralize(len(shared), 'shared virtual disk')} ({disk_names}), but "
+            "the plan does not mention an in-guest backup."
         )
         yield Problem(vm_subject(vm), message)

@@ -64,8 +64,8 @@ def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
             version, edition = plan.version_of(node), plan.edition_of(node)
             too_old = not at_least(version, "2025")
             if too_old or (vm.highly_available and edition == "standard"):
-                runs = f"{node.name} runs {system_name(version, edition)}"
-                message = f"{vm.name} uses a GPU partition, but {runs}."
+                node_system = f"{node.name} runs {system_name(version, edition)}"
+                message = f"{vm.name} uses a GPU partition, but {node_system}."
                 yield Problem(vm_subject(vm), message, version)
                 break
 
@@ -89,12 +89,12 @@ def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
     for vm in _clustered_gpu_vms(plan):
         owners = [node for node in _owners(plan, vm) if has_gpu(node)]
         models = {node.gpu_model.casefold(): node.gpu_model for node in owners if node.gpu_model}
-        parts = {node.gpu_partitions for node in owners if node.gpu_partitions}
+        partition_counts = {node.gpu_partitions for node in owners if node.gpu_partitions}
         if len(models) > 1:
             message = f"The possible owners of {vm.name} have different GPUs"
             yield Problem(vm_subject(vm), f"{message}: {join_names(models.values())}.")
-        elif uses_gpu_partition(vm) and len(parts) > 1:
-            counts = join_names(map(str, sorted(parts)))
+        elif uses_gpu_partition(vm) and len(partition_counts) > 1:
+            counts = join_names(map(str, sorted(partition_counts)))
             message = f"The possible owners of {vm.name} have different GPU partition counts"
             yield Problem(vm_subject(vm), f"{message} ({counts}).")
 
@@ -121,16 +121,16 @@ def too_few_gpus_after_failures(plan: Plan) -> Iterator[Problem | Unknown]:
     Nothing is reported if a node's GPU or partition count is not set.
     """
     failures = plan.capacity.node_failures_to_tolerate
-    for shared, what in ((False, "GPU"), (True, "GPU partition")):
+    for shared, unit in ((False, "GPU"), (True, "GPU partition")):
         vms = [vm for vm in _clustered_gpu_vms(plan) if uses_gpu_partition(vm) is shared]
-        each = [_number(node, shared=shared) for node in plan.nodes]
-        if not vms or None in each or not any(each):
+        counts = [_number(node, shared=shared) for node in plan.nodes]
+        if not vms or None in counts or not any(counts):
             continue
-        left = sum(sorted(number or 0 for number in each)[: max(0, len(each) - failures)])
+        remaining = sum(sorted(number or 0 for number in counts)[: max(0, len(counts) - failures)])
         needed = sum(vm.count for vm in vms)
-        if needed > left:
-            down = f"With {pluralize(failures, 'node')} down, {pluralize(left, what)}"
-            verb = "is" if left == 1 else "are"
+        if needed > remaining:
+            down = f"With {pluralize(failures, 'node')} down, {pluralize(remaining, unit)}"
+            verb = "is" if remaining == 1 else "are"
             yield Problem("vms", f"{down} {verb} left for {pluralize(needed, 'VM')}.")
 
 
