@@ -16,7 +16,13 @@ from planner.as_built.classification import (
     qualified_field,
 )
 from planner.as_built.copied_values import copy_values
-from planner.as_built.deviations import Draft, draft_of_remark, draft_of_uneven, drafts_of_changes
+from planner.as_built.deviations import (
+    Draft,
+    draft_of_remark,
+    draft_of_uneven,
+    drafts_of_changes,
+    remark_key,
+)
 from planner.as_built.results import AsBuilt, ChangedValue, Deviation, Note
 from planner.comparison import Change, changes, compare_findings, new_names
 from planner.comparison.change_lines import section_of_change
@@ -223,7 +229,7 @@ def _update_notes(updates: Iterable[Change]) -> list[Note]:
 
 def _remark_notes(overlay: ClusterAsRead, kind: RemarkKind) -> tuple[Note, ...]:
     return tuple(
-        Note(f"{remark.subject}:{remark.topic}".casefold(), remark.text, remark.advice)
+        Note(remark_key(remark), remark.text, remark.advice)
         for remark in overlay.remarks
         if remark.kind is kind
     )

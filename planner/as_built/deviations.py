@@ -273,6 +273,16 @@ def _vm_details(vm: Vm) -> Iterator[str]:
         yield "not highly available"
 
 
+def remark_key(remark: Remark) -> str:
+    """Return the key by which a remark is recognized in other reports of the cluster."""
+    return f"{_unescape(remark.subject)}:{remark.topic}".casefold()
+
+
+def _unescape(subject: str) -> str:
+    """Return a path with its names unescaped, which is how stored reports spell it in keys."""
+    return "/".join(names_in(subject))
+
+
 def draft_of_remark(remark: Remark) -> Draft:
     """Return the deviation for a fault or a different name that the cluster report shows."""
     if remark.kind is RemarkKind.FAULT:
@@ -287,7 +297,7 @@ def draft_of_remark(remark: Remark) -> Draft:
         consequence=remark.advice or consequence,
         planned=remark.planned,
         subject=remark.subject,
-        key=f"{remark.subject}:{remark.topic}".casefold(),
+        key=remark_key(remark),
         script="Connect-iSCSI.ps1" if "session" in remark.topic else "",
     )
 
@@ -319,6 +329,6 @@ def draft_of_uneven(values: Sequence[UnevenValue], part: type) -> Draft:
         consequence=UNEVEN,
         planned=planned,
         subject=first.subject,
-        key=f"{part.__name__}.{first.field}:{','.join(subjects)}:uneven".casefold(),
+        key=f"{part.__name__}.{first.field}:{','.join(map(_unescape, subjects))}:uneven".casefold(),
         script=restoring_script(part, first.field),
     )

@@ -4,6 +4,7 @@ import re
 from typing import Any
 
 from planner.core.formatting import join_names
+from planner.core.paths import path
 from planner.importers.cluster_report.nics import adapter_row, driver_property, virtual_adapter
 from planner.importers.cluster_report.platform import cluster_addresses, network_of
 from planner.importers.cluster_report.reading import (
@@ -62,7 +63,7 @@ def read_interfaces(reading: Reading) -> None:
     reading.section = "networks"
     for network in reading.plan["networks"]:
         for field, pairs in by_network.get(network["name"], {}).items():
-            subject = f"networks/{network['name']}"
+            subject = path("networks", network["name"])
             if field == "dns_servers":
                 _ignore_dns_order(reading, network, pairs)
             reading.put_common(network, field, pairs, subject=subject, kind="Network")
@@ -81,7 +82,7 @@ def _ignore_dns_order(reading: Reading, network: Part, pairs: list[tuple[str, An
     if nodes:
         name = network["name"]
         text = f"The DNS servers for {name} are in a different order on {join_names(nodes)}."
-        reading.remark(RemarkKind.NORMAL, f"networks/{name}", "DNS order", text)
+        reading.remark(RemarkKind.NORMAL, path("networks", name), "DNS order", text)
 
 
 def listed_addresses(reading: Reading, node: str) -> list[str]:
@@ -298,5 +299,5 @@ def _read_ports(reading: Reading, node: Part, answers: Answers, ports: list[Valu
             reading.put(hba, "virtual_san", san)
     for hba in missing_hbas:
         name = f"{hba['name']} on {node['name']}"
-        subject = f"nodes/{node['name']}/hbas/{hba['name']}"
+        subject = path("nodes", node["name"], "hbas", hba["name"])
         reading.remark(RemarkKind.FAULT, subject, "missing", f"{name} is missing.", hba["wwpn"])

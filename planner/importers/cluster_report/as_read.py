@@ -8,7 +8,7 @@ from operator import getitem
 from typing import Any, cast
 
 from planner import plan_json
-from planner.core.paths import Position
+from planner.core.paths import Position, path
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
 from planner.importers.cluster_report.adapters import read_hbas, read_interfaces
@@ -144,9 +144,9 @@ def _note_unread(reading: Reading) -> None:
     for name, message in reading.report.unreachable.items():
         text = f"{name} did not respond: {message}"
         advice = f"Start {name}, then run the script again."
-        reading.remark(RemarkKind.UNREAD, f"nodes/{name}", "node", text, "", advice)
+        reading.remark(RemarkKind.UNREAD, path("nodes", name), "node", text, "", advice)
     for answers in (reading.cluster, *reading.report.nodes):
-        subject = f"nodes/{answers.name}" if answers.name else "cluster"
+        subject = path("nodes", answers.name) if answers.name else "cluster"
         for command, message in dict(answers.problems).items():
             description = READINGS.get(command, f"the {command} output")
             text = f"Could not read {description} on {answers.name or 'the cluster'}: {message}"

@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterable
 from typing import Any
 
+from planner.core.paths import path
 from planner.importers.cluster_report.reading import (
     Part,
     Reading,
@@ -74,7 +75,7 @@ def read_networks(reading: Reading) -> None:
                 networks.append(network)
         elif network["name"].casefold() != name.casefold():
             text = f"The network planned as {network['name']} is named “{name}” on the cluster."
-            reading.remark(RemarkKind.NORMAL, f"networks/{network['name']}", "name", text)
+            reading.remark(RemarkKind.NORMAL, path("networks", network["name"]), "name", text)
         reading.put(network, "cluster_use", reported.choice("Role", USES))
         reading.networks[identifier(reported.text("Id"))] = network["name"]
 
@@ -145,7 +146,7 @@ def _find_renamed_switch(
             text = (
                 f"The virtual switch planned as {switch['name']} is named “{name}” on the cluster."
             )
-            subject = f"virtual_switches/{switch['name']}"
+            subject = path("virtual_switches", switch["name"])
             reading.remark(RemarkKind.RENAMED, subject, "name", text)
             renamed_switch: Part = switch
             return renamed_switch
@@ -167,7 +168,7 @@ def _switch_values_by_node(reading: Reading, switch: Part, command: str) -> dict
 
 def _read_switch(reading: Reading, switch: Part, responding_nodes: Iterable[Answers]) -> None:
     subject, values_by_node = (
-        f"virtual_switches/{switch['name']}",
+        path("virtual_switches", switch["name"]),
         _switch_values_by_node(reading, switch, "Get-VMSwitch"),
     )
     advice = "VMs that use this virtual switch cannot run on the node or be migrated to it."

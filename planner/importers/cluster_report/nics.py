@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterable, Iterator
 
+from planner.core.paths import path
 from planner.importers.cluster_report.model_names import plain_model, same_nic
 from planner.importers.cluster_report.networks import uplinks
 from planner.importers.cluster_report.platform import network_of
@@ -135,7 +136,7 @@ def _find_nic_by_slot(unmatched_nics: dict[str, Part], seen: Values | None) -> P
 
 def _read_nic(reading: Reading, node: Part, nic: Part, port: Values, answers: Answers) -> None:
     name, node_name = port.text("Name") or "", node["name"]
-    subject = f"nodes/{node_name}/nics/{nic['name']}"
+    subject = path("nodes", node_name, "nics", nic["name"])
     if name.casefold() != nic["name"].casefold():
         text = f"The NIC planned as {nic['name']} is named “{name}” on {node_name}."
         reading.remark(RemarkKind.RENAMED, subject, "name", text)
@@ -145,7 +146,7 @@ def _read_nic(reading: Reading, node: Part, nic: Part, port: Values, answers: An
         reading.put(nic, "speed_gbps", speed / 10**9 if speed else None)
     elif status and status not in DOWN:
         text = f"The NIC status “{port.text('Status')}” on {node_name} is not known."
-        reading.remark(RemarkKind.UNREAD, f"nodes/{node_name}", f"NIC status {status}", text)
+        reading.remark(RemarkKind.UNREAD, path("nodes", node_name), f"NIC status {status}", text)
     elif status and not reading.is_new:
         state = "is disabled" if status == "disabled" else "is disconnected"
         text = f"{nic['name']} on {node_name} {state}."

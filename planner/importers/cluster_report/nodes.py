@@ -4,6 +4,7 @@ from collections import Counter
 
 from planner.analysis.capacity.storage_pool import pool_drives
 from planner.core.formatting import choice
+from planner.core.paths import path
 from planner.importers.cluster_report.model_names import (
     firmware_text,
     plain_model,
@@ -194,11 +195,16 @@ def read_drives(reading: Reading) -> None:
             # An empty list is more likely to come from the query than from the loss of every drive.
             text = f"{node['name']} did not list any pool drives."
             advice = "Check the drives with Get-PhysicalDisk."
-            reading.remark(RemarkKind.UNREAD, f"nodes/{node['name']}", "drives", text, "", advice)
+            reading.remark(
+                RemarkKind.UNREAD, path("nodes", node["name"]), "drives", text, "", advice
+            )
 
 
 def _check_health(reading: Reading, node: Part, disk: Values) -> None:
-    state, subject = (disk.text("HealthStatus") or "healthy").casefold(), f"nodes/{node['name']}"
+    state, subject = (
+        (disk.text("HealthStatus") or "healthy").casefold(),
+        path("nodes", node["name"]),
+    )
     if state in UNHEALTHY:
         name = disk.text("SerialNumber") or disk.text("FriendlyName") or "A drive"
         text = f"Drive {name} in {node['name']} is not healthy (status: {state})."

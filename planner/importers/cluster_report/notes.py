@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from planner import schema
 from planner.core.formatting import date, join_names, short_gib, value_text
 from planner.core.labels import field_info
+from planner.core.paths import names_in
 from planner.importers.cluster_report.adapters import listed_addresses
 from planner.importers.cluster_report.reading import GIB, Reading, RemarkKind, UnevenValue
 
@@ -79,8 +80,9 @@ def _roles(reading: Reading) -> Iterator[str]:
 
 def _difference(uneven: UnevenValue) -> str:
     part, label = getattr(schema, uneven.part), field_info(uneven.part, uneven.field).label
-    name = uneven.subject.rpartition("/")[2]
-    of_part = f" of {name}" if "/" in uneven.subject and uneven.part != "Mpio" else ""
+    names = names_in(uneven.subject)
+    is_named_part = len(names) > 1 and uneven.part != "Mpio"
+    of_part = f" of {names[-1]}" if is_named_part else ""
     *others, last = (
         f"{value_text(part, uneven.field, value)} on {join_names(nodes)}"
         for value, nodes in uneven.found

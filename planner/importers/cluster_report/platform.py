@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from planner.core.lifecycle import FUNCTIONAL_LEVELS
+from planner.core.paths import path
 from planner.core.plan import VERSIONS
 from planner.importers.cluster_report.editions import editions_by_node
 from planner.importers.cluster_report.reading import (
@@ -150,7 +151,7 @@ def read_cluster(reading: Reading) -> None:
     for node in reading.cluster.rows("Get-ClusterNode") or ():
         name = node.text("Name") or ""
         if (node.text("State") or "").casefold() in ("paused", "2"):
-            reading.remark(RemarkKind.NORMAL, f"nodes/{name}", "paused", f"{name} is paused.")
+            reading.remark(RemarkKind.NORMAL, path("nodes", name), "paused", f"{name} is paused.")
 
 
 def _read_directory(reading: Reading, cluster: Values) -> None:

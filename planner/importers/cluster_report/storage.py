@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable
 
+from planner.core.paths import path
 from planner.importers.cluster_report.disk_paths import SHARE
 from planner.importers.cluster_report.platform import network_of
 from planner.importers.cluster_report.reading import (
@@ -157,7 +158,7 @@ def _read_sessions(reading: Reading) -> None:
             ]
             for name, connections in by_node.items()
         }
-        subject = f"storage/arrays/{array['name']}"
+        subject = path("storage", "arrays", array["name"])
         chap = [
             (
                 name,
@@ -200,7 +201,7 @@ def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) 
             if connected_ports
             else "No storage paths are available."
         )
-        subject = f"storage/arrays/{array['name']}/ports/{port['name']}"
+        subject = path("storage", "arrays", array["name"], "ports", port["name"])
         reading.remark(RemarkKind.FAULT, subject, f"session of {name}", text, "", advice)
 
 
@@ -253,4 +254,4 @@ def _read_paths(reading: Reading) -> None:
             f"on {name}."
         )
         advice = "Check for a faulty cable, port or zone."
-        reading.remark(RemarkKind.FAULT, f"nodes/{name}", "paths", text, "", advice)
+        reading.remark(RemarkKind.FAULT, path("nodes", name), "paths", text, "", advice)

@@ -9,6 +9,7 @@ from typing import Any
 
 from planner.core.formatting import join_names
 from planner.core.host_devices import local_disk_device
+from planner.core.paths import path
 from planner.importers.cluster_report.adapters import vlan_of
 from planner.importers.cluster_report.disk_paths import is_local, raw_disk, volume_of_path
 from planner.importers.cluster_report.guest_os import read_guest_os
@@ -253,7 +254,9 @@ def _read_disks(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) 
     planned_disks, local_drives = list(vm["disks"]), set[str]()
     if any(drive.integer("Checkpoints") for drive in drives):
         text = f"{seen.name} has a checkpoint."
-        reading.remark(RemarkKind.NORMAL, f"vms/{vm['name']}", f"checkpoint of {seen.name}", text)
+        reading.remark(
+            RemarkKind.NORMAL, path("vms", vm["name"]), f"checkpoint of {seen.name}", text
+        )
     reported_disks = [_disk(reading, seen, drive, placement, local_drives) for drive in drives]
     # Assign the best matches first, so that a disk that moved does not take another disk's entry.
     pairs = sorted(
@@ -292,10 +295,14 @@ def _read_disks(reading: Reading, vm: Part, seen: SeenVm, placement: Placement) 
         vm["local_device"] = local_disk_device(local_drives, seen.answers.name)
     if local_drives and reading.is_new and vm.get("highly_available"):
         paths = (drive.text("Path") or "" for drive in drives)
-        folders = {path.rpartition("\\")[0] for path in paths if path[:2].upper() in local_drives}
+        folders = {
+            file_path.rpartition("\\")[0]
+            for file_path in paths
+            if file_path[:2].upper() in local_drives
+        }
         text = f"{seen.name} has disks in {join_names(sorted(folders))} on {seen.answers.name}."
         advice = "Move them to cluster storage with Move-VMStorage."
-        reading.remark(RemarkKind.FAULT, f"vms/{vm['name']}", "local disks", text, "", advice)
+        reading.remark(RemarkKind.FAULT, path("vms", vm["name"]), "local disks", text, "", advice)
 
 
 def _names_drive(text: str, drives: Iterable[str]) -> bool:
@@ -310,7 +317,7 @@ def _likeness(planned: Part, reported: Part) -> int:
 def _disk(
     reading: Reading, seen: SeenVm, drive: Values, placement: Placement, local_drives: set[str]
 ) -> Part:
-    number, path = drive.integer("DiskNumber"), drive.text("Path") or ""
+    number, file_path = drive.integer("DiskNumber"), drive.text("Path") or ""
     if number is not None:
         volume, size = raw_disk(reading, seen.answers, number)
         return {
@@ -324,13 +331,13 @@ def _disk(
         reading.volumes.get(name.casefold())
         for name in placement.disks.get(seen.name.casefold(), ())
     ]
-    volume = volume_of_path(reading, path)
-    if path and volume is None and is_local(reading, path):
+    volume = volume_of_path(reading, file_path)
+    if file_path and volume is None and is_local(reading, file_path):
         if len(role_volumes) == 1:  # a cluster disk that fails over with its VM
             volume = role_volumes[0]
         elif not role_volumes:
-            local_drives.add(path[:2].upper())
-    name = re.sub(r"\.a?vhd[xs]?$", "", path.rpartition("\\")[2], flags=re.IGNORECASE)
+            local_drives.add(file_path[:2].upper())
+    name = re.sub(r"\.a?vhd[xs]?$", "", file_path.rpartition("\\")[2], flags=re.IGNORECASE)
     return {
         "name": name or "Disk",
         "volume": volume,

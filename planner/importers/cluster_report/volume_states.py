@@ -4,6 +4,7 @@ import re
 from collections.abc import Mapping
 
 from planner.core.formatting import join_names
+from planner.core.paths import path
 from planner.importers.cluster_report.platform import resources
 from planner.importers.cluster_report.reading import Reading, RemarkKind
 from planner.importers.cluster_report.report import Values
@@ -37,7 +38,9 @@ def check_volume_states(reading: Reading, name: str, folder: str) -> None:
     }
 
     def fault(topic: str, text: str, advice: str) -> None:
-        reading.remark(RemarkKind.FAULT, f"storage/volumes/{folder}", topic, text, "", advice)
+        reading.remark(
+            RemarkKind.FAULT, path("storage", "volumes", folder), topic, text, "", advice
+        )
 
     for node, state in states.items():
         if _has_lost_paths(reading, state):

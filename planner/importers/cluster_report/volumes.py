@@ -2,6 +2,7 @@
 
 import re
 
+from planner.core.paths import path
 from planner.importers.cluster_report.platform import resource_values, resources
 from planner.importers.cluster_report.reading import (
     GIB,
@@ -114,9 +115,9 @@ def _inner_name(name: str) -> str:
     return match[1] if match else name
 
 
-def _windows_volume(reading: Reading, path: str | None) -> Values | None:
+def _windows_volume(reading: Reading, volume_path: str | None) -> Values | None:
     rows = (row for answers in reading.report.nodes for row in answers.rows("Get-Volume") or ())
-    return next((row for row in rows if path and row.text("Path") == path), None)
+    return next((row for row in rows if volume_path and row.text("Path") == volume_path), None)
 
 
 def _cluster_disks(reading: Reading, disks: dict[str, Values]) -> list[Part]:
@@ -203,7 +204,9 @@ def _pair_volumes(reading: Reading, reported_volumes: list[Part]) -> dict[int, s
                 f"The volume planned as {pairs[index]} is named “{reported['name']}” on the "
                 "cluster."
             )
-            reading.remark(RemarkKind.NORMAL, f"storage/volumes/{pairs[index]}", "name", text)
+            reading.remark(
+                RemarkKind.NORMAL, path("storage", "volumes", pairs[index]), "name", text
+            )
     return pairs
 
 
@@ -257,10 +260,10 @@ def _common_style(reading: Reading) -> str | None:
     return styles.pop() if len(styles) == 1 else None
 
 
-def _is_encrypted(reading: Reading, path: str | None) -> bool | None:
+def _is_encrypted(reading: Reading, volume_path: str | None) -> bool | None:
     for answers in reading.report.nodes:
         for volume in answers.rows("Win32_EncryptableVolume") or ():
-            if path and volume.text("DeviceID") == path:
+            if volume_path and volume.text("DeviceID") == volume_path:
                 return volume.integer("ProtectionStatus") == 1
     return None
 
