@@ -22,45 +22,69 @@ NOT_WHOLE = "must be a whole number, such as 12"
 # Spaces used only between thousands; a plain space may also separate two values.
 NARROW = "\u00a0\u2007\u2009\u202f"
 APOSTROPHES = "'\u2019\u02bc`\u00b4"
+_LETTER = r"[^\W\d_]"
+
 # Thousands that are set apart by anything but a point or comma: 1 234,5 or 1'234.5
 _GROUPS = re.compile(rf"([1-9][0-9]{{0,2}}(?:[ _{NARROW}{APOSTROPHES}][0-9]{{3}})+)([.,][0-9]+)?")
 _LAKHS = re.compile(r"([1-9][0-9]?(?:,[0-9]{2})+,[0-9]{3})(\.[0-9]+)?")  # 12,34,567 in India
 _THOUSANDS = re.compile(  # 1,234,567.8 or 1.234.567,8
-    r"([1-9][0-9]{0,2}(?P<sign>[.,])[0-9]{3}(?:(?P=sign)[0-9]{3})*)((?!(?P=sign))[.,][0-9]+)?"
+    r"([1-9][0-9]{0,2}(?P<sign>[.,])[0-9]{3}(?:(?P=sign)[0-9]{3})*)"  # groups with one separator
+    r"((?!(?P=sign))[.,][0-9]+)?"  # decimals after the other separator
 )
-_DECIMAL = re.compile(r"([0-9]{0,18})(?:[.,]([0-9]{1,40}))?(e[+-]?[0-9]{1,2})?", re.IGNORECASE)
+_DECIMAL = re.compile(  # 12, 1,5 or 8.59E+09
+    r"([0-9]{0,18})(?:[.,]([0-9]{1,40}))?(e[+-]?[0-9]{1,2})?", re.IGNORECASE
+)
 _MISTAKABLE = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")  # 1,500
 
-_FIGURES = rf"[0-9.,](?:[0-9.,_{NARROW}{APOSTROPHES} ]*[0-9])?(?:[eE][+-]?[0-9]{{1,2}})?"
-_UNIT = r"[^\W\d_]+(?:\s?/\s?[^\W\d_]+)?|%"
+_EXPONENT = r"[eE][+-]?[0-9]{1,2}"
+# Digits with any separators between them, which may or may not form a valid number.
+_FIGURES = rf"[0-9.,](?:[0-9.,_{NARROW}{APOSTROPHES} ]*[0-9])?(?:{_EXPONENT})?"
+_UNIT = rf"{_LETTER}+(?:\s?/\s?{_LETTER}+)?|%"  # GB, Gbit/s or %
+_REMARK = r"(?:[\s(\[]|[,.](?!\w))[^0-9]*"
+
 # A number, its optional unit, and an optional remark without digits: 8 GB (shared)
-_AMOUNT = re.compile(
-    rf"(?P<figures>{_FIGURES})\s*(?P<unit>{_UNIT})?(?:(?:[\s(\[]|[,.](?!\w))[^0-9]*)?"
-)
+_AMOUNT = re.compile(rf"(?P<figures>{_FIGURES})\s*(?P<unit>{_UNIT})?(?:{_REMARK})?")
 _TIMES = r"\s*[x\u00d7*]\s*"
 _REPEATED = re.compile(  # 2 x 100 GB, 100 GB x 2
     rf"([1-9][0-9]?){_TIMES}([0-9].*)|([0-9].*?){_TIMES}([1-9][0-9]?)", re.IGNORECASE
 )
-_LABEL = re.compile(  # labels such as C: 60, D 100, Disk 2: 80, Data 200; never a unit
-    r"(?<![^\W_])\(?(?:[A-Z]\s?[:=]\\?|[C-FHIJLNQRSUVWYZ](?=\s[0-9])"
-    r"|(?<![0-9]\s)(?![KMGTP]i?[BO]?\b)[^\W\d_]{2,}(?:\s[^\W\d_]{2,})*"
-    r"(?:(?:\s?[0-9]{1,2})?\s?[:=]|\s?[0-9](?=\s[0-9]{2})|(?=\s[0-9])))\)?\s*=?\s*(?=[0-9])",
-    re.IGNORECASE,
+
+_DRIVE_LETTER = (
+    r"[A-Z]\s?[:=]\\?"  # C: 60
+    r"|[C-FHIJLNQRSUVWYZ](?=\s[0-9])"  # D 100, but no letter that could be a unit
 )
-# What separates the amounts in a cell: punctuation (but no comma between two digits), a word such
-# as "and", a space after a unit or bracket, or a space before a repetition such as 2 x 100.
-_AMOUNT_SEPARATOR = re.compile(
-    r"\s*(?:(?:[;|&\r\n\t]|(?<![0-9]e)\+)+|/(?!\s?s\b)|,(?![0-9])|(?<![0-9]),"
-    r"|\b(?:and|und|et|plus)\b)\s*"
-    r"|(?:(?<=[^\W\d_])(?<![0-9]x)(?<!\Wx)|(?<=[)\]])) +(?=[0-9])"
-    r"|(?<=[0-9]) +(?=[1-9][0-9]?\s?[x\u00d7*]\s?[0-9])",
+_NOT_A_UNIT = r"(?<![0-9]\s)(?![KMGTP]i?[BO]?\b)"
+_WORDS = rf"{_LETTER}{{2,}}(?:\s{_LETTER}{{2,}})*"
+_END_OF_NAME = (
+    r"(?:\s?[0-9]{1,2})?\s?[:=]"  # Disk 2: 80
+    r"|\s?[0-9](?=\s[0-9]{2})"  # Disk 2 80
+    r"|(?=\s[0-9])"  # Data 200
+)
+_LABEL = re.compile(
+    r"(?<![^\W_])"  # at the start of a word,
+    rf"\(?(?:{_DRIVE_LETTER}|{_NOT_A_UNIT}{_WORDS}(?:{_END_OF_NAME}))\)?"  # a disk's letter or name
+    r"\s*=?\s*(?=[0-9])",  # before its size
     re.IGNORECASE,
 )
 
-_WITH_SEPARATOR = re.compile(r"(?<![0-9.,])[0-9]+[.,](?:[0-9.,]*[0-9])")
+_LIST_SEPARATOR = (
+    r"(?:[;|&\r\n\t]|(?<![0-9]e)\+)+"  # 60; 80 or 60 + 80, but not 1e+9
+    r"|/(?!\s?s\b)"  # 60/80, but not Gbit/s
+    r"|,(?![0-9])|(?<![0-9]),"  # 60, 80, but not 60,80
+    r"|\b(?:and|und|et|plus)\b"
+)
+_AFTER_UNIT = rf"(?<={_LETTER})(?<![0-9]x)(?<!\Wx)"  # The x in 2 x 100 is not a unit.
+_AMOUNT_SEPARATOR = re.compile(
+    rf"\s*(?:{_LIST_SEPARATOR})\s*"
+    rf"|(?:{_AFTER_UNIT}|(?<=[)\]])) +(?=[0-9])"  # 60 GB 80 GB or 60 (OS) 80
+    r"|(?<=[0-9]) +(?=[1-9][0-9]?\s?[x\u00d7*]\s?[0-9])",  # 60 2 x 100
+    re.IGNORECASE,
+)
+_WITH_SEPARATOR = re.compile(r"(?<![0-9.,])[0-9]+[.,](?:[0-9.,]*[0-9])")  # 8,5 or 1.234.567
+
 
 _FULL_WIDTH = {0xFEE0 + code: code for code in range(0x21, 0x7F)}  # East Asian keyboards
-TWO_VALUES = re.compile(r"[1-9][0-9]+(?:,[1-9][0-9]+)+")
+TWO_VALUES = re.compile(r"[1-9][0-9]+(?:,[1-9][0-9]+)+")  # 60,80 or 60,80,120
 
 Values = tuple[float, ...]
 Readings = dict[Values, str]  # each interpretation with its unambiguous spelling
