@@ -3,56 +3,64 @@
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from functools import reduce
-from operator import getitem
-from typing import Any, cast
+from typing import Any
 
 from planner import plan_json
 from planner.core.paths import Position, path
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
-from planner.importers.cluster_report.adapters import read_hbas, read_interfaces
+from planner.importers.cluster_report.adapters import read_interfaces
+from planner.importers.cluster_report.hbas import read_hbas
 from planner.importers.cluster_report.host import read_host
-from planner.importers.cluster_report.networks import (
-    add_vm_networks,
-    guess_purposes,
-    read_networks,
-    read_switches,
-    read_teams,
-)
+from planner.importers.cluster_report.live_migration import read_live_migration
+from planner.importers.cluster_report.networks import add_vm_networks, guess_purposes, read_networks
 from planner.importers.cluster_report.nics import read_nics
 from planner.importers.cluster_report.nodes import read_drives, read_hardware, read_nodes
 from planner.importers.cluster_report.notes import write_notes
 from planner.importers.cluster_report.placement import read_enforcement
-from planner.importers.cluster_report.platform import (
-    read_cluster,
-    read_live_migration,
-    read_quorum,
-    read_windows,
-)
+from planner.importers.cluster_report.platform import read_cluster, read_windows
+from planner.importers.cluster_report.quorum import read_quorum
 from planner.importers.cluster_report.reading import Part, Reading, Remark, RemarkKind, UnevenValue
 from planner.importers.cluster_report.report import (
-    CHANGED,
+    UPLOAD_ORIGINAL,
     ClusterReport,
     NotAClusterReportError,
 )
 from planner.importers.cluster_report.sites import read_sites
 from planner.importers.cluster_report.storage import read_storage
+from planner.importers.cluster_report.switches import read_switches
+from planner.importers.cluster_report.teams import read_teams
 from planner.importers.cluster_report.vms import read_vms
 from planner.importers.cluster_report.volumes import read_volumes
 from planner.schema import Vm
 
+# The order matters, because later steps use the nodes, networks and volumes of earlier ones.
 STEPS = (
-    *(read_nodes, read_windows, read_networks, read_cluster, read_hardware, read_nics),
-    *(read_switches, read_teams, read_interfaces, read_hbas, read_sites, read_host),
-    *(read_storage, read_drives, read_volumes, read_quorum, read_live_migration, read_vms),
+    read_nodes,
+    read_windows,
+    read_networks,
+    read_cluster,
+    read_hardware,
+    read_nics,
+    read_switches,
+    read_teams,
+    read_interfaces,
+    read_hbas,
+    read_sites,
+    read_host,
+    read_storage,
+    read_drives,
+    read_volumes,
+    read_quorum,
+    read_live_migration,
+    read_vms,
     read_enforcement,
 )
-REPAIRS = 9
-IMPOSSIBLE = f"The report contains values that Windows would not have generated. {CHANGED}"
-NAMING = ("network", "via")  # reference fields that identify list items without a name
+MAX_REPAIRS = 9
+IMPOSSIBLE = f"The report contains values that Windows would not have generated. {UPLOAD_ORIGINAL}"
+IDENTIFYING_FIELDS = ("network", "via")  # reference fields that identify list items without a name
 # Display names for commands whose names do not make clear what they read.
-READINGS = {
+COMMAND_LABELS = {
     "Win32_Tpm": "the TPM status",
     "Confirm-SecureBootUEFI": "the Secure Boot status",
     "Win32_PhysicalMemory": "the memory details",
@@ -115,7 +123,8 @@ def _read(reading: Reading, before: Plan) -> ClusterAsRead:
         write_notes(reading)
     _note_unread(reading)
     plan = _without_dangling(reading.plan)
-    remarks, uneven = tuple(dict.fromkeys(reading.remarks)), tuple(reading.uneven)
+    remarks = tuple(dict.fromkeys(reading.remarks))
+    uneven = tuple(reading.uneven)
     return ClusterAsRead(
         _apply_split_vms(before, reading.planned_vms), plan, remarks, uneven, reading.counts
     )
@@ -144,11 +153,11 @@ def _note_unread(reading: Reading) -> None:
     for name, message in reading.report.unreachable.items():
         text = f"{name} did not respond: {message}"
         advice = f"Start {name}, then run the script again."
-        reading.remark(RemarkKind.UNREAD, path("nodes", name), "node", text, "", advice)
+        reading.remark(RemarkKind.UNREAD, path("nodes", name), "node", text, advice=advice)
     for answers in (reading.cluster, *reading.report.nodes):
         subject = path("nodes", answers.name) if answers.name else "cluster"
         for command, message in dict(answers.problems).items():
-            description = READINGS.get(command, f"the {command} output")
+            description = COMMAND_LABELS.get(command, f"the {command} output")
             text = f"Could not read {description} on {answers.name or 'the cluster'}: {message}"
             reading.remark(RemarkKind.UNREAD, subject, command, text)
 
@@ -159,7 +168,7 @@ def without_dangling(plan: Plan) -> Plan:
 
 
 def _without_dangling(document: Part) -> Plan:
-    for _ in range(REPAIRS):  # each removal may leave new dangling references
+    for _ in range(MAX_REPAIRS):  # each removal may leave new dangling references
         plan = _valid_plan(document)
         faults = reference_faults(plan)
         if not faults:
@@ -171,9 +180,9 @@ def _without_dangling(document: Part) -> Plan:
 def _valid_plan(document: Part) -> Plan:
     """Build a ``Plan`` from JSON data, dropping invalid values that came from the report.
 
-    Raise ``NotAClusterReportError`` if the data is still invalid after ``REPAIRS`` attempts.
+    Raise ``NotAClusterReportError`` if the data is still invalid after ``MAX_REPAIRS`` attempts.
     """
-    for _ in range(REPAIRS):
+    for _ in range(MAX_REPAIRS):
         try:
             return plan_json.part_from_document(Plan, document)
         except plan_json.InvalidPlanError as error:
@@ -187,22 +196,30 @@ def _steps(place: str) -> Iterator[str | int]:
         yield key or int(position)
 
 
-def _remove(document: Part, places: Iterable[Position]) -> None:
-    """Remove the values at these paths from a plan document.
+def _remove(document: Part, positions: Iterable[Position]) -> None:
+    """Remove the values at these positions from a plan document.
 
-    Later list items and inner values go first, so that the remaining paths stay valid.
+    Later list items and inner values go first, so that the remaining positions stay valid.
     """
-    for *parent_steps, last_step in sorted(
-        {_removable(document, place) for place in places}, reverse=True
-    ):
-        parent = reduce(getitem, parent_steps, cast(Any, document))
-        if isinstance(last_step, int) or last_step in parent:
-            del parent[last_step]
+    targets = {_position_to_remove(document, position) for position in positions}
+    for position in sorted(targets, reverse=True):
+        parent = _parent_at(document, position)
+        key = position[-1]
+        if isinstance(key, int) or key in parent:
+            del parent[key]
 
 
-def _removable(document: Part, place: Position) -> Position:
-    """Return ``place``, or the path of its whole object if the value identifies that object."""
-    *parent_steps, last_step = place
-    parent = reduce(getitem, parent_steps, cast(Any, document))
-    is_needed = last_step == "name" or (last_step in NAMING and "name" not in parent)
-    return tuple(parent_steps) if is_needed and parent_steps else place
+def _position_to_remove(document: Part, position: Position) -> Position:
+    """Return ``position``, or that of its whole object if the value identifies that object."""
+    parent = _parent_at(document, position)
+    key = position[-1]
+    identifies_parent = key == "name" or (key in IDENTIFYING_FIELDS and "name" not in parent)
+    return position[:-1] if identifies_parent and len(position) > 1 else position
+
+
+def _parent_at(document: Part, position: Position) -> Any:
+    """Return the dict or list that holds the value at a position."""
+    parent: Any = document
+    for step in position[:-1]:
+        parent = parent[step]
+    return parent

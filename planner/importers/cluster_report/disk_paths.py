@@ -13,11 +13,11 @@ from planner.importers.cluster_report.reading import (
 )
 from planner.importers.cluster_report.report import Answers
 
-SHARED_FOLDER = re.compile(r"[a-z]:\\clusterstorage\\([^\\]+)", re.IGNORECASE)
-SHARE = re.compile(r"\\\\([^\\]+)\\([^\\]+)")
+SHARED_FOLDER = re.compile(r"[a-z]:\\clusterstorage\\(?P<folder>[^\\]+)", re.IGNORECASE)
+SHARE = re.compile(r"\\\\(?P<server>[^\\]+)\\(?P<share>[^\\]+)")
 
 
-def is_local(reading: Reading, path: str) -> bool:
+def is_local(path: str) -> bool:
     """Return whether a path is on a node's local drive rather than on a CSV or file share."""
     return not SHARED_FOLDER.match(path) and not SHARE.match(path)
 
@@ -30,18 +30,22 @@ def volume_of_path(reading: Reading, path: str) -> str | None:
     """
     match = SHARED_FOLDER.match(path)
     if match:
-        volume = find_by_name(reading.plan["storage"]["volumes"], match[1])
-        return reading.volumes.get(match[1].casefold()) or (volume["name"] if volume else None)
+        folder = match["folder"]
+        if name := reading.volumes.get(folder.casefold()):
+            return name
+        volume = find_by_name(reading.plan["storage"]["volumes"], folder)
+        return volume["name"] if volume else None
     share = SHARE.match(path)
     if not share:
         return None
     volumes = reading.plan["storage"]["volumes"]
-    volume = find_by_name(volumes, share[2]) or find_by_name(volumes, f"{share[1]}\\{share[2]}")
+    server, share_name = share.groups()
+    volume = find_by_name(volumes, share_name) or find_by_name(volumes, f"{server}\\{share_name}")
     if volume is None and reading.is_new:
         volume = {
-            "name": free_name(share[2], volumes),
+            "name": free_name(share_name, volumes),
             "purpose": "csv",
-            "array": _file_server(reading, share[1]),
+            "array": _file_server(reading, server),
         }
         volumes.append(volume)
     return volume["name"] if volume else None
@@ -68,7 +72,7 @@ def raw_disk(reading: Reading, answers: Answers, number: int) -> tuple[str | Non
         guid = identifier(disk.text("Guid"))
         for resource in resources(reading, "Physical Disk"):
             if guid and identifier(resource_values(resource).text("DiskIdGuid")) == guid:
-                name = reading.volumes.get((resource.text("Name") or "").casefold())
+                name = reading.volumes.get(resource.folded("Name"))
                 return name, gib(disk.number("Size"))
         return None, gib(disk.number("Size"))
     return None, None

@@ -22,23 +22,28 @@ EVALUATION_ADVICE = (
 
 def editions_by_node(reading: Reading) -> dict[str, str]:
     """Map casefolded node names to their editions, and remark on evaluation and unknown ones."""
-    reported = {
-        answers.name: edition_id
-        for answers in reading.report.nodes
-        if (version := answers.one("CurrentVersion")) and (edition_id := version.text("EditionID"))
-    }
-    if names := [name for name, edition_id in reported.items() if "eval" in edition_id.casefold()]:
-        verb = "runs" if len(names) == 1 else "run"
-        text = f"{join_names(names)} {verb} an evaluation edition of Windows Server."
-        reading.remark(RemarkKind.FAULT, "nodes", "evaluation", text, "", EVALUATION_ADVICE)
+    id_by_node = {}
+    for answers in reading.report.nodes:
+        version = answers.one("CurrentVersion")
+        if version and (edition_id := version.text("EditionID")):
+            id_by_node[answers.name] = edition_id
+    _report_evaluations(reading, id_by_node)
+
     editions: dict[str, str] = {}
-    for edition_id, names in by_key(
-        (edition_id, name) for name, edition_id in reported.items()
-    ).items():
+    nodes_by_id = by_key((edition_id, name) for name, edition_id in id_by_node.items())
+    for edition_id, names in nodes_by_id.items():
         if match := EDITION_ID.fullmatch(edition_id.casefold()):
             editions |= {name.casefold(): EDITIONS[match[1]] for name in names}
         else:
             text = f"The edition of {join_names(names)} ({edition_id}) is not known."
             advice = "Verify that it includes Hyper-V and Failover Clustering."
-            reading.remark(RemarkKind.UNREAD, "nodes", f"edition {edition_id}", text, "", advice)
+            reading.remark(RemarkKind.UNREAD, "nodes", f"edition {edition_id}", text, advice=advice)
     return editions
+
+
+def _report_evaluations(reading: Reading, id_by_node: dict[str, str]) -> None:
+    names = [name for name, edition_id in id_by_node.items() if "eval" in edition_id.casefold()]
+    if names:
+        verb = "runs" if len(names) == 1 else "run"
+        text = f"{join_names(names)} {verb} an evaluation edition of Windows Server."
+        reading.remark(RemarkKind.FAULT, "nodes", "evaluation", text, advice=EVALUATION_ADVICE)

@@ -11,10 +11,12 @@ def read_guest_os(reading: Reading, vm: Part, values: Values) -> None:
     Windows 11 can call itself Windows 10, so only the build number tells the two apart. Linux
     reports its version separately from its name.
     """
-    name, planned = values.text("OSName"), vm.get("guest_os") or ""
+    name = values.text("OSName")
+    planned = vm.get("guest_os") or ""
     if name is None:
         return
-    reported_os, build = parse_guest_os(name), values.integer("OSBuildNumber")
+    reported_os = parse_guest_os(name)
+    build = values.integer("OSBuildNumber")
     if reported_os.version == WINDOWS_10:
         if build is None and parse_guest_os(planned).version == WINDOWS_11:
             return
@@ -31,7 +33,8 @@ def _is_same_system(planned: str, reported: str) -> bool:
         return True
     if planned.casefold().startswith(("linux", "other")) and is_linux(planned):
         return is_linux(reported)
-    planned_os, reported_os = parse_guest_os(planned), parse_guest_os(reported)
+    planned_os = parse_guest_os(planned)
+    reported_os = parse_guest_os(reported)
     if planned_os.family == reported_os.family == "other":
         return planned.casefold().startswith(reported.casefold())
     length = min(len(planned_os.version), len(reported_os.version))

@@ -6,7 +6,7 @@ It lists the details that vendor support asks for, which are unknown until the s
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from planner.importers.cluster_report.adapters import PORTS
+from planner.importers.cluster_report.hbas import PORTS
 from planner.importers.cluster_report.model_names import plain_model
 from planner.importers.cluster_report.nics import is_port
 from planner.importers.cluster_report.report import Answers, ClusterReport, Values
@@ -32,41 +32,56 @@ def hardware_register(report: ClusterReport) -> tuple[HardwareItem, ...]:
 
 
 def _items(answers: Answers) -> Iterator[HardwareItem]:
-    name, empty = answers.name, Values({})
-    computer, bios = answers.one("Win32_ComputerSystem"), answers.one("Win32_BIOS") or empty
-    system = answers.one("CurrentVersion") or empty
-    vendor = plain_model((computer or empty).text("Manufacturer")) or ""
-    model = (computer or empty).text("Model") or ""
-    build = ".".join(filter(None, (system.text("CurrentBuild"), system.text("UBR"))))
-    firmware = bios.text("SMBIOSBIOSVersion")
-    versions = (f"firmware {firmware}" if firmware else "", f"Windows {build}" if build else "")
-    yield HardwareItem(
-        name,
-        "Server",
-        f"{vendor} {model}".strip(),
-        bios.text("SerialNumber") or "",
-        ", ".join(filter(None, versions)),
-    )
-    for nic in answers.rows("Get-NetAdapter") or ():
-        if is_port(nic):
-            driver = nic.text("DriverVersionString")
-            yield HardwareItem(
-                name,
-                f"NIC {nic.text('Name') or ''}".strip(),
-                plain_model(nic.text("InterfaceDescription")) or "",
-                nic.text("MacAddress") or "",
-                f"driver {driver}" if driver else "",
-            )
+    yield _server(answers)
+    for adapter in answers.rows("Get-NetAdapter") or ():
+        if is_port(adapter):
+            yield _nic(answers.name, adapter)
     for port in answers.rows("Get-InitiatorPort") or ():
         if port.choice("ConnectionType", PORTS) == "fibre_channel":
             wwpn = normalize_wwn(port.text("PortAddress") or "")
-            yield HardwareItem(name, "HBA port", port.text("InstanceName") or "", wwpn, "")
+            yield HardwareItem(answers.name, "HBA port", port.text("InstanceName") or "", wwpn, "")
     for disk in answers.rows("Get-PhysicalDisk") or ():
-        version = disk.text("FirmwareVersion")
-        yield HardwareItem(
-            name,
-            "Drive",
-            disk.text("Model") or disk.text("FriendlyName") or "",
-            disk.text("SerialNumber") or "",
-            f"firmware {version}" if version else "",
-        )
+        yield _drive(answers.name, disk)
+
+
+def _server(answers: Answers) -> HardwareItem:
+    computer = answers.one("Win32_ComputerSystem") or Values({})
+    bios = answers.one("Win32_BIOS") or Values({})
+    system = answers.one("CurrentVersion") or Values({})
+    vendor = plain_model(computer.text("Manufacturer")) or ""
+    model = computer.text("Model") or ""
+    build = ".".join(filter(None, (system.text("CurrentBuild"), system.text("UBR"))))
+    versions = []
+    if firmware := bios.text("SMBIOSBIOSVersion"):
+        versions.append(f"firmware {firmware}")
+    if build:
+        versions.append(f"Windows {build}")
+    return HardwareItem(
+        node=answers.name,
+        component="Server",
+        model=f"{vendor} {model}".strip(),
+        identifier=bios.text("SerialNumber") or "",
+        version=", ".join(versions),
+    )
+
+
+def _nic(node: str, adapter: Values) -> HardwareItem:
+    driver = adapter.text("DriverVersionString")
+    return HardwareItem(
+        node=node,
+        component=f"NIC {adapter.text('Name') or ''}".strip(),
+        model=plain_model(adapter.text("InterfaceDescription")) or "",
+        identifier=adapter.text("MacAddress") or "",
+        version=f"driver {driver}" if driver else "",
+    )
+
+
+def _drive(node: str, disk: Values) -> HardwareItem:
+    firmware = disk.text("FirmwareVersion")
+    return HardwareItem(
+        node=node,
+        component="Drive",
+        model=disk.text("Model") or disk.text("FriendlyName") or "",
+        identifier=disk.text("SerialNumber") or "",
+        version=f"firmware {firmware}" if firmware else "",
+    )

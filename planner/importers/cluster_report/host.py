@@ -18,10 +18,11 @@ POWER_PLANS = {
     "381b4222-f694-41f0-9685-ff5bb260df2e": "balanced",
 }
 DUMPS = {1: "complete", 2: "kernel", 3: "small", 7: "automatic"}
-CREDENTIAL_GUARD = "1"
-BLOCKED = 2
+CREDENTIAL_GUARD = "1"  # in SecurityServicesRunning
+BLOCKED = 2  # in RestrictSendingNTLMTraffic
+MEMBER_SERVER = 3  # in DomainRole, where higher values are domain controllers
 SMB_PORT = 445
-USUAL_CLASSES = {  # the defaults that apply if the plan sets no value
+DCB_DEFAULTS = {  # the defaults that apply if the plan sets no value
     "smb_priority": (SMB_PRIORITY,),
     "smb_bandwidth_percent": (SMB_PERCENT,),
     "heartbeat_priority": (HEARTBEAT_PRIORITY,),
@@ -55,25 +56,32 @@ def read_host(reading: Reading) -> None:
     def put(field: str, read: Callable[[Answers], Any]) -> None:
         reading.put_from_nodes(host, field, read, subject="host", kind="Host")
 
-    put("system_drive", _value("Win32_OperatingSystem", lambda values: values.text("SystemDrive")))
-    put("vm_path", _value("Get-VMHost", lambda values: values.text("VirtualMachinePath")))
-    put("time_zone", _value("TimeZoneInformation", lambda values: values.text("TimeZoneKeyName")))
+    put(
+        "system_drive",
+        _from_command("Win32_OperatingSystem", lambda values: values.text("SystemDrive")),
+    )
+    put("vm_path", _from_command("Get-VMHost", lambda values: values.text("VirtualMachinePath")))
+    put(
+        "time_zone",
+        _from_command("TimeZoneInformation", lambda values: values.text("TimeZoneKeyName")),
+    )
     put("locale", lambda answers: answers.text("Get-WinSystemLocale"))
-    put("memory_dump", _value("CrashControl", _memory_dump))
+    put("memory_dump", _from_command("CrashControl", _memory_dump))
     put("power_plan", _power_plan)
-    put("automount", _value("MountMgr", lambda values: not values.flag("NoAutoMount")))
-    put("ntlm_blocked", _value("NTLM", _blocks_ntlm))
-    put("credential_guard", _value("Win32_DeviceGuard", _has_credential_guard))
-    put("domain_controller_role", _value("Win32_ComputerSystem", _is_domain_controller))
+    put("automount", _from_command("MountMgr", lambda values: not values.flag("NoAutoMount")))
+    put("ntlm_blocked", _from_command("NTLM", _blocks_ntlm))
+    put("credential_guard", _from_command("Win32_DeviceGuard", _has_credential_guard))
+    put("domain_controller_role", _from_command("Win32_ComputerSystem", _is_domain_controller))
     put("remote_registry", _runs_remote_registry)
-    put("smb_bindings", _smb_bindings(reading))
-    put("antivirus", lambda answers: _service(answers, "WinDefend", "State", "running") or None)
+    addresses = _addresses_for_cluster_traffic(reading)
+    put("smb_bindings", lambda answers: _has_smb_bindings(answers, addresses))
+    put("antivirus", lambda answers: _service_has(answers, "WinDefend", "State", "running") or None)
     if host.get("firewall") != "third_party":  # a third-party firewall turns Windows Firewall off
         put("firewall", _firewall)
     if not host.get("other_roles"):
         put("other_roles", _other_roles)
     if not _is_planned_time_source(reading, host.get("time_source")):
-        put("time_source", _value("W32Time", _time_source))
+        put("time_source", _from_command("W32Time", _time_source))
     _read_traffic_classes(reading, host)
 
 
@@ -88,7 +96,7 @@ def _read_traffic_classes(reading: Reading, host: Part) -> None:
         for node, answers in reading.nodes
         if any(nic.get("rdma") in ROCE for nic in node["nics"])
     ]
-    for field, defaults in USUAL_CLASSES.items():
+    for field, defaults in DCB_DEFAULTS.items():
         values = [(name, settings.get(field)) for name, settings in settings_by_node]
         implied = (None,) if reading.is_new else (None, *defaults)
         if host.get(field) is not None or any(value not in implied for _, value in values):
@@ -108,7 +116,7 @@ def _traffic_classes(answers: Answers) -> dict[str, int | None]:
     settings: dict[str, int | None] = {}
     for policy in answers.rows("Get-NetQosPolicy") or ():
         priority = policy.integer("PriorityValue8021Action")
-        is_cluster = "cluster" in (policy.text("Name") or "").casefold()
+        is_cluster = "cluster" in policy.folded("Name")
         if is_cluster or policy.integer("NetDirectPortMatchCondition") == SMB_PORT:
             kind = "heartbeat" if is_cluster else "smb"
             settings[f"{kind}_priority"] = priority
@@ -116,7 +124,9 @@ def _traffic_classes(answers: Answers) -> dict[str, int | None]:
     return settings
 
 
-def _value(command: str, read: Callable[[Values], Any]) -> Callable[[Answers], Any]:
+def _from_command(command: str, read: Callable[[Values], Any]) -> Callable[[Answers], Any]:
+    """Return a function that applies ``read`` to a node's output of a command, if it has any."""
+
     def value(answers: Answers) -> Any:
         values = answers.one(command)
         return None if values is None else read(values)
@@ -146,10 +156,10 @@ def _has_credential_guard(values: Values) -> bool:
 
 def _is_domain_controller(values: Values) -> bool | None:
     role = values.integer("DomainRole")
-    return None if role is None else role > 3
+    return None if role is None else role > MEMBER_SERVER
 
 
-def _service(answers: Answers, name: str, field: str, wanted: str) -> bool | None:
+def _service_has(answers: Answers, name: str, field: str, wanted: str) -> bool | None:
     """Return whether the property ``field`` of a Windows service has the value ``wanted``.
 
     Return None if the node does not report the service.
@@ -166,7 +176,7 @@ def _runs_remote_registry(answers: Answers) -> bool | None:
     The service starts on demand and is often stopped, so its start mode is checked instead of its
     state.
     """
-    disabled = _service(answers, "RemoteRegistry", "StartMode", "disabled")
+    disabled = _service_has(answers, "RemoteRegistry", "StartMode", "disabled")
     return None if disabled is None else not disabled
 
 
@@ -184,43 +194,38 @@ def _other_roles(answers: Answers) -> list[str] | None:
     return [OTHER_ROLES[feature] for feature in features if feature in OTHER_ROLES]
 
 
-def _smb_bindings(reading: Reading) -> Callable[[Answers], bool | None]:
-    """Return a function that checks whether a node has the SMB client and server bound.
-
-    The function takes the node's command output. It returns whether both bindings are enabled on
-    every adapter in a network that the cluster uses, or None if no such bindings were reported.
-    """
-    # A network that the plan excludes from cluster use lacks these bindings on purpose.
-    excluded_networks = {
-        network.name for network in reading.planned.networks if network.cluster_use == "none"
-    }
-    cluster_networks = {
+def _addresses_for_cluster_traffic(reading: Reading) -> set[str]:
+    """Return the nodes' IP addresses in the networks that the cluster uses."""
+    networks = {
         network["name"]
         for network in reading.plan["networks"]
         if network.get("cluster_use") in ("cluster_only", "cluster_and_client")
-    } - excluded_networks
-    addresses = {
-        interface.get("address")
+    }
+    # A network that the plan excludes from cluster use lacks the SMB bindings on purpose.
+    networks -= {
+        network.name for network in reading.planned.networks if network.cluster_use == "none"
+    }
+    return {
+        interface["address"]
         for node in reading.plan["nodes"]
         for interface in node["interfaces"]
-        if interface["network"] in cluster_networks
-    } - {None}
+        if interface["network"] in networks and interface.get("address")
+    }
 
-    def read(answers: Answers) -> bool | None:
-        aliases = {
-            row.text("InterfaceAlias")
-            for row in answers.rows("Get-NetIPAddress") or ()
-            if row.text("IPAddress") in addresses
-        }
-        bindings = [
-            binding.flag("Enabled")
-            for binding in answers.rows("Get-NetAdapterBinding") or ()
-            if binding.text("Name") in aliases
-            and binding.text("ComponentID") in ("ms_msclient", "ms_server")
-        ]
-        return all(bindings) if bindings else None
 
-    return read
+def _has_smb_bindings(answers: Answers, addresses: set[str]) -> bool | None:
+    """Return whether the SMB client and server are bound to the adapters with these addresses."""
+    aliases = {
+        row.text("InterfaceAlias")
+        for row in answers.rows("Get-NetIPAddress") or ()
+        if row.text("IPAddress") in addresses
+    }
+    enabled_flags = []
+    for binding in answers.rows("Get-NetAdapterBinding") or ():
+        is_smb = binding.text("ComponentID") in ("ms_msclient", "ms_server")
+        if is_smb and binding.text("Name") in aliases:
+            enabled_flags.append(binding.flag("Enabled"))
+    return all(enabled_flags) if enabled_flags else None
 
 
 def _time_source(values: Values) -> str | None:
@@ -235,11 +240,17 @@ def _is_planned_time_source(reading: Reading, planned: str | None) -> bool:
 
     The planned source is free text that names either the domain hierarchy or a server.
     """
-    sources = [_value("W32Time", _time_source)(answers) for answers in reading.report.nodes]
-    text = (planned or "").casefold()
-    return bool(planned) and all(
-        "domain" in text or "hierarchy" in text or "pdc" in text
-        if source == "domain hierarchy"
-        else source is None or any(server in text for server in source.casefold().split(", "))
-        for source in sources
-    )
+    if not planned:
+        return False
+    read_source = _from_command("W32Time", _time_source)
+    for answers in reading.report.nodes:
+        source = read_source(answers)
+        if source is None:
+            continue
+        if source == "domain hierarchy":
+            keywords = ["domain", "hierarchy", "pdc"]
+        else:
+            keywords = source.casefold().split(", ")
+        if not any(keyword in planned.casefold() for keyword in keywords):
+            return False
+    return True

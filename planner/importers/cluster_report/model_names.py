@@ -43,32 +43,41 @@ def same_nic(planned: str | None, reported: str | None) -> bool:
     """
     if not planned:
         return False
-    planned_family, reported_family = _nic_family(planned), _nic_family(reported or "")
+    planned_family = _nic_family(planned)
+    reported_family = _nic_family(reported or "")
     if planned_family and reported_family:
-        return all(
-            planned_part == reported_part
-            for planned_part, reported_part in zip(planned_family, reported_family, strict=False)
-        )
-    vendors = [
-        {vendor for vendor in NIC_VENDORS if vendor.search(name)}
-        for name in (planned, reported or "")
-    ]
-    return not all(vendors) or not vendors[0].isdisjoint(vendors[1])
+        length = min(len(planned_family), len(reported_family))
+        return planned_family[:length] == reported_family[:length]
+    planned_vendors = _nic_vendors(planned)
+    reported_vendors = _nic_vendors(reported or "")
+    if planned_vendors and reported_vendors:
+        return bool(planned_vendors & reported_vendors)
+    return True
 
 
 def _nic_family(name: str) -> list[str]:
-    match = next(filter(None, (pattern.search(name) for pattern in NIC_FAMILIES)), None)
-    return [group.casefold() for group in match.groups() if group] if match else []
+    for pattern in NIC_FAMILIES:
+        if match := pattern.search(name):
+            return [group.casefold() for group in match.groups() if group]
+    return []
+
+
+def _nic_vendors(name: str) -> set[re.Pattern[str]]:
+    return {vendor for vendor in NIC_VENDORS if vendor.search(name)}
 
 
 def same_vendor(planned: str | None, reported: str | None) -> bool:
     """Return whether two names mean one vendor, as "Dell EMC" and "Dell Inc." do."""
-    planned_words, reported_words = (
-        re.findall(r"\w+", HPE.sub("hpe", name or "").casefold()) for name in (planned, reported)
-    )
-    return bool(planned_words and reported_words) and (
-        planned_words[0] in "".join(reported_words) or reported_words[0] in planned_words
-    )
+    planned_words = _vendor_words(planned)
+    reported_words = _vendor_words(reported)
+    if not planned_words or not reported_words:
+        return False
+    # Joining the words lets "Supermicro" match "Super Micro".
+    return planned_words[0] in "".join(reported_words) or reported_words[0] in planned_words
+
+
+def _vendor_words(name: str | None) -> list[str]:
+    return re.findall(r"\w+", HPE.sub("hpe", name or "").casefold())
 
 
 def same_model(planned: str | None, reported: str | None) -> bool:

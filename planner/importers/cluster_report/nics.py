@@ -5,7 +5,6 @@ from collections.abc import Iterable, Iterator
 
 from planner.core.paths import path
 from planner.importers.cluster_report.model_names import plain_model, same_nic
-from planner.importers.cluster_report.networks import uplinks
 from planner.importers.cluster_report.platform import network_of
 from planner.importers.cluster_report.reading import (
     Part,
@@ -15,6 +14,7 @@ from planner.importers.cluster_report.reading import (
     identifier,
 )
 from planner.importers.cluster_report.report import Answers, Values
+from planner.importers.cluster_report.switches import uplinks
 
 ETHERNET_HEADER = 14
 DOWN = ("disconnected", "disabled", "not present", "down", "lower layer down", "dormant")
@@ -38,9 +38,11 @@ def read_nics(reading: Reading) -> None:
         if adapters is None:
             continue
         ports = [adapter for adapter in adapters if is_port(adapter)]
-        nic_by_port, present_names = _pair_nics(node, answers, ports), set()
+        nic_by_port = _pair_nics(node, answers, ports)
+        present_names = set()
         for port in ports:
-            name, nic = port.text("Name") or "NIC", nic_by_port.get(id(port))
+            name = port.text("Name") or "NIC"
+            nic = nic_by_port.get(port)
             if nic is None and not reading.is_new and not _is_used(answers, port):
                 continue  # servers often have spare ports that are not in the plan
             if nic is None:
@@ -59,117 +61,110 @@ def is_port(adapter: Values) -> bool:
 
 
 def _is_used(answers: Answers, port: Values) -> bool:
-    """Return whether a NIC port has an IP address or belongs to a team or virtual switch.
-
-    ``answers`` is the command output that the report holds for the port's node.
-    """
-    name = (port.text("Name") or "").casefold()
-    addresses = answers.rows("Get-NetIPAddress") or ()
-    teams = answers.rows("Get-NetLbfoTeam") or ()
-    bindings = answers.rows("Get-NetAdapterBinding") or ()
-    return (
-        any((row.text("InterfaceAlias") or "").casefold() == name for row in addresses)
-        or any(name in map(str.casefold, team.texts("Members")) for team in teams)
-        or any(
-            (binding.text("Name") or "").casefold() == name
-            and binding.text("ComponentID") == "vms_pp"
-            and binding.flag("Enabled")
-            for binding in bindings
-        )
-    )
+    """Return whether a NIC port has an IP address or belongs to a team or virtual switch."""
+    name = port.folded("Name")
+    for address in answers.rows("Get-NetIPAddress") or ():
+        if address.folded("InterfaceAlias") == name:
+            return True
+    for team in answers.rows("Get-NetLbfoTeam") or ():
+        if name in map(str.casefold, team.texts("Members")):
+            return True
+    for binding in answers.rows("Get-NetAdapterBinding") or ():
+        is_switch_binding = binding.text("ComponentID") == "vms_pp"
+        if is_switch_binding and binding.folded("Name") == name and binding.flag("Enabled"):
+            return True
+    return False
 
 
-def _pair_nics(node: Part, answers: Answers, ports: Iterable[Values]) -> dict[int, Part]:
-    """Match a node's reported network ports to its planned NICs by name, IP address or slot.
-
-    Return a dict that maps ``id(port)`` to the planned NIC. Ports without a match are omitted.
-    """
-    unmatched_nics = {(nic["name"].casefold()): nic for nic in node["nics"]}
-    nic_by_port: dict[int, Part] = {}
+def _pair_nics(node: Part, answers: Answers, ports: list[Values]) -> dict[Values, Part]:
+    """Map a node's reported ports to its planned NICs by name, or else by IP address or slot."""
+    unmatched_nics = {nic["name"].casefold(): nic for nic in node["nics"]}
+    nic_by_port = {}
     for port in ports:
-        nic = unmatched_nics.pop((port.text("Name") or "").casefold(), None)
-        if nic is not None:
-            nic_by_port[id(port)] = nic
-    hardware = {
-        (row.text("Name") or "").casefold(): row
-        for row in answers.rows("Get-NetAdapterHardwareInfo") or ()
-    }
-    addresses = {
-        row.text("IPAddress"): row.text("InterfaceAlias")
-        for row in answers.rows("Get-NetIPAddress") or ()
-    }
-    via_by_alias = {
-        (addresses.get(interface.get("address")) or "").casefold(): interface["via"].casefold()
-        for interface in node["interfaces"]
-        if interface.get("address") in addresses
-    }
+        name = port.folded("Name")
+        if name in unmatched_nics:
+            nic_by_port[port] = unmatched_nics.pop(name)
+
+    hardware = {row.folded("Name"): row for row in answers.rows("Get-NetAdapterHardwareInfo") or ()}
+    planned_names = _match_names_by_address(node, answers)
     for port in ports:
-        if id(port) in nic_by_port:
+        if port in nic_by_port:
             continue
-        name = (port.text("Name") or "").casefold()
-        nic = unmatched_nics.pop(via_by_alias.get(name, ""), None) or _find_nic_by_slot(
-            unmatched_nics, hardware.get(name)
-        )
+        name = port.folded("Name")
+        nic = unmatched_nics.get(planned_names.get(name, ""))
+        if nic is None and name in hardware:
+            nic = _find_nic_by_slot(unmatched_nics.values(), hardware[name])
         if nic is not None:
-            unmatched_nics.pop(nic["name"].casefold(), None)
-            nic_by_port[id(port)] = nic
+            nic_by_port[port] = unmatched_nics.pop(nic["name"].casefold())
     return nic_by_port
 
 
-def _find_nic_by_slot(unmatched_nics: dict[str, Part], seen: Values | None) -> Part | None:
-    """Return the planned NIC whose slot and port number match a reported adapter.
+def _match_names_by_address(node: Part, answers: Answers) -> dict[str, str]:
+    """Map adapter names in Windows to the planned adapters with their addresses, all casefolded."""
+    alias_by_address = {
+        row.text("IPAddress"): row.folded("InterfaceAlias")
+        for row in answers.rows("Get-NetIPAddress") or ()
+    }
+    return {
+        alias_by_address[interface.get("address")]: interface["via"].casefold()
+        for interface in node["interfaces"]
+        if interface.get("address") in alias_by_address
+    }
 
-    ``unmatched_nics`` holds the planned NICs that are still unmatched, and ``seen`` is the
-    adapter's Get-NetAdapterHardwareInfo output. Return None unless exactly one NIC matches.
-    """
-    slot, port = (seen.integer("Slot"), seen.integer("Function")) if seen else (None, None)
-    if slot is None or port is None:
+
+def _find_nic_by_slot(nics: Iterable[Part], hardware: Values) -> Part | None:
+    """Return the planned NIC with an adapter's slot and port number, if there is exactly one."""
+    slot = hardware.integer("Slot")
+    port_index = hardware.integer("Function")
+    if slot is None or port_index is None:
         return None
-    slot_numbers = [str(slot), str(port + 1)]
-    matches = [
-        nic
-        for nic in unmatched_nics.values()
-        if re.findall(r"\d+", nic.get("slot") or "") == slot_numbers
-    ]
+    slot_numbers = [str(slot), str(port_index + 1)]
+    matches = [nic for nic in nics if re.findall(r"\d+", nic.get("slot") or "") == slot_numbers]
     return matches[0] if len(matches) == 1 else None
 
 
 def _read_nic(reading: Reading, node: Part, nic: Part, port: Values, answers: Answers) -> None:
-    name, node_name = port.text("Name") or "", node["name"]
-    subject = path("nodes", node_name, "nics", nic["name"])
+    name = port.text("Name") or ""
+    subject = path("nodes", node["name"], "nics", nic["name"])
     if name.casefold() != nic["name"].casefold():
-        text = f"The NIC planned as {nic['name']} is named “{name}” on {node_name}."
+        text = f"The NIC planned as {nic['name']} is named “{name}” on {node['name']}."
         reading.remark(RemarkKind.RENAMED, subject, "name", text)
-    status = (port.text("Status") or "").casefold()
-    speed = port.number("Speed")
-    if status == "up":
-        reading.put(nic, "speed_gbps", speed / 10**9 if speed else None)
-    elif status and status not in DOWN:
-        text = f"The NIC status “{port.text('Status')}” on {node_name} is not known."
-        reading.remark(RemarkKind.UNREAD, path("nodes", node_name), f"NIC status {status}", text)
-    elif status and not reading.is_new:
-        state = "is disabled" if status == "disabled" else "is disconnected"
-        text = f"{nic['name']} on {node_name} {state}."
-        reading.remark(
-            RemarkKind.FAULT,
-            subject,
-            "link",
-            text,
-            "",
-            "Check the cable, the switch port and the transceiver.",
-        )
+    _read_link(reading, node["name"], nic, port, subject)
     reading.put(nic, "driver", port.text("DriverVersionString"))
     if reading.is_new:  # a comparison checks the MTU of each network instead
         reading.put(nic, "mtu", _mtu(driver_property(answers, name, "*JumboPacket")))
     if not same_nic(nic.get("model"), port.text("InterfaceDescription")):
         reading.put(nic, "model", plain_model(port.text("InterfaceDescription")))
-    hardware = adapter_row(answers, "Get-NetAdapterHardwareInfo", name)
+    hardware = answers.find_row("Get-NetAdapterHardwareInfo", name)
     if hardware is not None and not nic.get("card"):
-        slot, bus = hardware.integer("Slot"), hardware.integer("Bus")
-        place = f"Slot {slot}" if slot else f"PCI bus {bus}" if bus is not None else None
-        reading.put(nic, "card", place)
+        reading.put(nic, "card", _card_location(hardware))
     _read_sr_iov(reading, nic, name, answers, subject)
     _read_rdma(reading, nic, name, answers)
+
+
+def _read_link(reading: Reading, node_name: str, nic: Part, port: Values, subject: str) -> None:
+    """Read the speed of a port that is up, or remark on its status."""
+    status = port.folded("Status")
+    if not status:
+        return
+    if status == "up":
+        speed = port.number("Speed")
+        reading.put(nic, "speed_gbps", speed / 10**9 if speed else None)
+    elif status not in DOWN:
+        text = f"The NIC status “{port.text('Status')}” on {node_name} is not known."
+        reading.remark(RemarkKind.UNREAD, path("nodes", node_name), f"NIC status {status}", text)
+    elif not reading.is_new:
+        state = "disabled" if status == "disabled" else "disconnected"
+        text = f"{nic['name']} on {node_name} is {state}."
+        advice = "Check the cable, the switch port and the transceiver."
+        reading.remark(RemarkKind.FAULT, subject, "link", text, advice=advice)
+
+
+def _card_location(hardware: Values) -> str | None:
+    if slot := hardware.integer("Slot"):
+        return f"Slot {slot}"
+    bus = hardware.integer("Bus")
+    return None if bus is None else f"PCI bus {bus}"
 
 
 def _read_sr_iov(reading: Reading, nic: Part, name: str, answers: Answers, subject: str) -> None:
@@ -177,7 +172,7 @@ def _read_sr_iov(reading: Reading, nic: Part, name: str, answers: Answers, subje
 
     Drivers enable it by default, so it contradicts the plan only where a virtual switch uses it.
     """
-    sr_iov = adapter_row(answers, "Get-NetAdapterSriov", name)
+    sr_iov = answers.find_row("Get-NetAdapterSriov", name)
     is_used = any(switch.flag("IovEnabled") for switch in _switches_on(answers, name))
     if sr_iov is None:  # Windows lists only the adapters that are capable of SR-IOV
         is_listed = answers.rows("Get-NetAdapterSriov") is not None
@@ -190,7 +185,7 @@ def _read_sr_iov(reading: Reading, nic: Part, name: str, answers: Answers, subje
     if is_used and nic.get("sr_iov") and support.casefold() in SR_IOV_OBSTACLES:
         text = f"{nic['name']} on {answers.name} cannot use SR-IOV (status: {support})."
         advice = "Check the server's firmware settings, the PCIe slot and the driver."
-        reading.remark(RemarkKind.FAULT, subject, "SR-IOV support", text, "", advice)
+        reading.remark(RemarkKind.FAULT, subject, "SR-IOV support", text, advice=advice)
 
 
 def _read_rdma(reading: Reading, nic: Part, name: str, answers: Answers) -> None:
@@ -200,7 +195,7 @@ def _read_rdma(reading: Reading, nic: Part, name: str, answers: Answers) -> None
     """
     if answers.rows("Get-NetAdapterRdma") is None:
         return
-    rdma = adapter_row(answers, "Get-NetAdapterRdma", name)
+    rdma = answers.find_row("Get-NetAdapterRdma", name)
     if rdma is None or not rdma.flag("Enabled"):
         reading.put(nic, "rdma", "none")
     elif nic.get("rdma") != "none" or _uses_rdma(reading, answers, name):
@@ -219,7 +214,8 @@ def _uses_rdma(reading: Reading, answers: Answers, adapter: str) -> bool:
     switches = {switch.text("Name") for switch in _switches_on(answers, adapter)}
     aliases = {adapter}
     for rdma in answers.rows("Get-NetAdapterRdma") or ():
-        virtual = virtual_adapter(answers, alias := rdma.text("Name") or "")
+        alias = rdma.text("Name") or ""
+        virtual = virtual_adapter(answers, alias)
         if rdma.flag("Enabled") and virtual and virtual.text("SwitchName") in switches:
             aliases.add(alias)
     networks = (
@@ -238,30 +234,23 @@ def _mtu(jumbo_packet: str | None) -> int | None:
     return size - ETHERNET_HEADER if size % 100 == ETHERNET_HEADER else size
 
 
-def adapter_row(answers: Answers, command: str, adapter: str) -> Values | None:
-    rows = answers.rows(command) or ()
-    return next(
-        (row for row in rows if (row.text("Name") or "").casefold() == adapter.casefold()), None
-    )
-
-
 def driver_property(answers: Answers, adapter: str, keyword: str) -> str | None:
     """Return an adapter's advanced driver property, looked up by its registry keyword."""
     for row in answers.rows("Get-NetAdapterAdvancedProperty") or ():
-        if (
-            row.text("RegistryKeyword") == keyword
-            and (row.text("Name") or "").casefold() == adapter.casefold()
-        ):
+        if row.text("RegistryKeyword") == keyword and row.folded("Name") == adapter.casefold():
             return next(iter(row.texts("RegistryValue")), None)
     return None
 
 
 def virtual_adapter(answers: Answers, alias: str) -> Values | None:
-    adapter = adapter_row(answers, "Get-NetAdapter", alias)
+    """Return the host's virtual NIC behind an interface, matched by GUID or else by name."""
+    adapter = answers.find_row("Get-NetAdapter", alias)
     guid = identifier(adapter and adapter.text("InterfaceGuid"))
-    rows = answers.rows("Get-VMNetworkAdapter -ManagementOS") or ()
-    by_id = (row for row in rows if guid and identifier(row.text("DeviceId")) == guid)
-    by_name = (
-        row for row in rows if f"vethernet ({row.text('Name')})".casefold() == alias.casefold()
-    )
-    return next(by_id, None) or next(by_name, None)
+    virtual_nics = answers.rows("Get-VMNetworkAdapter -ManagementOS") or ()
+    for nic in virtual_nics:
+        if guid and identifier(nic.text("DeviceId")) == guid:
+            return nic
+    for nic in virtual_nics:
+        if f"vEthernet ({nic.text('Name')})".casefold() == alias.casefold():
+            return nic
+    return None

@@ -1,6 +1,7 @@
 """Reads the nodes and their hardware, update level and drives from a cluster report."""
 
 from collections import Counter
+from typing import NamedTuple
 
 from planner.analysis.capacity.storage_pool import pool_drives
 from planner.core.formatting import choice
@@ -37,7 +38,11 @@ DISK_BUSES: dict[str | int, str] = {
     11: "sata",
     17: "nvme",
     18: "pmem",
-    **{name: name for name in ("usb", "raid", "sas", "sata", "nvme")},
+    "usb": "usb",
+    "raid": "raid",
+    "sas": "sas",
+    "sata": "sata",
+    "nvme": "nvme",
     "scm": "pmem",
 }
 # MemoryErrorCorrection: none, parity, single-bit ECC and multi-bit ECC.
@@ -45,7 +50,7 @@ CORRECTS_ERRORS: dict[str | int, bool] = {3: False, 4: False, 5: True, 6: True}
 MIN_MODULE_BYTES = 256 << 20  # some servers list their firmware's flash chip as a module
 HEALTHY = ("healthy", "0")
 UNHEALTHY = ("warning", "unhealthy", "unknown", "1", "2", "5")
-SAME_SIZE = 0.08  # size tolerance: a "3.84 TB" drive has 3,576 GiB, and users enter either
+SIZE_TOLERANCE = 0.08  # a "3.84 TB" drive has 3,576 GiB, and users enter either
 
 
 def read_nodes(reading: Reading) -> None:
@@ -73,7 +78,7 @@ def read_nodes(reading: Reading) -> None:
 
 def read_hardware(reading: Reading) -> None:
     reading.section = "nodes"
-    builds = {build for answers in reading.report.nodes if (build := _build(answers))}
+    builds = set(filter(None, map(_build, reading.report.nodes)))
     # A rolling upgrade mixes two Windows versions, so compare update levels only within a version.
     levels_differ = len(builds) > len({build.partition(".")[0] for build in builds})
     for node, answers in reading.nodes:
@@ -86,14 +91,16 @@ def read_hardware(reading: Reading) -> None:
 
 def _build(answers: Answers) -> str | None:
     version = answers.one("CurrentVersion") or Values({})
-    build, revision = version.text("CurrentBuild"), version.text("UBR")
+    build = version.text("CurrentBuild")
+    revision = version.text("UBR")
     return f"{build}.{revision}" if build and revision else None
 
 
 def _read_server(reading: Reading, node: Part, answers: Answers) -> None:
     computer = answers.one("Win32_ComputerSystem") or Values({})
     bios = answers.one("Win32_BIOS") or Values({})
-    vendor, model = (firmware_text(computer.text(name)) for name in ("Manufacturer", "Model"))
+    vendor = firmware_text(computer.text("Manufacturer"))
+    model = firmware_text(computer.text("Model"))
     if not same_vendor(node.get("vendor"), vendor):
         reading.put(node, "vendor", plain_model(vendor))
     if not same_model(node.get("model"), model):
@@ -117,36 +124,46 @@ def _read_server(reading: Reading, node: Part, answers: Answers) -> None:
 
 
 def _read_memory(reading: Reading, node: Part, answers: Answers) -> None:
-    """Read the size of the memory and whether it has ECC.
-
-    An ECC module is wider than its 64 data bits, but firmware may report the same for both widths.
-    """
-    modules = [
-        module
-        for module in answers.rows("Win32_PhysicalMemory") or ()
-        if not 0 < (module.number("Capacity") or 0) < MIN_MODULE_BYTES
-    ]
+    chips = answers.rows("Win32_PhysicalMemory") or ()
+    modules = [chip for chip in chips if not _is_flash_chip(chip)]
     sizes = [module.number("Capacity") for module in modules]
     if sizes and None not in sizes:
         reading.put(node, "memory_gib", gib(sum(size or 0 for size in sizes)))
-    widths = [
-        (module.integer("TotalWidth") or 0, module.integer("DataWidth") or 0) for module in modules
-    ]
+    reading.put(node, "ecc_memory", _has_ecc(answers, modules))
+
+
+def _is_flash_chip(module: Values) -> bool:
+    capacity = module.number("Capacity") or 0
+    return 0 < capacity < MIN_MODULE_BYTES
+
+
+def _has_ecc(answers: Answers, modules: list[Values]) -> bool | None:
     arrays = answers.rows("Win32_PhysicalMemoryArray") or ()
     corrections = {array.choice("MemoryErrorCorrection", CORRECTS_ERRORS) for array in arrays}
     if True in corrections:
-        reading.put(node, "ecc_memory", True)
-    elif widths and all(map(all, widths)):
-        reading.put(node, "ecc_memory", all(total > min(data, 64) for total, data in widths))
-    elif False in corrections:
-        reading.put(node, "ecc_memory", False)
+        return True
+    ecc_flags = [_is_ecc_module(module) for module in modules]
+    if ecc_flags and None not in ecc_flags:
+        return all(ecc_flags)
+    return False if False in corrections else None
+
+
+def _is_ecc_module(module: Values) -> bool | None:
+    total_width = module.integer("TotalWidth")
+    data_width = module.integer("DataWidth")
+    if not total_width or not data_width:
+        return None
+    # An ECC module is wider than its 64 data bits, but firmware may report the same for both.
+    return total_width > min(data_width, 64)
 
 
 def _read_processor(reading: Reading, node: Part, answers: Answers, computer: Values) -> None:
-    chips, processor = answers.rows("Win32_Processor") or (), node["processor"]
+    chips = answers.rows("Win32_Processor") or ()
+    processor = node["processor"]
     if chips:
         first = chips[0]
-        cores, threads = first.integer("NumberOfCores"), first.integer("NumberOfLogicalProcessors")
+        cores = first.integer("NumberOfCores")
+        threads = first.integer("NumberOfLogicalProcessors")
         reading.put(processor, "vendor", first.choice("Manufacturer", PROCESSORS))
         if not same_model(processor.get("model"), first.text("Name")):
             reading.put(processor, "model", plain_model(first.text("Name")))
@@ -158,6 +175,21 @@ def _read_processor(reading: Reading, node: Part, answers: Answers, computer: Va
     if computer.flag("HypervisorPresent"):
         for field in ("x64", "hardware_virtualization", "slat", "dep"):
             reading.put(processor, field, True)
+
+
+class _DriveKind(NamedTuple):
+    """What the drives in one of a node's drive groups have in common."""
+
+    media: str
+    size_gib: float
+    role: str
+
+    def matches(self, drive: Part) -> bool:
+        return (
+            self.media == drive["media"]
+            and drive.get("role") in (None, self.role)
+            and bool(abs(self.size_gib - drive["size_gib"]) <= SIZE_TOLERANCE * drive["size_gib"])
+        )
 
 
 def read_drives(reading: Reading) -> None:
@@ -175,20 +207,12 @@ def read_drives(reading: Reading) -> None:
             for disk in answers.rows("Get-Disk") or ()
             if disk.flag("IsBoot")
         }
-        kinds: Counter[tuple[str, float, str]] = Counter()
+        kinds = Counter[_DriveKind]()
         for disk in disks:
-            bus, size = disk.choice("BusType", DISK_BUSES), disk.number("Size")
-            media = bus if bus in ("nvme", "pmem") else disk.choice("MediaType", MEDIA)
-            if (
-                disk.text("SerialNumber") in boot_serials
-                or bus in ("usb", "raid")
-                or not media
-                or not size
-            ):
-                continue
-            is_cache = (disk.text("Usage") or "").casefold() in ("journal", "5")
-            kinds[media, gib(size) or 0, "cache" if is_cache else "capacity"] += 1
-            _check_health(reading, node, disk)
+            kind = _drive_kind(disk)
+            if kind is not None and disk.text("SerialNumber") not in boot_serials:
+                kinds[kind] += 1
+                _check_health(reading, node, disk)
         if kinds:
             _update_drives(reading, node, kinds)
         elif node["drives"] or reading.is_new:
@@ -196,15 +220,24 @@ def read_drives(reading: Reading) -> None:
             text = f"{node['name']} did not list any pool drives."
             advice = "Check the drives with Get-PhysicalDisk."
             reading.remark(
-                RemarkKind.UNREAD, path("nodes", node["name"]), "drives", text, "", advice
+                RemarkKind.UNREAD, path("nodes", node["name"]), "drives", text, advice=advice
             )
 
 
+def _drive_kind(disk: Values) -> _DriveKind | None:
+    """Classify a physical disk, or return None if it cannot be pooled or its kind is unknown."""
+    bus = disk.choice("BusType", DISK_BUSES)
+    size = disk.number("Size")
+    media = bus if bus in ("nvme", "pmem") else disk.choice("MediaType", MEDIA)
+    if bus in ("usb", "raid") or not media or not size:
+        return None
+    is_cache = disk.folded("Usage") in ("journal", "5")
+    return _DriveKind(media, gib(size) or 0, "cache" if is_cache else "capacity")
+
+
 def _check_health(reading: Reading, node: Part, disk: Values) -> None:
-    state, subject = (
-        (disk.text("HealthStatus") or "healthy").casefold(),
-        path("nodes", node["name"]),
-    )
+    state = (disk.text("HealthStatus") or "healthy").casefold()
+    subject = path("nodes", node["name"])
     if state in UNHEALTHY:
         name = disk.text("SerialNumber") or disk.text("FriendlyName") or "A drive"
         text = f"Drive {name} in {node['name']} is not healthy (status: {state})."
@@ -214,24 +247,19 @@ def _check_health(reading: Reading, node: Part, disk: Values) -> None:
         reading.remark(RemarkKind.UNREAD, subject, f"drive status {state}", text)
 
 
-def _update_drives(reading: Reading, node: Part, kinds: Counter[tuple[str, float, str]]) -> None:
+def _update_drives(reading: Reading, node: Part, kinds: Counter[_DriveKind]) -> None:
     """Count the drives of each planned group, and add a group for each other kind in ``kinds``.
 
     Planned boot drives are not counted, because a RAID controller usually hides them.
     """
     planned = reading.planned.node_by_name.get(node["name"].casefold())
     pooled_names = {drive.name for drive in pool_drives(planned)} if planned else set()
-    for drive in sorted(node["drives"], key=lambda drive: drive["name"] not in pooled_names):
+    pooled_first = sorted(node["drives"], key=lambda drive: drive["name"] not in pooled_names)
+    for drive in pooled_first:
         if not drive.get("media") or not drive.get("size_gib"):
             continue
-        matching_kinds = [
-            key
-            for key in kinds
-            if key[0] == drive["media"]
-            and abs(key[1] - drive["size_gib"]) <= SAME_SIZE * drive["size_gib"]
-            and drive.get("role") in (None, key[2])
-        ]
-        count = sum(kinds.pop(key) for key in matching_kinds)
+        matching_kinds = [kind for kind in kinds if kind.matches(drive)]
+        count = sum(kinds.pop(kind) for kind in matching_kinds)
         if drive["name"] in pooled_names:
             reading.put(drive, "count", count)
     for (media, size, role), count in kinds.items():

@@ -44,7 +44,8 @@ def _notes(reading: Reading) -> Iterator[str]:
         if name.casefold() not in down:
             yield f"{name} did not respond."
     yield from _known_to_cluster(reading)
-    yield from _roles(reading)
+    yield from _stopped_vms(reading)
+    yield from _other_roles(reading)
     for remark in reading.remarks:
         if remark.kind == RemarkKind.FAULT:
             yield f"{remark.text} {remark.advice}".strip()
@@ -66,20 +67,25 @@ def _known_to_cluster(reading: Reading) -> Iterator[str]:
         )
 
 
-def _roles(reading: Reading) -> Iterator[str]:
+def _stopped_vms(reading: Reading) -> Iterator[str]:
     vms = [vm for answers in reading.report.nodes for vm in answers.rows("Get-VM") or ()]
-    if off := sorted(vm.text("Name") or "VM" for vm in vms if vm.text("State") not in RUNNING):
-        yield f"{join_names(off, MAX_NAMES)} {'was' if len(off) == 1 else 'were'} not running."
+    names = sorted(vm.text("Name") or "VM" for vm in vms if vm.text("State") not in RUNNING)
+    if names:
+        verb = "was" if len(names) == 1 else "were"
+        yield f"{join_names(names, MAX_NAMES)} {verb} not running."
+
+
+def _other_roles(reading: Reading) -> Iterator[str]:
     groups = reading.cluster.rows("Get-ClusterGroup") or ()
-    if roles := [
-        group.text("Name") or "" for group in groups if group.text("GroupType") in OTHER_ROLES
-    ]:
-        noun = "role" if len(roles) == 1 else "roles"
-        yield f"The cluster also has the clustered {noun} {join_names(roles, MAX_NAMES)}."
+    names = [group.text("Name") or "" for group in groups if group.text("GroupType") in OTHER_ROLES]
+    if names:
+        noun = "role" if len(names) == 1 else "roles"
+        yield f"The cluster also has the clustered {noun} {join_names(names, MAX_NAMES)}."
 
 
 def _difference(uneven: UnevenValue) -> str:
-    part, label = getattr(schema, uneven.part), field_info(uneven.part, uneven.field).label
+    part = getattr(schema, uneven.part)
+    label = field_info(uneven.part, uneven.field).label
     names = names_in(uneven.subject)
     is_named_part = len(names) > 1 and uneven.part != "Mpio"
     of_part = f" of {names[-1]}" if is_named_part else ""

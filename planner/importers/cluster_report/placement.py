@@ -1,7 +1,7 @@
 """Reads the clustered roles, anti-affinity and start order of VMs from a cluster report."""
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import islice
 
@@ -17,15 +17,15 @@ VMM_ROLE = re.compile(r"scvmm (.+) resources")  # how Virtual Machine Manager na
 class Placement:
     """A running cluster's settings for where its VMs run and in which order they start.
 
-    VMs are identified by casefolded name. ``after`` maps each VM to the VMs that start before it.
-    ``after`` is None if the Windows Server version does not support a start order or the order
-    could not be read.
+    VMs are identified by casefolded name. ``starts_after`` maps each VM to the VMs that start
+    before it. ``starts_after`` is None if the Windows Server version does not support a start order
+    or the order could not be read.
     """
 
     roles: dict[str, Values] = field(default_factory=dict)
     apart: dict[str, set[str]] = field(default_factory=dict)  # VMs by affinity rule or class
     planned_apart: dict[str, set[str]] = field(default_factory=dict)  # VMs by planned group
-    after: dict[str, list[str]] | None = None
+    starts_after: dict[str, list[str]] | None = None
     disks: dict[str, list[str]] = field(default_factory=dict)  # cluster disks by VM
 
     def group_of(self, name: str, planned: str | None) -> str | None:
@@ -52,7 +52,8 @@ def vm_names(vms: Iterable[Part]) -> dict[str, list[str]]:
     single_names = {vm["name"].casefold() for vm in vms if (vm.get("count") or 1) == 1}
     names = {}
     for vm in vms:
-        count, name = vm.get("count") or 1, vm["name"]
+        count = vm.get("count") or 1
+        name = vm["name"]
         numbered = (f"{name}-{number}" for number in range(1, count + len(single_names) + 1))
         free = (candidate for candidate in numbered if candidate.casefold() not in single_names)
         names[name] = [name] if count == 1 else list(islice(free, count))
@@ -60,7 +61,8 @@ def vm_names(vms: Iterable[Part]) -> dict[str, list[str]]:
 
 
 def read_placement(reading: Reading) -> Placement:
-    placement, cluster = Placement(), reading.cluster
+    placement = Placement()
+    cluster = reading.cluster
     vm_by_role = _vms_by_role(reading)
     for role in cluster.rows("Get-ClusterGroup") or ():
         placement.roles |= dict.fromkeys(_vms_in(vm_by_role, [role.text("Name") or ""]), role)
@@ -78,11 +80,11 @@ def read_placement(reading: Reading) -> Placement:
             } & placement.roles.keys()
             placement.planned_apart.setdefault(vm["anti_affinity"], set()).update(clustered_vms)
     for resource in cluster.rows("Get-ClusterResource") or ():
-        owner = vm_by_role.get((resource.text("OwnerGroup") or "").casefold())
+        owner = vm_by_role.get(resource.folded("OwnerGroup"))
         if owner and resource.text("ResourceType") == "Physical Disk":
             placement.disks.setdefault(owner, []).append(resource.text("Name") or "")
     sets = cluster.rows("Get-ClusterGroupSet")
-    placement.after = None if sets is None else _start_order(sets, vm_by_role)
+    placement.starts_after = None if sets is None else _start_order(sets, vm_by_role)
     return placement
 
 
@@ -90,8 +92,7 @@ def _separating_rules(reading: Reading) -> list[Values]:
     return [
         rule
         for rule in reading.cluster.rows("Get-ClusterAffinityRule") or ()
-        if (rule.text("RuleType") or "").casefold() in SEPARATE
-        and rule.flag("Enabled") is not False
+        if rule.folded("RuleType") in SEPARATE and rule.flag("Enabled") is not False
     ]
 
 
@@ -106,21 +107,25 @@ def read_enforcement(reading: Reading) -> None:
     planned = properties.get("enforced_anti_affinity")
     cluster = reading.cluster.one("Get-Cluster") or Values({})
     enforced = cluster.flag("ClusterEnforcedAntiAffinity")
-    rules = [] if enforced else _separating_rules(reading)
-    rules = [rule for rule in rules if len(rule.texts("Groups")) > 1]
-    if unknown := [rule.text("Name") or "" for rule in rules if "SoftAntiAffinity" not in rule]:
+    rules = []
+    if not enforced:
+        rules = [rule for rule in _separating_rules(reading) if len(rule.texts("Groups")) > 1]
+    unknown = [rule.text("Name") or "" for rule in rules if "SoftAntiAffinity" not in rule]
+    if unknown:
         text = (
             f"The report does not say whether the affinity rules ({join_names(unknown)}) are "
             "enforced."
         )
         advice = "Run the current version of Get-ClusterReport.ps1."
-        reading.remark(RemarkKind.UNREAD, "cluster", "SoftAntiAffinity", text, "", advice)
+        reading.remark(RemarkKind.UNREAD, "cluster", "SoftAntiAffinity", text, advice=advice)
         return
-    if hard := [not rule.flag("SoftAntiAffinity") for rule in rules]:
+    soft_rules = [rule for rule in rules if rule.flag("SoftAntiAffinity")]
+    if rules and planned:  # One soft rule or class breaks the planned guarantee.
         groups = reading.cluster.rows("Get-ClusterGroup") or ()
         has_classes = any(group.texts("AntiAffinityClassNames") for group in groups)
-        # One enforced rule can keep a VM off, and one soft group breaks a planned guarantee.
-        enforced = all(hard) and not has_classes if planned else any(hard)
+        enforced = not soft_rules and not has_classes
+    elif rules:  # One enforced rule can keep a VM off.
+        enforced = len(soft_rules) < len(rules)
     if enforced or planned is not None:
         reading.put(properties, "enforced_anti_affinity", enforced)
 
@@ -131,41 +136,48 @@ def _vms_by_role(reading: Reading) -> dict[str, str]:
     Roles can have any name, so they are matched by VM ID. If no node lists the VM, its name is
     taken from the role, unless the role is left over from an earlier VM of that name.
     """
-    nodes = [answers.rows("Get-VM") for answers in reading.report.nodes]
-    vms = [(vm, (vm.text("Name") or "").casefold()) for rows in nodes for vm in rows or ()]
-    by_id = {identifier(vm.text("Id")): name for vm, name in vms}
-    roles = {
-        (role.text("Name") or "").casefold(): vm_id
-        for role in reading.cluster.rows("Get-ClusterGroup") or ()
-        if (vm_id := identifier(role.text("VmID")))
+    vms = [vm for answers in reading.report.nodes for vm in answers.rows("Get-VM") or ()]
+    name_by_id = {identifier(vm.text("Id")): vm.folded("Name") for vm in vms}
+    id_by_role = {}
+    for group in reading.cluster.rows("Get-ClusterGroup") or ():
+        if vm_id := identifier(group.text("VmID")):
+            id_by_role[group.folded("Name")] = vm_id
+    vm_by_role = {
+        role: name_by_id[vm_id] for role, vm_id in id_by_role.items() if name_by_id.get(vm_id)
     }
-    names = {role: by_id[vm_id] for role, vm_id in roles.items() if by_id.get(vm_id)}
-    settled = set(names.values())
+
+    identified_vms = set(vm_by_role.values())
     # An unclustered VM can be a copy of a clustered one on a node whose VMs were not read.
-    if not reading.report.unreachable and None not in nodes:
-        settled |= {name for vm, name in vms if vm.flag("IsClustered") is False}
-    guessed = {role: VMM_ROLE.sub(r"\1", role) for role in roles if role not in names}
-    return names | {role: name for role, name in guessed.items() if name not in settled}
+    if lists_all_vms(reading):
+        identified_vms |= {vm.folded("Name") for vm in vms if vm.flag("IsClustered") is False}
+    for role in id_by_role:
+        guessed_name = VMM_ROLE.sub(r"\1", role)
+        if role not in vm_by_role and guessed_name not in identified_vms:
+            vm_by_role[role] = guessed_name
+    return vm_by_role
 
 
-def _vms_in(vm_by_role: Mapping[str, str], roles: Iterable[str]) -> list[str]:
-    return [vm_by_role[role] for role in map(str.casefold, roles) if role in vm_by_role]
+def lists_all_vms(reading: Reading) -> bool:
+    """Return whether every node responded with the list of its VMs."""
+    if reading.report.unreachable:
+        return False
+    return all(answers.rows("Get-VM") is not None for answers in reading.report.nodes)
 
 
-def _start_order(sets: Iterable[Values], vm_by_role: Mapping[str, str]) -> dict[str, list[str]]:
+def _start_order(sets: Sequence[Values], vm_by_role: Mapping[str, str]) -> dict[str, list[str]]:
     """Map each VM to the VMs that start before it, based on the cluster's group sets."""
-    vms = [(group_set, _vms_in(vm_by_role, group_set.texts("GroupNames"))) for group_set in sets]
-    members = {(group_set.text("Name") or "").casefold(): names for group_set, names in vms}
-    after: dict[str, list[str]] = {}
-    for group_set, names in vms:
-        first = [
-            vm
-            for name in group_set.texts("ProviderNames")
-            for vm in members.get(name.casefold(), ())
-        ]
-        for name in names:
-            after.setdefault(name, []).extend(sorted(first))
-    return after
+    vms_by_set = {
+        group_set.folded("Name"): _vms_in(vm_by_role, group_set.texts("GroupNames"))
+        for group_set in sets
+    }
+    providers_by_vm: dict[str, list[str]] = {}
+    for group_set in sets:
+        providers = []
+        for set_name in group_set.texts("ProviderNames"):
+            providers += vms_by_set.get(set_name.casefold(), [])
+        for vm in _vms_in(vm_by_role, group_set.texts("GroupNames")):
+            providers_by_vm.setdefault(vm, []).extend(sorted(providers))
+    return providers_by_vm
 
 
 def update_dependencies(
@@ -176,22 +188,25 @@ def update_dependencies(
     One entry can stand for several identical VMs, so ``members`` maps each entry's name to the
     names of its VMs.
     """
-    if placement.after is None:
+    if placement.starts_after is None:
         return
-    names = {vm["name"]: members.get(vm["name"]) or [vm["name"]] for vm in reading.plan["vms"]}
-    entries = {name.casefold(): entry for entry, vms in names.items() for name in vms}
-    for vm in reading.plan["vms"]:
-        clustered_vms = [
-            name.casefold() for name in names[vm["name"]] if name.casefold() in placement.roles
-        ]
+    vms_by_entry = {}
+    for entry in reading.plan["vms"]:
+        names = members.get(entry["name"]) or [entry["name"]]
+        vms_by_entry[entry["name"]] = [name.casefold() for name in names]
+    entry_by_vm = {vm: entry_name for entry_name, vms in vms_by_entry.items() for vm in vms}
+
+    for entry in reading.plan["vms"]:
+        clustered_vms = [vm for vm in vms_by_entry[entry["name"]] if vm in placement.roles]
         if not clustered_vms:
             continue
-        providers = [
-            entries.get(provider)
-            for name in clustered_vms
-            for provider in placement.after.get(name, ())
-        ]
-        first = [name for name in dict.fromkeys(providers) if name not in (None, vm["name"])]
-        reading.counts[reading.section] += 1
-        if {*first} != {*(vm.get("depends_on") or ())}:
-            vm["depends_on"] = first
+        providers = [name for vm in clustered_vms for name in placement.starts_after.get(vm, ())]
+        provider_entries = dict.fromkeys(entry_by_vm.get(name) for name in providers)
+        depends_on = [name for name in provider_entries if name not in (None, entry["name"])]
+        reading.count_value()
+        if set(depends_on) != set(entry.get("depends_on") or ()):
+            entry["depends_on"] = depends_on
+
+
+def _vms_in(vm_by_role: Mapping[str, str], roles: Iterable[str]) -> list[str]:
+    return [vm_by_role[role] for role in map(str.casefold, roles) if role in vm_by_role]

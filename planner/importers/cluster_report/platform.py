@@ -1,9 +1,8 @@
-"""Reads Windows, cluster, directory, quorum and live migration settings from a cluster report."""
+"""Reads the Windows, cluster and directory settings from a cluster report."""
 
 import ipaddress
-from collections import Counter
+import statistics
 from collections.abc import Mapping
-from typing import Any
 
 from planner.core.lifecycle import FUNCTIONAL_LEVELS
 from planner.core.paths import path
@@ -13,9 +12,8 @@ from planner.importers.cluster_report.reading import (
     Part,
     Reading,
     RemarkKind,
-    identifier,
 )
-from planner.importers.cluster_report.report import Answers, Values
+from planner.importers.cluster_report.report import Values
 from planner.schema.fields import Version
 
 # The first build of each version.
@@ -42,17 +40,6 @@ PROPERTIES = {
     "cross_subnet_threshold": ("CrossSubnetThreshold", (5, 10, 20)),
     "csv_cache_mib": ("BlockCacheSize", (0, 512, 1024)),
 }
-WITNESSES = {
-    "Physical Disk": "disk",
-    "File Share Witness": "file_share",
-    "Cloud Witness": "cloud",
-}
-AUTHENTICATIONS: dict[str | int, str] = {0: "credssp", 1: "kerberos"} | {
-    name: name for name in ("credssp", "kerberos")
-}
-PERFORMANCES: dict[str | int, str] = {0: "tcpip", 1: "compression", 2: "smb"} | {
-    name: name for name in ("tcpip", "compression", "smb")
-}
 
 
 def version_of_build(build: int | None) -> Version | None:
@@ -67,79 +54,77 @@ def read_windows(reading: Reading) -> None:
     Each is set for the plan as a whole, with an override on any node that differs.
     """
     reading.section = "platform"
-    builds = {
-        (node.text("Name") or "").casefold(): version_of_build(node.integer("BuildNumber"))
-        for node in reading.cluster.rows("Get-ClusterNode") or ()
-    }
-    versions = {name: version for name, version in builds.items() if version}
-    ranks: dict[str, int] = {version: rank for rank, version in enumerate(VERSIONS)}
-    oldest_first = sorted(versions.values(), key=lambda version: ranks[version])
+    versions = {}
+    for node in reading.cluster.rows("Get-ClusterNode") or ():
+        if version := version_of_build(node.integer("BuildNumber")):
+            versions[node.folded("Name")] = version
+    oldest = min(versions.values(), key=VERSIONS.index, default=None)
+    newest = max(versions.values(), key=VERSIONS.index, default=None)
     # During a rolling upgrade, the plan's version is the newer of the two.
-    _set_with_overrides(
-        reading,
-        reading.plan,
-        "windows_server",
-        versions,
-        oldest_first[-1] if oldest_first else None,
-    )
+    _set_with_overrides(reading, reading.plan, "windows_server", versions, newest)
     _set_with_overrides(reading, reading.plan, "edition", editions_by_node(reading))
-    installations = _by_node(reading, "CurrentVersion", "InstallationType", INSTALLATIONS)
-    _set_with_overrides(reading, reading.plan, "installation", installations)
-    cluster = reading.cluster.one("Get-Cluster")
-    level = LEVELS.get((cluster and cluster.integer("ClusterFunctionalLevel")) or 0)
+    _set_with_overrides(reading, reading.plan, "installation", _installations_by_node(reading))
     # For an existing plan, compare with the oldest node. Nodes that are older than planned are
     # reported as separate deviations.
-    reached = oldest_first[-1 if reading.is_new else 0] if oldest_first else None
-    is_behind = level is not None and reached is not None and ranks[level] < ranks[reached]
+    _read_functional_level(reading, newest if reading.is_new else oldest)
+
+
+def _read_functional_level(reading: Reading, node_version: Version | None) -> None:
+    """Record an unfinished upgrade if the cluster functional level is behind ``node_version``."""
+    cluster = reading.cluster.one("Get-Cluster") or Values({})
+    level = LEVELS.get(cluster.integer("ClusterFunctionalLevel") or 0)
+    if level is None or node_version is None:
+        return
+    is_behind = VERSIONS.index(level) < VERSIONS.index(node_version)
     if is_behind and not reading.plan["cluster"].get("upgrade_from"):
         reading.put(reading.plan["cluster"], "upgrade_from", level)
 
 
-def _by_node(
-    reading: Reading, command: str, name: str, meanings: Mapping[str | int, str]
-) -> dict[str, str]:
-    value_by_node = {}
+def _installations_by_node(reading: Reading) -> dict[str, str]:
+    installations = {}
     for answers in reading.report.nodes:
-        values = answers.one(command)
-        value = values and values.choice(name, meanings)
-        if value:
-            value_by_node[answers.name.casefold()] = value
-    return value_by_node
+        version = answers.one("CurrentVersion") or Values({})
+        if installation := version.choice("InstallationType", INSTALLATIONS):
+            installations[answers.name.casefold()] = installation
+    return installations
 
 
 def _set_with_overrides(
-    reading: Reading, top: Part, field: str, values: Mapping[str, str], common: str | None = None
+    reading: Reading, part: Part, field: str, values: Mapping[str, str], fallback: str | None = None
 ) -> None:
-    """Store a setting as one plan-wide value, with an override on each node that differs.
+    """Store a setting once in ``part[field]``, with an override on each node that differs.
 
-    ``values`` maps casefolded node names to the reported values. The plan-wide value is
-    ``top[field]``. It stays as planned if some node reports it, and otherwise becomes ``common``
-    or, without that, the most frequent value.
+    ``values`` maps casefolded node names to the reported values.
     """
     nodes = {node["name"].casefold(): node for node in reading.plan["nodes"]}
-    seen = {name: value for name, value in values.items() if name in nodes}
-    if not seen:
+    reported = {name: value for name, value in values.items() if name in nodes}
+    if not reported:
         return
-    reading.counts[reading.section] += 1
-    effective = {name: nodes[name].get(field) or top.get(field) for name in seen}
-    if all((effective[name] or "").casefold() == seen[name].casefold() for name in seen):
+    reading.count_value()
+    planned = {name: node.get(field) or part.get(field) for name, node in nodes.items()}
+    if all((planned[name] or "").casefold() == reported[name].casefold() for name in reported):
         return
-    planned = next(
-        (value for value in seen.values() if value.casefold() == (top.get(field) or "").casefold()),
-        None,
-    )
-    common = planned or common or Counter(seen.values()).most_common(1)[0][0]
-    others = {name: node.get(field) or top.get(field) for name, node in nodes.items()}
-    top[field] = common
+    common = _common_value(list(reported.values()), part.get(field) or "", fallback)
+    part[field] = common
     for name, node in nodes.items():
-        value = seen.get(name, common if reading.is_new else others[name])
+        value_if_unread = common if reading.is_new else planned[name]
+        value = reported.get(name, value_if_unread)
         node[field] = None if value == common else value
+
+
+def _common_value(reported: list[str], planned: str, fallback: str | None) -> str:
+    """Return the planned value if a node has it, or else the fallback or the most frequent one."""
+    for value in reported:
+        if value.casefold() == planned.casefold():
+            return value
+    return fallback or statistics.mode(reported)
 
 
 def read_cluster(reading: Reading) -> None:
     """Read the cluster's name, IP addresses, directory settings and non-default properties."""
     reading.section = "platform"
-    cluster, reported = reading.plan["cluster"], reading.cluster.one("Get-Cluster") or Values({})
+    cluster = reading.plan["cluster"]
+    reported = reading.cluster.one("Get-Cluster") or Values({})
     reading.put(cluster, "name", reported.text("Name"))
     for field, (name, defaults) in PROPERTIES.items():
         value = reported.integer(name)
@@ -150,7 +135,7 @@ def read_cluster(reading: Reading) -> None:
     _read_updating(reading)
     for node in reading.cluster.rows("Get-ClusterNode") or ():
         name = node.text("Name") or ""
-        if (node.text("State") or "").casefold() in ("paused", "2"):
+        if node.folded("State") in ("paused", "2"):
             reading.remark(RemarkKind.NORMAL, path("nodes", name), "paused", f"{name} is paused.")
 
 
@@ -163,7 +148,7 @@ def _read_directory(reading: Reading, cluster: Values) -> None:
         return
     if domain_flags != {True}:
         return
-    access_point = (cluster.text("AdministrativeAccessPoint") or "").casefold()
+    access_point = cluster.folded("AdministrativeAccessPoint")
     modes = {
         "activedirectoryanddns": "domain",
         "1": "domain",
@@ -189,7 +174,7 @@ def _read_updating(reading: Reading) -> None:
 
 def resources(reading: Reading, kind: str) -> list[Values]:
     rows = reading.cluster.rows("Get-ClusterResource") or ()
-    return [row for row in rows if (row.text("ResourceType") or "").casefold() == kind.casefold()]
+    return [row for row in rows if row.folded("ResourceType") == kind.casefold()]
 
 
 def resource_values(resource: Values) -> Values:
@@ -213,32 +198,35 @@ def _read_addresses(reading: Reading) -> None:
     if not reading.cluster.has_read("Get-ClusterResource"):
         return
     cluster = reading.plan["cluster"]
-    core = [
-        resource for resource in resources(reading, "IP Address") if resource.flag("IsCoreResource")
-    ]
-    # A Scale-Out File Server role also has a distributed name, which is not the cluster's.
-    if any(
-        resource.flag("IsCoreResource")
-        for resource in resources(reading, "Distributed Network Name")
-    ):
+    ip_settings = [resource_values(resource) for resource in _core_resources(reading, "IP Address")]
+    # A Scale-Out File Server role also has a distributed name, but not as a core resource.
+    if _core_resources(reading, "Distributed Network Name"):
         reading.put(cluster, "addressing", "distributed")
-    elif any(resource_values(resource).flag("EnableDhcp") for resource in core):
+    elif any(settings.flag("EnableDhcp") for settings in ip_settings):
         reading.put(cluster, "addressing", "dhcp")
-    elif core:
+    elif ip_settings:
         reading.put(cluster, "addressing", "static")
-        ips = [resource_values(resource).text("Address") for resource in core]
-        addresses = [
-            {"network": network["name"], "address": address}
-            for address in ips
-            if address and (network := network_of(reading, address))
-        ]
-        planned = cluster["addresses"]
-        if addresses and {address["address"] for address in planned} != {
-            address["address"] for address in addresses
-        }:
-            reading.put(cluster, "addresses", addresses)
-        elif addresses:
-            reading.counts[reading.section] += 1
+        _read_static_addresses(reading, ip_settings)
+
+
+def _core_resources(reading: Reading, kind: str) -> list[Values]:
+    return [resource for resource in resources(reading, kind) if resource.flag("IsCoreResource")]
+
+
+def _read_static_addresses(reading: Reading, ip_settings: list[Values]) -> None:
+    addresses = []
+    for settings in ip_settings:
+        ip = settings.text("Address") or ""
+        if network := network_of(reading, ip):
+            addresses.append({"network": network["name"], "address": ip})
+    if not addresses:
+        return
+    cluster = reading.plan["cluster"]
+    planned_ips = {address["address"] for address in cluster["addresses"]}
+    if {address["address"] for address in addresses} == planned_ips:
+        reading.count_value()
+    else:
+        reading.put(cluster, "addresses", addresses)
 
 
 def network_of(reading: Reading, address: str) -> Part | None:
@@ -250,113 +238,13 @@ def network_of(reading: Reading, address: str) -> Part | None:
         ip = ipaddress.ip_address(address)
     except ValueError:
         return None
-    fitting = [
-        (subnet.prefixlen, network)
-        for network in reading.plan["networks"]
-        if network.get("subnet") and ip in (subnet := ipaddress.ip_network(network["subnet"]))
-    ]
-    return max(fitting, key=lambda match: match[0])[1] if fitting else None
-
-
-def read_quorum(reading: Reading) -> None:
-    """Read the quorum witness and the node votes.
-
-    ``DynamicWeight`` is ignored because the cluster changes it automatically.
-    """
-    reading.section = "quorum"
-    quorum, reported = reading.plan["quorum"], reading.cluster.one("Get-ClusterQuorum")
-    if reported is not None:
-        name = reported.text("QuorumResource")
-        resource = next(
-            (
-                row
-                for row in reading.cluster.rows("Get-ClusterResource") or ()
-                if name and (row.text("Name") or "").casefold() == name.casefold()
-            ),
-            None,
-        )
-        kind = WITNESSES.get((resource and resource.text("ResourceType")) or "")
-        if name is None:
-            reading.put(quorum["witness"], "type", "none")
-        elif kind is not None and resource is not None:
-            _read_witness(reading, kind, reported, resource)
-    dynamic = (reading.cluster.one("Get-Cluster") or Values({})).flag("DynamicQuorum")
-    reading.put(quorum, "dynamic_quorum", dynamic)
-    nodes = reading.cluster.rows("Get-ClusterNode")
-    if nodes is not None:
-        without = {node.text("Name") or "" for node in nodes if node.integer("NodeWeight") == 0}
-        names = [node["name"] for node in reading.plan["nodes"]]
-        folded = {name.casefold() for name in without}
-        reading.put(quorum, "no_vote", [name for name in names if name.casefold() in folded])
-
-
-def _read_witness(reading: Reading, kind: str, quorum: Values, resource: Values) -> None:
-    witness = reading.plan["quorum"]["witness"]
-    if kind == "disk" and (quorum.text("QuorumType") or "").casefold() in ("diskonly", "4"):
-        kind = "disk_only"
-    if witness.get("type") == "usb" and kind == "file_share":
-        kind = "usb"
-    reading.put(witness, "type", kind)
-    if kind in ("disk", "disk_only"):
-        name = resource.text("Name") or ""
-        volume = reading.volumes.get(name.casefold())
-        if volume and volume.casefold() != (witness.get("volume") or "").casefold():
-            witness["volume"] = volume
-    elif kind in ("file_share", "usb"):
-        reading.put(witness, "path", resource_values(resource).text("SharePath"))
-
-
-def read_live_migration(reading: Reading) -> None:
-    reading.section = "operation"
-    live, vm_type = reading.plan["live_migration"], reading.cluster.one("Get-ClusterResourceType")
-    if vm_type is not None and "MigrationExcludeNetworks" in vm_type:
-        excluded = set(map(identifier, (vm_type.text("MigrationExcludeNetworks") or "").split(";")))
-        order = [
-            identifier(guid) for guid in (vm_type.text("MigrationNetworkOrder") or "").split(";")
-        ]
-        uses = {network["name"]: network.get("cluster_use") for network in reading.plan["networks"]}
-        networks = [
-            name
-            for key, name in sorted(
-                reading.networks.items(),
-                key=lambda pair: order.index(pair[0]) if pair[0] in order else len(order),
-            )
-            if key not in excluded
-        ]
-        # A direct cable between two nodes may not be listed as a cluster network.
-        planned = [name for name in live["networks"] if name in reading.networks.values()]
-        unlisted = [name for name in live["networks"] if name not in planned]
-        networks = [name for name in networks if name in planned or uses.get(name) != "none"]
-        if {*networks} != {*planned} or (any(order) and networks != planned):
-            reading.put(live, "networks", networks + unlisted)
-        else:
-            reading.counts[reading.section] += 1
-    max_parallel = (reading.cluster.one("Get-Cluster") or Values({})).integer(
-        "MaximumParallelMigrations"
-    )
-    if max_parallel:
-        reading.put(live, "simultaneous", max_parallel)
-    else:
-        _read_migration_setting(
-            reading,
-            live,
-            "simultaneous",
-            lambda host: host.integer("MaximumVirtualMachineMigrations"),
-        )
-    if live.get("authentication") != "certificate":  # Windows does not report this value
-        name = "VirtualMachineMigrationAuthenticationType"
-        _read_migration_setting(
-            reading, live, "authentication", lambda host: host.choice(name, AUTHENTICATIONS)
-        )
-    name_ = "VirtualMachineMigrationPerformanceOption"
-    _read_migration_setting(
-        reading, live, "performance", lambda host: host.choice(name_, PERFORMANCES)
-    )
-
-
-def _read_migration_setting(reading: Reading, part: Part, field: str, value: Any) -> None:
-    def read(answers: Answers) -> Any:
-        host = answers.one("Get-VMHost")
-        return host and value(host)
-
-    reading.put_from_nodes(part, field, read, subject="live_migration", kind="LiveMigration")
+    best_network: Part | None = None
+    longest_prefix = -1
+    for network in reading.plan["networks"]:
+        if not network.get("subnet"):
+            continue
+        subnet = ipaddress.ip_network(network["subnet"])
+        if ip in subnet and subnet.prefixlen > longest_prefix:
+            best_network = network
+            longest_prefix = subnet.prefixlen
+    return best_network

@@ -63,7 +63,9 @@ class Reading:
     """
 
     def __init__(self, report: ClusterReport, plan: Plan, *, is_new: bool) -> None:
-        self.report, self.cluster, self.is_new = report, report.cluster, is_new
+        self.report = report
+        self.cluster = report.cluster
+        self.is_new = is_new
         self.planned = plan
         self.plan: Part = plan_json.document(plan)
         self.answers = {answers.name.casefold(): answers for answers in report.nodes}
@@ -71,7 +73,7 @@ class Reading:
         self.uneven: list[UnevenValue] = []
         self.most_common: list[tuple[Part, str]] = []  # fields that hold only some nodes' value
         self.counts = Counter[str](dict.fromkeys(TITLES, 0))
-        self.section = ""
+        self.section = ""  # the key in ``counts`` for the values that are being read
         self.planned_vms: list[Part] = self.plan["vms"]
         # These map casefolded Windows names (IDs for networks) to names in the plan. NICs are also
         # keyed by node.
@@ -97,6 +99,10 @@ class Reading:
     ) -> None:
         self.remarks.append(Remark(kind, subject, topic, text, planned, advice))
 
+    def count_value(self) -> None:
+        """Count one more value as read in the current section."""
+        self.counts[self.section] += 1
+
     def put(self, part: Part, field: str, value: Any) -> None:
         """Set ``field`` of the plan object ``part`` to a value from the cluster report.
 
@@ -104,7 +110,7 @@ class Reading:
         """
         if value is None:
             return
-        self.counts[self.section] += 1
+        self.count_value()
         if not _same_text(part.get(field), value):
             part[field] = value
 
@@ -143,14 +149,13 @@ class Reading:
         nodes_by_value: dict[Any, list[str]] = {}
         for name, value in values:
             if value is not None:
-                nodes_by_value.setdefault(
-                    tuple(value) if isinstance(value, list) else value, []
-                ).append(name)
+                hashable_value = tuple(value) if isinstance(value, list) else value
+                nodes_by_value.setdefault(hashable_value, []).append(name)
         if len(nodes_by_value) == 1:
             value = next(iter(nodes_by_value))
             self.put(part, field, list(value) if isinstance(value, tuple) else value)
         elif nodes_by_value:
-            self.counts[self.section] += 1
+            self.count_value()
             planned = part.get(field)
             by_value = tuple((value, tuple(names)) for value, names in nodes_by_value.items())
             self.uneven.append(UnevenValue(subject, kind, field, planned, by_value))
@@ -179,7 +184,8 @@ def find_by_name(parts: Iterable[Part], name: str | None) -> Part | None:
 def free_name(name: str, parts: Collection[Part]) -> str:
     """Return a name that is unique among ``parts``, appending a number to ``name`` if needed."""
     used_names = {part["name"].casefold() for part in parts}
-    number, candidate = 1, name
+    number = 1
+    candidate = name
     while candidate.casefold() in used_names:
         number += 1
         candidate = f"{name} ({number})"

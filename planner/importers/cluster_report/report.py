@@ -37,7 +37,7 @@ OTHER_FORMATS = {
     ),
     "cluster-offer/1": "This file is a client proposal, not a cluster report.",
 }
-CHANGED = "Upload the original file that Get-ClusterReport.ps1 created."
+UPLOAD_ORIGINAL = "Upload the original file that Get-ClusterReport.ps1 created."
 
 
 class NotAClusterReportError(ValueError):
@@ -58,6 +58,10 @@ class Values:
         """Return a property as a single line of text, or None if it is missing or empty."""
         return _text(self._values.get(name))
 
+    def folded(self, name: str) -> str:
+        """Return a property as casefolded text for comparisons, or "" if it is missing."""
+        return (self.text(name) or "").casefold()
+
     def number(self, name: str) -> int | float | None:
         return _number(self._values.get(name))
 
@@ -70,7 +74,9 @@ class Values:
         value = self._values.get(name)
         if isinstance(value, str):
             return _FLAGS.get(value.strip().casefold())
-        return None if _number(value) is None and not isinstance(value, bool) else bool(value)
+        if isinstance(value, bool) or _number(value) is not None:
+            return bool(value)
+        return None
 
     def choice(self, name: str, meanings: Mapping[str | int, T]) -> T | None:
         """Return the value that ``meanings`` assigns to the enum property ``name``, or None.
@@ -102,6 +108,13 @@ class Values:
                 else None
             )
         return self._rows[name]
+
+    def find_row(self, command: str, name: str) -> Values | None:
+        """Return the first object in a command's output whose Name is ``name``, in any case."""
+        for row in self.rows(command) or ():
+            if row.folded("Name") == name.casefold():
+                return row
+        return None
 
     def one(self, name: str) -> Values | None:
         """Return the single object that the command ``name`` returned, or None."""
@@ -153,17 +166,20 @@ class ClusterReport:
         """Return the names of all cluster nodes, including those that did not respond."""
         members = [node.text("Name") or "" for node in self.cluster.rows("Get-ClusterNode") or ()]
         names = (*members, *(answers.name for answers in self.nodes), *self.unreachable)
-        return tuple({name.casefold(): name for name in reversed(names) if name}.values())[::-1]
+        # A repeated name keeps its first spelling and its last position.
+        spellings = {name.casefold(): name for name in reversed(names) if name}
+        return tuple(reversed(spellings.values()))
 
 
 def read_cluster_report(data: bytes) -> ClusterReport:
     """Parse a cluster report, or raise ``NotAClusterReportError`` if it is not usable."""
     if len(data) > MAX_BYTES:
         raise NotAClusterReportError(TOO_LARGE)
-    content = _content(data)
-    cluster, collected = _answers(content.get("cluster")), _answers(content.get("collected"))
+    content = _parse_json(data)
+    cluster = _answers(content.get("cluster"))
+    collected = _answers(content.get("collected"))
     report = ClusterReport(
-        read_at=_moment(collected.text("at")),
+        read_at=_parse_timestamp(collected.text("at")),
         has_vm_names=collected.flag("vm_names") is not False,
         cluster=cluster,
         nodes=tuple(
@@ -179,7 +195,7 @@ def read_cluster_report(data: bytes) -> ClusterReport:
     )
     if not report.name or not report.node_names:
         raise NotAClusterReportError(
-            f"The report is missing the cluster name or the list of nodes. {CHANGED}"
+            f"The report is missing the cluster name or the list of nodes. {UPLOAD_ORIGINAL}"
         )
     if len(report.node_names) > MAX_NODES:
         raise NotAClusterReportError(
@@ -224,7 +240,7 @@ def _mentions_format(data: bytes, format_name: str) -> bool:
     return f'"{format_name}'.encode() in data.translate(None, b"\0\\")
 
 
-def _content(data: bytes) -> dict[str, Any]:
+def _parse_json(data: bytes) -> dict[str, Any]:
     """Decode the report's JSON from UTF-8, or from UTF-16 as saved by Notepad."""
     encoding = "utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
     try:
@@ -236,31 +252,29 @@ def _content(data: bytes) -> dict[str, Any]:
             raise NotAClusterReportError(OTHER_FILE) from None
         raise NotAClusterReportError(
             f"The report is incomplete or has been modified ({error.msg} at line {error.lineno}). "
-            f"{CHANGED}"
+            f"{UPLOAD_ORIGINAL}"
         ) from None
     except ValueError:  # a number with more digits than Python reads
         raise NotAClusterReportError(
-            f"The report contains a number with too many digits. {CHANGED}"
+            f"The report contains a number with too many digits. {UPLOAD_ORIGINAL}"
         ) from None
     if isinstance(content, list) and len(content) == 1:  # as ConvertTo-Json -AsArray saves it
         content = content[0]
     format_name = content.get("format") if isinstance(content, dict) else None
     if format_name != FORMAT:
-        newer = isinstance(format_name, str) and format_name.startswith("cluster-report/")
-        text = (
-            OTHER_FORMATS.get(format_name, OTHER_FILE)
-            if isinstance(format_name, str)
-            else OTHER_FILE
-        )
-        raise NotAClusterReportError(
-            (
-                f"The report uses the {one_line(str(format_name))[:40]} format, but this version "
-                f"of Clusterwright supports only {FORMAT}."
-            )
-            if newer
-            else text
-        )
+        raise NotAClusterReportError(_wrong_format_message(format_name))
     return dict(content)
+
+
+def _wrong_format_message(format_name: object) -> str:
+    if not isinstance(format_name, str):
+        return OTHER_FILE
+    if format_name.startswith("cluster-report/"):
+        return (
+            f"The report uses the {one_line(format_name)[:40]} format, but this version of "
+            f"Clusterwright supports only {FORMAT}."
+        )
+    return OTHER_FORMATS.get(format_name, OTHER_FILE)
 
 
 def _answers(value: Any) -> Answers:
@@ -271,12 +285,12 @@ def _list(value: Any) -> list[Any]:
     return value if isinstance(value, list) else []
 
 
-def _moment(text: str | None) -> datetime.datetime:
+def _parse_timestamp(text: str | None) -> datetime.datetime:
     try:
         moment = datetime.datetime.fromisoformat(text or "")
     except ValueError:
         raise NotAClusterReportError(
-            f"The report does not include a valid creation date. {CHANGED}"
+            f"The report does not include a valid creation date. {UPLOAD_ORIGINAL}"
         ) from None
     if moment.year not in YEARS:
         raise NotAClusterReportError(

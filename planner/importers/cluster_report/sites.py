@@ -1,10 +1,11 @@
 """Reads the sites, racks and chassis of the nodes from a cluster report."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from planner.core.grouping import by_key
 from planner.importers.cluster_report.reading import Reading, find_by_name
+from planner.importers.cluster_report.report import Values
 
 # Windows names the sites that it creates after a subnet or an Active Directory site.
 AUTOMATIC_SITE = re.compile(r"[\d:]/\d+$|default-first-site-name", re.IGNORECASE)
@@ -13,23 +14,31 @@ AUTOMATIC_SITE = re.compile(r"[\d:]/\d+$|default-first-site-name", re.IGNORECASE
 def read_sites(reading: Reading) -> None:
     """Read each node's site, rack and chassis, if they are configured as fault domains."""
     reading.section = "nodes"
-    domain_by_name = {
-        (domain.text("Name") or "").casefold(): domain
-        for domain in reading.cluster.rows("Get-ClusterFaultDomain") or ()
-    }
+    domains = reading.cluster.rows("Get-ClusterFaultDomain") or ()
+    domain_by_name = {domain.folded("Name"): domain for domain in domains}
     sites = {}
     for node in reading.plan["nodes"]:
-        domain = domain_by_name.get(node["name"].casefold())
-        for _ in range(3):  # chassis, rack, site
-            domain = domain and domain_by_name.get((domain.text("ParentName") or "").casefold())
-            if domain is None or not (name := domain.text("Name")):
-                break
-            kind = (domain.text("Type") or "").casefold()
+        for kind, name in _enclosing_domains(node["name"], domain_by_name):
             if kind == "site":
                 sites[node["name"]] = name
             elif kind in ("rack", "chassis"):
                 reading.put(node, kind, name)
     _put_sites(reading, sites)
+
+
+def _enclosing_domains(
+    node_name: str, domain_by_name: Mapping[str, Values]
+) -> Iterator[tuple[str, str]]:
+    """Yield the type and name of each fault domain around a node, from the inside out."""
+    domain = domain_by_name.get(node_name.casefold())
+    if domain is None:
+        return
+    for _ in range(3):  # chassis, rack, site
+        domain = domain_by_name.get(domain.folded("ParentName"), Values({}))
+        name = domain.text("Name")
+        if name is None:
+            return
+        yield domain.folded("Type"), name
 
 
 def _put_sites(reading: Reading, sites: Mapping[str, str]) -> None:

@@ -11,39 +11,43 @@ from planner.schema import Vm
 
 
 def planned_by_name(row: Part, names: Iterable[str]) -> dict[str, Part]:
-    """Return the plan's VM entry ``row`` for each of its VMs, with the disks on that VM's volume.
+    """Return a copy of the VM entry ``row`` for each of its VMs, with that VM's volume.
 
-    The number in a VM's name decides its turn, so a VM that has become an entry of its own does not
-    shift the others.
+    An entry with ``more_volumes`` assigns its VMs to volumes round-robin: WEB-1 to the first, WEB-2
+    to the second, and so on. The number in the name decides, so a missing VM shifts no others.
     """
     if not row.get("more_volumes"):
         return dict.fromkeys(names, row)
-    turns = [row["disks"]] + [
-        [disk | {"volume": volume} for disk in row["disks"]]
-        for volume in additional_volumes(part_from_document(Vm, row))
-    ]
+    disk_layouts = [row["disks"]]
+    for volume in additional_volumes(part_from_document(Vm, row)):
+        disk_layouts.append([disk | {"volume": volume} for disk in row["disks"]])
     planned = {}
     for name in names:
-        index = 0 if name == row["name"] else int(name.rpartition("-")[2]) - 1
-        planned[name] = row | {"disks": turns[index % len(turns)], "more_volumes": []}
+        number = 1 if name == row["name"] else int(name.rpartition("-")[2])
+        disks = disk_layouts[(number - 1) % len(disk_layouts)]
+        planned[name] = row | {"disks": disks, "more_volumes": []}
     return planned
 
 
-def as_row(row: Part, planned: Mapping[str, Part], actual: dict[str, Part]) -> dict[str, Part]:
-    """Return the ``actual`` entry of each VM in the form in which it can stand for ``row``.
+def undo_spreading(
+    row: Part, planned: Mapping[str, Part], actual: dict[str, Part]
+) -> dict[str, Part]:
+    """Reverse ``planned_by_name`` for the ``actual`` VMs, so that they can share one entry again.
 
-    A VM on its ``planned`` volume gets the volumes of the row, so that it equals the other VMs. If
-    more VMs are equal without that, the cluster does not spread them, and ``actual`` is returned.
+    Each VM that is on its planned volume gets the volumes of ``row`` back.
     """
     if not row.get("more_volumes"):
         return actual
-    spread = {name: _with_volumes_of(row, planned[name], vm) for name, vm in actual.items()}
-    return max(spread, actual, key=_most_alike)
+    restored = {name: _with_volumes_of(row, planned[name], vm) for name, vm in actual.items()}
+    if _count_identical(restored) < _count_identical(actual):
+        return actual  # The cluster does not spread these VMs.
+    return restored
 
 
 def _with_volumes_of(row: Part, planned: Part, actual: Part) -> Part:
     """Return ``actual`` with the volumes of ``row``, unless a disk is not where it was planned."""
-    expected, row_volumes = _volume_by_disk(planned), _volume_by_disk(row)
+    expected = _volume_by_disk(planned)
+    row_volumes = _volume_by_disk(row)
     if any(
         expected.get(disk["name"], disk["volume"]) != disk["volume"] for disk in actual["disks"]
     ):
@@ -58,5 +62,7 @@ def _volume_by_disk(vm: Part) -> dict[str, str | None]:
     return {disk["name"]: disk["volume"] for disk in vm["disks"]}
 
 
-def _most_alike(vms: dict[str, Part]) -> int:
-    return max(Counter(json.dumps(vm, sort_keys=True) for vm in vms.values()).values())
+def _count_identical(vms: dict[str, Part]) -> int:
+    """Return the size of the largest group of identical VMs."""
+    counts = Counter(json.dumps(vm, sort_keys=True) for vm in vms.values())
+    return max(counts.values())

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from planner.core.paths import path
 from planner.importers.cluster_report.disk_paths import SHARE
@@ -24,10 +25,12 @@ BUSES: dict[str | int, str] = {
     "iscsi": "iscsi",
     "sas": "sas",
 }
+ROUND_ROBIN = 2
+WITH_SUBSET = 3
 POLICIES = {
     1: "Fail Over Only",
-    2: "Round Robin",
-    3: "Round Robin with Subset",
+    ROUND_ROBIN: "Round Robin",
+    WITH_SUBSET: "Round Robin with Subset",
     4: "Least Queue Depth",
     5: "Weighted Paths",
     6: "Least Blocks",
@@ -38,35 +41,31 @@ CHAP: dict[str | int, str] = {"none": "none", "onewaychap": "one_way", "mutualch
 
 def read_storage(reading: Reading) -> None:
     reading.section = "storage"
-    storage, cluster = reading.plan["storage"], reading.cluster.one("Get-Cluster") or Values({})
-    buses = Counter(
-        bus
-        for answers in reading.report.nodes
-        for disk in answers.rows("Get-Disk") or ()
-        if disk.flag("IsClustered") and (bus := disk.choice("BusType", BUSES))
-    )
+    storage = reading.plan["storage"]
+    cluster = reading.cluster.one("Get-Cluster") or Values({})
+    buses = Counter[str]()
+    for answers in reading.report.nodes:
+        for disk in answers.rows("Get-Disk") or ():
+            bus = disk.choice("BusType", BUSES)
+            if bus and disk.flag("IsClustered"):
+                buses[bus] += 1
     if not any(answers.rows("Get-IscsiSession") for answers in reading.report.nodes):
         del buses["iscsi"]  # an iSCSI disk requires a session
     if cluster.flag("S2DEnabled"):
         reading.put(storage, "type", "storage_spaces_direct")
     elif buses and storage.get("type") not in buses:
         reading.put(storage, "type", buses.most_common(1)[0][0])
-    elif not buses and storage.get("type") is None and _shares(reading):
+    elif not buses and storage.get("type") is None and _has_disks_on_shares(reading):
         reading.put(storage, "type", "smb")
     _read_mpio(reading)
     _read_sessions(reading)
     _read_paths(reading)
 
 
-def _shares(reading: Reading) -> set[tuple[str, str]]:
-    """Return the (file server, share) pairs on which virtual disks are stored."""
-    return {
-        (match[1], match[2])
-        for answers in reading.report.nodes
-        for vm in answers.rows("Get-VM") or ()
-        for disk in vm.rows("Get-VMHardDiskDrive") or ()
-        if (match := SHARE.match(disk.text("Path") or ""))
-    }
+def _has_disks_on_shares(reading: Reading) -> bool:
+    vms = (vm for answers in reading.report.nodes for vm in answers.rows("Get-VM") or ())
+    disks = (disk for vm in vms for disk in vm.rows("Get-VMHardDiskDrive") or ())
+    return any(SHARE.match(disk.text("Path") or "") for disk in disks)
 
 
 def _read_mpio(reading: Reading) -> None:
@@ -99,7 +98,9 @@ def _read_policy(reading: Reading, answers: Answers, planned: str) -> str | None
     others.
     """
     # On an ALUA array, Microsoft's DSM turns Round Robin into Round Robin with Subset.
-    policies = POLICIES | {3: POLICIES[2]} if planned == POLICIES[2].casefold() else POLICIES
+    policies = dict(POLICIES)
+    if planned == POLICIES[ROUND_ROBIN].casefold():
+        policies[WITH_SUBSET] = POLICIES[ROUND_ROBIN]
     disks = answers.rows("DSM_QueryLBPolicy_V2") or ()
     numbers = (disk.integer("LoadBalancePolicy") for disk in disks)
     disk_counts = Counter(policies[number] for number in numbers if number in policies)
@@ -107,7 +108,8 @@ def _read_policy(reading: Reading, answers: Answers, planned: str) -> str | None
     if planned_policy is None:
         return disk_counts.most_common(1)[0][0] if disk_counts else None
     for name, count in disk_counts.items():
-        if name != planned_policy and {name, planned_policy} != {POLICIES[2], POLICIES[3]}:
+        are_round_robin = {name, planned_policy} == {POLICIES[ROUND_ROBIN], POLICIES[WITH_SUBSET]}
+        if name != planned_policy and not are_round_robin:
             verb = "uses" if count == 1 else "use"
             text = f"{count} of {len(disks)} MPIO disks on {answers.name} {verb} {name}."
             advice = "List the disks with mpclaim -s -d, and set the planned policy on each."
@@ -116,21 +118,23 @@ def _read_policy(reading: Reading, answers: Answers, planned: str) -> str | None
     return planned_policy
 
 
-def _sessions(answers: Answers) -> list[tuple[str, str, Values]] | None:
-    """Return (target name, target IP address, session) for each of a node's iSCSI connections.
+class _Connection(NamedTuple):
+    """A node's connection to one IP address of an iSCSI target."""
 
-    Return None if the report has no readable Get-IscsiSession output for the node.
-    """
-    rows = answers.rows("Get-IscsiSession")
-    if rows is None:
-        return None
-    return [
-        (target, address, session)
-        for session in rows
-        for connection in session.rows("Get-IscsiConnection") or ()
-        if (target := session.text("TargetNodeAddress"))
-        and (address := connection.text("TargetAddress") or connection.text("TargetNodeAddress"))
-    ]
+    target: str
+    address: str
+    session: Values
+
+
+def _connections(answers: Answers) -> list[_Connection]:
+    connections = []
+    for session in answers.rows("Get-IscsiSession") or ():
+        target = session.text("TargetNodeAddress")
+        for connection in session.rows("Get-IscsiConnection") or ():
+            address = connection.text("TargetAddress") or connection.text("TargetNodeAddress")
+            if target and address:
+                connections.append(_Connection(target, address, session))
+    return connections
 
 
 def _read_sessions(reading: Reading) -> None:
@@ -139,44 +143,39 @@ def _read_sessions(reading: Reading) -> None:
     A node should have a session with every array port that is in one of its subnets.
     """
     storage = reading.plan["storage"]
-    by_node = {
-        answers.name: connections
+    connections_by_node = {
+        answers.name: _connections(answers)
         for answers in reading.report.nodes
-        if (connections := _sessions(answers)) is not None
+        if answers.rows("Get-IscsiSession") is not None
     }
     if not storage["arrays"] and reading.is_new:
-        _add_targets(reading, by_node.values())
+        _add_targets(reading, connections_by_node.values())
     for array in storage["arrays"]:
-        if (array.get("type") or storage.get("type")) != "iscsi":
-            continue
-        ports = {port["address"] for port in array["ports"] if port.get("address")}
-        array_sessions = {
-            name: [
-                session
-                for target, address, session in connections
-                if address in ports or target == array.get("target")
-            ]
-            for name, connections in by_node.items()
-        }
-        subject = path("storage", "arrays", array["name"])
-        chap = [
-            (
-                name,
-                next((session.choice("AuthenticationType", CHAP) for session in connections), None),
-            )
-            for name, connections in array_sessions.items()
+        if (array.get("type") or storage.get("type")) == "iscsi":
+            _read_array_sessions(reading, array, connections_by_node)
+
+
+def _read_array_sessions(
+    reading: Reading, array: Part, connections_by_node: dict[str, list[_Connection]]
+) -> None:
+    subject = path("storage", "arrays", array["name"])
+    port_addresses = {port["address"] for port in array["ports"] if port.get("address")}
+    chap_by_node = {}
+    for name, connections in connections_by_node.items():
+        _check_ports(reading, array, name, {connection.address for connection in connections})
+        sessions = [
+            connection.session
+            for connection in connections
+            if connection.address in port_addresses or connection.target == array.get("target")
         ]
-        reading.put_common(array, "chap", chap, subject=subject, kind="StorageArray")
-        for name, connections in by_node.items():
-            _check_ports(reading, array, name, {address for _, address, _ in connections})
-            if array_sessions[name] and not any(
-                session.flag("IsPersistent") is not False for session in array_sessions[name]
-            ):
-                text = (
-                    f"{name} will not reconnect to {array['name']} automatically after a restart."
-                )
-                advice = "Make the iSCSI sessions persistent."
-                reading.remark(RemarkKind.FAULT, subject, f"persistent on {name}", text, "", advice)
+        if not sessions:
+            continue
+        chap_by_node[name] = sessions[0].choice("AuthenticationType", CHAP)
+        if all(session.flag("IsPersistent") is False for session in sessions):
+            text = f"{name} will not reconnect to {array['name']} automatically after a restart."
+            advice = "Make the iSCSI sessions persistent."
+            reading.remark(RemarkKind.FAULT, subject, f"persistent on {name}", text, advice=advice)
+    reading.put_common(array, "chap", chap_by_node.items(), subject=subject, kind="StorageArray")
 
 
 def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) -> None:
@@ -193,22 +192,19 @@ def _check_ports(reading: Reading, array: Part, name: str, connected: set[str]) 
         address = "" if port["name"] == port["address"] else f" ({port['address']})"
         end = f"{port['name']}{address} on {array['name']}"
         text = f"{name} has no iSCSI session with {end}."
-        advice = (
-            (
-                f"Only {len(connected_ports)} of {len(ports)} storage paths "
-                f"{'is' if len(connected_ports) == 1 else 'are'} still available."
-            )
-            if connected_ports
-            else "No storage paths are available."
-        )
+        if count := len(connected_ports):
+            verb = "is" if count == 1 else "are"
+            advice = f"Only {count} of {len(ports)} storage paths {verb} still available."
+        else:
+            advice = "No storage paths are available."
         subject = path("storage", "arrays", array["name"], "ports", port["name"])
-        reading.remark(RemarkKind.FAULT, subject, f"session of {name}", text, "", advice)
+        reading.remark(RemarkKind.FAULT, subject, f"session of {name}", text, advice=advice)
 
 
-def _add_targets(reading: Reading, sessions: Iterable[list[tuple[str, str, Values]]]) -> None:
+def _add_targets(reading: Reading, sessions: Iterable[list[_Connection]]) -> None:
     """Add one storage array for each iSCSI target, when creating a plan from a report."""
     arrays = reading.plan["storage"]["arrays"]
-    ends = {(target, address) for connections in sessions for target, address, _ in connections}
+    portals = {(target, address) for connections in sessions for target, address, _ in connections}
     disks = [
         disk
         for answers in reading.report.nodes
@@ -216,9 +212,9 @@ def _add_targets(reading: Reading, sessions: Iterable[list[tuple[str, str, Value
         if disk.choice("BusType", BUSES) == "iscsi"
     ]
     model = next((disk.text("FriendlyName") for disk in disks), None)
-    for target in sorted({target for target, _ in ends}):
+    for target in sorted({target for target, _ in portals}):
         ports = []
-        for _, address in sorted(end for end in ends if end[0] == target):
+        for address in sorted(address for name, address in portals if name == target):
             network = network_of(reading, address)
             ports.append(
                 {"name": address, "address": address, "network": network and network["name"]}
@@ -237,7 +233,8 @@ def _read_paths(reading: Reading) -> None:
     paths: dict[str, dict[str, int]] = {}
     for answers in reading.report.nodes:
         for disk in answers.rows("MPIO_DISK_INFO") or ():
-            count, serial = disk.integer("NumberPaths"), disk.text("SerialNumber")
+            count = disk.integer("NumberPaths")
+            serial = disk.text("SerialNumber")
             if count and serial:
                 paths.setdefault(serial, {})[answers.name] = count
     worst_by_node: dict[str, tuple[int, int]] = {}
@@ -254,4 +251,4 @@ def _read_paths(reading: Reading) -> None:
             f"on {name}."
         )
         advice = "Check for a faulty cable, port or zone."
-        reading.remark(RemarkKind.FAULT, path("nodes", name), "paths", text, "", advice)
+        reading.remark(RemarkKind.FAULT, path("nodes", name), "paths", text, advice=advice)

@@ -13,13 +13,19 @@ UNAVAILABLE = ("unavailable", "0")
 FILE_SYSTEM_REDIRECTED = ("filesystemredirected", "3")
 BLOCK_REDIRECTED = ("blockredirected", "4")
 # The flags in BlockRedirectedIOReason and FileSystemRedirectedIOReason, as defined in clusapi.h.
-NO_DISK, IN_A_POOL, REPLICATED = 1, 2, 4
+NO_DISK = 1
+IN_A_POOL = 2
+REPLICATED = 4
 BLOCK_REASONS = {
     "nodiskconnectivity": NO_DISK,
     "storagespacenotattached": IN_A_POOL,
     "volumereplicationenabled": REPLICATED,
 }
-REQUESTED, FILE_FILTER, VOLUME_FILTER, TIERED, REFS = 1, 2, 4, 8, 32
+REQUESTED = 1
+FILE_FILTER = 2
+VOLUME_FILTER = 4
+TIERED = 8
+REFS = 32
 FILE_SYSTEM_REASONS = {
     "userrequest": REQUESTED,
     "incompatiblefilesystemfilter": FILE_FILTER,
@@ -34,12 +40,12 @@ def check_volume_states(reading: Reading, name: str, folder: str) -> None:
     states = {
         state.text("Node") or "": state
         for state in reading.cluster.rows("Get-ClusterSharedVolumeState") or ()
-        if (state.text("Name") or "").casefold() == name.casefold()
+        if state.folded("Name") == name.casefold()
     }
 
     def fault(topic: str, text: str, advice: str) -> None:
         reading.remark(
-            RemarkKind.FAULT, path("storage", "volumes", folder), topic, text, "", advice
+            RemarkKind.FAULT, path("storage", "volumes", folder), topic, text, advice=advice
         )
 
     for node, state in states.items():
@@ -47,7 +53,9 @@ def check_volume_states(reading: Reading, name: str, folder: str) -> None:
             text = f"{node} can access {folder} only through another node (redirected I/O)."
             advice = "The node has lost its direct paths to the storage."
             fault(f"redirected on {node}", text, advice)
-    if nodes := [node for node, state in states.items() if _is_unavailable(reading, node, state)]:
+
+    nodes = [node for node, state in states.items() if _is_unavailable(reading, node, state)]
+    if nodes:
         text = f"{folder} is unavailable on {join_names(nodes)}."
         advice = "VMs on this volume cannot run there. Check the disk and the cluster events."
         fault("unavailable", text, advice)
@@ -59,12 +67,9 @@ def check_volume_states(reading: Reading, name: str, folder: str) -> None:
     if any(flags & REQUESTED for flags in reasons.values()):
         advice = "I/O passes through the owner node. Turn off redirected access for the volume."
         fault("redirected access", f"Redirected access is turned on for {folder}.", advice)
-    # ReFS and tiered volumes are redirected anyway, so a filter makes no difference to them.
-    if nodes := [
-        node
-        for node, flags in reasons.items()
-        if flags & (FILE_FILTER | VOLUME_FILTER) and not flags & (TIERED | REFS)
-    ]:
+
+    nodes = [node for node, flags in reasons.items() if _is_caused_by_filter(flags)]
+    if nodes:
         fault(
             "filter driver",
             f"An incompatible filter driver causes redirected I/O for {folder} on "
@@ -73,8 +78,13 @@ def check_volume_states(reading: Reading, name: str, folder: str) -> None:
         )
 
 
+def _is_caused_by_filter(flags: int) -> bool:
+    # ReFS and tiered volumes are redirected anyway, so a filter makes no difference to them.
+    return bool(flags & (FILE_FILTER | VOLUME_FILTER)) and not flags & (TIERED | REFS)
+
+
 def _is_in(state: Values, names: tuple[str, ...]) -> bool:
-    return (state.text("StateInfo") or "").casefold() in names
+    return state.folded("StateInfo") in names
 
 
 def _flags(state: Values, name: str, meanings: Mapping[str, int]) -> int:
@@ -92,22 +102,19 @@ def _has_lost_paths(reading: Reading, state: Values) -> bool:
     flags = _flags(state, "BlockRedirectedIOReason", BLOCK_REASONS)
     is_pooled = reading.plan["storage"].get("type") == "storage_spaces_direct"
     if _is_in(state, BLOCK_REDIRECTED):
-        return flags & (NO_DISK | REPLICATED) == NO_DISK if flags else not is_pooled
+        if not flags:  # no reason was reported
+            return not is_pooled
+        return bool(flags & NO_DISK) and not flags & REPLICATED
     return _is_in(state, FILE_SYSTEM_REDIRECTED) and flags == NO_DISK and not is_pooled
 
 
 def _is_unavailable(reading: Reading, node: str, state: Values) -> bool:
-    """Return whether a running node cannot access a volume.
-
-    Storage Replica dismounts its destination volumes, and the report does not identify them.
-    """
-    return (
-        _is_in(state, UNAVAILABLE)
-        and not _flags(state, "BlockRedirectedIOReason", BLOCK_REASONS) & REPLICATED
-        and not resources(reading, "Storage Replica")
-        and any(
-            (member.text("Name") or "").casefold() == node.casefold()
-            and (member.text("State") or "").casefold() in ("up", "0")
-            for member in reading.cluster.rows("Get-ClusterNode") or ()
-        )
-    )
+    """Return whether a running node cannot access a volume."""
+    if not _is_in(state, UNAVAILABLE):
+        return False
+    # Storage Replica dismounts its destination volumes, and the report does not identify them.
+    is_replicated = _flags(state, "BlockRedirectedIOReason", BLOCK_REASONS) & REPLICATED
+    if is_replicated or resources(reading, "Storage Replica"):
+        return False
+    member = reading.cluster.find_row("Get-ClusterNode", node)
+    return member is not None and member.folded("State") in ("up", "0")

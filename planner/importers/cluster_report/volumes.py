@@ -1,6 +1,7 @@
 """Reads the volumes from a cluster report into the plan."""
 
 import re
+from dataclasses import dataclass
 
 from planner.core.paths import path
 from planner.importers.cluster_report.platform import resource_values, resources
@@ -29,8 +30,22 @@ FILE_SYSTEMS: dict[str | int, str] = {
 }
 STYLES: dict[str | int, str] = {1: "mbr", 2: "gpt", "mbr": "mbr", "gpt": "gpt"}
 PARTITION_GIB = 1  # how much smaller than its disk a partition may be
-OWN_VOLUME = "clusterperformancehistory"  # created by Storage Spaces Direct
+HISTORY_VOLUME = "clusterperformancehistory"  # created by Storage Spaces Direct
 RESERVED_BYTES = 200 << 20  # the most that a disk with a single volume uses for other purposes
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class _ReportedVolume:
+    """A CSV or another cluster disk, with the command output that describes it."""
+
+    name: str
+    names: set[str]  # everything that Windows calls it
+    size: float | None  # in bytes
+    purpose: str
+    disk: Values | None  # from Get-Disk
+    volume: Values | None  # from Get-Volume
+    virtual_disk: Values | None = None  # from Get-VirtualDisk
+    file_system: str | None = None
 
 
 def read_volumes(reading: Reading) -> None:
@@ -49,58 +64,56 @@ def read_volumes(reading: Reading) -> None:
         if disk.text("Guid")
     }
     reported_volumes = [*_shared_volumes(reading, disks), *_cluster_disks(reading, disks)]
-    pairs = _pair_volumes(reading, reported_volumes)
+    planned_names = _pair_volumes(reading, reported_volumes)
     types = {array["name"]: array.get("type") or storage.get("type") for array in storage["arrays"]}
     volumes = []
     for volume in storage["volumes"]:
         # File shares and pass-through disks are not among the reported volumes, so keep them.
-        is_shown = types.get(volume.get("array"), storage.get("type")) != "smb"
+        is_share = types.get(volume.get("array"), storage.get("type")) == "smb"
         if (
-            volume["name"] in pairs.values()
-            or not is_shown
+            is_share
             or volume.get("purpose") == "pass_through"
+            or volume["name"] in planned_names.values()
         ):
             volumes.append(volume)
     storage["volumes"] = volumes
     for index, reported in enumerate(reported_volumes):
-        volume = find_by_name(volumes, pairs.get(index))
+        volume = find_by_name(volumes, planned_names.get(index))
         if volume is None:
-            volume = {"name": free_name(reported["name"], volumes)}
+            volume = {"name": free_name(reported.name, volumes)}
             volumes.append(volume)
-        reading.volumes |= {name.casefold(): volume["name"] for name in reported["names"]}
+        reading.volumes |= {name.casefold(): volume["name"] for name in reported.names}
         _update_volume(reading, volume, reported)
 
 
-def _shared_volumes(reading: Reading, disks: dict[str, Values]) -> list[Part]:
+def _shared_volumes(reading: Reading, disks: dict[str, Values]) -> list[_ReportedVolume]:
     volumes = []
     virtual = {
-        (disk.text("FriendlyName") or "").casefold(): disk
-        for disk in reading.cluster.rows("Get-VirtualDisk") or ()
+        disk.folded("FriendlyName"): disk for disk in reading.cluster.rows("Get-VirtualDisk") or ()
     }
     by_resource = {
-        (resource.text("Name") or "").casefold(): resource
-        for resource in resources(reading, "Physical Disk")
+        resource.folded("Name"): resource for resource in resources(reading, "Physical Disk")
     }
     for csv in reading.cluster.rows("Get-ClusterSharedVolume") or ():
         folder = (csv.text("FriendlyVolumeName") or "").rpartition("\\")[2]
         name = csv.text("Name") or folder
-        if not folder or OWN_VOLUME in f"{folder} {name}".casefold():
+        if not folder or HISTORY_VOLUME in f"{folder} {name}".casefold():
             continue
         resource = by_resource.get(name.casefold())
         disk = disks.get(identifier(resource and resource_values(resource).text("DiskIdGuid")))
         virtual_disk = virtual.get(folder.casefold()) or virtual.get(_inner_name(name).casefold())
         size = (virtual_disk or disk or csv).number("Size") or csv.number("Partition.Size")
         volumes.append(
-            {
-                "name": folder,
-                "names": {folder, name, _inner_name(name)},
-                "size": size,
-                "purpose": "csv",
-                "disk": disk,
-                "pooled": virtual_disk,
-                "volume": _windows_volume(reading, csv.text("Partition.Name")),
-                "file_system": csv.choice("Partition.FileSystem", FILE_SYSTEMS),
-            }
+            _ReportedVolume(
+                name=folder,
+                names={folder, name, _inner_name(name)},
+                size=size,
+                purpose="csv",
+                disk=disk,
+                virtual_disk=virtual_disk,
+                volume=_windows_volume(reading, csv.text("Partition.Name")),
+                file_system=csv.choice("Partition.FileSystem", FILE_SYSTEMS),
+            )
         )
         check_volume_states(reading, name, folder)
     return volumes
@@ -120,32 +133,28 @@ def _windows_volume(reading: Reading, volume_path: str | None) -> Values | None:
     return next((row for row in rows if volume_path and row.text("Path") == volume_path), None)
 
 
-def _cluster_disks(reading: Reading, disks: dict[str, Values]) -> list[Part]:
+def _cluster_disks(reading: Reading, disks: dict[str, Values]) -> list[_ReportedVolume]:
     """Return the cluster disks that are not CSVs, including the witness disk."""
-    shared = {
-        (csv.text("Name") or "").casefold()
-        for csv in reading.cluster.rows("Get-ClusterSharedVolume") or ()
-    }
+    shared = {csv.folded("Name") for csv in reading.cluster.rows("Get-ClusterSharedVolume") or ()}
     quorum = reading.cluster.one("Get-ClusterQuorum")
     witness = ((quorum and quorum.text("QuorumResource")) or "").casefold()
     volumes = []
     for resource in resources(reading, "Physical Disk"):
         name = resource.text("Name") or ""
-        if not name or name.casefold() in shared or OWN_VOLUME in name.casefold():
+        if not name or name.casefold() in shared or HISTORY_VOLUME in name.casefold():
             continue
         values = resource_values(resource)
         disk = disks.get(identifier(values.text("DiskIdGuid")))
         size = disk.number("Size") if disk else None
         volumes.append(
-            {
-                "name": _inner_name(name),
-                "names": {name, _inner_name(name)},
-                "size": size,
-                "purpose": "witness" if name.casefold() == witness else "disk",
-                "disk": disk,
-                "pooled": None,
-                "volume": _volume_on_disk(reading, _inner_name(name), size),
-            }
+            _ReportedVolume(
+                name=_inner_name(name),
+                names={name, _inner_name(name)},
+                size=size,
+                purpose="witness" if name.casefold() == witness else "disk",
+                disk=disk,
+                volume=_volume_on_disk(reading, _inner_name(name), size),
+            )
         )
     return volumes
 
@@ -155,7 +164,8 @@ def _volume_on_disk(reading: Reading, name: str, size: float | None) -> Values |
 
     The report does not say which disk a volume is on.
     """
-    label_matches, size_matches = {}, {}
+    label_matches = {}
+    size_matches = {}
     for answers in reading.report.nodes:
         for row in answers.rows("Get-Volume") or ():
             volume_size = row.number("Size")
@@ -163,51 +173,49 @@ def _volume_on_disk(reading: Reading, name: str, size: float | None) -> Values |
                 if not 0 <= size - volume_size <= RESERVED_BYTES:
                     continue
                 size_matches[row.text("Path")] = row
-            if (row.text("FileSystemLabel") or "").casefold() == name.casefold():
+            if row.folded("FileSystemLabel") == name.casefold():
                 label_matches[row.text("Path")] = row
     candidates = list((label_matches or size_matches).values())
     return candidates[0] if len(candidates) == 1 else None
 
 
-def _pair_volumes(reading: Reading, reported_volumes: list[Part]) -> dict[int, str]:
+def _pair_volumes(reading: Reading, reported_volumes: list[_ReportedVolume]) -> dict[int, str]:
     """Match the volumes from the cluster report to the volumes in the plan.
 
     Return a dict that maps each matched volume's index in ``reported_volumes`` to its name in the
     plan.
     """
     planned = {volume["name"].casefold(): volume for volume in reading.plan["storage"]["volumes"]}
-    pairs: dict[int, str] = {}
+    planned_names: dict[int, str] = {}
     for index, reported in enumerate(reported_volumes):
-        keys = {name.casefold() for name in reported["names"]}
+        keys = {name.casefold() for name in reported.names}
         # Windows limits volume labels to 32 characters.
         name = next((key for key in planned if key in keys or key[:32] in keys), None)
         if name is not None:
-            pairs[index] = planned.pop(name)["name"]
+            planned_names[index] = planned.pop(name)["name"]
     for index, reported in enumerate(reported_volumes):
-        if index in pairs or not reported["size"]:
+        if index in planned_names or not reported.size:
             continue
         planned_of_size = [
-            volume
-            for volume in planned.values()
-            if _is_size(volume.get("size_gib"), reported["size"])
+            volume for volume in planned.values() if _is_size(volume.get("size_gib"), reported.size)
         ]
         reported_of_size = [
             other
             for other_index, other in enumerate(reported_volumes)
-            if other_index not in pairs and other["size"] == reported["size"]
+            if other_index not in planned_names and other.size == reported.size
         ]
         if len(planned_of_size) == len(reported_of_size) == 1 and planned_of_size[0].get(
             "purpose"
-        ) in (None, reported["purpose"]):
-            pairs[index] = planned.pop(planned_of_size[0]["name"].casefold())["name"]
+        ) in (None, reported.purpose):
+            planned_names[index] = planned.pop(planned_of_size[0]["name"].casefold())["name"]
             text = (
-                f"The volume planned as {pairs[index]} is named “{reported['name']}” on the "
+                f"The volume planned as {planned_names[index]} is named “{reported.name}” on the "
                 "cluster."
             )
             reading.remark(
-                RemarkKind.NORMAL, path("storage", "volumes", pairs[index]), "name", text
+                RemarkKind.NORMAL, path("storage", "volumes", planned_names[index]), "name", text
             )
-    return pairs
+    return planned_names
 
 
 def _is_size(planned: float | None, size: float) -> bool:
@@ -218,31 +226,33 @@ def _is_size(planned: float | None, size: float) -> bool:
     return planned is not None and abs(planned - size / GIB) <= PARTITION_GIB
 
 
-def _update_volume(reading: Reading, volume: Part, reported: Part) -> None:
-    size = reported["size"]
+def _update_volume(reading: Reading, volume: Part, reported: _ReportedVolume) -> None:
+    size = reported.size
     if size and not _is_size(volume.get("size_gib"), size):
         reading.put(
             volume,
             "size_gib",
-            gib(size) if reported["disk"] or reported["pooled"] else round(size / GIB),
+            gib(size) if reported.disk or reported.virtual_disk else round(size / GIB),
         )
     if volume.get("purpose") in (None, "csv", "disk"):
-        reading.put(volume, "purpose", reported["purpose"])
-    disk, windows_volume, virtual_disk = reported["disk"], reported["volume"], reported["pooled"]
+        reading.put(volume, "purpose", reported.purpose)
+    disk = reported.disk
+    windows_volume = reported.volume
+    virtual_disk = reported.virtual_disk
     reading.put(volume, "dynamic_disk", False)  # clusters do not accept dynamic disks
     style = disk.choice("PartitionStyle", STYLES) if disk else _common_style(reading)
     reading.put(volume, "partition_style", style)
     file_system = (
         None if windows_volume is None else windows_volume.choice("FileSystemType", FILE_SYSTEMS)
     )
-    reading.put(volume, "file_system", file_system or reported.get("file_system"))
+    reading.put(volume, "file_system", file_system or reported.file_system)
     if windows_volume is not None:
         unit = windows_volume.integer("AllocationUnitSize")
         reading.put(volume, "allocation_unit_kib", unit // 1024 if unit else None)
         reading.put(volume, "bitlocker", _is_encrypted(reading, windows_volume.text("Path")))
     if virtual_disk is not None:
         reading.put(volume, "resiliency", _resiliency(reading, virtual_disk))
-        kind = (virtual_disk.text("ProvisioningType") or "").casefold()
+        kind = virtual_disk.folded("ProvisioningType")
         reading.put(volume, "thin", {"thin": True, "1": True, "fixed": False, "2": False}.get(kind))
 
 
@@ -283,10 +293,8 @@ def _resiliency(reading: Reading, disk: Values) -> str | None:
 
 
 def _layout(tier: Values, four_copy_type: str) -> str | None:
-    name, copies = (
-        (tier.text("ResiliencySettingName") or "").casefold(),
-        tier.integer("NumberOfDataCopies"),
-    )
+    name = tier.folded("ResiliencySettingName")
+    copies = tier.integer("NumberOfDataCopies")
     if name == "mirror":
         mirrors = {2: "two_way_mirror", 3: "three_way_mirror", 4: four_copy_type}
         return mirrors.get(copies or 0)
