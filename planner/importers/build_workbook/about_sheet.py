@@ -13,8 +13,11 @@ from planner.core.plan import Plan
 from planner.importers.build_workbook.upload import UploadedSheet, cell_text
 
 ABOUT = "About"  # the sheet that names the revision the workbook was generated from
-REVISION, TITLE, LABELS = "Revision", "Plan", "Cable labels"
-CLIENT, PLAN_ID = "Client", "Plan ID"
+REVISION = "Revision"
+TITLE = "Plan"
+LABELS = "Cable labels"
+CLIENT = "Client"
+PLAN_ID = "Plan ID"
 
 
 @dataclass(frozen=True, slots=True)

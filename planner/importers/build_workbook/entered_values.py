@@ -3,13 +3,19 @@
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from planner.core.labels import choices
 from planner.core.paths import Position, owner_class
 from planner.core.plan import Plan
 from planner.importers.build_workbook.about_sheet import ABOUT, stated_label_pattern
-from planner.importers.build_workbook.layout import Cell, SheetLayout, comparable_text, next_row_key
+from planner.importers.build_workbook.layout import (
+    Cell,
+    RowKey,
+    SheetLayout,
+    comparable_text,
+    next_row_key,
+)
 from planner.importers.build_workbook.plan_fields import Values, convert, value_at
 from planner.importers.build_workbook.upload import NotABuildWorkbookError, UploadedSheet
 from planner.importers.column_headers import plain_header
@@ -27,7 +33,7 @@ NO_MATCHING_SHEET = (
     "None of the sheets in this file match the build workbook. Keep the original column headers, "
     "such as “Node” and “Serial number” on the Nodes sheet."
 )
-KEPT_ON_SITE = (
+NO_PLAN_FIELD = (
     "was not imported because the plan has no field for it. Keep the workbook as your record of "
     "this value."
 )
@@ -68,219 +74,207 @@ def read_entered_values(
     A value that has changed in the plan since then is not overwritten. Raise
     ``NotABuildWorkbookError`` if no sheet is recognized.
     """
-    is_older_format = stated_label_pattern(sheets) is None
-    reading = _Reading(plan, {layout.name: layout for layout in before or layouts}, is_older_format)
-    unread = [
-        sheet.name for sheet in sheets if sheet.name != ABOUT and not reading.read(sheet, layouts)
-    ]
-    if not reading.reports:
+    original_layouts = {layout.name: layout for layout in before or layouts}
+    reader = _WorkbookReader(plan, is_older_format=stated_label_pattern(sheets) is None)
+    reports = []
+    ignored_sheets = []
+    for sheet in sheets:
+        if sheet.name == ABOUT:
+            continue
+        table = _match_layout(sheet, layouts)
+        if table is None:
+            ignored_sheets.append(f"Entire {sheet.name} sheet")
+        else:
+            reports.append(table.report())
+            reader.read_table(table, original_layouts[table.layout.name])
+    if not reports:
         raise NotABuildWorkbookError(NO_MATCHING_SHEET)
-    reading.reports.append(ImportReport(ignored=tuple(f"Entire {name} sheet" for name in unread)))
-    values = tuple((place, value) for place, (value, _) in reading.values.items())
-    return EnteredValues(values, tuple(reading.notes), join_reports(reading.reports))
+    reports.append(ImportReport(ignored=tuple(ignored_sheets)))
+    return EnteredValues(tuple(reader.values.items()), tuple(reader.notes), join_reports(reports))
+
+
+class _UploadedCell(NamedTuple):
+    sheet: str
+    reference: str  # such as F7
+    header: str
+    text: str
+
+
+class _Table(NamedTuple):
+    """An uploaded sheet with the layout that its headers match."""
+
+    sheet: UploadedSheet
+    layout: SheetLayout
+    header_index: int
+    column_by_header: dict[str, int]
+
+    def report(self) -> ImportReport:
+        meanings = {column: header for header, column in self.column_by_header.items()}
+        report = column_report(self.sheet.rows[self.header_index :], meanings)
+        ignored = tuple(f"{header} on the {self.sheet.name} sheet" for header in report.ignored)
+        return replace(report, ignored=ignored)
+
+    def cells(self, number: int, row: Sequence[str]) -> dict[str, _UploadedCell]:
+        """Return a row's cells by header, in the order of the layout."""
+        cells = {}
+        for header, column in self.column_by_header.items():
+            text = row[column] if column < len(row) else ""
+            cells[header] = _UploadedCell(self.sheet.name, _reference(column, number), header, text)
+        return cells
 
 
 @dataclass(slots=True)
-class _Reading:
+class _WorkbookReader:
+    """Collects the changed ``values``, the cells that are their ``sources``, and ``notes``."""
+
     plan: Plan
-    before: Mapping[str, SheetLayout]
     is_older_format: bool
-    values: dict[Position, tuple[Any, str]] = field(default_factory=dict)
+    values: dict[Position, Any] = field(default_factory=dict)
+    sources: dict[Position, _UploadedCell] = field(default_factory=dict)
     notes: list[Note] = field(default_factory=list)
-    reports: list[ImportReport] = field(default_factory=list)
 
-    def read(self, sheet: UploadedSheet, layouts: Sequence[SheetLayout]) -> bool:
-        """Collect the changed values in an uploaded sheet, and return whether it was recognized.
-
-        A sheet is recognized if its headers match one of the ``layouts``.
-        """
-        match = _match_layout(sheet, layouts)
-        if match is None:
-            return False
-        layout, header_row, index_by_header = match
-        report = column_report(
-            sheet.rows[header_row:], {index: header for header, index in index_by_header.items()}
-        )
-        ignored = tuple(f"{header} on the {sheet.name} sheet" for header in report.ignored)
-        self.reports.append(replace(report, ignored=ignored))
-        rows = layout.by_key()
-        old = self.before[layout.name].by_key()
-        seen: Counter[tuple[str, ...]] = Counter()
-        for number, row in enumerate(sheet.rows[header_row + 1 :], header_row + 2):
-            cells = {
-                header: row[index] for header, index in index_by_header.items() if index < len(row)
-            }
-            names = [cells.get(header, "") for header in layout.headers[: layout.keys]]
+    def read_table(self, table: _Table, original_layout: SheetLayout) -> None:
+        layout = table.layout
+        current_rows = layout.by_key()
+        original_rows = original_layout.by_key()
+        occurrences: Counter[tuple[str, ...]] = Counter()
+        first_index = table.header_index + 1
+        for number, row in enumerate(table.sheet.rows[first_index:], first_index + 1):
+            cells = table.cells(number, row)
+            names = [cells[header].text for header in layout.headers[: layout.keys]]
             if not any(names):
-                self._report_unnamed_row(sheet, number, row)
+                self._report_unnamed_row(table.sheet, number, row)
                 continue
-            key = next_row_key(tuple(map(comparable_text, names)), seen)
-            if key not in rows:
-                key = key[0], 1  # a user duplicated the row
-            without_port = (*key[0][:-1], ""), 1
-            if key not in rows and any(cell.noted for cell in rows.get(without_port, ())):
-                key = without_port
-            if key not in rows:
+            uploaded_key = next_row_key(tuple(map(comparable_text, names)), occurrences)
+            key = _find_row_key(uploaded_key, current_rows)
+            if key is None:
                 row_name = " ".join(filter(None, names))
-                index = index_by_header[layout.headers[0]]
-                self._add_note(sheet, number, index, f"“{row_name}” was not found in the plan.")
-                continue
-            if any(cell.noted for cell in rows[key]):
-                self._report_workbook_only_row(sheet, number, layout, index_by_header, cells)
-                continue
-            original_row = old.get(key, rows[key])
-            for header, current_cell, original_cell in zip(
-                layout.headers, rows[key], original_row, strict=True
-            ):
-                text = (
-                    ""
-                    if self.is_older_format and header in layout.reworded
-                    else cells.get(header, "")
-                )
-                generated_values = (
-                    original_cell.value,
-                    current_cell.value,
-                    original_cell.earlier,
-                    "",
-                )
-                if comparable_text(text) not in map(comparable_text, generated_values):
-                    self._read_cell(
-                        sheet,
-                        number,
-                        index_by_header[header],
-                        header,
-                        text,
-                        current_cell,
-                        original_cell,
-                    )
-        return True
+                self._add_note(cells[layout.headers[0]], f"“{row_name}” was not found in the plan.")
+            elif _is_workbook_only(current_rows[key]):
+                self._report_workbook_only_row(layout, cells)
+            else:
+                current_row = current_rows[key]
+                self._read_row(layout, cells, current_row, original_rows.get(key, current_row))
 
-    def _report_unnamed_row(self, sheet: UploadedSheet, number: int, row: Sequence[str]) -> None:
-        """Add a note if a row has values but its key columns are empty."""
-        filled_columns = [index for index, text in enumerate(row) if text]
-        if filled_columns:
-            self._add_note(
-                sheet,
-                number,
-                filled_columns[0],
-                "This row was skipped because the columns that identify it are empty.",
-            )
-
-    def _report_workbook_only_row(
+    def _read_row(
         self,
-        sheet: UploadedSheet,
-        number: int,
         layout: SheetLayout,
-        index_by_header: Mapping[str, int],
-        cells: Mapping[str, str],
+        cells: Mapping[str, _UploadedCell],
+        current_row: Sequence[Cell],
+        original_row: Sequence[Cell],
     ) -> None:
-        """Tell the user, once per row, that their input in a row cannot be stored in the plan.
+        """Read the cells whose text was typed by a user rather than generated."""
+        for header, current, original in zip(
+            layout.headers, current_row, original_row, strict=True
+        ):
+            is_reworded = self.is_older_format and header in layout.reworded
+            if header not in cells or is_reworded:
+                continue
+            generated_values = (original.value, current.value, original.earlier, "")
+            if comparable_text(cells[header].text) not in map(comparable_text, generated_values):
+                self._read_cell(cells[header], current, original)
 
-        ``number`` is the row number. ``index_by_header`` maps each header to its column index, and
-        ``cells`` maps each header to the row's text.
-        """
-        for index, header in enumerate(layout.headers):
-            text = cells.get(header, "")
-            generated_texts = {
-                comparable_text(row[index].value)
-                for row in layout.rows
-                if any(cell.noted for cell in row)
-            }
-            if comparable_text(text) not in generated_texts | PLACEHOLDERS:
-                self._add_note(
-                    sheet, number, index_by_header[header], f"{header} “{text}” {KEPT_ON_SITE}"
-                )
-                return
-
-    def _read_cell(
-        self,
-        sheet: UploadedSheet,
-        row: int,
-        column: int,
-        header: str,
-        text: str,
-        current_cell: Cell,
-        original_cell: Cell,
-    ) -> None:
-        if text.strip().casefold() in PLACEHOLDERS:
+    def _read_cell(self, cell: _UploadedCell, current: Cell, original: Cell) -> None:
+        if cell.text.strip().casefold() in PLACEHOLDERS:
             return
-        if current_cell.place is None:
-            self._add_note(
-                sheet,
-                row,
-                column,
-                f"{header} “{text}” cannot be imported from the workbook. Change this value "
-                "directly in the plan.",
+        position = current.place
+        if position is None:
+            self._skip(
+                cell,
+                "cannot be imported from the workbook. Change this value directly in the plan.",
             )
             return
         try:
-            value = convert(self.plan, current_cell.place, text)
+            value = convert(self.plan, position, cell.text)
         except ValueError as error:
-            self._add_note(sheet, row, column, f"{header} “{text}” {error}.")
+            self._skip(cell, f"{error}.")
             return
+
         # Compare converted values, so that 3.0 equals a suggested 3, and Grey a suggested Gray.
-        label = choices(
-            owner_class(Plan, current_cell.place).__name__, str(current_cell.place[-1])
-        ).get(value, value)
-        if value == value_at(self.plan, current_cell.place) or {value, label} & {
-            current_cell.value,
-            original_cell.value,
-        }:
+        labels = choices(owner_class(Plan, position).__name__, str(position[-1]))
+        spellings = {value, labels.get(value, value)}
+        if value == value_at(self.plan, position) or spellings & {current.value, original.value}:
             return
-        if (
-            comparable_text(current_cell.value) != comparable_text(original_cell.value)
-            and not current_cell.proposed
-        ):
-            change = f"changed to “{current_cell.value}”" if current_cell.value else "cleared"
-            message = (
-                f"{header} “{text}” was skipped because this value was {change} in the plan after "
-                "the workbook was created."
+        has_changed_in_plan = comparable_text(current.value) != comparable_text(original.value)
+        if has_changed_in_plan and not current.proposed:
+            change = f"changed to “{current.value}”" if current.value else "cleared"
+            self._skip(
+                cell,
+                f"was skipped because this value was {change} in the plan after the workbook was "
+                "created.",
             )
-            self._add_note(sheet, row, column, message)
-            return
-        first_value, first_location = self.values.get(current_cell.place, (value, ""))
-        if first_value != value:
-            self._add_note(
-                sheet,
-                row,
-                column,
-                f"{header} “{text}” was skipped because it conflicts with “{first_value}” in "
-                f"{first_location}, which is imported instead.",
+        elif position not in self.values:
+            self.values[position] = value
+            self.sources[position] = cell
+        elif self.values[position] != value:
+            source = self.sources[position]
+            self._skip(
+                cell,
+                f"was skipped because it conflicts with “{self.values[position]}” in cell "
+                f"{source.reference} on the {source.sheet} sheet, which is imported instead.",
             )
-            return
-        self.values.setdefault(
-            current_cell.place,
-            (value, f"cell {column_letters(column)}{row} on the {sheet.name} sheet"),
-        )
 
-    def _add_note(self, sheet: UploadedSheet, row: int, column: int, message: str) -> None:
-        self.notes.append(Note(sheet.name, f"{column_letters(column)}{row}", message))
+    def _report_unnamed_row(self, sheet: UploadedSheet, number: int, row: Sequence[str]) -> None:
+        """Add a note if a row has values but its key columns are empty."""
+        filled_columns = [column for column, text in enumerate(row) if text]
+        if filled_columns:
+            message = "This row was skipped because the columns that identify it are empty."
+            self.notes.append(Note(sheet.name, _reference(filled_columns[0], number), message))
+
+    def _report_workbook_only_row(
+        self, layout: SheetLayout, cells: Mapping[str, _UploadedCell]
+    ) -> None:
+        """Tell the user, once per row, that their input in a row cannot be stored in the plan."""
+        similar_rows = [row for row in layout.rows if _is_workbook_only(row)]
+        for header, cell in cells.items():
+            index = layout.headers.index(header)
+            generated_texts = {comparable_text(row[index].value) for row in similar_rows}
+            if comparable_text(cell.text) not in generated_texts | PLACEHOLDERS:
+                self._skip(cell, NO_PLAN_FIELD)
+                return
+
+    def _skip(self, cell: _UploadedCell, reason: str) -> None:
+        self._add_note(cell, f"{cell.header} “{cell.text}” {reason}")
+
+    def _add_note(self, cell: _UploadedCell, message: str) -> None:
+        self.notes.append(Note(cell.sheet, cell.reference, message))
 
 
-def _match_layout(
-    sheet: UploadedSheet, layouts: Sequence[SheetLayout]
-) -> tuple[SheetLayout, int, dict[str, int]] | None:
-    """Find the layout whose headers best match an uploaded sheet.
+def _reference(column: int, row_number: int) -> str:
+    return f"{column_letters(column)}{row_number}"
 
-    Return the layout, the index of the header row and the column indexes by header, or None if
-    no layout matches.
-    """
-    best: tuple[int, SheetLayout, int, dict[str, int]] | None = None
-    for header_row, row in enumerate(sheet.rows[:MAX_HEADER_ROW]):
-        index_by_header = {
-            plain_header(text): index for index, text in reversed(list(enumerate(row))) if text
-        }
+
+def _is_workbook_only(row: Sequence[Cell]) -> bool:
+    """Return whether users may fill in a row although the plan has no fields for it."""
+    return any(cell.noted for cell in row)
+
+
+def _find_row_key(key: RowKey, rows: Mapping[RowKey, Sequence[Cell]]) -> RowKey | None:
+    """Return the key of the generated row that an uploaded row stands for, or None."""
+    if key in rows:
+        return key
+    first_occurrence = RowKey(key.names)
+    if first_occurrence in rows:  # a user duplicated the row
+        return first_occurrence
+    without_port = RowKey((*key.names[:-1], ""))  # a user may have filled in the last key column
+    return without_port if _is_workbook_only(rows.get(without_port, ())) else None
+
+
+def _match_layout(sheet: UploadedSheet, layouts: Sequence[SheetLayout]) -> _Table | None:
+    """Find the layout that shares the most headers with an uploaded sheet, or return None."""
+    candidates = []
+    for header_index, row in enumerate(sheet.rows[:MAX_HEADER_ROW]):
+        column_by_text: dict[str, int] = {}
+        for column, text in enumerate(row):
+            if text:
+                column_by_text.setdefault(plain_header(text), column)
         for layout in layouts:
             columns = {
-                header: index_by_header[plain_header(header)]
+                header: column_by_text[plain_header(header)]
                 for header in layout.headers
-                if plain_header(header) in index_by_header
+                if plain_header(header) in column_by_text
             }
             has_key_columns = all(header in columns for header in layout.headers[: layout.keys])
-            if (
-                has_key_columns
-                and len(columns) > layout.keys
-                and (best is None or len(columns) > best[0])
-            ):
-                best = len(columns), layout, header_row, columns
-    return best[1:] if best else None
+            if has_key_columns and len(columns) > layout.keys:
+                candidates.append(_Table(sheet, layout, header_index, columns))
+    return max(candidates, key=lambda table: len(table.column_by_header), default=None)

@@ -34,7 +34,11 @@ def cells_to_fill(part: object, place: Position, *names: str) -> tuple[Cell, ...
     return tuple(Cell(getattr(part, name), (*place, name)) for name in names)
 
 
-RowKey = tuple[tuple[str, ...], int]
+class RowKey(NamedTuple):
+    """The texts in a row's key columns, and which of the rows with these texts it is."""
+
+    names: tuple[str, ...]
+    occurrence: int = 1
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -71,7 +75,7 @@ class SheetLayout:
 
 def next_row_key(names: tuple[str, ...], occurrences: Counter[tuple[str, ...]]) -> RowKey:
     occurrences[names] += 1
-    return names, occurrences[names]
+    return RowKey(names, occurrences[names])
 
 
 def comparable_text(value: str | float | None) -> str:

@@ -16,10 +16,10 @@ from planner.importers.dates import read_date
 from planner.schema.fields import Amount, Normalized, WholeNumber
 
 # Excel turns a port such as 1/10 into a date, and a long number into scientific notation.
-AS_DATE = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}( 00:00:00)?")
+EXCEL_DATE = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}( 00:00:00)?")
 WWN = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){7}")
 AMOUNT = re.compile(r"[0-9]{1,9}([.,][0-9]{1,3})?")
-AS_NUMBER = re.compile(r"[0-9.]+e\+?[0-9]+", re.IGNORECASE)
+EXCEL_NUMBER = re.compile(r"[0-9.]+e\+?[0-9]+", re.IGNORECASE)
 
 
 Values = tuple[tuple[Position, Any], ...]
@@ -33,10 +33,10 @@ def put_values(plan: Plan, values: Values) -> Plan:
     return plan
 
 
-def value_at(plan: Plan, place: Position) -> Any:
-    """Return the value of the field at ``place``, or None if its parent object is missing."""
-    holder = part_at(plan, place[:-1])
-    return None if holder is None else part_at(holder, place[-1:])
+def value_at(plan: Plan, position: Position) -> Any:
+    """Return the value of the field at ``position``, or None if its parent object is missing."""
+    holder = part_at(plan, position[:-1])
+    return None if holder is None else part_at(holder, position[-1:])
 
 
 def convert(plan: Plan, position: Position, text: str) -> Any:
@@ -49,11 +49,12 @@ def convert(plan: Plan, position: Position, text: str) -> Any:
     name = str(position[-1])
     annotation = field_annotations(part_class)[name]
     options = choices(part_class.__name__, name)
+    # The schema describes a field with marks, as in Annotated[int, WholeNumber(...)] | None.
     marks = [mark for part in (annotation, *get_args(annotation)) for mark in _metadata(part)]
     notation = next((mark.kind for mark in marks if isinstance(mark, Normalized)), None)
     if notation == "date":
         return read_date(text)
-    if AS_DATE.fullmatch(text) or AS_NUMBER.fullmatch(text):
+    if EXCEL_DATE.fullmatch(text) or EXCEL_NUMBER.fullmatch(text):
         raise ValueError(
             "was reformatted by Excel. Format the cell as text and enter the value again"
         )
