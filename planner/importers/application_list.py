@@ -53,8 +53,8 @@ def read_applications(data: bytes) -> ApplicationList:
     sheets = read_list_sheets(data)
     lists = (ListRows(sheet, _count_known_headers) for sheet in sheets)
     table = max(lists, key=_rank)
-    places = _find_columns(table.headers)
-    if missing := [header for key, header in COLUMNS.items() if key not in places]:
+    index_by_key = _find_columns(table.headers)
+    if missing := [header for key, header in COLUMNS.items() if key not in index_by_key]:
         are = "column is" if len(missing) == 1 else "columns are"
         fault = (
             f"the {and_list(missing)} {are} missing. The list needs columns named “VM” and "
@@ -64,24 +64,25 @@ def read_applications(data: bytes) -> ApplicationList:
     if len(table.rows) > MAX_ROWS:
         fault = f"the list has more than {MAX_ROWS:,} rows, which is the maximum."
         raise FaultyListError([ListFault(MAX_ROWS, "", fault)])
-    reading = _Reading(table, places)
-    vms = tuple(reading.vms())
-    if reading.faults:
-        raise FaultyListError(reading.faults)
+    reader = _RowReader(table, index_by_key)
+    vms = tuple(reader.vms())
+    if reader.faults:
+        raise FaultyListError(reader.faults)
     if not vms:
         fault = "none of the VMs is assigned to an application. Fill in the “Application” column."
-        if not any(table.cells(places["name"])):
+        if not any(table.cells(index_by_key["name"])):
             fault = "the list does not name any VMs. Fill in the “VM” column."
         raise FaultyListError([ListFault(table.first, "", fault)])
-    meanings = {index: MEANINGS[key] for key, index in places.items()}
-    return ApplicationList(vms, table.report(meanings, reading.remarks, sheets))
+    meanings = {index: MEANINGS[key] for key, index in index_by_key.items()}
+    return ApplicationList(vms, table.report(meanings, reader.remarks, sheets))
 
 
-class _Reading:
+class _RowReader:
     """Reads the rows of an application list, collecting ``faults`` and ``remarks``."""
 
-    def __init__(self, table: ListRows, places: dict[str, int]) -> None:
-        self.table, self.places = table, places
+    def __init__(self, table: ListRows, index_by_key: dict[str, int]) -> None:
+        self.table = table
+        self.index_by_key = index_by_key
         self.faults: list[ListFault] = []
         self.remarks: list[ImportRemark] = []
         self.levels: dict[str, tuple[int, str]] = {}  # first row and criticality, by application
@@ -119,10 +120,12 @@ class _Reading:
 
         A cell may list several VMs if its header is a plural, such as "Servers".
         """
-        index = self.places["name"]
+        index = self.index_by_key["name"]
         is_plural = plain_header(self.table.headers[index]) in PLURAL_HEADERS
         for number, row in self.table.entries(index):
-            name, application, level = (text_at(row, self.places.get(key)) for key in MEANINGS)
+            name = text_at(row, index)
+            application = text_at(row, self.index_by_key["application"])
+            level = text_at(row, self.index_by_key.get("criticality"))
             texts = re.split(r"[,;\n]", row[index]) if name and is_plural else [name]
             names = [*filter(None, map(short_line, texts))]
             if not names:
@@ -136,7 +139,7 @@ class _Reading:
         level = LEVELS.get(plain_header(text))
         if level is None:
             message = f"“{text}” is not a valid criticality. Enter low, medium or high."
-            if plain_header(self.table.headers[self.places["criticality"]]) == "criticality":
+            if plain_header(self.table.headers[self.index_by_key["criticality"]]) == "criticality":
                 self.faults.append(ListFault(number, CRITICALITY, message))
             else:  # the client's own column may use another scale, such as tiers
                 self._remark(number, f"{message} The value was skipped.")

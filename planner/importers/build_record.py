@@ -28,8 +28,16 @@ MAX_BYTES = 5 * 1024 * 1024
 MAX_LINES = 10_000
 LONGEST_NAME = 200  # maximum characters in a field, except titles and messages
 COLUMNS = (
-    *("Plan", "Node", "Step", "Title", "Script"),
-    *("Started", "Ended", "Result", "Message", "Account"),
+    "Plan",
+    "Node",
+    "Step",
+    "Title",
+    "Script",
+    "Started",
+    "Ended",
+    "Result",
+    "Message",
+    "Account",
 )
 OPTIONAL = frozenset({"Script", "Message", "Account"})
 RESULTS = ("done", "failed", "restart", "skipped")
@@ -45,8 +53,8 @@ TOO_LONG = (
     f"this file has more than {MAX_LINES:,} lines. Keep only the lines that were added since the "
     "last upload."
 )
-UNCHANGED = "Upload the original file that Build-node.ps1 created."
-TIME = re.compile(
+UPLOAD_ORIGINAL = "Upload the original file that Build-node.ps1 created."
+TIME = re.compile(  # 30.11.2026 14:05 or 11/30/2026 2:05:00 PM
     r"(?P<day>.*?)[T ,]+(?P<hour>\d{1,2})[:.](?P<minute>\d{2})(?:[:.](?P<second>\d{2}))?[.\d]*"
     r"(?:\s*(?P<half>[ap])\.?m\.?)?",
     re.IGNORECASE,
@@ -108,21 +116,21 @@ def read_record(data: bytes) -> BuildRecord:
     except sandbox.ChildError:
         raise OtherFileError(OTHER_FILE) from None
     rows = tables[0].rows if tables else ()
-    places = {
-        plain_header(str(cell or "")): index for index, cell in enumerate(rows[0] if rows else ())
-    }
-    indexes_by_header = {name: places.get(plain_header(name)) for name in COLUMNS}
+    header_row = rows[0] if rows else ()
+    indexes = {plain_header(str(cell or "")): index for index, cell in enumerate(header_row)}
+    indexes_by_header = {name: indexes.get(plain_header(name)) for name in COLUMNS}
     missing = [name for name in COLUMNS if indexes_by_header[name] is None and name not in OPTIONAL]
     if len(missing) > len(COLUMNS) // 2:
         raise OtherFileError(OTHER_FILE)
     if missing:
         columns = "the {} column is" if len(missing) == 1 else "the {} columns are"
-        raise NoRecordError(f"line 1: {columns.format(and_list(missing))} missing. {UNCHANGED}")
+        raise NoRecordError(
+            f"line 1: {columns.format(and_list(missing))} missing. {UPLOAD_ORIGINAL}"
+        )
     if len(rows) > MAX_LINES + 1:
         raise NoRecordError(TOO_LONG)
-    record = _read_lines(
-        [_Line(number, row, indexes_by_header) for number, row in _enumerate_rows(rows)][1:]
-    )
+    lines = [_Line(number, row, indexes_by_header) for number, row in _enumerate_rows(rows)]
+    record = _read_lines(lines[1:])  # without the header
     meanings = {index: name for name, index in indexes_by_header.items() if index is not None}
     report = column_report(rows, meanings, other_sheets(tables[0], tables))
     return replace(record, report=report)
@@ -140,11 +148,13 @@ def _enumerate_rows(rows: Sequence[Row]) -> Iterator[tuple[int, Row]]:
 class _Line:
     """One line of a build record, with access to its cells by column name."""
 
-    def __init__(self, number: int, row: Row, places: dict[str, int | None]) -> None:
-        self.number, self._row, self._places = number, row, places
+    def __init__(self, number: int, row: Row, indexes: dict[str, int | None]) -> None:
+        self.number = number
+        self._row = row
+        self._indexes = indexes
 
     def text(self, name: str, longest: int = LONGEST_NAME) -> str:
-        index = self._places[name]
+        index = self._indexes[name]
         value = self._row[index] if index is not None and index < len(self._row) else None
         return printable_text("" if value is None else str(value)).strip()[:longest]
 

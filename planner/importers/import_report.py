@@ -90,7 +90,8 @@ def column_name(header: str, index: int) -> str:
 
 
 def column_letters(index: int) -> str:
-    letters, number = "", index + 1
+    letters = ""
+    number = index + 1
     while number:
         number, letter = divmod(number - 1, 26)
         letters = chr(ord("A") + letter) + letters
@@ -105,8 +106,9 @@ def report_lines(report: ImportReport) -> list[str]:
         else f"“{column.header}” as {column.meaning}"
         for column in report.used
     )
-    return [
-        *([f"Columns used: {used_columns}"] if used_columns else []),
-        *([f"Columns ignored: {', '.join(report.ignored)}"] if report.ignored else []),
-        *map(str, report.remarks),
-    ]
+    lines = []
+    if used_columns:
+        lines.append(f"Columns used: {used_columns}")
+    if report.ignored:
+        lines.append(f"Columns ignored: {', '.join(report.ignored)}")
+    return lines + [str(remark) for remark in report.remarks]

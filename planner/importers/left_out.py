@@ -2,7 +2,7 @@
 
 import math
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from string import ascii_letters
 
 from planner.core.amounts import possible_values
@@ -22,52 +22,64 @@ _SUM = r"(sub-?|sous-)?totals?|sum|(zwischen)?summe|gesamt|ergebnis|somme"
 MAY_BE_TOTAL = re.compile(rf"^({_SUM}|all|alle|tous|overall)([\s:]|$)|\s({_SUM}):?$", re.IGNORECASE)
 IS_TOTAL = "Row of totals"
 IS_NAMELESS = "No name"
-IS_HEADS = "Repeated header row"
+IS_HEADER_ROW = "Repeated header row"
 IS_ONLY_A_NAME = "Name without values (possibly a note or heading)"
-MIN_HEADS = 2  # cells that must equal their header, since a VM may be called "Name"
+MIN_REPEATED_HEADERS = 2  # cells that must equal their header, since a VM may be called "Name"
 
 
 def reasons_left_out(rows: Sequence[Row], headers: Row, name_index: int | None) -> list[str]:
     """Return ``reason_left_out`` for each row of a list, also recognizing its subtotals."""
     reasons = [reason_left_out(row, headers, name_index) for row in rows]
-    labeled = {
+    candidates = {
         index
         for index, row in enumerate(rows)
         if not reasons[index] and MAY_BE_TOTAL.search(text_at(row, name_index))
     }
-    subtotals = dict(_subtotals(rows, headers, reasons, labeled)) if labeled else {}
-    if sum(subtotals.values()) < 2:  # two VMs of the same size prove nothing
+    if not candidates:
         return reasons
-    return [IS_TOTAL if index in subtotals else reason for index, reason in enumerate(reasons)]
+    row_counts = _find_subtotals(rows, headers, reasons, candidates)
+    # The "sum" of a single row may just be another VM of the same size.
+    if sum(row_counts.values()) > 1:
+        for index in row_counts:
+            reasons[index] = IS_TOTAL
+    return reasons
 
 
-def _subtotals(
-    rows: Sequence[Row], headers: Row, reasons: Sequence[str], labeled: set[int]
-) -> Iterator[tuple[int, int]]:
-    """Yield the index of each ``labeled`` row that adds up rows above it, and how many it adds.
+def _find_subtotals(
+    rows: Sequence[Row], headers: Row, reasons: Sequence[str], candidates: set[int]
+) -> dict[int, int]:
+    """Map the index of each candidate that adds up rows above it to the number of those rows.
 
     It may add up the rows since the previous total, or all rows. Percentages are not compared,
     because a row of totals shows their average.
     """
     columns = [index for index, text in enumerate(texts_of(headers)) if "%" not in text]
-    group, whole = _Sums(), _Sums()
+    group_sums = _Sums()
+    all_sums = _Sums()
+    row_counts = {}
     for index, row in enumerate(rows):
-        cells = (
-            (column, amount_at(row, column).rstrip(ascii_letters)) for column in columns[: len(row)]
-        )
-        numbers = {
-            column: values[0] if len(values) == 1 else math.nan  # such as 1,500
-            for column, text in cells
-            if any(values := possible_values(text))
-        }
-        matches = [sums for sums in (group, whole) if index in labeled and sums.equal(numbers)]
-        if matches:
-            yield index, matches[0].rows
-        if matches or reasons[index]:
-            group = _Sums()
+        numbers = _numbers_by_column(row, columns)
+        if index in candidates:
+            if group_sums.equal(numbers):
+                row_counts[index] = group_sums.rows
+            elif all_sums.equal(numbers):
+                row_counts[index] = all_sums.rows
+        if index in row_counts or reasons[index]:
+            group_sums = _Sums()
         elif numbers:
-            group.add(numbers)
-            whole.add(numbers)
+            group_sums.add(numbers)
+            all_sums.add(numbers)
+    return row_counts
+
+
+def _numbers_by_column(row: Row, columns: Sequence[int]) -> dict[int, float]:
+    """Return a row's nonzero numbers without their units. An ambiguous one, like 1,500, is NaN."""
+    numbers = {}
+    for column in columns[: len(row)]:
+        values = possible_values(amount_at(row, column).rstrip(ascii_letters))
+        if any(values):
+            numbers[column] = values[0] if len(values) == 1 else math.nan
+    return numbers
 
 
 class _Sums:
@@ -84,8 +96,11 @@ class _Sums:
 
     def equal(self, numbers: dict[int, float]) -> bool:
         """Return whether a row has these sums, apart from rounding and from unknown sums."""
-        pairs = ((self.sums.get(column, math.nan), number) for column, number in numbers.items())
-        matches = [math.isclose(*pair, rel_tol=0.01) for pair in pairs if not math.isnan(sum(pair))]
+        matches = []
+        for column, number in numbers.items():
+            total = self.sums.get(column, math.nan)
+            if not math.isnan(total) and not math.isnan(number):
+                matches.append(math.isclose(total, number, rel_tol=0.01))
         return bool(matches) and all(matches)
 
 
@@ -99,8 +114,8 @@ def reason_left_out(row: Row, headers: Row, name_index: int | None) -> str:
     name = text_at(row, name_index)
     if name and name.casefold() == text_at(headers, name_index).casefold():
         return (
-            IS_HEADS
-            if _count_repeated_headers(texts_of(row), texts_of(headers)) >= MIN_HEADS
+            IS_HEADER_ROW
+            if _count_repeated_headers(texts_of(row), texts_of(headers)) >= MIN_REPEATED_HEADERS
             else ""
         )
     if TOTALS.fullmatch(name):

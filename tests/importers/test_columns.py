@@ -93,7 +93,7 @@ def test_reimporting_exported_vm_list_changes_nothing(vms):
 def test_rvtools_vinfo_sheet_is_recognized_by_headers():
     kinds = {
         sheet: reader.ColumnIndex([headers[0] for headers in fields.values()])
-        for sheet, fields in rvtools.HEADS.items()
+        for sheet, fields in rvtools.HEADERS.items()
     }
 
     assert rvtools.kind_of(kinds["vinfo"]) == "vinfo"

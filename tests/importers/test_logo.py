@@ -140,10 +140,10 @@ def test_full_size_noise_image_stays_below_logo_size_limit():
 @pytest.mark.parametrize(
     ("data", "message"),
     [
-        (b"", logo.NOT_TAKEN),
-        (b"GIF89a" + bytes(20), logo.NOT_TAKEN),
-        (b"%PDF-1.7", logo.NOT_TAKEN),
-        (b"BM" + bytes(60), logo.NOT_TAKEN),
+        (b"", logo.UNSUPPORTED_TYPE),
+        (b"GIF89a" + bytes(20), logo.UNSUPPORTED_TYPE),
+        (b"%PDF-1.7", logo.UNSUPPORTED_TYPE),
+        (b"BM" + bytes(60), logo.UNSUPPORTED_TYPE),
         (b'<?xml version="1.0"?><svg xmlns="http://www.w3.org/2000/svg"/>', logo.IS_SVG),
         (b" " * 5000 + b"<SVG onload=alert(1)>", logo.IS_SVG),
         (b"\xff\xd8\xff" + b"x" * 100, logo.DAMAGED),

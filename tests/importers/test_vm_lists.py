@@ -3,7 +3,7 @@
 import pytest
 
 from planner import sandbox
-from planner.importers.left_out import IS_HEADS, IS_NAMELESS, IS_ONLY_A_NAME, IS_TOTAL
+from planner.importers.left_out import IS_HEADER_ROW, IS_NAMELESS, IS_ONLY_A_NAME, IS_TOTAL
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.rvtools_vms import IS_SECONDARY
 from planner.importers.vms.selection import ImportChoices
@@ -248,7 +248,7 @@ def test_totals_and_note_rows_below_vinfo_are_left_out():
 def test_repeated_header_row_is_not_imported_as_vm(headers, row):
     found = read("\n".join([headers, row, headers, row.replace("a", "b", 1)]))
 
-    assert [each.left_out for each in found.machines] == ["", IS_HEADS, ""]
+    assert [each.left_out for each in found.machines] == ["", IS_HEADER_ROW, ""]
 
 
 def test_vm_called_name_is_not_mistaken_for_header_row():

@@ -103,7 +103,8 @@ class ListPreview:
         """Return whether vCPUs, memory or disks are missing while some column is ignored."""
         keys = {column.key for column in self.columns}
         needed = ({"vcpus", "cores_per_socket"}, {"memory_gib"}, {SIZES, TOGETHER})
-        return "" in keys and any(map(keys.isdisjoint, needed))
+        has_ignored_column = "" in keys
+        return has_ignored_column and not all(keys & alternatives for alternatives in needed)
 
 
 def fingerprint(headers: Sequence[str]) -> str:
@@ -115,7 +116,8 @@ def assigned_by_index(
     headers: Sequence[str], assigned: Iterable[AssignedColumn]
 ) -> dict[int, AssignedColumn]:
     """Return the choices that apply to a list with these headers."""
-    list_fingerprint, choice_by_index = fingerprint(headers), {}
+    list_fingerprint = fingerprint(headers)
+    choice_by_index = {}
     for choice in assigned:
         if choice.fingerprint == list_fingerprint and choice.index < len(headers):
             choice_by_index[choice.index] = choice

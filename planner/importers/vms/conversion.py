@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from planner.core.formatting import number
 from planner.core.host_ports import vm_switches
 from planner.core.plan import Plan
-from planner.importers.vms.inventory import SourceVm
+from planner.importers.vms.inventory import SourceDisk, SourceNic, SourceVm
 from planner.importers.vms.selection import ImportChoices
 from planner.schema import Vm, VmDisk, VmNic
 
@@ -62,47 +62,47 @@ def as_vm(vm: SourceVm, name: str, context: PlanContext) -> Vm:
         anti_affinity=vm.anti_affinity or next(separating_rules, None),
         guest_os=vm.guest_os or None,
         disks=_disks(vm, context),
-        nics=tuple(
-            VmNic(
-                name=nic.name or f"NIC {position}",
-                virtual_switch=(
-                    context.switches.get(nic.virtual_switch.casefold())
-                    if nic.virtual_switch
-                    else context.only_switch
-                ),
-                vlan=nic.vlan,
-                address=nic.address or None,
-            )
-            for position, nic in enumerate(vm.nics, 1)
-        ),
+        nics=tuple(_nic(nic, position, context) for position, nic in enumerate(vm.nics, 1)),
+    )
+
+
+def _nic(nic: SourceNic, position: int, context: PlanContext) -> VmNic:
+    if nic.virtual_switch:
+        switch = context.switches.get(nic.virtual_switch.casefold())
+    else:
+        switch = context.only_switch
+    return VmNic(
+        name=nic.name or f"NIC {position}",
+        virtual_switch=switch,
+        vlan=nic.vlan,
+        address=nic.address or None,
     )
 
 
 def _disks(vm: SourceVm, context: PlanContext) -> tuple[VmDisk, ...]:
-    default_volume = context.choices.volume
-    if vm.together_gib and context.choices.one_disk:
+    choices = context.choices
+    if vm.together_gib and choices.one_disk:
         return tuple(
             VmDisk(
-                name=f"Disk {position}",
-                size_gib=size_gib,
-                volume=default_volume,
-                format=context.choices.format,
+                name=f"Disk {position}", size_gib=size, volume=choices.volume, format=choices.format
             )
-            for position, size_gib in enumerate(_likely_sizes(vm.together_gib), 1)
+            for position, size in enumerate(_likely_sizes(vm.together_gib), 1)
         )
-    return tuple(
-        VmDisk(
-            name=disk.name or f"Disk {position}",
-            size_gib=disk.size_gib,
-            kind=disk.kind,
-            format=disk.format or (None if disk.raw else context.choices.format),
-            volume=(
-                context.volumes.get(disk.volume.casefold())
-                if disk.volume
-                else context.choices.volumes.get(disk.datastore, default_volume)
-            ),
-        )
-        for position, disk in enumerate(vm.disks, 1)
+    return tuple(_disk(disk, position, context) for position, disk in enumerate(vm.disks, 1))
+
+
+def _disk(disk: SourceDisk, position: int, context: PlanContext) -> VmDisk:
+    if disk.volume:
+        volume = context.volumes.get(disk.volume.casefold())
+    else:
+        volume = context.choices.volumes.get(disk.datastore, context.choices.volume)
+    default_format = None if disk.raw else context.choices.format
+    return VmDisk(
+        name=disk.name or f"Disk {position}",
+        size_gib=disk.size_gib,
+        kind=disk.kind,
+        format=disk.format or default_format,
+        volume=volume,
     )
 
 

@@ -21,7 +21,8 @@ def report_columns(lists: Sequence[SourceTable], details: Iterable[SourceTable])
     The VM ``lists`` are reported column by column. The other sheets, the ``details``, have hundreds
     of columns, so each gets one entry.
     """
-    used_names, ignored = [], []
+    used_names = []
+    ignored = []
     for table in lists:
         names, others = _split_headers(table)
         used_names += names
@@ -30,7 +31,8 @@ def report_columns(lists: Sequence[SourceTable], details: Iterable[SourceTable])
         names, others = _split_headers(table)
         if names:
             used_names.append(f"{_title(table)} ({', '.join(names)})")
-            ignored += [f"Other columns of the {_title(table)}"] if others else []
+            if others:
+                ignored.append(f"Other columns of the {_title(table)}")
     return {"used": [asdict(UsedColumn(name, name)) for name in used_names], "ignored": ignored}
 
 
@@ -40,7 +42,8 @@ def _title(table: SourceTable) -> str:
 
 def _split_headers(table: SourceTable) -> tuple[list[str], list[str]]:
     """Return the names of a table's used columns and of its ignored columns."""
-    used_indexes, headers = table.columns.found, texts_of(table.headers)
+    used_indexes = table.columns.used_indexes
+    headers = texts_of(table.headers)
     headers += [""] * (max(map(len, table.rows), default=0) - len(headers))
     return (
         [headers[index] for index in sorted(used_indexes)],
@@ -59,21 +62,26 @@ def unreadable_numbers(tables: Iterable[SourceTable], numeric: Collection[str]) 
     ``numeric`` holds the normalized headers of such columns.
     """
     for table in tables:
-        for key, index in table.columns.places.items():
-            if key not in numeric or index not in table.columns.found:
+        for key, index in table.columns.index_by_header.items():
+            if key not in numeric or index not in table.columns.used_indexes:
                 continue
             header = text_at(table.headers, index)
-            cells = [
-                f"“{text}” in row {number}"
-                for number, row in enumerate(table.rows, table.first)
-                if int_at(row, index) is None
-                and (text := text_at(row, index)) not in ("", header)
-                and (UNKNOWN.fullmatch(text) or not NOTHING.fullmatch(text))
-            ]
+            cells = list(_quote_unreadable_cells(table, index, header))
+            if len(cells) > CELLS_QUOTED:
+                cells[CELLS_QUOTED:] = [f"{len(cells) - CELLS_QUOTED:,} more"]
             if cells:
-                remainder = [f"{len(cells) - CELLS_QUOTED:,} more"] if cells[CELLS_QUOTED:] else []
                 sheet = f" of the {table.sheet} sheet" if table.sheet else ""
                 yield (
                     f"The “{header}” column must contain numbers that are 0 or greater, so "
-                    f"{and_list([*cells[:CELLS_QUOTED], *remainder])}{sheet} could not be used."
+                    f"{and_list(cells)}{sheet} could not be used."
                 )
+
+
+def _quote_unreadable_cells(table: SourceTable, index: int, header: str) -> Iterator[str]:
+    for number, row in enumerate(table.rows, table.first):
+        if int_at(row, index) is not None:
+            continue
+        text = text_at(row, index)
+        means_none = NOTHING.fullmatch(text) and not UNKNOWN.fullmatch(text)  # "-", but not "?"
+        if text not in ("", header) and not means_none:
+            yield f"“{text}” in row {number}"

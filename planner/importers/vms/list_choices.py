@@ -57,7 +57,9 @@ def read_choice(key: str, text: str) -> Any:
         match = re.fullmatch(r"[^0-9]*([12])(?:[.,]0+)?[^0-9]*", text)
         return int(match[1]) if match else None
     answer = text.casefold().removesuffix(".0")
-    return True if answer in YES else False if answer in NO else None
+    if answer in YES:
+        return True
+    return False if answer in NO else None
 
 
 def read_power(text: str, remarks: list[str]) -> str:

@@ -17,7 +17,7 @@ from planner.importers.vms.column_meanings import (
     TOGETHER,
     ColumnNote,
 )
-from planner.importers.vms.list_columns import ListColumns
+from planner.importers.vms.list_columns import AmountColumn, ListColumns
 from planner.importers.vms.list_layout import DISK_FILE
 
 OPTICAL = re.compile(
@@ -25,39 +25,36 @@ OPTICAL = re.compile(
 )
 EMPTY = re.compile(rf"(?:{NOTHING.pattern}|empty|no media|leer|vide)", re.IGNORECASE)
 DRIVE = re.compile(r"(?:[^;|\n,]|,(?=[0-9]|media=))+")  # one of several in a cell
-OF_ALL_DISKS = re.compile(rf"{SUM.pattern}|provisioned space", re.IGNORECASE)
+TOTAL_HEADER = re.compile(rf"{SUM.pattern}|provisioned space", re.IGNORECASE)
 
 
 def read_disks(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) -> dict[str, Any]:
     """Return a VM's "disks", or "together_gib" if only their total size is known.
 
-    Messages for the user are appended to ``remarks``.
+    A list has either one row for all of a VM's disks, or a row for each. Its ``SIZES`` columns hold
+    single disks. Its ``TOGETHER`` column normally holds their total, but can hold a single disk in
+    a list with a row for each. Messages for the user are appended to ``remarks``.
     """
-    first = rows[0]
-    if rows[1:] and is_empty_drive(columns, first):
+    first_row = rows[0]
+    if len(rows) == 1 and not _names_one_disk(columns, first_row):
+        return _disks_in_one_row(columns, first_row, remarks)
+    if len(rows) > 1 and is_empty_drive(columns, first_row):
         remarks.append("The drive in the VM's first row was skipped because it has no virtual disk")
         rows = rows[1:]
-    elif not rows[1:] and not _names_one_disk(columns, first):
-        return _disks_in_one_row(columns, first, remarks)
+
     key = SIZES if columns.places[SIZES] else TOGETHER
-    sizes = [_sizes(columns, key, row, remarks) for row in rows]
-    if (
-        key == TOGETHER
-        and has_vm_totals(columns)
-        and all(row_sizes in ([], sizes[0]) for row_sizes in sizes)
-    ):
-        return {"together_gib": _sum(sizes[0]) or None}
-    disks = [
-        disk
-        for row, row_sizes in zip(rows, sizes, strict=True)
-        for disk in _disks(columns, row, row_sizes, _names(columns, row))
-    ]
+    sizes_by_row = [_sizes(columns, key, row, remarks) for row in rows]
+    repeats_one_size = all(sizes == sizes_by_row[0] for sizes in sizes_by_row if sizes)
+    if key == TOGETHER and has_vm_totals(columns) and repeats_one_size:
+        return {"together_gib": _sum(sizes_by_row[0]) or None}
+
+    disks = []
+    for row, sizes in zip(rows, sizes_by_row, strict=True):
+        disks += _disks(columns, row, sizes, _names(columns, row))
     if key == SIZES:
-        total = _sum(_sizes(columns, TOGETHER, first, remarks))
-        listed_sizes = [disk["size_gib"] for disk in disks]
-        if _uses_total(
-            columns, listed_sizes, total, columns.count(first, DISK_COUNT, remarks), remarks
-        ):
+        total = _sum(_sizes(columns, TOGETHER, first_row, remarks))
+        disk_count = columns.count(first_row, DISK_COUNT, remarks)
+        if _uses_total(columns, [disk["size_gib"] for disk in disks], total, disk_count, remarks):
             return {"together_gib": total}
     return {"disks": _with_unique_names(disks)}
 
@@ -65,17 +62,19 @@ def read_disks(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) ->
 def used_gib(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) -> float | None:
     """Return the space that a VM uses. A figure that its rows only repeat is counted once."""
     used_sizes = [columns.total(row, "used_gib", remarks) for row in rows]
-    if len(set(used_sizes)) > 1 or (
-        rows[1:] and used_sizes == [columns.total(row, SIZES, []) for row in rows]
-    ):
-        return _sum(used_sizes) or None
-    return used_sizes[0]
+    if len(rows) == 1:
+        return used_sizes[0]
+    if len(set(used_sizes)) == 1:
+        are_full_disks = used_sizes == [columns.total(row, SIZES, []) for row in rows]
+        if not are_full_disks:
+            return used_sizes[0]
+    return _sum(used_sizes) or None
 
 
 def has_vm_totals(columns: ListColumns) -> bool:
     """Return whether a header says that its column adds up a VM's disks, unlike "Capacity"."""
     headers = (split_words(columns.headers[index].text) for index in columns.places[TOGETHER])
-    return any(map(OF_ALL_DISKS.search, headers))
+    return any(map(TOTAL_HEADER.search, headers))
 
 
 def is_empty_drive(columns: ListColumns, row: Row) -> bool:
@@ -90,7 +89,9 @@ def _has_no_disk(drive: str) -> bool:
     label, _, size = (text.strip(" ()") for text in drive.replace("=", ":").rpartition(":"))
     if OPTICAL.search(drive) or OPTICAL.search(label) or OPTICAL.search(size):
         return True
-    return bool(EMPTY.fullmatch(size)) and not UNKNOWN.fullmatch(size) if size else bool(label)
+    if not size:
+        return bool(label)
+    return bool(EMPTY.fullmatch(size)) and not UNKNOWN.fullmatch(size)
 
 
 def _without_empty_drives(cell: str, remarks: list[str]) -> str:
@@ -109,18 +110,24 @@ def _names_one_disk(columns: ListColumns, row: Row) -> bool:
 
 
 def _disks_in_one_row(columns: ListColumns, row: Row, remarks: list[str]) -> dict[str, Any]:
-    number, names = columns.count(row, DISK_COUNT, remarks), _names(columns, row)
-    sizes, totals = (_sizes(columns, key, row, remarks) for key in (SIZES, TOGETHER))
-    if _uses_total(columns, sizes, _sum(totals), number, remarks) or not sizes:
+    disk_count = columns.count(row, DISK_COUNT, remarks)
+    names = _names(columns, row)
+    sizes = _sizes(columns, SIZES, row, remarks)
+    totals = _sizes(columns, TOGETHER, row, remarks)
+    if _uses_total(columns, sizes, _sum(totals), disk_count, remarks) or not sizes:
         sizes = totals
-        names = names or (["Hard disk 1"] if number == 1 and sizes else [])
-        number = number or 2 * len(sizes)
-    if len(sizes) == 1 and number > 1:
+        if disk_count == 1 and totals and not names:
+            names = ["Hard disk 1"]
+        if not disk_count:  # Assume that a total covers more than one disk.
+            disk_count = 2 * len(totals)
+    if len(sizes) == 1 and disk_count > 1:
         _note_unused(columns, row, 0)
         return {"together_gib": sizes[0]}
-    if sizes and number and len(sizes) != number and columns.places[DISK_COUNT]:
-        remarks.append(f"The number of disks is {number}, but the row has {len(sizes)} sizes")
-    return {"disks": _with_unique_names(_disks(columns, row, sizes or [None] * number, names))}
+    if not sizes:
+        sizes = [None] * disk_count
+    elif disk_count and len(sizes) != disk_count and columns.places[DISK_COUNT]:
+        remarks.append(f"The number of disks is {disk_count}, but the row has {len(sizes)} sizes")
+    return {"disks": _with_unique_names(_disks(columns, row, sizes, names))}
 
 
 def _uses_total(
@@ -133,7 +140,8 @@ def _uses_total(
     """Return whether a VM has more disks than are listed, and remark on a total that differs."""
     listed_gib = _sum(sizes)
     uses_total = bool(total) and (not listed_gib or len(sizes) < disk_count)
-    if listed_gib and total and abs(total - listed_gib) > max(len(sizes), total / 100):
+    tolerance_gib = max(len(sizes), total / 100)  # Each disk may have been rounded by 1 GiB.
+    if listed_gib and total and abs(total - listed_gib) > tolerance_gib:
         remarks.append(
             f"The listed disks add up to {listed_gib:g} GiB, but “{columns.header(TOGETHER)}” is "
             f"{total:g} GiB. The {'total was' if uses_total else 'listed disks were'} used"
@@ -144,13 +152,14 @@ def _uses_total(
 def _disks(
     columns: ListColumns, row: Row, sizes: Sequence[float | None], names: Sequence[str]
 ) -> list[dict[str, Any]]:
-    volumes, disk_count = columns.texts(row, "disks.volume"), max(len(sizes), len(names))
+    volumes = columns.texts(row, "disks.volume")
+    disk_count = max(len(sizes), len(names))
     _note_unused(columns, row, disk_count)
     return [
         {
             "name": text_at(names, index),
             "size_gib": sizes[index] if index < len(sizes) else None,
-            "volume": text_at(volumes, index if volumes[1:] else 0),
+            "volume": text_at(volumes, index if len(volumes) > 1 else 0),
         }
         for index in range(disk_count)
     ]
@@ -159,7 +168,7 @@ def _disks(
 def _note_unused(columns: ListColumns, row: Row, disks: int) -> None:
     for key in (DISK_NAMES, "disks.volume"):
         if any(columns.texts(row, key)[disks:]):
-            columns.said[columns.header(key)] = ColumnNote(
+            columns.note_by_header[columns.header(key)] = ColumnNote(
                 "disks",
                 f"The “{columns.header(key)}” column was used only for disks that have their own "
                 "size in the list.",
@@ -187,21 +196,30 @@ def _sum(sizes: Sequence[float | None]) -> float:
 
 
 def _sizes(columns: ListColumns, key: str, row: Row, remarks: list[str]) -> list[float | None]:
-    """Return a row's sizes. A missing one keeps its position among the names and volumes."""
-    disk_sizes: list[float | None] = []
-    in_order = columns.places[DISK_NAMES] or columns.places["disks.volume"]
+    """Return the sizes in a row's cells for a field, with None for an unknown size."""
+    sizes = []
     for column in columns.amounts[key]:
         cell = amount_at(row, column.index)
-        cell = cell if columns.places[DISK_NAMES] else _without_empty_drives(cell, remarks)
-        for text in cell.split(";") if columns.places[DISK_NAMES] else [cell]:
-            values = columns.values(column, text, remarks)
-            if column.is_rounded(text):
-                name = column.header.text
-                disk_sizes += (
-                    platform_values.disk_gib(round(value * 1024), name, remarks) for value in values
-                )
-            else:
-                sizes = [value or None for value in values if value or in_order]
-                unread = text and not values and not NOTHING.fullmatch(text)
-                disk_sizes += [None] if unread or (in_order and text and not sizes) else sizes
-    return disk_sizes
+        if columns.places[DISK_NAMES]:
+            texts = cell.split(";")
+        else:
+            texts = [_without_empty_drives(cell, remarks)]
+        for text in texts:
+            sizes += _parse_sizes(columns, column, text, remarks)
+    return sizes
+
+
+def _parse_sizes(
+    columns: ListColumns, column: AmountColumn, text: str, remarks: list[str]
+) -> list[float | None]:
+    values = columns.values(column, text, remarks)
+    if column.is_rounded(text):
+        name = column.header.text
+        return [platform_values.disk_gib(round(gib * 1024), name, remarks) for gib in values]
+    if not text:
+        return []
+    if columns.places[DISK_NAMES] or columns.places["disks.volume"]:
+        # A missing size keeps its position, so that the others match their names and volumes.
+        return [gib or None for gib in values] if values else [None]
+    is_unreadable = not values and not NOTHING.fullmatch(text)
+    return [None] if is_unreadable else [gib for gib in values if gib]

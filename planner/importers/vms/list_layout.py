@@ -68,10 +68,14 @@ def _is_bare_size(header: ColumnHeader) -> bool:
 class ListLayout:
     """The columns of a VM list.
 
-    ``places`` has the column indexes by field key, and those of ignored columns under "". ``said``
-    holds notes on how columns were interpreted, by header. ``cores_per_socket`` says whether the
-    "vcpus" column must be multiplied by the "sockets" column, and is None if that is unclear.
-    ``left_out`` has the reason why each row of the table is not a VM, or "" if it may be one.
+    The headers give each column a first meaning. Several checks then correct it where the cells
+    contradict it, and the user's choices override both.
+
+    ``places`` has the column indexes by field key, and those of ignored columns under "".
+    ``note_by_header`` holds notes on how columns were interpreted, by header. ``cores_per_socket``
+    says whether the "vcpus" column must be multiplied by the "sockets" column, and is None if that
+    is unclear. ``left_out`` has the reason why each row of the table is not a VM, or "" if it may
+    be one.
     """
 
     def __init__(self, table: SourceTable) -> None:
@@ -88,8 +92,8 @@ class ListLayout:
         self.rows = [
             row for row, reason in zip(table.rows, self.left_out, strict=True) if not reason
         ]
-        self.said: dict[str, ColumnNote] = {}  # by header
-        self._labels = [
+        self.note_by_header: dict[str, ColumnNote] = {}
+        self._disk_label_columns = [
             index for index in range(len(texts)) if self._labels_disks(index, name_index)
         ]
         self._ignore_misleading_columns(texts)
@@ -113,40 +117,43 @@ class ListLayout:
         cells = (amount_at(row, index) for row in self.rows)
         return [cell for cell in cells if cell and not NOTHING.fullmatch(cell)]
 
-    def _move(self, index: int, key: str) -> None:
+    def _set_meaning(self, index: int, key: str) -> None:
         self.places[self.headers[index].key].remove(index)
         insort(self.places[key], index)
         self.headers[index] = replace(self.headers[index], key=key)
 
     def _assign(self) -> None:
         """Apply the user's choices, which displace the columns that were detected for a field."""
-        keys = (
-            key
+        changes_processors = any(
+            choice.key in PROCESSOR_KEYS or self.meaning(index) in PROCESSOR_KEYS
             for index, choice in self.assigned.items()
-            for key in (choice.key, self.meaning(index))
         )
-        changes_processors = not set(keys).isdisjoint(PROCESSOR_KEYS)
-        for index in list(self.places["vcpus"]) if changes_processors else ():
-            self._move(index, self.meaning(index))
+        if changes_processors:  # A "vcpus" column that holds cores per socket gets that key back.
+            for index in list(self.places["vcpus"]):
+                self._set_meaning(index, self.meaning(index))
         for index, choice in self.assigned.items():
             if choice.key and choice.key not in SEVERAL_COLUMNS:
                 self._ignore(choice.key)
-            self._move(index, choice.key)
+            self._set_meaning(index, choice.key)
             header = self.headers[index]
-            self.said.pop(header.text, None)
+            self.note_by_header.pop(header.text, None)
             self.headers[index] = replace(header, unit=choice.unit or header.unit)
         if changes_processors:
-            total, sockets, cores = (self.places[key] for key in PROCESSOR_KEYS)
-            self.cores_per_socket = bool(sockets and cores and not total)
-            if self.cores_per_socket:
-                self._move(cores[0], "vcpus")
-            else:
-                self._ignore("sockets", "cores_per_socket")
+            self._resolve_assigned_processors()
+
+    def _resolve_assigned_processors(self) -> None:
+        """Multiply sockets by cores per socket if the list has both, but no total."""
+        cores = self.places["cores_per_socket"]
+        self.cores_per_socket = bool(cores and self.places["sockets"] and not self.places["vcpus"])
+        if self.cores_per_socket:
+            self._set_meaning(cores[0], "vcpus")
+        else:
+            self._ignore("sockets", "cores_per_socket")
 
     def _ignore(self, *keys: str) -> None:
         for index in [index for key in keys for index in self.places[key]]:
-            self._move(index, "")
-            self.said.pop(self.headers[index].text, None)
+            self._set_meaning(index, "")
+            self.note_by_header.pop(self.headers[index].text, None)
 
     def _labels_disks(self, index: int, name_index: int | None) -> bool:
         """Return whether a column such as "Disk" names or numbers the disks that another sizes."""
@@ -160,7 +167,9 @@ class ListLayout:
         if all(re.fullmatch("[0-9]{1,2}", cell) for cell in cells):
             pairs = {(text_at(row, name_index), text_at(row, index)) for row in self.rows}
             owners = [name for name, number in pairs if number]
-            return "1" in cells and ("" in owners or len(set(owners)) < len(owners))
+            has_vm_with_several_rows = "" in owners or len(set(owners)) < len(owners)
+            return "1" in cells and has_vm_with_several_rows
+        # A size starts with a digit, unlike a label such as "scsi0" or "disk-1".
         return not any(re.search(r"(?<![\w-])[0-9]", cell) for cell in cells)
 
     def _find_disk_names(self) -> None:
@@ -170,50 +179,67 @@ class ListLayout:
         for index in self.places[""]:
             cells = self.cells(index)
             is_media = all(cell.casefold().endswith(".iso") for cell in cells)
-            if index in self._labels or (not is_media and all(map(DISK_LABEL.fullmatch, cells))):
-                self._move(index, DISK_NAMES)
+            if index in self._disk_label_columns or (
+                not is_media and all(map(DISK_LABEL.fullmatch, cells))
+            ):
+                self._set_meaning(index, DISK_NAMES)
                 return
 
     def _prefer_maximum_size(self) -> None:
-        """Beside a disk's maximum size, take its other size for the space that it uses today."""
-        texts = {index: split_words(self.headers[index].text) for index in self.places[SIZES]}
-        others = [index for index, text in texts.items() if not MAXIMUM.search(text)]
-        if 2 * len(others) != len(texts):
-            for index in texts.keys() - others if others else ():
-                self._move(index, "")  # a limit for the VM, since not every disk has one
+        """If disks have both a size and a maximum size, treat the former as their used space."""
+        maximum_columns = []
+        size_columns = []
+        for index in self.places[SIZES]:
+            if MAXIMUM.search(split_words(self.headers[index].text)):
+                maximum_columns.append(index)
+            else:
+                size_columns.append(index)
+        if not size_columns:
             return
-        for index in others:
-            self._move(index, "" if self.places["used_gib"] or others[1:] else "used_gib")
+        if len(maximum_columns) != len(size_columns):
+            for index in maximum_columns:
+                self._set_meaning(index, "")  # a limit for the VM, since not every disk has one
+            return
+        is_used_space = len(size_columns) == 1 and not self.places["used_gib"]
+        for index in size_columns:
+            self._set_meaning(index, "used_gib" if is_used_space else "")
             header = self.headers[index].text
-            self.said[header] = ColumnNote(
+            self.note_by_header[header] = ColumnNote(
                 "disks", f"Disks were sized by their maximum size instead of “{header}”."
             )
 
     def _ignore_misleading_columns(self, texts: Sequence[str]) -> None:
         """Ignore columns whose cells contradict their header, and use the next best instead."""
         ignored: set[int] = set()
-        while misleading := [
-            index for index, header in enumerate(self.headers) if self._is_misleading(index, header)
-        ]:
+        while misleading := [index for index in range(len(texts)) if self._is_misleading(index)]:
             ignored.update(misleading)
             headers = zip(self.headers, read_vm_headers(texts, ignored), strict=True)
             self.headers = [replace(old, key=new.key) for old, new in headers]
 
-    def _is_misleading(self, index: int, header: ColumnHeader) -> bool:
-        cells = self.cells(index) if header.key not in ("", "name") else []
+    def _is_misleading(self, index: int) -> bool:
+        key = self.headers[index].key
+        if key in ("", "name"):
+            return False
+        cells = self.cells(index)
         if not cells:
             return False
-        if header.key in CHOICES:  # such as a "Status" column that has no power states
-            return all(read_choice(header.key, cell) is None for cell in set(cells))
-        if header.key.endswith("_percent"):
-            if SAYS_PERCENT.search(header.text) or any("%" in cell for cell in cells):
-                return False
-            if "usage" in header.text.casefold():  # may be in MHz or GB
-                return True
-            is_limit = "memory" in header.key and "max" in header.text.casefold()  # Dynamic Memory
-            return is_limit or bool(header.unit) or max(self._numbers(index), default=0) > 100
-        is_label = header.key == SIZES and all(map(DISK_LABEL.fullmatch, cells))
-        return is_label or index in self._labels or all(map(TYPE_NAME.fullmatch, cells))
+        if key in CHOICES:  # such as a "Status" column that has no power states
+            return all(read_choice(key, cell) is None for cell in set(cells))
+        if key.endswith("_percent"):
+            return not self._holds_percentages(index, cells)
+        if key == SIZES and all(map(DISK_LABEL.fullmatch, cells)):
+            return True
+        return index in self._disk_label_columns or all(map(TYPE_NAME.fullmatch, cells))
+
+    def _holds_percentages(self, index: int, cells: Sequence[str]) -> bool:
+        header = self.headers[index]
+        if SAYS_PERCENT.search(header.text) or any("%" in cell for cell in cells):
+            return True
+        if header.unit or "usage" in header.text.casefold():  # usage may be in MHz or GB
+            return False
+        if "memory" in header.key and "max" in header.text.casefold():  # a Dynamic Memory limit
+            return False
+        return max(self._numbers(index), default=0) <= 100
 
     def _numbers(self, index: int) -> list[float]:
         """Return the numbers without a unit in a column."""
@@ -236,53 +262,61 @@ class ListLayout:
             if cells and all(
                 re.fullmatch("[0-9]{1,2}", cell) and int(cell) < limit for cell in cells
             ):
-                self._move(index, DISK_COUNT)
-                self.said[header.text] = ColumnNote(
+                self._set_meaning(index, DISK_COUNT)
+                self.note_by_header[header.text] = ColumnNote(
                     "disks", f"The “{header.text}” column was interpreted as the number of disks."
                 )
 
     def _find_cores(self) -> bool | None:
-        """Choose the columns that give the vCPUs, and return whether they must be multiplied."""
-        cpu_index, sockets_index, cores_index = (
-            next(iter(self.places[key]), None) for key in PROCESSOR_KEYS
-        )
+        """Choose the "vcpus" column, and return whether it must be multiplied by the sockets.
+
+        Return None for a column such as "Cores", which could be a total or the cores per socket.
+        """
+        cpu_index = self._first_column("vcpus")
+        sockets_index = self._first_column("sockets")
+        cores_index = self._first_column("cores_per_socket")
         if cpu_index is not None and sockets_index is None:
             if cores_index is None:
                 self._prefer_cores(cpu_index)
             elif self._counts_processors(cpu_index, cores_index):
-                self._move(cpu_index, "sockets")
-                cpu_index, sockets_index = None, cpu_index
+                self._set_meaning(cpu_index, "sockets")
+                self._set_meaning(cores_index, "vcpus")
+                return True
         if cpu_index is None and sockets_index is not None and cores_index is not None:
-            self._move(cores_index, "vcpus")
+            self._set_meaning(cores_index, "vcpus")
             return True
         header = "" if cpu_index is None else self.headers[cpu_index].text
         if cores_index is None and CORES.search(header) and not SUM.search(header):
             return None
-        for index in (sockets_index, cores_index):
+        for index in (sockets_index, cores_index):  # There is nothing to multiply.
             if index is not None:
-                self._move(index, "")
+                self._set_meaning(index, "")
         return False
+
+    def _first_column(self, key: str) -> int | None:
+        return self.places[key][0] if self.places[key] else None
 
     def _counts_processors(self, cpu_index: int, cores_index: int) -> bool:
         """Return whether a "CPUs" column beside a cores-per-processor column counts processors.
 
         VMware lists have the total in a "CPUs" column, next to the cores per socket.
         """
-        header, cores_header = self.headers[cpu_index].text, self.headers[cores_index].text
+        header = self.headers[cpu_index].text
+        cores_header = self.headers[cores_index].text
         if VIRTUAL.search(cores_header):  # Nutanix AHV has vCPUs with several cores each
             return True
         if VIRTUAL.search(header) or CORES.search(header) or SUM.search(header):
             return False
         if PROCESSORS.search(cores_header):
             return True
-        if all(total % cores == 0 for total, cores in self._pairs(cpu_index, cores_index)):
-            self.said[header] = ColumnNote(
+        if all(total % cores == 0 for total, cores in self._numbers_by_row(cpu_index, cores_index)):
+            self.note_by_header[header] = ColumnNote(
                 "vcpus",
                 f"The “{header}” column was interpreted as each VM's total vCPUs. If it contains "
                 "the number of processors, rename it to “Sockets”.",
             )
             return False
-        self.said[header] = ColumnNote(
+        self.note_by_header[header] = ColumnNote(
             "vcpus",
             f"The “{header}” column was interpreted as the number of processors and multiplied by "
             f"“{cores_header}”. If it contains each VM's total, rename it to “vCPUs”.",
@@ -298,17 +332,17 @@ class ListLayout:
             other = self.headers[index].text
             if not CORES.search(other) or read_headers([other], "Vm")[0].key != "vcpus":
                 continue
-            pairs = self._pairs(cpu_index, index)
+            pairs = self._numbers_by_row(cpu_index, index)
             if pairs and all(cpus <= cores for cpus, cores in pairs):
-                self._move(cpu_index, "")
-                self._move(index, "vcpus")
-                self.said[other] = ColumnNote(
+                self._set_meaning(cpu_index, "")
+                self._set_meaning(index, "vcpus")
+                self.note_by_header[other] = ColumnNote(
                     "vcpus",
                     f"The “{other}” column was interpreted as the total for all processors. If it "
                     "contains the cores of one processor, rename it to “Cores per processor”.",
                 )
             elif pairs:
-                self.said[other] = ColumnNote(
+                self.note_by_header[other] = ColumnNote(
                     "vcpus",
                     f"The “{header}” column was interpreted as each VM's total vCPUs, and "
                     f"“{other}” was ignored. To multiply them, rename the latter to “Cores per "
@@ -316,7 +350,7 @@ class ListLayout:
                 )
             return
 
-    def _pairs(self, *indexes: int) -> list[tuple[float, ...]]:
+    def _numbers_by_row(self, *indexes: int) -> list[tuple[float, ...]]:
         """Return the numbers in these columns for each row in which all of them are above 0."""
         rows = (
             tuple(min(possible_values(amount_at(row, index)), default=0) for index in indexes)
@@ -331,18 +365,20 @@ class ListLayout:
             for index, header in enumerate(self.headers)
             if header.key.endswith("_percent")
         }
-        for index in (index for index, number in largest.items() if 0 < number <= 1):
-            header, number = self.headers[index].text, largest[index]
+        for index, number in largest.items():
+            if not 0 < number <= 1:
+                continue
+            header = self.headers[index].text
             if max(largest.values()) > 1:
-                self.said[header] = ColumnNote(
+                self.note_by_header[header] = ColumnNote(
                     "utilization",
                     f"The “{header}” column was interpreted like the other utilization columns, "
                     f"so {number:g} means {number:g}%. If it means {number * 100:g}%, add a "
                     "percent sign to each value.",
                 )
                 continue
-            self._move(index, "")
-            self.said[header] = ColumnNote(
+            self._set_meaning(index, "")
+            self.note_by_header[header] = ColumnNote(
                 "utilization",
                 f"The “{header}” column was not used because {number:g} could mean "
                 f"{number * 100:g}% or {number:g}%. Write each value with a percent sign, or "

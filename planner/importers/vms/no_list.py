@@ -49,39 +49,59 @@ def explain_missing_list(sheets: Iterable[Sheet]) -> str:
 def likely_header_row(sheet: Sheet) -> int | None:
     """Return the index of the fullest row of words at the top, if a table seems to start there."""
     rows = [texts_of(row) for row in sheet.rows[:ROWS_SEARCHED]]
-    if next((row[0] for row in rows if any(row)), "{").startswith(MARKUP):
+    if _is_empty_or_markup(rows):
         return None
-    worded = [
-        index for index, row in enumerate(rows[:LAST_HEAD]) if not any(map(NUMBER.fullmatch, row))
-    ]
-    index = max(worded, key=lambda row_index: sum(map(bool, rows[row_index])), default=None)
-    if index is None or _keys(rows[index]) & {"name", *SIZE_KEYS}:
+    candidates = [row for row in rows[:LAST_HEAD] if not _has_number(row)]
+    if not candidates:
+        return None
+    headers = max(candidates, key=_count_filled)
+    index = rows.index(headers)
+    if _keys(headers) & {"name", *SIZE_KEYS}:
         return index
-    has_numbers = any(NUMBER.fullmatch(text) for row in rows[index + 1 :] for text in row)
-    return index if has_numbers and sum(map(bool, rows[index])) > 1 else None
+    has_numbers_below = any(_has_number(row) for row in rows[index + 1 :])
+    return index if has_numbers_below and _count_filled(headers) > 1 else None
 
 
 def _cause(sheet: Sheet) -> str:
+    """Return the error message for a known mistake in a sheet's layout, or ""."""
     rows = [texts_of(row) for row in sheet.rows[:ROWS_SEARCHED]]
-    filled_rows = [row for row in rows if any(row)]
-    if not filled_rows or filled_rows[0][0].startswith(MARKUP):
+    if _is_empty_or_markup(rows):
         return ""
-    keys = [set() if any(map(NUMBER.fullmatch, row)) else _keys(row) for row in rows]
-    index = max(
-        range(len(rows)),
-        key=lambda row_index: (bool(keys[row_index] & SIZE_KEYS), len(keys[row_index])),
-    )
-    best, headers = keys[index], rows[index]
-    if "name" in best and best & SIZE_KEYS and index >= LAST_HEAD:
-        return error_messages.LOW_HEADERS.format(row=sheet.first + index, most=LAST_HEAD)
-    if ColumnIndex(headers).has("vm", "powerstate", "template"):
+    keys_by_row = [set() if _has_number(row) else _keys(row) for row in rows]
+    # The header row is the one that names the most fields, preferably including a size.
+    header_keys = max(keys_by_row, key=lambda keys: (bool(keys & SIZE_KEYS), len(keys)))
+    header_index = keys_by_row.index(header_keys)
+    if _has_name_and_size(header_keys) and header_index >= LAST_HEAD:
+        return error_messages.LOW_HEADERS.format(row=sheet.first + header_index, most=LAST_HEAD)
+    if ColumnIndex(rows[header_index]).has("vm", "powerstate", "template"):
         return error_messages.OTHER_RVTOOLS_SHEET
-    if len(best) < 2 and _is_console_output(filled_rows):
-        return error_messages.CONSOLE_OUTPUT
-    first_column = _keys([next(filter(None, row)) for row in filled_rows])
-    if len(best) < 2 and "name" in first_column and first_column & SIZE_KEYS:
-        return error_messages.TRANSPOSED
-    return error_messages.NO_HEADERS if sum(map(str.isdecimal, filled_rows[0])) > 1 else ""
+
+    filled_rows = [row for row in rows if any(row)]
+    if len(header_keys) < 2:
+        if _is_console_output(filled_rows):
+            return error_messages.CONSOLE_OUTPUT
+        first_column = [next(filter(None, row)) for row in filled_rows]
+        if _has_name_and_size(_keys(first_column)):
+            return error_messages.TRANSPOSED
+    starts_with_data = sum(text.isdecimal() for text in filled_rows[0]) > 1
+    return error_messages.NO_HEADERS if starts_with_data else ""
+
+
+def _is_empty_or_markup(rows: Sequence[Sequence[str]]) -> bool:
+    first_row = next((row for row in rows if any(row)), None)
+    return first_row is None or first_row[0].startswith(MARKUP)
+
+
+def _has_number(row: Sequence[str]) -> bool:
+    return any(NUMBER.fullmatch(text) for text in row)
+
+
+def _count_filled(row: Sequence[str]) -> int:
+    return sum(1 for text in row if text)
+
+
+def _has_name_and_size(keys: set[str]) -> bool:
+    return "name" in keys and bool(keys & SIZE_KEYS)
 
 
 def _quote(headers: Sequence[str]) -> str:
@@ -97,7 +117,6 @@ def _keys(texts: Sequence[str]) -> set[str]:
 def _is_console_output(rows: Sequence[Sequence[str]]) -> bool:
     """Return whether the first cells of the rows are lines that a command printed for reading."""
     lines = [row[0] for row in rows[:LAST_HEAD]]
-    words = (_keys(line.split()) for line in lines)
-    return any(map(CONSOLE_LINE.fullmatch, lines)) or any(
-        "name" in keys and keys & SIZE_KEYS for keys in words
-    )
+    if any(CONSOLE_LINE.fullmatch(line) for line in lines):
+        return True
+    return any(_has_name_and_size(_keys(line.split())) for line in lines)

@@ -2,37 +2,49 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
 from planner.importers.vms.inventory import Inventory, SourceVm, Trait
 
 RVTOOLS = "RVTools"
-# For each trait: the RVTools sheet, the column ("" if every row counts), and a description.
-TRAITS: dict[Trait, tuple[str, str, str]] = {
-    "snapshots": ("vSnapshot", "", "snapshots"),
-    "tools_not_running": ("vTools", "", "VMware Tools status"),
-    "large_partition": ("vPartition", "", "partitions larger than 2 TiB"),
-    "vsan": ("vDatastore", "", "disks on vSAN"),
-    "host_device": ("vUSB", "", "attached host devices"),
-    "static_mac": ("vNetwork", "Type", "static MAC addresses"),
-    "physical_raw_disk": ("vDisk", "Raw Comp. Mode", "raw disks"),
-    "virtual_raw_disk": ("vDisk", "Raw Comp. Mode", "raw disks"),
-    "shared_disk": ("vDisk", "Sharing mode", "shared disks"),
-    "independent_disk": ("vDisk", "Disk Mode", "independent disks"),
-    "ide_disk": ("vDisk", "Controller", "IDE disks"),
-    "secure_boot": ("vInfo", "EFI Secure boot", "Secure Boot"),
-    "consolidation_needed": ("vInfo", "Consolidation Needed", "disks that need consolidation"),
-    "no_change_tracking": ("vInfo", "CBT", "changed block tracking"),
-    "fault_tolerance": ("vInfo", "FT State", "Fault Tolerance"),
-    "not_connected": ("vInfo", "Connection state", "disconnected VMs"),
+
+
+class _Source(NamedTuple):
+    """Where an RVTools export has the data for a check."""
+
+    sheet: str
+    column: str  # "" if every row counts
+    description: str
+
+
+TRAITS: dict[Trait, _Source] = {
+    "snapshots": _Source("vSnapshot", "", "snapshots"),
+    "tools_not_running": _Source("vTools", "", "VMware Tools status"),
+    "large_partition": _Source("vPartition", "", "partitions larger than 2 TiB"),
+    "vsan": _Source("vDatastore", "", "disks on vSAN"),
+    "host_device": _Source("vUSB", "", "attached host devices"),
+    "static_mac": _Source("vNetwork", "Type", "static MAC addresses"),
+    "physical_raw_disk": _Source("vDisk", "Raw Comp. Mode", "raw disks"),
+    "virtual_raw_disk": _Source("vDisk", "Raw Comp. Mode", "raw disks"),
+    "shared_disk": _Source("vDisk", "Sharing mode", "shared disks"),
+    "independent_disk": _Source("vDisk", "Disk Mode", "independent disks"),
+    "ide_disk": _Source("vDisk", "Controller", "IDE disks"),
+    "secure_boot": _Source("vInfo", "EFI Secure boot", "Secure Boot"),
+    "consolidation_needed": _Source(
+        "vInfo", "Consolidation Needed", "disks that need consolidation"
+    ),
+    "no_change_tracking": _Source("vInfo", "CBT", "changed block tracking"),
+    "fault_tolerance": _Source("vInfo", "FT State", "Fault Tolerance"),
+    "not_connected": _Source("vInfo", "Connection state", "disconnected VMs"),
 }
-GUEST_OS = ("vInfo", "OS according to the VMware Tools", "guest OS")
-GENERATION = ("vInfo", "Firmware", "firmware type (BIOS or UEFI)")
-DISKS = ("vDisk", "Capacity MiB", "individual disks")
-VLANS = ("vPort and dvPort", "", "VLANs")
-HOSTS = ("vHost", "", "existing hosts and their billable VMware cores")
-EVERY = (*TRAITS.values(), GUEST_OS, GENERATION, DISKS, VLANS, HOSTS)
+GUEST_OS = _Source("vInfo", "OS according to the VMware Tools", "guest OS")
+GENERATION = _Source("vInfo", "Firmware", "firmware type (BIOS or UEFI)")
+DISKS = _Source("vDisk", "Capacity MiB", "individual disks")
+VLANS = _Source("vPort and dvPort", "", "VLANs")
+HOSTS = _Source("vHost", "", "existing hosts and their billable VMware cores")
+ALL_SOURCES = (*TRAITS.values(), GUEST_OS, GENERATION, DISKS, VLANS, HOSTS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,15 +68,13 @@ def not_checked(inventory: Inventory) -> tuple[NotChecked, ...]:
     if not vms:
         return ()
     if RVTOOLS in inventory.source:
-        checks = _of_sheets([*_missing_in_rvtools(inventory, vms)])
+        checks = _group_by_sheet([*_missing_in_rvtools(inventory, vms)])
     else:
-        checks = _of_list(inventory, vms)
-    return (*checks, *_use(inventory, vms))
+        checks = _missing_in_list(inventory, vms)
+    return (*checks, *_missing_utilization(inventory, vms))
 
 
-def _missing_in_rvtools(
-    inventory: Inventory, vms: Sequence[SourceVm]
-) -> Iterator[tuple[str, str, str]]:
+def _missing_in_rvtools(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[_Source]:
     yield from (TRAITS[trait] for trait in inventory.unknown_traits if trait in TRAITS)
     if not any(vm.guest_os for vm in vms):
         yield GUEST_OS
@@ -78,19 +88,19 @@ def _missing_in_rvtools(
         yield HOSTS
 
 
-def _of_sheets(missing: Sequence[tuple[str, str, str]]) -> Iterator[NotChecked]:
+def _group_by_sheet(missing: Sequence[_Source]) -> Iterator[NotChecked]:
     """Yield a ``NotChecked`` entry for each RVTools sheet that is missing or incomplete.
 
     For an incomplete sheet, the entry also names the missing columns.
     """
-    for sheet, sources in by_key((source[0], source) for source in missing).items():
-        is_absent = {*sources} == {source for source in EVERY if source[0] == sheet}
-        columns = "" if is_absent else ", ".join(dict.fromkeys(source[1] for source in sources))
-        description = and_list(dict.fromkeys(source[2] for source in sources))
+    for sheet, sources in by_key((source.sheet, source) for source in missing).items():
+        is_absent = {*sources} == {source for source in ALL_SOURCES if source.sheet == sheet}
+        columns = "" if is_absent else ", ".join(dict.fromkeys(source.column for source in sources))
+        description = and_list(dict.fromkeys(source.description for source in sources))
         yield NotChecked(description, f"{sheet} ({columns})" if columns else sheet)
 
 
-def _of_list(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:
+def _missing_in_list(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:
     if not any(vm.guest_os for vm in vms):
         yield NotChecked("guest OS", "“Guest OS” column")
     if inventory.source != "HyperVToolsX":
@@ -98,7 +108,7 @@ def _of_list(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotCheck
         yield NotChecked(f"snapshots, raw disks, VLANs{hosts}", RVTOOLS)
 
 
-def _use(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:
+def _missing_utilization(inventory: Inventory, vms: Sequence[SourceVm]) -> Iterator[NotChecked]:
     """Yield a ``NotChecked`` entry if the export has no utilization history for any VM.
 
     RVTools never provides such a history, because its figures are a snapshot.

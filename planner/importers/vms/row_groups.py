@@ -27,9 +27,10 @@ from planner.importers.vms.list_columns import ListColumns
 from planner.importers.vms.list_disks import has_vm_totals, is_empty_drive
 
 IS_EMPTY_DRIVE = "Drive without a virtual disk"
+# An empty cell, or dashes and quotation marks that mean "same as above".
 DITTO = re.compile(r"[-\"'\u2013\u2014\u201d\u3003]*")
 # The fields in which the rows of one VM agree, unless they are empty.
-OF_THE_VM = (
+VM_FIELDS = (
     "count",
     "vcpus",
     "sockets",
@@ -54,8 +55,8 @@ class ListRow(NamedTuple):
     number: int
     cells: Row
     name: str
-    of_the_vm: tuple[str, ...]
-    disk: str
+    vm_values: tuple[str, ...]  # for the VM_FIELDS that the list has
+    disk: str  # the disk's name
     disk_gib: float | None
 
 
@@ -83,7 +84,7 @@ class RowGroup:
         return len(sizes) > 1 and not (last.name or last.disk) and last.disk_gib == sum(sizes)
 
     def agrees_with(self, row: ListRow) -> bool:
-        pairs = zip(self.rows[0].of_the_vm, row.of_the_vm, strict=True)
+        pairs = zip(self.rows[0].vm_values, row.vm_values, strict=True)
         return all(value in ("", first_value) for first_value, value in pairs)
 
 
@@ -92,12 +93,12 @@ def group_rows(columns: ListColumns) -> list[RowGroup]:
     rows = list(_read_rows(columns))
     grouping = _Grouping(columns, rows)
     for row in rows:
-        grouping.take(row)
+        grouping.add_row(row)
     return grouping.groups
 
 
 def _read_rows(columns: ListColumns) -> Iterator[ListRow]:
-    keys = [key for key in OF_THE_VM if columns.places[key]]
+    keys = [key for key in VM_FIELDS if columns.places[key]]
     for number, cells in enumerate(columns.rows, columns.first):
         texts = (columns.text(cells, key).casefold() for key in ("name", DISK_NAMES, *keys))
         name, disk, *values = ("" if DITTO.fullmatch(text) else text for text in texts)
@@ -107,20 +108,23 @@ def _read_rows(columns: ListColumns) -> Iterator[ListRow]:
 
 
 class _Grouping:
+    """Assigns each row, from top to bottom, to an earlier VM or to a new group."""
+
     def __init__(self, columns: ListColumns, rows: list[ListRow]) -> None:
         self.columns = columns
         self.groups: list[RowGroup] = []
         self.by_name: dict[str, RowGroup] = {}
         self.by_values: dict[tuple[str, ...], RowGroup] = {}
         self.by_number: dict[int, RowGroup] = {}  # the VM that each row belongs to
-        self.disk_gib = 0.0  # of all VMs so far
+        self.total_disk_gib = 0.0  # of all VMs so far
         self.has_amounts = any(map(columns.has_amounts, columns.rows))
         self.lists_disks = bool(columns.places[SIZES]) or not has_vm_totals(columns)
-        self.last_sized = max((row.number for row in rows if row.disk_gib), default=0)
-        sizes = {(row.name, row.of_the_vm, row.disk_gib) for row in rows if row.name}
-        self.has_row_per_disk = len(sizes) > len({size[:2] for size in sizes})
+        self.last_row_with_size = max((row.number for row in rows if row.disk_gib), default=0)
+        sizes = {(row.name, row.vm_values, row.disk_gib) for row in rows if row.name}
+        vms = {(row.name, row.vm_values) for row in rows if row.name}
+        self.has_row_per_disk = len(sizes) > len(vms)  # Some VM appears with different sizes.
 
-    def take(self, row: ListRow) -> None:
+    def add_row(self, row: ListRow) -> None:
         vm = self._candidate(row)
         if reason := self._reason_left_out(row, vm):
             self.groups.append(RowGroup([row], reason))
@@ -128,22 +132,25 @@ class _Grouping:
                 self.by_number[row.number] = vm
             return
         if vm and self._is_disk_of(row, vm):
-            is_next = self.by_number.get(row.number - 1) is vm
-            vm.is_certain &= not row.name or bool(row.disk and is_next)
+            names_next_disk = row.disk and self.by_number.get(row.number - 1) is vm
+            if row.name and not names_next_disk:
+                vm.is_certain = False
         elif row.name:
-            vm = self.by_name[row.name] = self.by_values[row.name, *row.of_the_vm] = RowGroup([])
+            vm = RowGroup([])
+            self.by_name[row.name] = vm
+            self.by_values[row.name, *row.vm_values] = vm
             self.groups.append(vm)
         else:
             self.groups.append(RowGroup([row], IS_NAMELESS))
             return
         vm.add(row)
         self.by_number[row.number] = vm
-        self.disk_gib += row.disk_gib or 0
+        self.total_disk_gib += row.disk_gib or 0
 
     def _candidate(self, row: ListRow) -> RowGroup | None:
         """Return the earlier VM that a row could continue."""
         if row.name:
-            vm = self.by_values.get((row.name, *row.of_the_vm)) or self.by_name.get(row.name)
+            vm = self.by_values.get((row.name, *row.vm_values)) or self.by_name.get(row.name)
         else:
             vm = self.by_number.get(row.number - 1)
             if not self.columns.is_filled(row.cells, "vcpus", "memory_gib"):
@@ -165,26 +172,30 @@ class _Grouping:
         """Return whether a row adds up the disks of the VM above it, or those of all VMs."""
         if vm and TOTALS.fullmatch(row.disk):
             return True
-        if row.name:
-            above = self.by_number.get(row.number - 1)
+        if row.name:  # such as "web01 total" below web01
+            vm_above = self.by_number.get(row.number - 1)
             bare_name = MAY_BE_TOTAL.sub("", row.name).strip()
-            return above is not None and row.name != bare_name == above.rows[0].name
+            says_total = bare_name != row.name
+            return says_total and vm_above is not None and bare_name == vm_above.rows[0].name
         if vm is None or row.disk or not row.disk_gib:
             return False
-        if vm.rows[-1].disk and math.isclose(
-            row.disk_gib, sum(disk_row.disk_gib or 0 for disk_row in vm.rows)
-        ):
-            return True
-        is_last = row.number == self.last_sized and len(self.by_name) > 1
-        return is_last and math.isclose(row.disk_gib, self.disk_gib, rel_tol=0.001)
+        if vm.rows[-1].disk:  # This row has only a size, although the disk above it has a name.
+            vm_gib = sum(disk_row.disk_gib or 0 for disk_row in vm.rows)
+            if math.isclose(row.disk_gib, vm_gib):
+                return True
+        ends_list = row.number == self.last_row_with_size and len(self.by_name) > 1
+        return ends_list and math.isclose(row.disk_gib, self.total_disk_gib, rel_tol=0.001)
 
     def _is_disk_of(self, row: ListRow, vm: RowGroup) -> bool:
+        if row.disk and not row.name:
+            return True
         if row.disk:
-            is_whole_vm = ";" in row.disk + vm.rows[0].disk  # one row names several disks
-            return not (row.name and (is_whole_vm or row.disk in vm.disks))
+            names_several_disks = ";" in row.disk or ";" in vm.rows[0].disk
+            return not names_several_disks and row.disk not in vm.disks
         if not self.columns.is_filled(row.cells, SIZES, TOGETHER):
             return False
         if not row.name:  # with vCPUs or memory, it is a VM whose name is missing, or a total
             return not self.columns.is_filled(row.cells, "vcpus", "memory_gib")
-        is_repeated = row.of_the_vm == vm.rows[0].of_the_vm
-        return not is_repeated or (self.lists_disks and self.has_row_per_disk)
+        if row.vm_values != vm.rows[0].vm_values:  # A separate VM would not leave these empty.
+            return True
+        return self.lists_disks and self.has_row_per_disk

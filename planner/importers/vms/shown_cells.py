@@ -18,6 +18,7 @@ PERCENT_FORMATS = ("9", "10")  # the built-in formats 0% and 0.00%
 LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[[^\]]*\]')
 REFERENCE = re.compile(r"([A-Z]{1,3})([0-9]{1,7})")
 ERROR = re.compile(rb"""t=["']e["']""")
+# The end of a formula, followed by an empty value or by the end of its cell.
 UNCALCULATED = re.compile(rb"f>(?:<(?:\w+:)?v ?/>|<(?:\w+:)?v></|</(?:\w+:)?c>)")
 
 
@@ -55,7 +56,8 @@ class ShownCells:
         return False
 
     def _text(self, cell: ElementTree.Element) -> str:
-        kind, value = cell.get("t", "n"), cell.findtext("{*}v", "")
+        kind = cell.get("t", "n")
+        value = cell.findtext("{*}v", "")
         if kind == "e":
             return value
         if kind != "n":
@@ -77,7 +79,8 @@ def put_texts(
 ) -> None:
     """Write ``texts`` into the rows of a sheet, whose first cell is at the position ``start``."""
     for (row, column), text in texts.items():
-        down, across = row - start[0], column - start[1]
+        down = row - start[0]
+        across = column - start[1]
         if 0 <= down < len(rows) and 0 <= across < len(rows[down]):
             rows[down][across] = text
 
@@ -85,16 +88,24 @@ def put_texts(
 def _percent_styles(member: IO[bytes]) -> frozenset[str]:
     """Return the indexes of the cell styles that show a number as a percentage."""
     styles = ElementTree.parse(member)  # noqa: S314 - the caller refuses entities
-    is_percent = dict.fromkeys(PERCENT_FORMATS, True) | {
-        number_format.get("numFmtId", ""): "%"
-        in LITERAL.sub("", number_format.get("formatCode", "")).split(";")[0]
-        for number_format in styles.iterfind("{*}numFmts/{*}numFmt")
-    }
+    is_percent = dict.fromkeys(PERCENT_FORMATS, True)
+    for number_format in styles.iterfind("{*}numFmts/{*}numFmt"):
+        code = LITERAL.sub("", number_format.get("formatCode", ""))
+        positive_section = code.split(";")[0]
+        is_percent[number_format.get("numFmtId", "")] = "%" in positive_section
     return frozenset(
         str(index)
         for index, style in enumerate(styles.iterfind("{*}cellXfs/{*}xf"))
         if is_percent.get(style.get("numFmtId", ""))
     )
+
+
+def _column_index(letters: str) -> int:
+    """Return 0 for column A, 26 for AA, and so on."""
+    number = 0
+    for letter in letters:
+        number = number * 26 + ord(letter) - ord("A") + 1
+    return number - 1
 
 
 def _cells(member: IO[bytes]) -> Iterator[tuple[tuple[int, int], ElementTree.Element]]:
@@ -104,12 +115,13 @@ def _cells(member: IO[bytes]) -> Iterator[tuple[tuple[int, int], ElementTree.Ele
         if element.tag.rpartition("}")[2] != "row":
             continue
         number = element.get("r", "")
-        row, column = int(number) - 1 if number.isdecimal() else row + 1, -1
+        row = int(number) - 1 if number.isdecimal() else row + 1
+        column = -1
         for cell in element:
             column += 1
-            if place := REFERENCE.fullmatch(cell.get("r", "")):
-                letters = enumerate(reversed(place[1]))
-                column = sum((ord(letter) - 64) * 26**power for power, letter in letters) - 1
-                row = int(place[2]) - 1
+            if reference := REFERENCE.fullmatch(cell.get("r", "")):
+                letters, digits = reference.groups()
+                column = _column_index(letters)
+                row = int(digits) - 1
             yield (row, column), cell
         element.clear()
