@@ -1,10 +1,12 @@
 """Tests for reading clustered roles, their state and cluster disks from a cluster report."""
 
 import json
+from dataclasses import replace
 
 import pytest
 
 from planner.importers.cluster_report import lay_over, new_plan, read_cluster_report
+from planner.schema import Vm
 from tests.support.builders import example
 from tests.support.cluster_reports import report_of
 
@@ -44,6 +46,21 @@ def test_vm_that_no_node_lists_is_kept_if_it_has_a_virtual_machine_manager_role(
     report["nodes"][0]["Get-VM"].pop()
 
     assert len(lay_over(read(report), PLANNED).plan.vms) == len(PLANNED.vms)
+
+
+def test_vms_split_from_one_entry_lose_only_their_dependency_on_a_removed_vm():
+    dc = Vm(name="DC", vcpus=2, memory_gib=4)
+    sql = Vm(name="SQL", vcpus=8, memory_gib=32)
+    web = Vm(name="WEB", count=3, vcpus=2, memory_gib=8)
+    report = report_of(replace(PLANNED, vms=(dc, web)))
+    report["cluster"].pop("Get-ClusterGroupSet", None)
+    reported_vms = {vm["Name"]: vm for node in report["nodes"] for vm in node["Get-VM"]}
+    reported_vms["WEB-3"]["ProcessorCount"] = 4
+    plan = replace(PLANNED, vms=(dc, sql, replace(web, depends_on=("DC", "SQL"))))
+
+    vms = lay_over(read(report), plan).plan.vms
+
+    assert {vm.name: vm.depends_on for vm in vms[1:]} == {"WEB": ("DC",), "WEB-3": ("DC",)}
 
 
 @pytest.mark.parametrize(("rule_type", "is_apart"), [(2, False), (3, True), (4, True)])

@@ -4,6 +4,7 @@ import json
 import statistics
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
+from copy import copy
 from typing import Any, NamedTuple
 
 from planner.importers.cluster_report.guest_os import read_guest_os
@@ -170,7 +171,8 @@ def _signature(vm: Part) -> tuple[Any, ...]:
 
 def _updated_entry(reading: Reading, vm: Part, reported: ReportedVm, placement: Placement) -> Part:
     """Return a copy of the plan's VM entry ``vm``, updated from the reported VM ``reported``."""
-    vm = dict(vm)
+    # VMs from one entry must not share lists, because dangling references are removed in place.
+    vm = {field: copy(value) for field, value in vm.items()}
     values = reported.values
     group = placement.roles.get(reported.name.casefold())
     reading.put(vm, "vcpus", values.integer("ProcessorCount"))
