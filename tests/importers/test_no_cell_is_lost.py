@@ -21,7 +21,7 @@ from planner.importers.server_list import read_servers
 from planner.importers.vms.physical_servers import read_physical_servers
 from planner.importers.vms.reader import inventory_as_json
 from planner.web.grid import lists
-from planner.web.grid.paste import _Page
+from planner.web.grid.paste import PasteTarget
 from planner.web.grid.pasted_rows import read_pasted
 from planner.web.grid.row_paste import paste_into_row_grid
 from planner.web.teams.price_list import PriceForm
@@ -48,7 +48,7 @@ def paste_into_prices(data):
 
 
 def paste_into(spec):
-    field_of = _Page(QueryDict(mutable=True), spec, PLAN).field_for_column
+    field_of = PasteTarget(QueryDict(mutable=True), spec, PLAN).field_for_column
 
     def paste(data):
         pasted = read_pasted(data.decode(), spec, field_of)

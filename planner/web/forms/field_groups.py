@@ -21,14 +21,16 @@ def arrange_fields(keys: Sequence[str], groups: Sequence[FieldGroup]) -> list[Fi
     Fields that no group names are folded in the first group, unless they are too few.
     """
     grouped_keys = {key for group in groups for key in (*group.shown, *group.folded)}
-    others = (key for key in keys if key not in grouped_keys)
-    explicit = {key for group in groups for key in group.folded}
+    ungrouped_keys = (key for key in keys if key not in grouped_keys)
+    always_folded = {key for group in groups for key in group.folded}
     arranged = []
-    for group in (replace(groups[0], folded=(*groups[0].folded, *others)), *groups[1:]):
+    first_group = replace(groups[0], folded=(*groups[0].folded, *ungrouped_keys))
+    for group in (first_group, *groups[1:]):
         visible_keys = tuple(key for key in group.shown if key in keys)
         folded = tuple(key for key in group.folded if key in keys)
-        if len(folded) < MIN_FOLDED and explicit.isdisjoint(folded):
-            visible_keys, folded = (*visible_keys, *folded), ()
+        if len(folded) < MIN_FOLDED and always_folded.isdisjoint(folded):
+            visible_keys += folded
+            folded = ()
         if visible_keys or folded:
             arranged.append(FieldGroup(group.title, visible_keys, folded))
     return arranged

@@ -23,7 +23,7 @@ def drop_unsuitable_choices(bound: forms.BoundField, leaf: Leaf, owner: Any, pla
     if names := _unsuitable_names(leaf, owner, plan):
         for value in (bound.initial, bound.data):
             names -= set(value) if isinstance(value, list | tuple) else {value}
-        field.choices = [choice for choice in field.choices if choice[0] not in names]
+        field.choices = [(name, label) for name, label in field.choices if name not in names]
 
 
 def _unsuitable_names(leaf: Leaf, owner: Any, plan: Plan) -> set[str]:

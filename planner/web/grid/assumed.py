@@ -11,7 +11,7 @@ from itertools import zip_longest
 from django.utils.html import format_html
 
 from planner.core.assumptions import assumed_places
-from planner.core.paths import path
+from planner.core.paths import names_in, path
 from planner.core.plan import Plan
 from planner.core.structure import member_name
 from planner.designer.current_reasons import current_reason
@@ -25,7 +25,7 @@ from planner.web.grid.page_form import PageForm
 from planner.web.grid.sections import PlanSection
 from planner.web.grid.shown_grid import ShownGrid, ShownRow
 
-Places = Mapping[str, Assumption]
+AssumptionsByPath = Mapping[str, Assumption]
 
 
 def places_on_page(plan: Plan, section: PlanSection, subject: str) -> dict[str, Assumption]:
@@ -49,10 +49,12 @@ def places_on_page(plan: Plan, section: PlanSection, subject: str) -> dict[str, 
 
 def _lies_below(place: str, pattern: str) -> bool:
     """Return whether ``place`` is at or under the path ``pattern``, where ``*`` is any name."""
+    if not pattern:
+        return True
     if "*" not in pattern:
-        return not pattern or f"{place}/".startswith(f"{pattern}/")
-    pairs = list(zip_longest(place.split("/"), pattern.split("/")))
-    return all(pattern_name in (None, "*", name) for name, pattern_name in pairs)
+        return f"{place}/".startswith(f"{pattern}/")
+    steps = zip_longest(names_in(place), names_in(pattern))
+    return all(pattern_name in (None, "*", name) for name, pattern_name in steps)
 
 
 def mark_assumed(
@@ -63,30 +65,35 @@ def mark_assumed(
     Return whether anything was marked. Values that have been edited but not yet saved are not.
     """
     subject = form.subject(plan)
-    places = places_on_page(plan, section, subject)
+    places = _with_current_reasons(plan, places_on_page(plan, section, subject))
     if not places:
         return False
-    stored = {assumption.field: assumption for assumption in places.values()}
-    current = {
-        key: replace(assumption, reason=current_reason(plan, assumption))
-        for key, assumption in stored.items()
-    }
-    places = {place: current[assumption.field] for place, assumption in places.items()}
     _mark_fields(form, subject, places)
     if form.matrix:
         _mark_matrix(form.matrix, places)
         return any(cell.assumed for _, cells in form.matrix for cell in cells)
+
+    grid_cells = []
     for grid in grids:
-        for common in grid.page.common.forms():
-            _mark_common(common, grid.spec, places)
+        for common_form in grid.page.common.forms():
+            _mark_common(common_form, grid.spec, places)
         for line in grid.rows:
             if line.row.original is not None:
                 _mark_cells(grid, line, places)
-    in_cells = any(cell.assumed for grid in grids for line in grid.rows for cell in line.cells)
-    return in_cells or any(part_form.assumed for part_form in form.forms())
+                grid_cells += line.cells
+    has_marked_cell = any(cell.assumed for cell in grid_cells)
+    return has_marked_cell or any(part_form.assumed for part_form in form.forms())
 
 
-def _mark_fields(form: PageForm, subject: str, places: Places) -> None:
+def _with_current_reasons(plan: Plan, places: AssumptionsByPath) -> AssumptionsByPath:
+    """Update the stored reasons. Many paths share an assumption, so each is updated only once."""
+    by_field = {assumption.field: assumption for assumption in places.values()}
+    for field, assumption in by_field.items():
+        by_field[field] = replace(assumption, reason=current_reason(plan, assumption))
+    return {place: by_field[assumption.field] for place, assumption in places.items()}
+
+
+def _mark_fields(form: PageForm, subject: str, places: AssumptionsByPath) -> None:
     for block in form.blocks:
         part_path = subject or path(*map(str, block.spec.place))
         _mark_form(block.form, part_path, places)
@@ -97,7 +104,7 @@ def _mark_fields(form: PageForm, subject: str, places: Places) -> None:
                     _mark_form(row.form, f"{part_path}/{row_path}", places)
 
 
-def _mark_form(form: PartForm, part_path: str, places: Places) -> None:
+def _mark_form(form: PartForm, part_path: str, places: AssumptionsByPath) -> None:
     for key, leaf in form.leaves.items():
         place = "/".join(filter(None, (part_path, *leaf.path)))
         assumption = places.get(place)
@@ -120,63 +127,53 @@ def _mark_field(form: PartForm, key: str, assumption: Assumption) -> None:
     form.assumed.add(key)
 
 
-def _mark_common(form: PartForm, spec: ListSpec, places: Places) -> None:
-    """Mark assumed values in the form above a grid, which edits all rows at once.
-
-    A field is marked if its value is assumed (not yet confirmed) in any row. ``places`` maps the
-    paths of assumed values to their assumptions.
-    """
+def _mark_common(form: PartForm, spec: ListSpec, places: AssumptionsByPath) -> None:
+    """Mark each field of the form above a grid if its value is assumed in any row."""
     for key, leaf in form.leaves.items():
-        pattern = "/".join((spec.pattern, *leaf.path))
-        assumption = next(
-            (assumption for place, assumption in places.items() if _lies_below(place, pattern)),
-            None,
-        )
-        if assumption is not None and not _is_edited(form, key):
-            _mark_field(form, key, assumption)
+        if _is_edited(form, key):
+            continue
+        pattern = f"{spec.pattern}/{path(*leaf.path)}"
+        for place, assumption in places.items():
+            if _lies_below(place, pattern):
+                _mark_field(form, key, assumption)
+                break
 
 
-def _mark_cells(grid: ShownGrid, line: ShownRow, places: Places) -> None:
+def _mark_cells(grid: ShownGrid, line: ShownRow, places: AssumptionsByPath) -> None:
     spec, row = grid.spec, line.row
-    part_path = spec.subject(row.of, row.was)
+    part_path = spec.subject(row.saved_owner, row.saved_name)
     for column, cell in zip(grid.columns, line.cells, strict=True):
         if cell.kind != "fixed":
             cell.assumed = _note_for_cell(row, column, part_path, places)
 
 
-def _note_for_cell(row: GridRow, column: Column, part_path: str, places: Places) -> str:
-    """Return the "Assumed" note for a grid cell.
-
-    ``part_path`` is the path of the row's item, and ``places`` maps the paths of assumed values to
-    their assumptions. Return "" if the cell's value is not assumed or has been edited.
-    """
-    name, dot, key = column.key.partition(".")
-    form, key = (row.children[name], key) if dot else (row.form, column.key)
-    starts = [part_path]
-    if dot:
-        members = getattr(row.original, name)
-        starts = [f"{part_path}/{path(name, member_name(member))}" for member in members]
-    field_path = "/".join(form.leaves[key].path)
-    for item_path in starts:
+def _note_for_cell(row: GridRow, column: Column, row_path: str, places: AssumptionsByPath) -> str:
+    """Return the "Assumed" note for a grid cell, or "" if it is not assumed or has been edited."""
+    item_paths = [row_path]
+    if column.child_list:
+        members = getattr(row.original, column.child_list)
+        item_paths = [
+            f"{row_path}/{path(column.child_list, member_name(member))}" for member in members
+        ]
+    form = row.form_for(column)
+    field_path = path(*form.leaves[column.field_key].path)
+    for item_path in item_paths:
         assumption = places.get(f"{item_path}/{field_path}")
-        if assumption is not None and not _is_edited(form, key):
+        if assumption is not None and not _is_edited(form, column.field_key):
             return _note(assumption)
     return ""
 
 
-def _mark_matrix(matrix: NetworkMatrix, places: Places) -> None:
+def _mark_matrix(matrix: NetworkMatrix, places: AssumptionsByPath) -> None:
     for _, cells in matrix:
         for cell in cells:
-            if cell.was is None:
+            if cell.original is None:
                 continue
-            part_path = cell.subject
-            edited = {
-                "via": cell.via != cell.was.via,
-                "address": cell.address != (cell.was.address or ""),
-            }
-            cell.assumed = {
-                key for key in edited if f"{part_path}/{key}" in places and not edited[key]
-            }
+            if cell.via == cell.original.via and f"{cell.subject}/via" in places:
+                cell.assumed.add("via")
+            saved_address = cell.original.address or ""
+            if cell.address == saved_address and f"{cell.subject}/address" in places:
+                cell.assumed.add("address")
 
 
 def _is_edited(form: PartForm, key: str) -> bool:

@@ -29,7 +29,9 @@ from planner.web.grid.list_spec import ListSpec, When
 class Block:
     """The definition of a form block for one plan object: its path, fields and nested lists.
 
-    Empty ``rare`` fields are hidden unless ``needs_rare`` says that the plan needs them.
+    ``only`` limits the block to some of the object's fields, and ``common`` names those to show
+    first. ``rows`` are the nested lists. Empty ``rare`` fields are hidden unless ``needs_rare``
+    says that the plan needs them.
     """
 
     place: Position
@@ -51,8 +53,10 @@ class Block:
         """
         common = spec.usual_keys(plan)
         place: Position = (*spec.place, index)
-        unneeded = tuple(key for key in spec.keys if key not in common)
-        groups = spec.groups or ((FieldGroup("", common, unneeded),) if common else ())
+        groups = spec.groups
+        if common and not groups:
+            other_keys = tuple(key for key in spec.keys if key not in common)
+            groups = (FieldGroup("", shown=common, folded=other_keys),)
         return cls(place, spec.kind, only=spec.fields, common=common, rows=spec.rows, groups=groups)
 
     @property
@@ -84,11 +88,11 @@ class BoundBlock:
         *,
         plan: Plan,
         readonly: bool,
-        typed: Mapping[str, Sequence[str]],
+        pending_names: Mapping[str, Sequence[str]],
     ) -> None:
         self.spec = spec
         self.original = part_at(plan, spec.place)  # None for a new item
-        form = partial(PartForm, plan=plan, readonly=readonly, typed=typed)
+        form = partial(PartForm, plan=plan, readonly=readonly, pending_names=pending_names)
         self.form = form(
             data,
             kind=spec.kind,
@@ -110,8 +114,9 @@ class BoundBlock:
             )
             for list_spec in spec.rows
         ]
-        for row in (row for rows in self.rows for row in rows):
-            row.form.show_errors = not row.blank
+        for grid in self.rows:
+            for row in grid:
+                row.form.show_errors = not row.blank
         self.form.elsewhere = [key for list_spec in spec.rows for key in list_spec.owner_keys]
         self._unneeded = [grid for grid in self.rows if self._is_unneeded(grid, plan)]
 
@@ -152,28 +157,30 @@ class BoundBlock:
         ``ref_kind`` is the edited object's type, such as "networks", or "" if nothing can refer to
         the object. If the object was renamed, references to it are updated.
         """
-        place, old = self.spec.place, self.original
-        new = self.form.part(part_at(plan, place))  # with the changes of the blocks above
-        lists = {
-            rows.spec.name: rows.merge_rows(
-                getattr(old, rows.spec.name, ()), place[len(rows.spec.place) :]
-            )
-            for rows in self.rows
-        }
-        plan = replace_at(plan, place, replace(new, **lists) if lists else new)
-        if ref_kind and old is not None and old.name != new.name:
-            plan = rename_references(plan, ref_kind, old.name, new.name)
-            before, after = (path(*map(str, place[:-1]), part.name) for part in (old, new))
-            plan = move_accepted(plan, [(before, after)])
-        for rows in self.rows:
-            if rows.spec.name == "nics" and isinstance(new, Node):
-                plan = rename_nics(
-                    plan,
-                    ((new.name, old_name, new_name) for _, old_name, new_name in rows.renames()),
-                )
+        place = self.spec.place
+        part = self.form.part(part_at(plan, place))  # with the changes of the blocks above
+        for grid in self.rows:
+            saved_members = getattr(self.original, grid.spec.name, ())
+            owner_position = place[len(grid.spec.place) :]
+            part = replace(part, **{grid.spec.name: grid.merge_rows(saved_members, owner_position)})
+        return self._follow_renames(replace_at(plan, place, part), part, ref_kind)
+
+    def _follow_renames(self, plan: Plan, part: Any, ref_kind: str) -> Plan:
+        """Update what refers to the edited object, or to one of its NICs, by a former name."""
+        original = self.original
+        if ref_kind and original is not None and original.name != part.name:
+            plan = rename_references(plan, ref_kind, original.name, part.name)
+            list_steps = [str(step) for step in self.spec.place[:-1]]
+            old_path = path(*list_steps, original.name)
+            new_path = path(*list_steps, part.name)
+            plan = move_accepted(plan, [(old_path, new_path)])
+        for grid in self.rows:
+            if grid.spec.name == "nics" and isinstance(part, Node):
+                renames = [(part.name, old, new) for _, old, new in grid.renames()]
+                plan = rename_nics(plan, renames)
         return plan
 
-    def complain(self, place: Position, message: str) -> bool:
+    def attach_error(self, place: Position, message: str) -> bool:
         """Add an error to the form field that edits the plan path ``place``.
 
         Return whether this block contains that field.
@@ -181,10 +188,10 @@ class BoundBlock:
         block_position = self.spec.place
         if place[: len(block_position)] != block_position:
             return False
-        if any(rows.complain(place, message) for rows in self.rows):
+        if any(rows.attach_error(place, message) for rows in self.rows):
             return True
         keys = [step for step in place[len(block_position) :] if isinstance(step, str)]
-        return self.form.complain("_".join(keys) or "name", message)
+        return self.form.attach_error("_".join(keys) or "name", message)
 
 
 def _own_nics(original: Any, data: QueryDict | None) -> list[str]:
@@ -214,11 +221,15 @@ def _with_row(data: QueryDict, spec: ListSpec, copied_index: str | None) -> Quer
 
     ``copied_index`` is the index of the row to copy, or None for an empty row.
     """
-    new_data, name = data.copy(), spec.name
+    new_data = data.copy()
+    name = spec.name
     total = row_count(data, name, MAX_ROWS)
     if total == MAX_ROWS:
         return new_data
     new_data[f"{name}-total"] = str(total + 1)
+    if copied_index is None:
+        return new_data
+
     copied_prefix = f"{name}-{copied_index}-"
     unique_fields = fields_with(spec.kind, "unique")
     unique = {leaf.key for leaf in leaves(spec.kind) if leaf.path[0] in unique_fields}

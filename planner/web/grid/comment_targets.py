@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, is_dataclass, replace
 from urllib.parse import urlencode
 
 from django.http import QueryDict
@@ -18,9 +18,10 @@ from planner.core.subject_labels import field_at, subject_label
 from planner.models import Comment
 from planner.rules import RULES, Report
 from planner.web.findings.fix_links import PlanLinks, section_of
+from planner.web.forms.part_form import posted_name
 from planner.web.grid.sections import BY_SLUG, PlanSection
 
-THINGS_OFFERED = 60
+MAX_ITEM_CHOICES = 60
 WHOLE_PLAN = "Entire plan"
 
 
@@ -72,12 +73,13 @@ class CommentTarget:
         if self.subject and find_value(plan, names_in(self.subject)) is None:
             return "This item is no longer in the plan."
         if self.rule and not any(
-            self._is(finding.rule.id, finding.subject) for finding in report.all_findings
+            self._matches_finding(finding.rule.id, finding.subject)
+            for finding in report.all_findings
         ):
             return "This finding no longer applies."
         return ""
 
-    def _is(self, rule: str, subject: str) -> bool:
+    def _matches_finding(self, rule: str, subject: str) -> bool:
         is_same_subject = not self.subject or self.subject.casefold() == subject.casefold()
         return rule == self.rule and is_same_subject
 
@@ -88,15 +90,15 @@ class CommentTarget:
 
 
 def parse_comment_target(query: QueryDict, plan: Plan, report: Report) -> CommentTarget | None:
-    """Return what a comment refers to, read from the query string or form data ``query``.
+    """Return what a comment refers to, read from a query string or form data.
 
     Return None if that section, object, field or finding does not exist in the plan or its check
     ``report``.
     """
     target = _read_target(query, plan)
-    if (target.section and target.section not in BY_SLUG) or target.explain_if_missing(
-        plan, report
-    ):
+    if target.section and target.section not in BY_SLUG:
+        return None
+    if target.explain_if_missing(plan, report):
         return None
     if target.rule and not target.subject:
         finding = next(finding for finding in report.all_findings if finding.rule.id == target.rule)
@@ -107,25 +109,28 @@ def parse_comment_target(query: QueryDict, plan: Plan, report: Report) -> Commen
 
 
 def _read_target(query: QueryDict, plan: Plan) -> CommentTarget:
-    section, subject, field, rule = (
-        query.get(key, "").replace("\r\n", "\n") for key in ("on", "subject", "field", "rule")
-    )
-    plan_section = BY_SLUG.get(section)
-    if plan_section is not None and "at" in query:
-        subject, field = _locate_focused_input(plan_section, plan, subject, query)
+    section_slug = posted_name(query, "on")
+    subject = posted_name(query, "subject")
+    field = posted_name(query, "field")
+    if section_slug in BY_SLUG and "at" in query:
+        subject, field = _locate_focused_input(BY_SLUG[section_slug], plan, subject, query)
     if subject or field:
-        section = section_of(subject, field or None).slug
-    return CommentTarget(section, subject, field, rule)
+        section_slug = section_of(subject, field or None).slug
+    return CommentTarget(section_slug, subject, field, posted_name(query, "rule"))
+
+
+def _class_at(plan: Plan, subject: str) -> type:
+    return type(find_value(plan, names_in(subject))) if subject else Plan
 
 
 def _has_field(plan: Plan, subject: str, field: str) -> bool:
     """Return whether the plan object at ``subject`` has this field."""
-    kind: type = type(find_value(plan, names_in(subject))) if subject else Plan
-    for name in field.split("/"):
-        if not hasattr(kind, "__dataclass_fields__") or name not in field_annotations(kind):
+    kind = _class_at(plan, subject)
+    for name in names_in(field):
+        if not is_dataclass(kind) or name not in field_annotations(kind):
             return False
-        nested = part_of(kind, name)
-        kind = nested[0] if nested else kind
+        if nested := part_of(kind, name):
+            kind, _ = nested
     return True
 
 
@@ -134,33 +139,32 @@ def _locate_focused_input(
 ) -> tuple[str, str]:
     """Return (plan object path, field name) for the form input that had keyboard focus.
 
-    Both are derived from the input's name, which is submitted in ``query``. Either is "" if it
-    cannot be determined. ``section`` is the plan section being edited, and ``subject`` is the
-    item's path if the page edits a single item.
+    Both are derived from the input's name, and either is "" if it cannot be determined. ``subject``
+    is the item's path if the page edits a single item.
     """
-    input_name, saved_name, owner_name = (
-        query.get(key, "").replace("\r\n", "\n") for key in ("at", "was", "of")
-    )
+    input_name = posted_name(query, "at")
     if subject:
-        return subject, _field(
-            type(find_value(plan, names_in(subject))), input_name.partition("-")[2]
-        )
+        _, _, key = input_name.partition("-")
+        return subject, _field_path(_class_at(plan, subject), key)
+
+    saved_name = posted_name(query, "was")
+    saved_owner = posted_name(query, "of")
     for spec in section.grids:
-        key = re.fullmatch(rf"{spec.name}-\d+-(.+)", input_name)
-        if key and saved_name:
-            owner = (owner_name, spec.inner) if spec.inner else ()
-            return path(*spec.place, *owner, saved_name), _field(spec.kind, key[1])
+        cell = re.fullmatch(rf"{spec.name}-\d+-(?P<key>.+)", input_name)
+        if cell and saved_name:
+            return spec.subject(saved_owner, saved_name), _field_path(spec.kind, cell["key"])
     for block in section.blocks:
-        field = _field(block.kind, input_name.removeprefix(f"{block.prefix}-"))
+        field = _field_path(block.kind, input_name.removeprefix(f"{block.prefix}-"))
         if field and input_name.startswith(f"{block.prefix}-"):
-            return path(*map(str, block.place)) if block.place else "", field
+            return path(*map(str, block.place)), field
     return "", ""
 
 
-def _field(kind: type, key: str) -> str:
-    if not hasattr(kind, "__dataclass_fields__"):
+def _field_path(kind: type, key: str) -> str:
+    """Convert a form field's key, such as ``processor_dep``, to its path, or "" if it has none."""
+    if not is_dataclass(kind):
         return ""
-    return next(("/".join(leaf.path) for leaf in leaves(kind) if leaf.key == key), "")
+    return next((path(*leaf.path) for leaf in leaves(kind) if leaf.key == key), "")
 
 
 def comment_target_choices(target: CommentTarget, plan: Plan) -> list[CommentTarget]:
@@ -172,31 +176,32 @@ def comment_target_choices(target: CommentTarget, plan: Plan) -> list[CommentTar
     wider = [target]
     if target.subject and (target.field or target.rule):
         wider.append(CommentTarget(target.section, target.subject))
-    wider += [CommentTarget(target.section)] if target.section else []
-    narrower = () if target.field or target.rule else _inside(target, plan)
+    if target.section:
+        wider.append(CommentTarget(target.section))
+    narrower = () if target.field or target.rule else _targets_within(target, plan)
     return list(dict.fromkeys([*wider, CommentTarget(), *narrower]))
 
 
-def _inside(target: CommentTarget, plan: Plan) -> Iterator[CommentTarget]:
+def _targets_within(target: CommentTarget, plan: Plan) -> Iterator[CommentTarget]:
     section = BY_SLUG.get(target.section)
     if section is None:
         return
     if target.subject:
-        for leaf in _questions(section, type(find_value(plan, names_in(target.subject)))):
+        for leaf in _editable_leaves(section, _class_at(plan, target.subject)):
             yield CommentTarget(target.section, target.subject, "/".join(leaf.path))
         return
     for block in section.blocks:
-        subject = path(*map(str, block.place)) if block.place else ""
+        subject = path(*map(str, block.place))
         for leaf in leaves(block.kind):
             if block.asks and (not block.only or leaf.path[0] in block.only):
                 yield CommentTarget(target.section, subject, "/".join(leaf.path))
     for spec in section.lists:
         if spec.grows:
-            for item in spec.items(plan)[:THINGS_OFFERED]:
+            for item in spec.items(plan)[:MAX_ITEM_CHOICES]:
                 yield CommentTarget(target.section, path(*spec.place, item.name))
 
 
-def _questions(section: PlanSection, kind: type) -> Iterator[Leaf]:
+def _editable_leaves(section: PlanSection, kind: type) -> Iterator[Leaf]:
     spec = next((spec for spec in section.lists if spec.kind is kind), None)
     if spec is not None:
         fields = spec.fields

@@ -6,6 +6,7 @@ from django.http import QueryDict
 
 from planner.core.assumptions import assumed_fields
 from planner.core.formatting import LabelledValue
+from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.schema import Node
 from planner.web.forms.part_form import PartForm, row_count
@@ -23,12 +24,12 @@ def common_columns(spec: ListSpec, plan: Plan) -> tuple[Column, ...]:
     items = [item for _, item in spec.entries(plan)]
     if len(items) < 2:
         return ()
-    columns = ((column, spec.leaf(column)) for column in spec.columns if column.alike)
-    return tuple(
-        column
-        for column, leaf in columns
-        if all(leaf.of(item) == leaf.of(items[0]) for item in items)
-    )
+
+    def is_same_in_all_rows(column: Column) -> bool:
+        leaf = spec.leaf(column)
+        return all(leaf.of(item) == leaf.of(items[0]) for item in items)
+
+    return tuple(column for column in spec.columns if column.alike and is_same_in_all_rows(column))
 
 
 def with_common_values_in_rows(data: QueryDict, spec: ListSpec, plan: Plan) -> QueryDict:
@@ -40,18 +41,21 @@ def with_common_values_in_rows(data: QueryDict, spec: ListSpec, plan: Plan) -> Q
     prefix = f"all-{spec.name}"
     if prefix not in data:
         return data
-    stored = CommonValues(None, spec=spec, plan=plan, typed={}, is_shown=True).form
-    before = {field.html_name: str(field.value() or "") for field in stored or ()}
-    new = data.copy()
-    del new[prefix]
-    for name in [name for name in data if name.startswith(f"{prefix}-")]:
+    saved_form = CommonValues(None, spec=spec, plan=plan, pending_names={}, is_shown=True).form
+    saved_texts = {field.html_name: str(field.value() or "") for field in saved_form or ()}
+    common_inputs = [name for name in data if name.startswith(f"{prefix}-")]
+    new_data = data.copy()
+    del new_data[prefix]
+    for common_input in common_inputs:
         for index in range(row_count(data, spec.name, MAX_ROWS)):
-            row = f"{spec.name}-{index}"
-            cell = name.replace(prefix, row, 1)
-            untouched = before.get(name, "") if data.get(f"{row}-was") else ""
-            if data.get(cell, untouched) == untouched:
-                new.setlist(cell, data.getlist(name))
-    return new
+            row_prefix = f"{spec.name}-{index}"
+            cell_input = common_input.replace(prefix, row_prefix, 1)
+            is_new_row = not data.get(f"{row_prefix}-was")
+            initial_text = "" if is_new_row else saved_texts.get(common_input, "")
+            is_edited = data.get(cell_input, initial_text) != initial_text
+            if not is_edited:
+                new_data.setlist(cell_input, data.getlist(common_input))
+    return new_data
 
 
 class CommonValues:
@@ -67,13 +71,13 @@ class CommonValues:
         *,
         spec: ListSpec,
         plan: Plan,
-        typed: Mapping[str, Sequence[str]],
+        pending_names: Mapping[str, Sequence[str]],
         is_shown: bool,
     ) -> None:
         self.spec = spec
         prefix = f"all-{spec.name}"
-        # A page that shows every column has none of these fields.
-        is_shown = is_shown if data is None else prefix in data
+        if data is not None:
+            is_shown = prefix in data  # A page that shows every column has none of these fields.
         self.columns = common_columns(spec, plan) if is_shown else ()
         self.form: PartForm | None = None
         self.values: list[LabelledValue] = []
@@ -87,7 +91,7 @@ class CommonValues:
                 plan=plan,
                 prefix=prefix,
                 keys=keys,
-                typed=typed,
+                pending_names=pending_names,
             )
             values = (
                 spec.value(column, item)
@@ -108,24 +112,29 @@ class CommonValues:
         """
         if self.form is None:
             return plan
-        model = self.form.part()
-        changed, every = self.form.changed_data, list(self.form.fields)
-        if self.spec.kind is Node:  # The designer supplies these, so that they stay assumed.
-            fields = {
-                key: "/".join(("nodes/*", *leaf.path)) for key, leaf in self.form.leaves.items()
-            }
-            every = [
-                key
-                for key in every
-                if key in changed or fields.get(key) not in assumed_fields(plan)
-            ]
-        new = {row.key for row in rows if row.original is None}
-        if not changed and not new:
+        changed_keys = self.form.changed_data
+        new_rows = {row.key for row in rows if row.original is None}
+        if not changed_keys and not new_rows:
             return plan
-        entered = {row.key: row.form.changed_data for row in rows}
+        keys_for_new_rows = self._keys_for_new_rows(self.form, plan)
+        entered_keys = {row.key: row.form.changed_data for row in rows}
 
-        def keys_of(item: tuple[str, str]) -> list[str]:
-            entered_keys = entered.get(item, [])
-            return [key for key in (every if item in new else changed) if key not in entered_keys]
+        def keys_to_copy(row_key: tuple[str, str]) -> list[str]:
+            keys = keys_for_new_rows if row_key in new_rows else changed_keys
+            return [key for key in keys if key not in entered_keys.get(row_key, ())]
 
-        return with_values_of(plan, self.spec, model, keys_of)
+        return with_values_of(plan, self.spec, self.form.part(), keys_to_copy)
+
+    def _keys_for_new_rows(self, form: PartForm, plan: Plan) -> list[str]:
+        """Return all of the form's keys, except those of a node's assumed values.
+
+        The designer supplies these to a new node, so that they stay marked as assumed.
+        """
+        if self.spec.kind is not Node:
+            return list(form.fields)
+        assumed_patterns = assumed_fields(plan)
+        return [
+            key
+            for key, leaf in form.leaves.items()
+            if key in form.changed_data or path("nodes", "*", *leaf.path) not in assumed_patterns
+        ]

@@ -4,10 +4,11 @@ from collections.abc import Mapping, Sequence
 
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.core.formatting import join_names, pluralize
-from planner.core.paths import Position, part_at, replace_at
+from planner.core.paths import Position, part_at, path, replace_at
 from planner.core.plan import Plan
 from planner.web.grid.blocks import BoundBlock
 from planner.web.grid.fill_actions import FillAction
+from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.lists import INTERFACES
 from planner.web.grid.network_matrix import NetworkMatrix
 from planner.web.grid.page_form import PageForm
@@ -15,7 +16,7 @@ from planner.web.grid.shown_grid import ShownGrid
 
 FILL = "addresses"  # name of the submit button
 FIELDS = frozenset({"address", "management_address"})
-SHOWN = 4  # maximum number of addresses listed in the message
+MAX_LISTED = 4  # maximum number of addresses listed in the message
 
 
 def show_free_addresses(form: PageForm, grids: Sequence[ShownGrid], others: Sequence[Plan]) -> int:
@@ -27,12 +28,13 @@ def show_free_addresses(form: PageForm, grids: Sequence[ShownGrid], others: Sequ
     if not _has_addresses(form, grids):
         return 0
     free_addresses = proposed_addresses(form.plan, others)
+    # Forms know the object that they edit but not its position, so look it up by identity.
     addresses = {id(part_at(form.plan, place[:-1])): text for place, text in free_addresses.items()}
     if form.matrix:
         _show_in_matrix(form.matrix, addresses)
     for grid in grids:
         _show_in_grid(grid, addresses)
-    for part_form in (part_form for block in form.blocks for part_form in block.forms()):
+    for part_form in form.block_forms():
         for key in FIELDS & part_form.fields.keys():
             if id(part_form.original) in addresses:
                 part_form.fields[key].widget.attrs["placeholder"] = addresses[
@@ -44,7 +46,7 @@ def show_free_addresses(form: PageForm, grids: Sequence[ShownGrid], others: Sequ
 def _show_in_matrix(matrix: NetworkMatrix, addresses: Mapping[int, str]) -> None:
     for _, cells in matrix:
         for cell in cells:
-            cell.free_address = addresses.get(id(cell.was), "")
+            cell.free_address = addresses.get(id(cell.original), "")
 
 
 def _show_in_grid(grid: ShownGrid, addresses: Mapping[int, str]) -> None:
@@ -64,7 +66,7 @@ def fill_empty_addresses(form: PageForm, others: Sequence[Plan]) -> FillAction:
         addresses = _suggest_page_addresses(form, proposed_addresses(plan, others))
         for place, address in addresses.items():
             plan = replace_at(plan, place, address)
-        names = join_names(addresses.values(), SHOWN)
+        names = join_names(addresses.values(), MAX_LISTED)
         count = pluralize(len(addresses), "address", "addresses")
         action.message = (
             f"Assigned {count}: {names}."
@@ -78,17 +80,16 @@ def fill_empty_addresses(form: PageForm, others: Sequence[Plan]) -> FillAction:
 
 
 def _has_addresses(form: PageForm, grids: Sequence[ShownGrid]) -> bool:
-    """Return whether the page's forms or its grids (``grids``) have an IP address field.
+    """Return whether the page's forms or grids have an IP address field.
 
     Pages without such a field skip the search for free addresses, which would slow them down.
     """
     if form.matrix:
         return True
-    columns = {column.key for grid in grids for column in grid.columns}
-    forms = (part_form for block in form.blocks for part_form in block.forms())
-    return not FIELDS.isdisjoint(columns) or any(
-        FIELDS & part_form.fields.keys() for part_form in forms
-    )
+    keys = {column.key for grid in grids for column in grid.columns}
+    for part_form in form.block_forms():
+        keys.update(part_form.fields)
+    return bool(keys & FIELDS)
 
 
 def _suggest_page_addresses(
@@ -99,20 +100,19 @@ def _suggest_page_addresses(
     return {
         place: address
         for place, address in free_addresses.items()
-        if any(_list_path(place) == spec.list_path and place[-1] in spec.keys for spec in specs)
+        if any(_is_in_grid(spec, place) for spec in specs)
         or any(_is_in_block(block, place) for block in form.blocks)
     }
 
 
-def _list_path(place: Position) -> str:
-    """Return the path of the list that a field belongs to, in ``ListSpec.list_path`` format."""
-    return "/".join(step for step in place[:-1] if isinstance(step, str))
+def _is_in_grid(spec: ListSpec, place: Position) -> bool:
+    *list_steps, key = (step for step in place if isinstance(step, str))
+    return path(*list_steps) == spec.list_path and key in spec.keys
 
 
 def _is_in_block(block: BoundBlock, place: Position) -> bool:
-    block_position = block.spec.place
-    lists = {rows.spec.name for rows in block.rows}
-    return place[: len(block_position)] == block_position and place[len(block_position)] in {
-        *block.form.fields,
-        *lists,
-    }
+    depth = len(block.spec.place)
+    if place[:depth] != block.spec.place:
+        return False
+    nested_lists = {grid.spec.name for grid in block.rows}
+    return place[depth] in block.form.fields or place[depth] in nested_lists

@@ -11,6 +11,7 @@ from django.http import QueryDict
 
 from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
+from planner.web.forms.part_form import posted_name
 from planner.web.grid.list_actions import copy_network_layout, fill_down, with_copies
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.page_form import ExtraActionError
@@ -18,6 +19,8 @@ from planner.web.http import read_integer
 
 BUTTONS = frozenset({"like", "fill", "alike"})  # the ``name`` attributes of the buttons
 MAX_AT_ONCE = 63
+# The name of a cell's input, such as ``nodes-2-memory_gib``.
+CELL_NAME = re.compile(r"(?P<row>(?P<list>[a-z_]+)-[0-9]+)-(?P<column>.+)")
 
 
 @dataclass(slots=True)
@@ -38,16 +41,17 @@ def find_fill_action(data: QueryDict, spec: ListSpec, others: Sequence[Plan]) ->
     ``others`` are the plans of the project's other clusters.
     """
     if data.get("like") == spec.name and spec.like:
-        source_name = data.get(f"like-{spec.name}-of", "").replace("\r\n", "\n")
+        source_name = posted_name(data, f"like-{spec.name}-of")
         count = data.get(f"like-{spec.name}-count", "").strip()
         return _add_copies_action(spec, source_name, count, others)
-    cell = re.fullmatch(r"(([a-z_]+)-[0-9]+)-(.+)", data.get("fill", ""), re.ASCII)
-    if cell is not None and cell[2] == spec.name:
-        owner = data.get(f"{cell[1]}-of") or data.get(f"{cell[1]}-owner", "")
-        name = data.get(f"{cell[1]}-name") or data.get(f"{cell[1]}-was", "")
-        return _fill_down_action(spec, owner, name.strip(), cell[3].replace("-", "."))
+    cell = CELL_NAME.fullmatch(data.get("fill", ""))
+    if cell is not None and cell["list"] == spec.name:
+        row_prefix = cell["row"]
+        owner = data.get(f"{row_prefix}-of") or data.get(f"{row_prefix}-owner", "")
+        name = data.get(f"{row_prefix}-name") or data.get(f"{row_prefix}-was", "")
+        return _fill_down_action(spec, owner, name.strip(), cell["column"].replace("-", "."))
     if "alike" in data and spec.matrix:
-        return _copy_layout_action(data.get("alike-of", "").replace("\r\n", "\n"))
+        return _copy_layout_action(posted_name(data, "alike-of"))
     return None
 
 
@@ -78,12 +82,12 @@ def _add_copies_action(
 
 def _fill_down_action(spec: ListSpec, owner: str, name: str, key: str) -> FillAction:
     def act(plan: Plan) -> Plan:
-        column = next((column for column in spec.columns if column.key == key != "name"), None)
+        column = next((column for column in spec.columns if column.key == key), None)
         names = [
             (owner_name.casefold(), item.name.casefold()) for owner_name, item in spec.entries(plan)
         ]
         source_row = (owner.casefold(), name.casefold())
-        if column is None or source_row not in names:
+        if column is None or key == "name" or source_row not in names:
             raise ExtraActionError(
                 f"The value cannot be filled down because the {spec.one} “{name}” no longer exists."
             )

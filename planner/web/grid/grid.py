@@ -15,12 +15,12 @@ from django.http import QueryDict
 
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
-from planner.core.paths import Position, path
+from planner.core.paths import Position
 from planner.core.plan import Plan
 from planner.core.structure import KEYS, identity, part_of
 from planner.web.forms.fields import SeveralAmounts
-from planner.web.forms.part_form import PartForm, row_count
-from planner.web.grid.list_spec import ListSpec
+from planner.web.forms.part_form import PartForm, posted_name, row_count
+from planner.web.grid.list_spec import Column, ListSpec
 from planner.web.grid.new_names import CreateOffer
 
 MAX_ROWS = 400
@@ -31,13 +31,13 @@ class GridRow:
     """A grid row, with its position on the page, the plan item that it edits and its forms."""
 
     index: int | str
-    was: str
-    of: str
-    owner: str
-    original: Any
+    saved_name: str  # "" for a new row
+    saved_owner: str  # the node or array of a saved item in a nested list
+    owner: str  # the same, or the owner entered in a new row
+    original: Any  # the saved item, or None for a new row
     form: PartForm
-    children: dict[str, PartForm]
-    gone: bool = False
+    children: dict[str, PartForm]  # forms for the item's own lists, such as a VM's disks
+    is_removed: bool = False
     owner_error: str = ""
     owner_offers: list[CreateOffer] = field(default_factory=list)
     unnamed: str = ""  # label for a new row that has no name yet
@@ -46,7 +46,7 @@ class GridRow:
     def name(self) -> str:
         """Return the item's name in the plan, or the entered name if the row is new."""
         entered_name = self.form["name"].value() if "name" in self.form.fields else ""
-        return self.was or str(entered_name or "").strip()
+        return self.saved_name or str(entered_name or "").strip()
 
     @property
     def key(self) -> tuple[str, str]:
@@ -60,7 +60,9 @@ class GridRow:
     def title(self) -> str:
         """Return the row's name for use in labels, including its node or array if it has one."""
         name = self.name.partition("\n")[0]  # unnamed items go by their network
-        return f"{name} on {self.owner}" if name and self.owner else name or self.unnamed
+        if not name:
+            return self.unnamed
+        return f"{name} on {self.owner}" if self.owner else name
 
     @property
     def blank(self) -> bool:
@@ -73,32 +75,36 @@ class GridRow:
         """Return whether the row is new, is being removed, or has an error or an unsaved change."""
         form = self.form
         is_edited = form.is_bound and (form.has_changed() or bool(form.errors))
-        return self.original is None or self.gone or is_edited
+        return self.original is None or self.is_removed or is_edited
 
     def forms(self) -> Iterator[PartForm]:
         yield self.form
         yield from self.children.values()
 
+    def form_for(self, column: Column) -> PartForm:
+        return self.children[column.child_list] if column.child_list else self.form
+
     def has_child_field(self, name: str, key: str) -> bool:
         """Return whether the row has an input for field ``key`` of its nested list ``name``."""
         return name in self.children and key in self.children[name].fields
 
-    def part(self, now: Any = None) -> Any:
+    def part(self, current: Any = None) -> Any:
         """Return the row's plan item with the posted values applied.
 
-        Call this only after the row's forms have validated. ``now`` is the item with the changes
-        from other grids already applied, or None if the item is new.
+        Call this only after the row's forms have validated. ``current`` is the item with the
+        changes from other grids already applied, or None if the item is new.
         """
-        part = self.form.part(now)
-        for name, form in self.children.items():
-            before = getattr(part, name)
-            if len(before) > 1:
-                answers = {key: form.cleaned_data[key] for key in form.fields}
-                part = replace(
-                    part, **{name: tuple(replace(member, **answers) for member in before)}
-                )
-            elif before or form.has_changed():
-                part = replace(part, **{name: _expand_amounts(form.part(*before))})
+        part = self.form.part(current)
+        for list_name, form in self.children.items():
+            members = getattr(part, list_name)
+            if len(members) > 1:
+                shared_values = {key: form.cleaned_data[key] for key in form.fields}
+                members = tuple(replace(member, **shared_values) for member in members)
+            elif members:
+                members = _expand_amounts(form.part(members[0]))
+            elif form.has_changed():
+                members = _expand_amounts(form.part())
+            part = replace(part, **{list_name: members})
         return part
 
 
@@ -131,28 +137,31 @@ class Grid:
         spec: ListSpec,
         plan: Plan,
         page: Sequence[int] | None = None,
-        typed: Mapping[str, Sequence[str]] | None = None,
+        pending_names: Mapping[str, Sequence[str]] | None = None,
         form: Callable[..., PartForm] | None = None,
         members: Sequence[Any] | None = None,
     ) -> None:
         """Build the rows from the POST data, or from the plan if ``data`` is None.
 
-        ``page`` holds the list indexes to show when there is no POST data. ``typed`` holds unsaved
-        names that cells may already refer to. To edit the nested items of a single object, such as
-        one node's NICs, pass those items as ``members`` and a factory for their forms as ``form``.
+        ``page`` holds the list indexes to show when there is no POST data. ``pending_names`` holds
+        unsaved names that cells may already refer to. To edit the nested items of a single object,
+        such as one node's NICs, pass those items as ``members`` and a factory for their forms as
+        ``form``.
         """
         self.spec = spec
         self.plan = plan
-        cells = partial(PartForm, plan=plan, typed=typed, compact=True, keys=spec.keys)
-        self._form = form or cells
+        cells = partial(
+            PartForm, plan=plan, pending_names=pending_names, compact=True, keys=spec.keys
+        )
+        self._make_form = form or cells
         entries = spec.entries(plan) if members is None else [("", member) for member in members]
         self.total = len(entries)
         page_size = spec.page_size if members is None else len(members)
         self.page = range(page_size) if page is None else page
-        self._known = {
+        self._saved_items = {
             (saved_owner, identity(spec.name, item)): item for saved_owner, item in entries
         }
-        self._taken: set[tuple[str, str]] = set()
+        self._items_with_row: set[tuple[str, str]] = set()
         self._rows_by_position: dict[tuple[int | str, ...], GridRow] = {}
         self.rows = list(
             self._build_initial_rows(entries) if data is None else self._build_posted_rows(data)
@@ -164,63 +173,71 @@ class Grid:
     def _build_initial_rows(self, entries: list[tuple[str, Any]]) -> Iterator[GridRow]:
         page_entries = [entries[index] for index in self.page if index < len(entries)]
         for index, (saved_owner, item) in enumerate(page_entries):
-            yield self._row(None, index, saved_owner, identity(self.spec.name, item))
+            yield self._build_row(None, index, saved_owner, identity(self.spec.name, item))
         if not entries and self.spec.grows:
-            yield from (self._row(None, index, "", "") for index in range(self.spec.spare))
+            yield from (self._build_row(None, index, "", "") for index in range(self.spec.spare))
 
     def _build_posted_rows(self, data: QueryDict) -> Iterator[GridRow]:
-        name = self.spec.name
-        for index in range(row_count(data, name, MAX_ROWS)):
-            saved_owner, saved_name = (
-                data.get(f"{name}-{index}-{key}", "") for key in ("of", "was")
-            )
-            row = self._row(
-                data, index, saved_owner.replace("\r\n", "\n"), saved_name.replace("\r\n", "\n")
-            )
+        for index in range(row_count(data, self.spec.name, MAX_ROWS)):
+            saved_owner = posted_name(data, f"{self.spec.name}-{index}-of")
+            saved_name = posted_name(data, f"{self.spec.name}-{index}-was")
+            row = self._build_row(data, index, saved_owner, saved_name)
             if self.spec.grows or row.original is not None:
                 yield row
 
-    def member(self, of: str, saved_name: str) -> GridRow:
-        """Return an unbound row for a list item that is not on the current page.
+    def unbound_row(self, saved_owner: str, saved_name: str) -> GridRow:
+        """Return an unbound row for a list item that is not on the current page."""
+        return self._build_row(None, 0, saved_owner, saved_name)
 
-        ``saved_name`` is the item's saved name. In a nested list, ``of`` names the node or array
-        that it belongs to.
-        """
-        return self._row(None, 0, of, saved_name)
-
-    def _row(
+    def _build_row(
         self, data: QueryDict | None, index: int | str, saved_owner: str, saved_name: str
     ) -> GridRow:
-        key = (saved_owner, saved_name)
-        original = self._known.get(key) if saved_name and key not in self._taken else None
-        if original is not None:
-            self._taken.add(key)
         prefix = f"{self.spec.name}-{index}"
-        kind = self.spec.kind
-        form = self._form(data, kind=kind, original=original, prefix=prefix)
-        children = {}
-        for name in self.spec.child_keys():
-            members = getattr(original, name) if original is not None else ()
-            nested = part_of(kind, name)
-            keys = self.spec.common_keys(name, members)
+        original = self._claim_item(saved_owner, saved_name)
+        is_new = original is None
+        owner = saved_owner
+        if is_new and data is not None:
+            owner = data.get(f"{prefix}-owner", "").strip()
+        return GridRow(
+            index=index,
+            saved_name="" if is_new else saved_name,
+            saved_owner="" if is_new else saved_owner,
+            owner=owner,
+            original=original,
+            form=self._make_form(data, kind=self.spec.kind, original=original, prefix=prefix),
+            children=self._build_child_forms(data, original, prefix),
+            is_removed=data is not None and self.spec.grows and f"{prefix}-gone" in data,
+        )
+
+    def _claim_item(self, owner: str, name: str) -> Any:
+        """Return the saved item for a row, or None if there is none or another row edits it."""
+        if not name or (owner, name) in self._items_with_row:
+            return None
+        self._items_with_row.add((owner, name))
+        return self._saved_items.get((owner, name))
+
+    def _build_child_forms(
+        self, data: QueryDict | None, original: Any, prefix: str
+    ) -> dict[str, PartForm]:
+        """Return a form for each of an item's own lists that the grid has columns for."""
+        forms = {}
+        for list_name in self.spec.child_keys():
+            members = getattr(original, list_name) if original is not None else ()
+            nested = part_of(self.spec.kind, list_name)
+            keys = self.spec.common_keys(list_name, members)
             if nested is None or not keys:
                 continue
-            member = members[0] if members else None
-            children[name] = self._form(
-                data, kind=nested[0], original=member, prefix=f"{prefix}-{name}", keys=keys
+            member_class, _ = nested
+            form = self._make_form(
+                data,
+                kind=member_class,
+                original=members[0] if members else None,
+                prefix=f"{prefix}-{list_name}",
+                keys=keys,
             )
-            children[name].starter = dict(self.spec.starters).get(name, name)
-        is_saved = original is not None
-        return GridRow(
-            index,
-            saved_name if is_saved else "",
-            saved_owner if is_saved else "",
-            saved_owner if is_saved or data is None else data.get(f"{prefix}-owner", "").strip(),
-            original,
-            form,
-            children,
-            data is not None and self.spec.grows and f"{prefix}-gone" in data,
-        )
+            form.starter = dict(self.spec.starters).get(list_name, list_name)
+            forms[list_name] = form
+        return forms
 
     def __iter__(self) -> Iterator[GridRow]:
         return iter(self.rows)
@@ -228,7 +245,7 @@ class Grid:
     @property
     def kept(self) -> list[GridRow]:
         """Return the rows to save, which excludes removed rows and blank new rows."""
-        return [row for row in self.rows if not row.gone and not row.blank]
+        return [row for row in self.rows if not row.is_removed and not row.blank]
 
     def forms(self) -> Iterator[PartForm]:
         for row in self.kept:
@@ -236,14 +253,14 @@ class Grid:
 
     @property
     def removed(self) -> list[GridRow]:
-        return [row for row in self.rows if row.gone and row.original is not None]
+        return [row for row in self.rows if row.is_removed and row.original is not None]
 
     def check_names(self) -> None:
         """Report each new name that another item has, including items on other pages."""
         newly_named_rows = [row for row in self.kept if "name" in row.form.changed_data]
-        freed = {(row.of, row.was) for row in (*newly_named_rows, *self.removed)}
+        freed = {(row.saved_owner, row.saved_name) for row in (*newly_named_rows, *self.removed)}
         used_names = defaultdict[str, set[str]](set)
-        for owner, name in self._known.keys() - freed:
+        for owner, name in self._saved_items.keys() - freed:
             used_names[owner.casefold()].add(name.casefold())
         for row in newly_named_rows:
             row.form.claim_name(used_names[row.owner.casefold()])
@@ -284,24 +301,33 @@ class Grid:
     def merge_rows(
         self,
         items: tuple[Any, ...],
-        above: tuple[int | str, ...] = (),
+        owner_position: Position = (),
         rows: list[GridRow] | None = None,
     ) -> tuple[Any, ...]:
         """Return the list ``items`` with the rows' additions, edits and removals applied.
 
-        ``rows`` defaults to all rows of the grid. For a nested list, such as a node's NICs,
-        ``above`` is the position of the parent object, which is recorded so that errors can be
-        traced back to their rows.
+        ``rows`` defaults to all rows of the grid. Each row's new position is recorded, so that
+        errors can be traced back to it. In a nested list, it starts with ``owner_position``.
         """
-        rows = self.rows if rows is None else rows
-        by_name = {row.was: row for row in rows if row.original is not None}
-        pairs = [(by_name.get(identity(self.spec.name, item)), item) for item in items]
-        pairs += [(row, None) for row in rows if row.original is None and not row.blank]
-        pairs = [(row, item) for row, item in pairs if row is None or not row.gone]
-        self._rows_by_position |= {
-            (*above, index): row for index, (row, _) in enumerate(pairs) if row is not None
-        }
-        return tuple(item if row is None else row.part(item) for row, item in pairs)
+        if rows is None:
+            rows = self.rows
+        row_by_name = {row.saved_name: row for row in rows if row.original is not None}
+        merged_items: list[Any] = []
+
+        def append_row(row: GridRow, item: Any) -> None:
+            self._rows_by_position[(*owner_position, len(merged_items))] = row
+            merged_items.append(row.part(item))
+
+        for item in items:
+            row = row_by_name.get(identity(self.spec.name, item))
+            if row is None:  # The item is on another page.
+                merged_items.append(item)
+            elif not row.is_removed:
+                append_row(row, item)
+        for row in rows:
+            if row.original is None and not row.blank and not row.is_removed:
+                append_row(row, None)
+        return tuple(merged_items)
 
     def renames(self) -> list[tuple[str, str, str]]:
         """Return a (parent name, old name, new name) tuple for every renamed item.
@@ -313,34 +339,36 @@ class Grid:
         renames = []
         for row in self.kept:
             name = row.form.cleaned_data["name"]
-            if row.original is not None and name != row.was:
-                renames.append((row.owner, row.was, name))
+            if row.original is not None and name != row.saved_name:
+                renames.append((row.owner, row.saved_name, name))
         return renames
 
-    def complain(self, place: Position, message: str) -> bool:
+    def attach_error(self, place: Position, message: str) -> bool:
         """Add an error to the grid cell that edits the plan path ``place``.
 
         Return whether the grid has that cell. List indexes in ``place`` refer to the plan that
         ``apply_to()`` returned.
         """
-        spec, depth = self.spec, len(self.spec.place)
-        if place[:depth] != spec.place:
-            return False
-        steps = list(place[depth:])
-        if spec.inner:
-            if len(steps) < 3 or steps[1] != spec.inner:
-                return False
-            index: tuple[Any, ...] = (steps[0], steps[2])
-            steps = steps[3:]
-        else:
-            index, steps = tuple(steps[:1]), steps[1:]
-        row = self._rows_by_position.get(index)
+        row, field_steps = self._locate_row(place)
         if row is None:
             return False
-        if len(steps) > 1 and steps[0] in row.children and isinstance(steps[1], int):
-            return row.children[str(steps[0])].complain(_key(steps[2:]), message)
+        match field_steps:
+            case [str(list_name), int(), *child_steps] if list_name in row.children:
+                return row.children[list_name].attach_error(_form_key(child_steps), message)
         title_key = "name" if "name" in row.form.fields else "network"
-        return row.form.complain(_key(steps) or title_key, message)
+        return row.form.attach_error(_form_key(field_steps) or title_key, message)
+
+    def _locate_row(self, place: Position) -> tuple[GridRow | None, list[str | int]]:
+        """Split a position into the row that it leads to, if any, and the steps within that row."""
+        depth = len(self.spec.place)
+        if place[:depth] != self.spec.place:
+            return None, []
+        match place[depth:]:
+            case [index, *field_steps] if not self.spec.inner:
+                return self._rows_by_position.get((index,)), field_steps
+            case [owner_index, list_name, index, *field_steps] if list_name == self.spec.inner:
+                return self._rows_by_position.get((owner_index, index)), field_steps
+        return None, []
 
     @cached_property
     def anchors(self) -> dict[str, GridRow]:
@@ -348,12 +376,16 @@ class Grid:
 
         The paths use the names as entered, which may not be saved yet.
         """
-        rows = {}
-        for row in self.kept:
-            name = str(row.form["name"].value() or "").strip() if self.spec.grows else row.was
-            owner = (row.owner, self.spec.inner) if self.spec.inner else ()
-            rows[path(*self.spec.place, *owner, name).casefold()] = row
-        return rows
+        return {
+            self.spec.subject(row.owner, self.entered_name(row)).casefold(): row
+            for row in self.kept
+        }
+
+    def entered_name(self, row: GridRow) -> str:
+        """Return the name in a row's input, or its saved name if the grid cannot rename items."""
+        if not self.spec.grows:
+            return row.saved_name
+        return str(row.form["name"].value() or "").strip()
 
     @cached_property
     def model(self) -> GridRow:
@@ -361,10 +393,10 @@ class Grid:
 
         Its inputs use ``__n__`` in place of the row number.
         """
-        row = self._row(None, "__n__", "", "")
+        row = self._build_row(None, "__n__", "", "")
         row.unnamed = f"new {self.spec.one} __k__"
         return row
 
 
-def _key(steps: Sequence[Any]) -> str:
+def _form_key(steps: Sequence[Any]) -> str:
     return "_".join(step for step in steps if isinstance(step, str))

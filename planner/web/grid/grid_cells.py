@@ -36,14 +36,14 @@ class GridCell:
     width: str
     name: str = ""
     value: str = ""
-    options: list[tuple[str, str, bool]] = field(default_factory=list)
+    options: list[tuple[str, str, bool]] = field(default_factory=list)  # value, text, is selected
     errors: list[str] = field(default_factory=list)
     mono: bool = False
-    mode: str = ""
-    hint: str = ""
-    names: tuple[str, ...] = ()
-    differs: str = ""
-    assumed: str = ""
+    mode: str = ""  # the ``inputmode`` of a numeric cell
+    hint: str = ""  # placeholder
+    names: tuple[str, ...] = ()  # the plan lists whose names the browser suggests
+    differs: str = ""  # note for a value that differs from the other rows
+    assumed: str = ""  # note for a value that is not confirmed yet
     changed: bool = False  # edited but not saved yet
     long: bool = False  # holds several sentences of text
     header: str = ""  # column header, for when the grid is shown as cards
@@ -96,19 +96,19 @@ class GridCell:
         notes = _attributes(("aria-description", self.remarks))
         if self.errors and self.kind != "picks":
             notes = _attributes(("aria-invalid", "true"), ("aria-describedby", f"{self.id}-e"))
-        html = format_html(_INPUTS[self._input], **self._texts, notes=notes)
+        html = format_html(_INPUT_HTML[self._input_kind], **self._html_values, notes=notes)
         if self.errors:
             html += render_to_string("grid/_cell_errors.html", {"cell": self})
         return html
 
     @property
-    def _input(self) -> str:
+    def _input_kind(self) -> str:
         is_multiline = self.kind == "text" and (self.long or "\n" in self.value)
         return "lines" if is_multiline else self.kind
 
     @property
-    def _texts(self) -> dict[str, str]:
-        """Return the values to substitute into the cell's format string in ``_INPUTS``."""
+    def _html_values(self) -> dict[str, str]:
+        """Return the values to substitute into the cell's format string in ``_INPUT_HTML``."""
         texts = {"id": self.id, "name": self.name, "label": self.label, "value": self.value}
         if self.kind == "text":
             names = f"names-{'-'.join(self.names)}" if self.names else ""
@@ -131,7 +131,7 @@ class GridCell:
         return texts
 
 
-_INPUTS = {
+_INPUT_HTML = {
     "text": '<input id="{id}" name="{name}"{entered} aria-label="{label}"{more}{notes}>',
     "lines": '<textarea class="cell" id="{id}" name="{name}" rows="1" placeholder=" "'
     ' aria-label="{label}"{notes}>\n{value}</textarea>',
@@ -158,36 +158,29 @@ def _options(options: tuple[tuple[str, str, bool], ...]) -> SafeString:
 
 
 def grid_cell(form: PartForm, key: str, label: str, width: str) -> GridCell:
-    bound = form[key]
     form_field = form.fields[key]
-    value = bound.value()
-    cell = GridCell("text", label, width, name=bound.html_name)
+    value = form[key].value()
+    value_text = "" if value is None else str(value)
+    cell = GridCell("text", label, width, name=form[key].html_name)
     cell.changed = form.is_bound and key in form.changed_data
     if form.is_bound and form.show_errors:
         cell.errors = [str(error) for error in form.errors.get(key, ())]
         cell.offers = offers_of_field(form, key)
+
     if isinstance(form_field, NameList):
-        ticked = {str(name) for name in value or ()}
         cell.kind = "picks"
-        cell.options = [
-            (option, text, option in ticked)
-            for option, text in _flat(cast(Iterable[Any], form_field.choices))
-        ]
+        cell.options = cell_options(form_field, {str(name) for name in value or ()})
     elif isinstance(form_field, forms.ChoiceField):
         cell.kind = "select"
-        selected_value = "" if value is None else str(value)
-        cell.options = [
-            (option, text, option == selected_value)
-            for option, text in _flat(cast(Iterable[Any], form_field.choices))
-        ]
-        if selected_value not in {option for option, _, _ in cell.options}:
-            cell.options.append((selected_value, selected_value, True))
+        cell.options = cell_options(form_field, {value_text})
+        if not any(is_selected for _, _, is_selected in cell.options):
+            cell.options.append((value_text, value_text, True))  # Keep an invalid value in view.
     elif isinstance(form_field, forms.BooleanField):
         cell.kind = "check"
         cell.value = "on" if value else ""
     else:
-        cell.value = "" if value is None else str(value)
         attrs = form_field.widget.attrs
+        cell.value = value_text
         cell.mono = "mono" in attrs.get("class", "")
         cell.mode = attrs.get("inputmode", "")
         cell.hint = form.hint(key)
@@ -195,10 +188,16 @@ def grid_cell(form: PartForm, key: str, label: str, width: str) -> GridCell:
     return cell
 
 
-def _flat(choices: Iterable[Any]) -> Iterable[tuple[str, str]]:
+def cell_options(form_field: forms.ChoiceField, selected: set[str]) -> list[tuple[str, str, bool]]:
+    """Return the value and text of each choice, and whether it is among the ``selected`` values."""
+    field_choices = _flatten_choices(cast(Iterable[Any], form_field.choices))
+    return [(value, text, value in selected) for value, text in field_choices]
+
+
+def _flatten_choices(choices: Iterable[Any]) -> Iterable[tuple[str, str]]:
     for value, text in choices:
         if isinstance(text, list | tuple):
-            yield from _flat(text)
+            yield from _flatten_choices(text)
         else:
             yield str(value), str(text)
 
@@ -227,17 +226,16 @@ def row_cells(spec: ListSpec, row: GridRow, usual: UsualValues) -> list[GridCell
 
 
 def _row_cell(row: GridRow, column: Column, label: str, usual: UsualValues) -> GridCell:
-    name, dot, key = column.key.partition(".")
-    if dot and not row.has_child_field(name, key):
-        members = getattr(row.original, name)
-        noun = "NICs" if name == "nics" else name
+    if column.child_list and not row.has_child_field(column.child_list, column.field_key):
+        members = getattr(row.original, column.child_list)
+        noun = "NICs" if column.child_list == "nics" else column.child_list
         return GridCell.read_only(label, f"{len(members)} {noun}", column.width)
-    form, key = (row.children[name], key) if dot else (row.form, column.key)
-    if key not in form.fields:
-        return GridCell.read_only(label, row.was, column.width)
-    cell = grid_cell(form, key, label, column.width)
+    form = row.form_for(column)
+    if column.field_key not in form.fields:
+        return GridCell.read_only(label, row.saved_name, column.width)
+    cell = grid_cell(form, column.field_key, label, column.width)
     if row.original is not None:
-        cell.differs = usual.of(row.original, column.key)
+        cell.differs = usual.difference_note(row.original, column.key)
     return cell
 
 
@@ -248,34 +246,27 @@ class UsualValues:
     """
 
     def __init__(self, spec: ListSpec, items: Sequence[Any]) -> None:
-        self.inner = bool(spec.inner)
-        alike_columns = [column for column in spec.columns if column.alike]
-        self._leaves = {column.key: spec.leaf(column) for column in alike_columns}
-        groups = by_key((self._group(item), item) for item in (items if alike_columns else ()))
-        self._usual = {
-            (group, key): find_usual_value(leaf.of(member) for member in members)
-            for group, members in groups.items()
-            for key, leaf in self._leaves.items()
-        }
+        self._is_nested = bool(spec.inner)
+        self._leaves = {column.key: spec.leaf(column) for column in spec.columns if column.alike}
+        self._usual: dict[tuple[str, str], Hashable | None] = {}
+        if not self._leaves:
+            return
+        for group, members in by_key((self._group(item), item) for item in items).items():
+            for key, leaf in self._leaves.items():
+                self._usual[group, key] = find_usual_value(leaf.of(member) for member in members)
 
     def _group(self, item: Any) -> str:
-        return item.name if self.inner else ""
+        return item.name if self._is_nested else ""
 
-    def of(self, item: Any, key: str) -> str:
-        """Return a "Most common value: …" note if the item's value differs from that value.
-
-        Return an empty string if the value matches or is not set.
-        """
+    def difference_note(self, item: Any, key: str) -> str:
+        """Return a "Most common value: …" note if the item has another value, or else ""."""
         usual_value = self._usual.get((self._group(item), key))
         if usual_value is None:
             return ""
         leaf = self._leaves[key]
-        value = leaf.of(item)
-        return (
-            ""
-            if value is None or value == usual_value
-            else f"Most common value: {_format_value(leaf, usual_value)}"
-        )
+        if leaf.of(item) in (None, usual_value):
+            return ""
+        return f"Most common value: {_format_value(leaf, usual_value)}"
 
 
 def _format_value(leaf: Leaf, value: Any) -> str:

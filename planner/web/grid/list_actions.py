@@ -10,6 +10,7 @@ from planner.analysis.several_clusters import reserved_names
 from planner.core.accepted_findings import remove_accepted
 from planner.core.copies import copy_as
 from planner.core.field_paths import leaves
+from planner.core.grouping import by_key
 from planner.core.name_series import next_name
 from planner.core.paths import Position, part_at, path
 from planner.core.plan import Plan
@@ -55,19 +56,20 @@ def fill_down(plan: Plan, spec: ListSpec, index: int, key: str) -> Plan:
 
 
 def with_values_of(
-    plan: Plan, spec: ListSpec, model: Any, keys_of: Callable[[tuple[str, str]], Iterable[str]]
+    plan: Plan, spec: ListSpec, source: Any, keys_of: Callable[[tuple[str, str]], Iterable[str]]
 ) -> Plan:
-    """Return the plan with field values copied from the item ``model`` to the items of a list.
+    """Return the plan with field values copied from the item ``source`` to the items of a list.
 
     ``keys_of`` is called for each item and returns the keys of the fields to copy. It receives the
     casefolded (parent name, item name) pair, such as a node and its NIC.
     """
-    by_key = {leaf.key: leaf for leaf in leaves(spec.kind)}
+    leaf_by_key = {leaf.key: leaf for leaf in leaves(spec.kind)}
     members = []
     for owner, member in spec.entries(plan):
-        for leaf in map(by_key.__getitem__, keys_of((owner.casefold(), member.name.casefold()))):
-            if leaf.of(member) != leaf.of(model):
-                member = _replace_nested(member, leaf.path, leaf.of(model))
+        for key in keys_of((owner.casefold(), member.name.casefold())):
+            leaf = leaf_by_key[key]
+            if leaf.of(member) != leaf.of(source):
+                member = _replace_nested(member, leaf.path, leaf.of(source))
         members.append(member)
     return _with_members(plan, spec, members)
 
@@ -80,49 +82,53 @@ def _with_members(plan: Plan, spec: ListSpec, members: Iterable[Any]) -> Plan:
     if not spec.inner:
         return spec.with_items(plan, tuple(members))
     remaining_members = iter(members)
-    holders = (
-        replace(
-            holder,
-            **{spec.inner: tuple(islice(remaining_members, len(getattr(holder, spec.inner))))},
-        )
-        for holder in spec.items(plan)
-    )
-    return spec.with_items(plan, tuple(holders))
+    owners = []
+    for owner in spec.items(plan):
+        count = len(getattr(owner, spec.inner))
+        new_members = tuple(islice(remaining_members, count))
+        owners.append(replace(owner, **{spec.inner: new_members}))
+    return spec.with_items(plan, tuple(owners))
 
 
 def _copy_column_value(
-    model: Any, members: Sequence[Any], key: str, *, shared: bool
+    source: Any, targets: Sequence[Any], key: str, *, shared: bool
 ) -> Iterator[Any]:
-    name, dot, child_key = key.partition(".")
-    if not dot:
-        kind: type = type(model)
+    """Yield each of the ``targets`` with the value that ``source`` has in the column ``key``."""
+    if "." not in key:
+        kind: type = type(source)
         leaf = next(leaf for leaf in leaves(kind) if leaf.key == key)
-        yield from (_replace_nested(member, leaf.path, leaf.of(model)) for member in members)
+        for target in targets:
+            yield _replace_nested(target, leaf.path, leaf.of(source))
         return
-    first = next(iter(getattr(model, name)), None)
-    for member in members:
-        parts = getattr(member, name)
-        if first is not None and (len(parts) == 1 or shared):
-            parts = tuple(replace(part, **{child_key: getattr(first, child_key)}) for part in parts)
-        yield replace(member, **{name: parts})
+
+    list_name, child_key = key.split(".")
+    source_children = getattr(source, list_name)
+    for target in targets:
+        children = getattr(target, list_name)
+        if source_children and (len(children) == 1 or shared):
+            value = getattr(source_children[0], child_key)
+            children = tuple(replace(child, **{child_key: value}) for child in children)
+        yield replace(target, **{list_name: children})
 
 
 def _replace_nested(part: Any, steps: Sequence[str], value: Any) -> Any:
     """Return a copy of an object with the value at the attribute path ``steps`` replaced.
 
-    Nested objects along the path are created if they do not exist yet.
+    Missing objects along the path are created, and optional ones that end up empty are removed.
     """
-    first, *later_steps = steps
-    if later_steps:
-        child = getattr(part, first)
-        kind_there = part_of(type(part), first)
-        if child is None and kind_there is not None:
-            child = kind_there[0]()
-        value = _replace_nested(child, later_steps, value)
-        may_be_missing = type(None) in get_args(field_annotations(type(part))[first])
-        if may_be_missing and value == type(value)() and not isinstance(value, DynamicMemory):
-            value = None
-    return replace(part, **{first: value})
+    field, *later_steps = steps
+    if not later_steps:
+        return replace(part, **{field: value})
+    child = getattr(part, field)
+    if child is None and (nested := part_of(type(part), field)):
+        child_class, _ = nested
+        child = child_class()
+    child = _replace_nested(child, later_steps, value)
+    is_optional = type(None) in get_args(field_annotations(type(part))[field])
+    # Even without values, a DynamicMemory object means that the feature is on.
+    if is_optional and child == type(child)() and not isinstance(child, DynamicMemory):
+        child = None
+    return replace(part, **{field: child})
 
 
 def copy_network_layout(plan: Plan, index: int) -> Plan:
@@ -131,52 +137,55 @@ def copy_network_layout(plan: Plan, index: int) -> Plan:
     ``index`` selects the source node. Each node keeps its own switch ports, WWPNs and IP addresses.
     A new host interface gets the next free address in its subnet.
     """
-    model = plan.nodes[index]
+    source = plan.nodes[index]
     nodes = tuple(
-        node if node_index == index else _with_adapters_of(node, model)
+        node if node_index == index else _with_adapters_of(node, source)
         for node_index, node in enumerate(plan.nodes)
     )
 
-    def is_wanted(place: Position) -> bool:
-        return place[0] == "nodes" and place[-1] == "address" and bool(part_at(model, place[2:]))
+    def source_has_address(place: Position) -> bool:
+        is_node_address = place[0] == "nodes" and place[-1] == "address"
+        position_in_node = place[2:]
+        return is_node_address and bool(part_at(source, position_in_node))
 
-    return with_addresses(replace(plan, nodes=nodes), is_wanted)
+    return with_addresses(replace(plan, nodes=nodes), source_has_address)
 
 
-def _with_adapters_of(node: Node, model: Node) -> Node:
+def _with_adapters_of(node: Node, source: Node) -> Node:
     nics = {nic.name.casefold(): nic for nic in node.nics}
     hbas = {hba.name.casefold(): hba for hba in node.hbas}
-    addresses = _match_addresses(node, model)
+    addresses = _match_addresses(node, source)
     return replace(
         node,
-        nics=tuple(_keep_unique_values(nic, nics.get(nic.name.casefold())) for nic in model.nics),
-        hbas=tuple(_keep_unique_values(hba, hbas.get(hba.name.casefold())) for hba in model.hbas),
+        nics=tuple(_keep_unique_values(nic, nics.get(nic.name.casefold())) for nic in source.nics),
+        hbas=tuple(_keep_unique_values(hba, hbas.get(hba.name.casefold())) for hba in source.hbas),
         interfaces=tuple(
             replace(interface, address=addresses.get(_interface_key(interface)))
-            for interface in model.interfaces
+            for interface in source.interfaces
         ),
     )
 
 
-def _match_addresses(node: Node, model: Node) -> dict[tuple[str, str], str]:
+def _match_addresses(node: Node, source: Node) -> dict[tuple[str, str], str]:
     """Map (network, adapter) pairs to the node's IP addresses, to keep them in a new layout.
 
-    The layout is copied from the node ``model``. If an address is on an adapter that ``model`` does
-    not use for that network, it is reassigned to the first of ``model``'s interfaces on that
-    network for which the node has no address.
+    The layout is copied from the node ``source``. An address whose interface is not in that layout
+    moves to the first interface on the same network that has no address.
     """
     addresses = {
         _interface_key(interface): interface.address
         for interface in node.interfaces
         if interface.address
     }
-    layout_keys = [_interface_key(interface) for interface in model.interfaces]
-    unmatched_keys = [key for key in addresses if key not in layout_keys]
-    for key in layout_keys:
-        other = next((old_key for old_key in unmatched_keys if old_key[0] == key[0]), None)
-        if key not in addresses and other is not None:
-            unmatched_keys.remove(other)
-            addresses[key] = addresses[other]
+    layout = [_interface_key(interface) for interface in source.interfaces]
+    spare_addresses = by_key(
+        (network, address)
+        for (network, adapter), address in addresses.items()
+        if (network, adapter) not in layout
+    )
+    for network, adapter in layout:
+        if (network, adapter) not in addresses and spare_addresses.get(network):
+            addresses[network, adapter] = spare_addresses[network].pop(0)
     return addresses
 
 

@@ -1,5 +1,6 @@
 """Pagination and search for the long lists of a plan."""
 
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -27,7 +28,7 @@ class Pager:
     first: int
     rows: Sequence[int]
     total: int
-    what: str
+    what: str  # the plural noun for the rows, such as "nodes"
     find: str = ""
     finds: bool = False
 
@@ -86,7 +87,7 @@ def _find_matching_indexes(entries: Sequence[tuple[str, Any]], find: str) -> Seq
 
 
 def _pager(spec: ListSpec, query: QueryDict, rows: Sequence[int], size: int, what: str) -> Pager:
-    pages = max(1, -(-len(rows) // size))
+    pages = max(1, math.ceil(len(rows) / size))
     page_number = min(read_integer(query.get(f"page-{spec.name}", "")) or 1, pages)
     start = (page_number - 1) * size
     page_rows = rows[start : start + size]

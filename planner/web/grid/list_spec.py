@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple
 
 from planner.core.field_paths import Leaf, leaves
 from planner.core.formatting import LabelledValue, leaf_value
 from planner.core.labels import field_info, lower_first
-from planner.core.paths import part_at, path, replace_at
+from planner.core.paths import names_in, part_at, path, replace_at
 from planner.core.plan import Plan
 from planner.core.references import WORDS
 from planner.core.structure import part_of
@@ -32,22 +32,32 @@ def never(plan: Plan) -> bool:
 def has(key_path: str, *values: str) -> When:
     """Return a predicate that tests whether a plan has a value at ``key_path``.
 
-    The path is slash-separated, such as "nodes/rack". If ``values`` are given, the value must be
-    one of them.
+    The path names no items, so "nodes/rack" stands for the rack of any node. If ``values`` are
+    given, the value must be one of them.
     """
 
     def test(plan: Plan) -> bool:
-        parts: list[Any] = [plan]
-        for key in key_path.split("/"):
-            values_there = (getattr(part, key) for part in parts)
-            parts = [
-                part
-                for value in values_there
-                for part in (value if isinstance(value, tuple) else (value,))
-            ]
-        return any(part in values if values else part for part in parts)
+        plan_values = _collect_values(plan, key_path)
+        if values:
+            return any(value in values for value in plan_values)
+        return any(plan_values)
 
     return test
+
+
+def _collect_values(plan: Plan, key_path: str) -> list[Any]:
+    """Follow a path of field names, through every item of each list along the way."""
+    parts: list[Any] = [plan]
+    for key in names_in(key_path):
+        children: list[Any] = []
+        for part in parts:
+            value = getattr(part, key)
+            if isinstance(value, tuple):
+                children.extend(value)
+            else:
+                children.append(value)
+        parts = children
+    return parts
 
 
 def storage_is(*types: str, known: bool = False) -> When:
@@ -90,6 +100,22 @@ class Column:
     on_site: bool = False
     pinned: bool = False
 
+    @property
+    def child_list(self) -> str:
+        """Return "disks" for the key ``disks.size_gib``, or "" for a field of the item itself."""
+        return self.key.rpartition(".")[0]
+
+    @property
+    def field_key(self) -> str:
+        """Return the key without its list, such as "size_gib" for ``disks.size_gib``."""
+        return self.key.rpartition(".")[2]
+
+
+class _ResolvedPath(NamedTuple):
+    outer_list: tuple[str, ...]
+    nested_list: str
+    item_class: type
+
 
 @dataclass(frozen=True)
 class ListSpec:
@@ -97,8 +123,7 @@ class ListSpec:
 
     ``list_path`` locates the list in the plan: ``networks``, or ``nodes/nics`` for the NICs of
     every node. Each item has a page that shows its ``fields`` (all by default, column fields first)
-    and the nested lists in ``rows``. ``unique`` fields are cleared in a copy. If ``grows`` is
-    false, items cannot be added or removed here.
+    and the nested lists in ``rows``. If ``grows`` is false, items cannot be added or removed here.
 
     ``starters`` gives the name of the nested item that a cell in a ``list.key`` column creates.
     ``spare`` is the number of blank rows in an empty grid, and ``like`` enables adding copies of an
@@ -110,7 +135,7 @@ class ListSpec:
 
     list_path: str
     title: str
-    one: str
+    one: str  # the noun for a single item, such as "node"
     columns: tuple[Column, ...] = ()
     rows: tuple[ListSpec, ...] = ()
     fields: tuple[str, ...] = ()
@@ -127,23 +152,20 @@ class ListSpec:
     owner_keys: tuple[str, ...] = ()
 
     @cached_property
-    def _resolved_path(self) -> tuple[tuple[str, ...], str, type]:
-        """Split ``list_path`` into (outer list path, nested list key, item class).
-
-        For ``nodes/nics``, the path is ``("nodes",)`` and the key is "nics". The key is "" if the
-        list is not nested.
-        """
-        steps = tuple(self.list_path.split("/"))
-        kind: type = Plan
-        place = steps
+    def _resolved_path(self) -> _ResolvedPath:
+        steps = tuple(names_in(self.list_path))
+        item_class: type = Plan
+        outer_list = steps
+        nested_list = ""
         for depth, step in enumerate(steps, start=1):
-            part = part_of(kind, step)
+            part = part_of(item_class, step)
             if part is None:
                 raise ValueError(f"the plan has no list {self.list_path}")
-            kind = part[0]
-            if part[1] and depth < len(steps):
-                place = steps[:depth]
-        return place, "".join(steps[len(place) :]), kind
+            item_class, is_list = part
+            if is_list and depth < len(steps):
+                outer_list = steps[:depth]
+                nested_list = steps[depth]
+        return _ResolvedPath(outer_list, nested_list, item_class)
 
     @cached_property
     def place(self) -> tuple[str, ...]:
@@ -151,16 +173,16 @@ class ListSpec:
 
         For a nested list such as ``nodes/nics``, return the path of the outer list: ``("nodes",)``.
         """
-        return self._resolved_path[0]
+        return self._resolved_path.outer_list
 
     @cached_property
     def inner(self) -> str:
         """Return a nested list's key, such as "nics" for ``nodes/nics``, or "" if not nested."""
-        return self._resolved_path[1]
+        return self._resolved_path.nested_list
 
     @cached_property
     def kind(self) -> type:
-        return self._resolved_path[2]
+        return self._resolved_path.item_class
 
     @cached_property
     def name(self) -> str:
@@ -178,8 +200,7 @@ class ListSpec:
     @property
     def pattern(self) -> str:
         """Return the wildcard path that matches every item, such as ``nodes/*/nics/*``."""
-        nested_steps = ("*", self.inner) if self.inner else ()
-        return path(*self.place, *nested_steps, "*")
+        return self.subject(owner="*", name="*")
 
     @property
     def ref_kind(self) -> str:
@@ -262,10 +283,12 @@ class ListSpec:
         return any(leaf.of(item) not in (None, ()) for leaf in fields for item in items)
 
     def leaf(self, column: Column) -> Leaf:
-        name, dot, key = column.key.rpartition(".")
-        nested = part_of(self.kind, name) if dot else None
-        kind = nested[0] if nested else self.kind
-        return next(leaf for leaf in leaves(kind) if leaf.key == key)
+        """Return the schema field that a column edits."""
+        kind = self.kind
+        if column.child_list and (nested := part_of(kind, column.child_list)):
+            kind, _ = nested
+        field_key = column.field_key
+        return next(leaf for leaf in leaves(kind) if leaf.key == field_key)
 
     @property
     def keys(self) -> tuple[str, ...]:
@@ -282,9 +305,8 @@ class ListSpec:
         """Return the field keys of the ``list.key`` columns, grouped by nested list name."""
         keys: dict[str, tuple[str, ...]] = {}
         for column in self.columns:
-            name, dot, key = column.key.partition(".")
-            if dot:
-                keys[name] = (*keys.get(name, ()), key)
+            if name := column.child_list:
+                keys[name] = (*keys.get(name, ()), column.field_key)
         return keys
 
     def common_keys(self, name: str, members: Sequence[Any]) -> tuple[str, ...]:
@@ -326,8 +348,8 @@ class ListSpec:
         If the column shows a field of a nested list, such as a VM's disks, the text joins the
         distinct values of all entries in that list.
         """
-        name, dot, _ = column.key.partition(".")
+        parts = getattr(item, column.child_list) if column.child_list else (item,)
         leaf = self.leaf(column)
-        values = [leaf_value(leaf, part) for part in (getattr(item, name) if dot else (item,))]
+        values = [leaf_value(leaf, part) for part in parts]
         text = ", ".join(dict.fromkeys(value.text for value in values)) or "None"
         return LabelledValue(self.label(column), text, any(value.decided for value in values))

@@ -46,11 +46,11 @@ def chart_memory(plan: Plan, links: PlanLinks) -> MemoryChart:
     memory = memory_after_failures(plan)
     growth = f"{memory.growth_percent:g}" if memory.growth_percent else ""
     if memory.undecided:
-        return MemoryChart((), tuple(_missing(memory, links)), growth)
+        return MemoryChart((), tuple(_missing_values(memory, links)), growth)
     return MemoryChart(tuple(_bars(memory)), (), growth)
 
 
-def _missing(memory: MemorySum, links: PlanLinks) -> Iterator[QuestionPlace]:
+def _missing_values(memory: MemorySum, links: PlanLinks) -> Iterator[QuestionPlace]:
     for subject, field in memory.undecided:
         field_label = label(*field_at(subject, field))
         field_label = field_label[:1].lower() + field_label[1:]
@@ -59,8 +59,10 @@ def _missing(memory: MemorySum, links: PlanLinks) -> Iterator[QuestionPlace]:
 
 
 def _bars(memory: MemorySum) -> Iterator[MemoryBar]:
-    demand, vms = memory.demand_gib or 0.0, memory.vms_gib or 0.0
-    full_supply, remaining_supply = memory.supply_all_gib or 0.0, memory.supply_left_gib or 0.0
+    vms = memory.vms_gib or 0.0
+    demand = memory.demand_gib or 0.0  # includes growth
+    full_supply = memory.supply_all_gib or 0.0
+    remaining_supply = memory.supply_left_gib or 0.0
     maximum = max(full_supply, demand) or 1.0
     yield _bar("All nodes up", full_supply, vms, demand, maximum)
     if memory.failures_to_tolerate:
@@ -73,19 +75,21 @@ def _bar(bar_label: str, supply: float, vms: float, demand: float, maximum: floa
         return round(value / maximum * WIDTH, 2)
 
     fits = demand <= supply
-    # The whole GiB must add up, and must never hide a shortfall.
-    required = round(demand) if fits else max(round(demand), 1)
-    usable = round(supply) if fits else min(round(supply), required - 1)
+    required = round(demand)
+    usable = round(supply)
+    if not fits:  # Rounding must not hide a shortfall, so show one of at least 1 GiB.
+        required = max(required, 1)
+        usable = min(usable, required - 1)
     spare = usable - required
     text = f"{gib(spare)} free" if fits else f"{gib(-spare)} shortfall"
-    within = min(vms, supply)
+    used_gib = min(vms, supply)
     return MemoryBar(
         label=bar_label,
         text=f"{gib(required)} required, {gib(usable)} usable ({text})",
         fits=fits,
         supply=str(length(supply)),
-        used=str(length(within)),
-        growth=str(length(min(demand, supply) - within)),
+        used=str(length(used_gib)),
+        growth=str(length(min(demand, supply) - used_gib)),
         over_from=str(length(supply)),
         over=str(length(max(0.0, demand - supply))),
     )

@@ -122,6 +122,6 @@ def _describe_changed_fields(base: Any, item: Any) -> Iterator[str]:
             old = old_cell.text if old_cell and old_cell.text != NOT_DECIDED else UNDECIDED
             yield f"{cell.label} changed from {old} to {cell.text}"
     for name in field_annotations(type(item)):
-        nested = part_of(type(item), name)
-        if nested and nested[1] and getattr(base, name) != getattr(item, name):
+        _, is_list = part_of(type(item), name) or (None, False)
+        if is_list and getattr(base, name) != getattr(item, name):
             yield f"{label(type(item).__name__, name)} changed"

@@ -3,31 +3,26 @@
 Each cell holds the adapter and the IP address.
 """
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from itertools import chain, repeat
 
 from django.http import QueryDict
 
-from planner.core.formatting import join_names, pluralize
 from planner.core.paths import Position, path
 from planner.core.plan import Plan
 from planner.core.typed_addresses import read_address
-from planner.importers.list_rows import quote_row
-from planner.importers.text_tables import parse_pasted_cells
 from planner.schema import Interface, Node
 from planner.web.forms.fields import UnknownNameError, read_name, sentence
-from planner.web.forms.part_form import row_count
+from planner.web.forms.part_form import posted_name, row_count
+from planner.web.grid.matrix_paste import paste_into_matrix
 from planner.web.grid.new_names import CreateOffer, create_offers
 from planner.web.grid.page_table import PageError, PageTable
 
-NAME = "meets"
+NAME = "meets"  # prefix of the input names, such as ``meets-<row>-<column>-address``
 SHARED = ("virtual_switches", "teams")  # adapter types that exist on every node
 _ADAPTERS = (*SHARED, "own_nics")
 MAX_COLUMNS = 200
-MAX_NAMED = 20  # skipped cells that a message quotes
 
 
 @dataclass(slots=True)
@@ -45,8 +40,8 @@ class MatrixCell:
     address: str = ""
     several: int = 0
     errors: dict[str, str] = field(default_factory=dict)
-    read: Interface | None = None
-    was: Interface | None = None
+    cleaned: Interface | None = None  # the entered connection, once it has been validated
+    original: Interface | None = None  # the saved connection
     assumed: set[str] = field(default_factory=set)  # "via", "address" or both
     offers: list[CreateOffer] = field(default_factory=list)
     free_address: str = ""  # suggested if the node has no address
@@ -83,15 +78,17 @@ class NetworkMatrix(PageTable):
         *,
         plan: Plan,
         rows: Sequence[int] | None,
-        typed: Mapping[str, Sequence[str]],
+        pending_names: Mapping[str, Sequence[str]],
     ) -> None:
         super().__init__()
         self.plan = plan
-        self.typed = {kind: typed.get(kind, ()) for kind in ("nics", "own_nics", *SHARED)}
+        self.pending_names = {
+            kind: pending_names.get(kind, ()) for kind in ("nics", "own_nics", *SHARED)
+        }
         if data is not None and f"paste-{NAME}" in data:
-            self.is_change = True
+            self.only_redisplays = True
             data, self.remarks = paste_into_matrix(data)
-        self.networks = self._columns(data)
+        self.networks = self._read_network_names(data)
         nodes = {node.name: node for node in plan.nodes}
         node_names = (
             self._read_node_names(data)
@@ -107,23 +104,18 @@ class NetworkMatrix(PageTable):
             ]
             self.rows.append((nodes[name], cells))
 
-    def _columns(self, data: QueryDict | None) -> list[str]:
+    def _read_network_names(self, data: QueryDict | None) -> list[str]:
+        """Return the networks of the posted columns, or the plan's if one of them is unknown."""
         plan_names = [network.name for network in self.plan.networks]
         if data is None:
             return plan_names
         count = row_count(data, f"{NAME}-networks", MAX_COLUMNS)
-        posted_names = [
-            data.get(f"{NAME}-network-{index}", "").replace("\r\n", "\n") for index in range(count)
-        ]
-        return (
-            [name for name in posted_names if name in plan_names]
-            if set(posted_names) <= set(plan_names)
-            else plan_names
-        )
+        posted_names = [posted_name(data, f"{NAME}-network-{index}") for index in range(count)]
+        return posted_names if set(posted_names) <= set(plan_names) else plan_names
 
     def _read_node_names(self, data: QueryDict) -> list[str]:
         count = row_count(data, NAME, len(self.plan.nodes) + 64)
-        return [data.get(f"{NAME}-{index}-was", "").replace("\r\n", "\n") for index in range(count)]
+        return [posted_name(data, f"{NAME}-{index}-was") for index in range(count)]
 
     def _cell(self, data: QueryDict | None, node: Node, network: str, name: str) -> MatrixCell:
         interfaces = [
@@ -131,11 +123,11 @@ class NetworkMatrix(PageTable):
             for interface in node.interfaces
             if interface.network.casefold() == network.casefold()
         ]
-        cell = MatrixCell(name, node.name, network, was=interfaces[0] if interfaces else None)
+        cell = MatrixCell(name, node.name, network, original=interfaces[0] if interfaces else None)
         if len(interfaces) > 1:
             cell.several = len(interfaces)
         elif data is not None:
-            cell.via = data.get(f"{name}-via", "").replace("\r\n", "\n")
+            cell.via = posted_name(data, f"{name}-via")
             cell.address = data.get(f"{name}-address", "")
         elif interfaces:
             cell.via, cell.address = interfaces[0].via, interfaces[0].address or ""
@@ -148,20 +140,20 @@ class NetworkMatrix(PageTable):
     def adapters(self) -> list[str]:
         """Return the adapter names that the browser suggests in the adapter inputs."""
         adapter_names = [nic.name for node, _ in self.rows for nic in node.nics]
-        adapter_names += self._shared
-        for names in self.typed.values():
+        adapter_names += self._shared_adapters
+        for names in self.pending_names.values():
             adapter_names += names
         return list(dict.fromkeys(adapter_names))
 
     @property
-    def _shared(self) -> list[str]:
+    def _shared_adapters(self) -> list[str]:
         plan = self.plan
         return [*(team.name for team in plan.teams), *(vs.name for vs in plan.virtual_switches)]
 
     def is_valid(self) -> bool:
         """Parse every cell, attach any errors to it, and return whether all cells are valid."""
-        shared = list(self._shared)
-        shared += [name for names in self.typed.values() for name in names]
+        shared = list(self._shared_adapters)
+        shared += [name for names in self.pending_names.values() for name in names]
         is_valid = True
         for node, cells in self.rows:
             read_adapter = read_name([*(nic.name for nic in node.nics), *shared])
@@ -180,22 +172,21 @@ class NetworkMatrix(PageTable):
         )
         return replace(plan, nodes=nodes)
 
-    def complain(self, plan: Plan, place: Position, message: str) -> bool:
+    def attach_error(self, plan: Plan, place: Position, message: str) -> bool:
         """Add an error to the matrix cell for the host interface at the plan path ``place``.
 
         Return whether the page has an editable cell for that interface.
         """
-        if len(place) < 4 or place[0] != "nodes" or place[2] != "interfaces":
-            return False
-        node = plan.nodes[int(place[1])]
-        interface = node.interfaces[int(place[3])]
+        match place:
+            case ["nodes", int(node_index), "interfaces", int(interface_index), *_]:
+                node = plan.nodes[node_index]
+                network = node.interfaces[interface_index].network
+            case _:
+                return False
         key = "address" if place[-1] == "address" else "via"
-        for row_node, cells in self.rows:
+        for _, cells in self.rows:
             for cell in cells:
-                if (row_node.name, cell.network) == (
-                    node.name,
-                    interface.network,
-                ) and not cell.several:
+                if cell.node == node.name and cell.network == network and not cell.several:
                     cell.errors.setdefault(key, sentence(message))
                     return True
         return False
@@ -231,15 +222,16 @@ class NetworkMatrix(PageTable):
         }
 
 
-def _parse_cell(plan: Plan, cell: MatrixCell, via: Callable[[str], str]) -> None:
+def _parse_cell(plan: Plan, cell: MatrixCell, read_adapter: Callable[[str], str]) -> None:
     cell.errors.clear()
     cell.offers = []
-    adapter, address = "", None
-    if cell.was is not None and cell.via == cell.was.via:
-        adapter = cell.was.via
+    adapter = ""
+    address = None
+    if cell.original is not None and cell.via == cell.original.via:
+        adapter = cell.original.via
     else:
         try:
-            adapter = via(cell.via.strip())
+            adapter = read_adapter(cell.via.strip())
         except UnknownNameError as error:
             cell.offers = create_offers(plan, error.name, _ADAPTERS)
             text = f"adapter {error}" if error.name else "adapter is required"
@@ -250,7 +242,7 @@ def _parse_cell(plan: Plan, cell: MatrixCell, via: Callable[[str], str]) -> None
         except ValueError as error:
             cell.errors["address"] = sentence(f"address {error}")
     if not cell.errors:
-        cell.read = Interface(network=cell.network, via=adapter, address=address)
+        cell.cleaned = Interface(network=cell.network, via=adapter, address=address)
 
 
 def _apply_cells_to_node(node: Node, cells: list[MatrixCell]) -> Node:
@@ -260,65 +252,9 @@ def _apply_cells_to_node(node: Node, cells: list[MatrixCell]) -> Node:
         cell = by_network.pop(interface.network.casefold(), None)
         if cell is None:
             interfaces.append(interface)
-        elif cell.read is not None:
-            interfaces.append(replace(interface, via=cell.read.via, address=cell.read.address))
-    interfaces += [cell.read for cell in by_network.values() if cell.read is not None]
+        elif cell.cleaned is not None:
+            interfaces.append(
+                replace(interface, via=cell.cleaned.via, address=cell.cleaned.address)
+            )
+    interfaces += [cell.cleaned for cell in by_network.values() if cell.cleaned is not None]
     return replace(node, interfaces=tuple(interfaces))
-
-
-def paste_into_matrix(data: QueryDict) -> tuple[QueryDict, list[str]]:
-    """Return the POST data with the pasted text filled into the matrix, plus user messages.
-
-    Pasting starts at the input named in ``meets-at``, which also decides whether the values are
-    adapters or addresses. The text may have network names in its first row and node names in its
-    first column.
-    """
-    new = data.copy()
-    new["meets-text"] = ""
-    place = re.fullmatch(r"meets-([0-9]{1,4})-([0-9]{1,4})-(via|address)", data.get("meets-at", ""))
-    try:
-        rows = parse_pasted_cells(data.get("meets-text", ""))
-    except ValueError as error:
-        return new, [f"The pasted text {error}."]
-    if not rows or place is None:
-        return new, ["There is nothing to paste."]
-    networks = _index_inputs_by_value(data, re.compile(r"meets-network-([0-9]+)"))
-    nodes = _index_inputs_by_value(data, re.compile(r"meets-([0-9]+)-was"))
-    first, column, part = int(place[1]), int(place[2]), place[3]
-    columns: list[int | None] = [*range(column, column + max(map(len, rows)))]
-    header_columns = [networks.get(cell.casefold()) for cell in rows[0]]
-    if any(header_column is not None for header_column in header_columns):
-        columns, rows = header_columns, rows[1:]
-    with_names = any(row[0].casefold() in nodes for row in rows)
-    if with_names and columns[0] is not None:
-        columns = [None, *columns]
-    pasted_count, skipped = 0, []
-    for row_index, row in enumerate(rows, first):
-        node = nodes.get(row[0].casefold()) if with_names else row_index
-        start = int(with_names and node is not None)  # a known node name is not a value
-        for number, cell in zip(chain(columns[start:], repeat(None)), row[start:], strict=False):
-            name = f"meets-{node}-{number}-{part}"
-            if name in data:
-                new[name] = re.sub(r"\s*\n\s*", " ", cell)
-                pasted_count += 1
-            elif cell:
-                skipped.append(quote_row([cell]))
-    messages = [
-        f"{pluralize(pasted_count, 'cell was', 'cells were')} pasted. Review the changes, "
-        "then save."
-    ]
-    if skipped:
-        messages.append(
-            f"{pluralize(len(skipped), 'cell was', 'cells were')} skipped because the table has no "
-            f"matching row or column: {join_names(skipped, MAX_NAMED)}."
-        )
-    return new, messages
-
-
-def _index_inputs_by_value(data: QueryDict, names: re.Pattern[str]) -> dict[str, int]:
-    """Map the casefolded values of posted inputs to the row or column index in their names.
-
-    Only inputs whose name matches the pattern ``names`` are included. Its first group is the index.
-    """
-    matches = ((names.fullmatch(name), value) for name, value in data.items())
-    return {str(value).casefold(): int(match[1]) for match, value in matches if match}

@@ -13,8 +13,9 @@ from planner.web.forms.field_factory import LONGEST_NAME
 from planner.web.forms.fields import MissingNameError
 from planner.web.forms.part_form import OBJECTS, PartForm
 
-# The button's name, and the hidden input for names confirmed in an earlier submission.
-PRESSED, AGREED = "create", "new-name"
+CREATE_BUTTON = "create"
+CONFIRMED_INPUT = "new-name"  # holds the names that were confirmed in an earlier submission
+NEW_NAME_INPUT = re.compile(r"(?P<field>.+)-(?P<mode>new|also)-(?P<kind>[a-z_]+)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,15 +56,20 @@ def create_all(offers: Sequence[CreateOffer]) -> str:
     than one plan list.
     """
     names = {offer.name.casefold() for offer in offers}
-    return "\n".join(offer.token for offer in offers) if 1 < len(names) == len(offers) else ""
+    is_ambiguous = len(names) < len(offers)
+    if len(offers) < 2 or is_ambiguous:
+        return ""
+    return "\n".join(offer.token for offer in offers)
 
 
 def offers_of_field(form: PartForm, key: str) -> list[CreateOffer]:
-    errors = form.errors.as_data().get(key, ()) if form.is_bound and form.show_errors else ()
-    missing = [error.name for error in errors if isinstance(error, MissingNameError)]
-    return [
-        offer for name in missing for offer in create_offers(form.plan, name, form.names_of(key))
-    ]
+    if not (form.is_bound and form.show_errors):
+        return []
+    offers = []
+    for error in form.errors.as_data().get(key, ()):
+        if isinstance(error, MissingNameError):
+            offers += create_offers(form.plan, error.name, form.names_of(key))
+    return offers
 
 
 def offers_of_form(form: PartForm) -> Iterator[CreateOffer]:
@@ -77,27 +83,36 @@ def read_new_names(data: QueryDict) -> tuple[QueryDict, dict[str, list[str]]]:
     The names are grouped by list. Each choice field has a text input for a new name, called
     ``<field>-new-<list>``, or ``<field>-also-<list>`` for a multiple choice field.
     """
-    new_names: dict[str, list[str]] = {}
-    pressed = re.split(r"\r?\n", "\n".join(data.getlist(PRESSED)))  # one button may hold several
-    for token in (*pressed, *data.getlist(AGREED)):
+    new_names = _read_confirmed_names(data)
+    new_data = data
+    for key in data:
+        match = NEW_NAME_INPUT.fullmatch(key)
+        if match is None or match["kind"] not in WORDS:
+            continue
+        if new_data is data:  # Copy the data only if it changes.
+            new_data = data.copy()
+        del new_data[key]
+        name = data.get(key, "").strip()
+        if 0 < len(name) <= LONGEST_NAME:
+            new_names.setdefault(match["kind"], []).append(name)
+            _select_name(new_data, match["field"], name, several=match["mode"] == "also")
+    return new_data, {kind: list(dict.fromkeys(names)) for kind, names in new_names.items()}
+
+
+def _read_confirmed_names(data: QueryDict) -> dict[str, list[str]]:
+    """Return the names whose Create button was clicked, now or earlier, grouped by list."""
+    clicked_tokens = []
+    for button_value in data.getlist(CREATE_BUTTON):
+        clicked_tokens += re.split(r"\r?\n", button_value)
+    names: dict[str, list[str]] = {}
+    for token in (*clicked_tokens, *data.getlist(CONFIRMED_INPUT)):
         kind, _, name = token.partition(":")
         if kind in WORDS and 0 < len(name) <= LONGEST_NAME:
-            new_names.setdefault(kind, []).append(name)
-    new = data
-    for key in data:
-        match = re.fullmatch(r"(.+)-(new|also)-([a-z_]+)", key)
-        name = data.get(key, "").strip()
-        if match is None or match[3] not in WORDS:
-            continue
-        new = data.copy() if new is data else new
-        del new[key]
-        if 0 < len(name) <= LONGEST_NAME:
-            new_names.setdefault(match[3], []).append(name)
-            _choose(new, match[1], name, several=match[2] == "also")
-    return new, {kind: list(dict.fromkeys(names)) for kind, names in new_names.items()}
+            names.setdefault(kind, []).append(name)
+    return names
 
 
-def _choose(data: QueryDict, field: str, name: str, *, several: bool) -> None:
+def _select_name(data: QueryDict, field: str, name: str, *, several: bool) -> None:
     """Select a new name in a posted field, replacing its value or adding to a multiple choice."""
     if f"{field}_0" in data:  # one select per rank
         rank = next(index for index in range(len(data)) if not data.get(f"{field}_{index}"))

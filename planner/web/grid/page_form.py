@@ -29,6 +29,8 @@ from planner.web.grid.new_names import (
 from planner.web.grid.page_grid import PageGrid
 from planner.web.grid.page_table import PageError, errors_of_form
 
+NEW_ITEM = "\n"  # stands for the name in the path of an item that is not saved yet
+
 
 class ExtraActionError(ValueError):
     """Raised when a button cannot make the change that it adds to a save, such as a fill-down.
@@ -69,54 +71,65 @@ class PageForm:
         references if the object is renamed.
         """
         self.plan = plan
+        self.ref_kind = ref_kind
+        self.is_bound = data is not None
         self.actions: list[ExtraAction] = []
-        self.created: list[tuple[str, str]] = []
+        self.created: list[tuple[str, str]] = []  # pairs such as ("nodes", "HV03")
+        self.page_errors: list[PageError] = []
+        self.offers: list[CreateOffer] = []  # for names that have no field on this page
         self.new_names: dict[str, list[str]] = {}  # names confirmed for creation, by list
         if data is not None:
             data, self.new_names = read_new_names(data)
-        self.tables: list[PageGrid | NetworkMatrix] = [
-            NetworkMatrix(data, plan=plan, rows=list_page.pager.rows, typed=self.new_names)
-            if list_page.spec.matrix
-            else PageGrid(
-                data,
-                plan=plan,
-                spec=list_page.spec,
-                siblings=[other.spec for other in lists],
-                rows=list_page.pager.rows,
-                new_names=self.new_names,
-                all_columns=list_page.all_columns,
-            )
-            for list_page in lists
-        ]
+
+        self.tables = [self._build_table(data, list_page, lists) for list_page in lists]
         self.grids = [table for table in self.tables if isinstance(table, PageGrid)]
-        self.matrix = next(
-            (table for table in self.tables if isinstance(table, NetworkMatrix)), None
-        )
+        matrices = [table for table in self.tables if isinstance(table, NetworkMatrix)]
+        self.matrix = matrices[0] if matrices else None
         self.remarks = [text for table in self.tables for text in table.remarks]
-        self.ref_kind = ref_kind
-        self.page_errors: list[PageError] = []
-        self.offers: list[CreateOffer] = []  # for names that have no field on this page
+
         nested_lists = [spec for block in blocks for spec in block.rows]
-        changed = with_new_row(data, nested_lists) if data and nested_lists else None
-        self.data = changed or data
-        self.is_bound = data is not None
-        # True if the clicked button only updates the page and does not save.
-        self.shown_only = changed is not None or any(table.is_change for table in self.tables)
+        data_with_new_row = with_new_row(data, nested_lists) if data else None
+        self.data = data_with_new_row or data
         self.blocks = [
-            BoundBlock(self.data, block, plan=plan, readonly=readonly, typed=self.new_names)
+            BoundBlock(self.data, block, plan=plan, readonly=readonly, pending_names=self.new_names)
             for block in blocks
         ]
-        if self.shown_only:
-            blocks_forms = (form for block in self.blocks for form in block.forms())
-            for form in (
-                *blocks_forms,
-                *(form for grid in self.grids for form in grid.all_forms()),
-            ):
+
+        # Some buttons, such as those that add or paste rows, update the page without saving it.
+        has_new_row = data_with_new_row is not None
+        self.only_redisplays = has_new_row or any(table.only_redisplays for table in self.tables)
+        if self.only_redisplays:
+            self._hide_errors()
+
+    def _build_table(
+        self, data: QueryDict | None, list_page: ListPage, all_lists: Sequence[ListPage]
+    ) -> PageGrid | NetworkMatrix:
+        rows = list_page.pager.rows
+        if list_page.spec.matrix:
+            return NetworkMatrix(data, plan=self.plan, rows=rows, pending_names=self.new_names)
+        return PageGrid(
+            data,
+            plan=self.plan,
+            spec=list_page.spec,
+            siblings=[sibling.spec for sibling in all_lists],
+            rows=rows,
+            new_names=self.new_names,
+            all_columns=list_page.all_columns,
+        )
+
+    def _hide_errors(self) -> None:
+        for form in self.block_forms():
+            form.show_errors = False
+        for grid in self.grids:
+            for form in grid.all_forms():
                 form.show_errors = False
 
-    def forms(self) -> Iterator[PartForm]:
+    def block_forms(self) -> Iterator[PartForm]:
         for block in self.blocks:
             yield from block.forms()
+
+    def forms(self) -> Iterator[PartForm]:
+        yield from self.block_forms()
         for table in self.tables:
             yield from table.forms()
 
@@ -125,12 +138,12 @@ class PageForm:
 
         Return False after a click on a button that only updates the page, such as adding a row.
         """
-        if not self.is_bound or self.shown_only:
+        if not self.is_bound or self.only_redisplays:
             return False
-        return self._readable and not self._faults
+        return self._has_valid_fields and self._gives_valid_plan
 
     @cached_property
-    def _readable(self) -> bool:
+    def _has_valid_fields(self) -> bool:
         for block in self.blocks:
             block.check_names(self.plan)
         for table in self.grids:
@@ -141,28 +154,29 @@ class PageForm:
         return all(validity)
 
     @cached_property
-    def _faults(self) -> tuple[ReferenceFault, ...]:
+    def _gives_valid_plan(self) -> bool:
+        """Check the limits and references of the updated plan, and add any errors to the page."""
         try:
             new_plan = self._updated_plan
         except ExtraActionError as error:
             self.add_error(str(error))
-            return (ReferenceFault((), str(error)),)
+            return False
         if exceeded_limit := limit_fault(self.plan, new_plan):
             self.add_error(exceeded_limit)
-            return (ReferenceFault((), exceeded_limit),)
-        if any(table.in_the_way for table in self.tables):
+            return False
+        if any(table.dangling_references for table in self.tables):
             message = (
                 "The items that you are removing are referenced elsewhere in the plan. Confirm "
                 "below that you also want to remove the references."
             )
             self.page_errors.append(PageError("in-the-way", message))
-            return (ReferenceFault((), message),)
+            return False
         faults = reference_faults(new_plan, self.plan)
         for fault in faults:
             self.offers += create_offers(new_plan, fault.names or "", fault.kinds)
             if not self._attach_to_field(fault):
                 self.add_error(f"{position_text(new_plan, fault.place)} {fault.message}")
-        return faults
+        return not faults
 
     @cached_property
     def _updated_plan(self) -> Plan:
@@ -198,21 +212,21 @@ class PageForm:
         if not place or not isinstance(place[-1], int):
             return ""
         item = part_at(plan, place)
-        return path(*map(str, place[:-1]), item.name if item is not None else "\n")
+        return path(*map(str, place[:-1]), item.name if item is not None else NEW_ITEM)
 
     def add_error(self, message: str) -> None:
         self.page_errors.append(PageError("", sentence(message)))
 
     def _attach_to_field(self, fault: ReferenceFault) -> bool:
-        if any(block.complain(fault.place, fault.message) for block in self.blocks):
+        if any(block.attach_error(fault.place, fault.message) for block in self.blocks):
             return True
         plan = self._updated_plan
-        return any(table.complain(plan, fault.place, fault.message) for table in self.tables)
+        return any(table.attach_error(plan, fault.place, fault.message) for table in self.tables)
 
     @property
     def errors(self) -> list[PageError]:
         """Return the entries of the error summary in page order."""
-        if not self.is_bound or self.shown_only:
+        if not self.is_bound or self.only_redisplays:
             return list(self.page_errors)
         errors = list(self.page_errors)
         for block in self.blocks:
@@ -227,7 +241,7 @@ class PageForm:
     @property
     def create_offers(self) -> list[CreateOffer]:
         """Return a button to create each object that is named on the page but not in the plan."""
-        if not self.is_bound or self.shown_only:
+        if not self.is_bound or self.only_redisplays:
             return []
         offers = [offer for form in self.forms() for offer in offers_of_form(form)]
         for table in self.tables:
@@ -244,13 +258,13 @@ class PageForm:
         return tokens(self.new_names)
 
     @cached_property
-    def in_the_way(self) -> list[str]:
+    def dangling_references(self) -> list[str]:
         """Return a description of each place that still refers to a removed object."""
         return [
-            position_text(table.plan_in_the_way, place).removesuffix(",")
+            position_text(table.plan_after_removal, place).removesuffix(",")
             for table in self.tables
-            if table.plan_in_the_way is not None
-            for place in table.in_the_way
+            if table.plan_after_removal is not None
+            for place in table.dangling_references
         ]
 
     def anchor(self, subject: str, missing: str | None) -> str | None:

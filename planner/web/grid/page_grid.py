@@ -7,7 +7,7 @@ from django.utils.text import capfirst
 
 from planner.core.accepted_findings import move_accepted, remove_accepted
 from planner.core.create_referenced import with_named
-from planner.core.paths import Position
+from planner.core.paths import Position, names_in
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
 from planner.core.renaming import remove_references, rename_all_references, rename_nics
@@ -19,7 +19,7 @@ from planner.web.grid.new_names import CreateOffer, create_offers
 from planner.web.grid.page_table import PageError, PageTable, errors_of_form
 from planner.web.grid.paste import paste_into_grid
 
-TAKE = "take-references"
+REMOVE_REFERENCES = "take-references"
 
 
 class PageGrid(PageTable):
@@ -48,25 +48,25 @@ class PageGrid(PageTable):
         if data is not None:
             data = self._handle_grid_buttons(data)
         self.hidden: set[str] = set()  # columns that the page does not show
-        self.takes_references = data is not None and TAKE in data
+        self.removes_references = data is not None and REMOVE_REFERENCES in data
         pending_names = _collect_pending_names(data, siblings, new_names)
-        self.grid = Grid(data, spec=spec, plan=plan, page=rows, typed=pending_names)
+        self.grid = Grid(data, spec=spec, plan=plan, page=rows, pending_names=pending_names)
         self.common = CommonValues(
-            data, spec=spec, plan=plan, typed=pending_names, is_shown=not all_columns
+            data, spec=spec, plan=plan, pending_names=pending_names, is_shown=not all_columns
         )
 
     def _handle_grid_buttons(self, data: QueryDict) -> QueryDict:
         spec = self.spec
         if f"columns-{spec.name}" in data:
-            self.is_change = True
+            self.only_redisplays = True
             data = with_common_values_in_rows(data, spec, self.plan)
         elif spec.grows and f"add-{spec.name}" in data:
-            self.is_change = True
+            self.only_redisplays = True
             total = row_count(data, spec.name, MAX_ROWS)
             data = data.copy()
             data[f"{spec.name}-total"] = str(min(total + 1, MAX_ROWS))
         elif f"paste-{spec.name}" in data and (spec.grows or f"{spec.name}-at" in data):
-            self.is_change = True
+            self.only_redisplays = True
             data = with_common_values_in_rows(data, spec, self.plan)
             data, self.remarks = paste_into_grid(data, spec, self.plan)
         return data
@@ -138,7 +138,7 @@ class PageGrid(PageTable):
         """Drop the accepted findings of removed rows, then update those of renamed rows."""
         spec = self.spec
         for row in self.grid.removed:
-            plan = remove_accepted(plan, spec.subject(row.of, row.was))
+            plan = remove_accepted(plan, spec.subject(row.saved_owner, row.saved_name))
         moves = [
             (spec.subject(owner, old), spec.subject(owner, new))
             for owner, old, new in self.grid.renames()
@@ -148,26 +148,27 @@ class PageGrid(PageTable):
     def follow_removals(self, plan: Plan) -> Plan:
         """Remove references to removed rows if the user confirmed that, or else record them.
 
-        Recorded references go into ``in_the_way``, so that the page can ask for confirmation.
+        Recorded references go into ``dangling_references``, so that the page can ask for
+        confirmation.
         """
         if not self.grid.removed:
             return plan
-        removed_names = {row.was.casefold() for row in self.grid.removed}
+        removed_names = {row.saved_name.casefold() for row in self.grid.removed}
         faults = reference_faults(plan, self.plan)
         places = tuple(
             fault.place for fault in faults if (fault.names or "").casefold() in removed_names
         )
-        if self.takes_references:
+        if self.removes_references:
             return remove_references(plan, places)
-        self.in_the_way, self.plan_in_the_way = places, plan
+        self.dangling_references, self.plan_after_removal = places, plan
         return plan
 
-    def complain(self, plan: Plan, place: Position, message: str) -> bool:
+    def attach_error(self, plan: Plan, place: Position, message: str) -> bool:
         """Add an error to the grid cell that edits the plan path ``place``.
 
         Return whether the grid has that cell.
         """
-        return self.grid.complain(place, message)
+        return self.grid.attach_error(place, message)
 
     @property
     def errors(self) -> Iterator[PageError]:
@@ -193,17 +194,18 @@ class PageGrid(PageTable):
         row = self.grid.anchors.get(subject.casefold())
         if row is None:
             return None
-        key = "_".join((missing or "").split("/"))
-        if missing and missing.split("/")[-1] == "certification":
-            key += "_status"
-        if not key:
+        if not missing:
             return f"row-{self.spec.name}-{row.index}"
+        field_steps = names_in(missing)
+        if field_steps[-1] == "certification":
+            field_steps.append("status")
+        key = "_".join(field_steps)
         for form in self.common.forms():
             if key in form.fields:
                 return f"div_id_{form.add_prefix(key)}"
         field = row.form.fields.get(key)
-        is_here = field is not None and not field.disabled and key not in self.hidden
-        return f"id_{row.form.add_prefix(key)}" if is_here else None
+        is_on_page = field is not None and not field.disabled and key not in self.hidden
+        return f"id_{row.form.add_prefix(key)}" if is_on_page else None
 
 
 def _collect_pending_names(

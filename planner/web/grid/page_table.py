@@ -30,19 +30,19 @@ def errors_of_form(form: PartForm) -> Iterator[PageError]:
 class PageTable(ABC):
     """Base class for an editable table that validates posted rows and applies them to the plan.
 
-    ``is_change`` is true if the clicked button only updates the page without saving, for example by
-    adding a row. ``remarks`` are messages about pasted rows. ``created`` holds a pair such as
-    ``("nodes", "HV03")`` for each created object.
+    ``only_redisplays`` is true if the clicked button only updates the page without saving, for
+    example by adding a row. ``remarks`` are messages about pasted rows. ``created`` holds a pair
+    such as ``("nodes", "HV03")`` for each created object.
 
-    ``in_the_way`` holds the paths of fields that still refer to removed rows, and
-    ``plan_in_the_way`` is the plan that those paths point into.
+    ``dangling_references`` holds the paths of fields that still refer to removed rows, and
+    ``plan_after_removal`` is the plan that those paths point into.
     """
 
-    is_change: bool = field(default=False, init=False)
+    only_redisplays: bool = field(default=False, init=False)
     remarks: list[str] = field(default_factory=list, init=False)
     created: list[tuple[str, str]] = field(default_factory=list, init=False)
-    in_the_way: Sequence[Position] = field(default=(), init=False)
-    plan_in_the_way: Plan | None = field(default=None, init=False)
+    dangling_references: Sequence[Position] = field(default=(), init=False)
+    plan_after_removal: Plan | None = field(default=None, init=False)
 
     def forms(self) -> Iterable[PartForm]:
         """Return the Django forms of the rows that will be saved."""
@@ -57,7 +57,7 @@ class PageTable(ABC):
         """Return the plan with all rows applied. Call ``is_valid()`` first."""
 
     @abstractmethod
-    def complain(self, plan: Plan, place: Position, message: str) -> bool:
+    def attach_error(self, plan: Plan, place: Position, message: str) -> bool:
         """Add an error to the table cell that edits the plan path ``place``.
 
         Return whether the table has that cell.

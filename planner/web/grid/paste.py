@@ -14,9 +14,10 @@ from planner.web.forms.fields import NameList, ParsedField
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.grid import MAX_ROWS, Grid, GridRow
 from planner.web.grid.list_spec import ListSpec
-from planner.web.grid.pasted_rows import OWNER, read_pasted
+from planner.web.grid.pasted_headers import OWNER
+from planner.web.grid.pasted_rows import PastedRows, read_pasted
 
-MAX_SAID = 5  # maximum number of VMs that a message names
+MAX_NAMED = 5  # maximum number of VMs that a message names
 
 
 def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryDict, list[str]]:
@@ -29,69 +30,76 @@ def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryD
     and the text has no headers or no name column, the rows are filled in by position from that
     cell.
     """
-    new = data.copy()
-    place = re.fullmatch(rf"{spec.name}-([0-9]{{1,4}})-(.+)", data.get(f"{spec.name}-at", ""))
-    start = place[2].replace("-", ".") if place else ""
-    page = _Page(new, spec, plan)
+    new_data = data.copy()
+    text_input = f"{spec.name}-text"
+    cell_pattern = rf"{spec.name}-(?P<row>[0-9]{{1,4}})-(?P<column>.+)"
+    start_cell = re.fullmatch(cell_pattern, data.get(f"{spec.name}-at", ""))
+    start_column = start_cell["column"].replace("-", ".") if start_cell else ""
+    target = PasteTarget(new_data, spec, plan)
     try:
-        pasted = read_pasted(data.get(f"{spec.name}-text", ""), spec, page.field_for_column, start)
+        pasted = read_pasted(data.get(text_input, ""), spec, target.field_for_column, start_column)
     except ValueError as error:
-        return new, [f"The pasted text {error}."]
-    new[f"{spec.name}-text"] = ""
+        return new_data, [f"The pasted text {error}."]
+
     if not pasted.rows:
-        return new, ["There is nothing to paste.", *report_lines(pasted.report())]
-    by_name = pasted.named and (pasted.has_headers or place is None)
-    if not by_name and place is None:
-        new[f"{spec.name}-text"] = data.get(f"{spec.name}-text", "")
-        name = next(spec.column_header(column) for column in spec.columns if column.key == "name")
-        return new, [
-            f"Nothing was pasted because the header row has no “{name}” column.",
-            *report_lines(pasted.report()),
-        ]
-    start_index = int(place[1]) if place else 0
-    count = 0
-    for row in pasted.rows:
-        if not (
-            page.paste_by_name(row) if by_name else page.paste_at_index(start_index + count, row)
-        ):
-            break
-        count += 1
-    report = pasted.report(page.strange)
-    return new, [*page.summarize(count, len(pasted.rows)), *report_lines(report)]
+        messages = ["There is nothing to paste."]
+    elif start_cell and not (pasted.named and pasted.has_headers):
+        messages = target.paste_rows(pasted.rows, start_index=int(start_cell["row"]))
+    elif pasted.named:
+        messages = target.paste_rows(pasted.rows)
+    else:
+        return new_data, _report_missing_names(spec, pasted)
+    new_data[text_input] = ""
+    return new_data, [*messages, *report_lines(pasted.report(target.remarks))]
 
 
-class _Page:
+def _report_missing_names(spec: ListSpec, pasted: PastedRows) -> list[str]:
+    header = next(spec.column_header(column) for column in spec.columns if column.key == "name")
+    return [
+        f"Nothing was pasted because the header row has no “{header}” column.",
+        *report_lines(pasted.report()),
+    ]
+
+
+def _has_next_page(rows: list[GridRow], saved_names: list[tuple[str, str]]) -> bool:
+    """Return whether the list, given as (owner, name) pairs, continues after a page's rows."""
+    names_on_page = [(row.saved_owner, row.saved_name) for row in rows]
+    if not rows or names_on_page[-1] not in saved_names:
+        return False
+    later_names = saved_names[saved_names.index(names_on_page[-1]) + 1 :]
+    return any(name not in names_on_page for name in later_names)
+
+
+class PasteTarget:
     """A grid's POST data while pasted rows are being written into it."""
 
     def __init__(self, data: QueryDict, spec: ListSpec, plan: Plan) -> None:
         self.data = data
         self.spec = spec
         self.unbound_grid = Grid(None, spec=spec, plan=plan, page=())
-        posted_grid = Grid(data, spec=spec, plan=plan)
-        self.total = len(posted_grid.rows)
-        self.free = [int(row.index) for row in posted_grid.rows if row.blank]
+        self.model = self.unbound_grid.model  # a blank row
+
+        # The rows on the page. A key is the casefolded pair of an owner and a name.
+        grid = Grid(data, spec=spec, plan=plan)
+        self.total = len(grid.rows)
+        self.row_by_index = {row.index: row for row in grid.rows}
+        self.blank_indexes = [int(row.index) for row in grid.rows if row.blank]
         self.index_by_key = {
-            (row.owner.casefold(), self._name(row).casefold()): int(row.index)
-            for row in posted_grid.rows
+            (row.owner.casefold(), grid.entered_name(row).casefold()): int(row.index)
+            for row in grid.rows
             if not row.blank
         }
-        entries = spec.entries(plan)
-        self.known = {
-            (owner.casefold(), item.name.casefold()): (owner, item.name) for owner, item in entries
-        }
-        names_on_page = {(row.of, row.was) for row in posted_grid.rows if row.was}
-        last = (posted_grid.rows[-1].of, posted_grid.rows[-1].was) if posted_grid.rows else ("", "")
-        names = [(owner, item.name) for owner, item in entries]
-        after = names[names.index(last) + 1 :] if last in names else []
-        self.goes_on = any(name not in names_on_page for name in after)  # the list has a next page
-        self.model = self.unbound_grid.model
-        self.asked = {row.index: row for row in posted_grid.rows}
-        self.several: list[str] = []
-        self.strange: list[str] = []
-        self.pasted: set[int] = set()
 
-    def _name(self, row: GridRow) -> str:
-        return str(row.form["name"].value() or "").strip() if self.spec.grows else row.was
+        # The items of the whole list, including those on other pages.
+        saved_names = [(owner, item.name) for owner, item in spec.entries(plan)]
+        self.saved_names_by_key = {
+            (owner.casefold(), name.casefold()): (owner, name) for owner, name in saved_names
+        }
+        self.has_next_page = _has_next_page(grid.rows, saved_names)
+
+        self.pasted_indexes: set[int] = set()
+        self.skipped_vms: list[str] = []  # those with several disks or NICs
+        self.remarks: list[str] = []
 
     def field_for_column(self, column: str) -> Any:
         """Return the form field that edits ``column``, or None if the grid has no such column."""
@@ -104,29 +112,43 @@ class _Page:
             return self.model.form.fields.get("name") or column
         return self.model.form.fields.get(column)
 
+    def paste_rows(self, rows: list[dict[str, str]], start_index: int | None = None) -> list[str]:
+        """Write the rows from ``start_index`` on, or else by name, and return user messages."""
+        count = 0
+        for values in rows:
+            if start_index is None:
+                is_pasted = self.paste_by_name(values)
+            else:
+                is_pasted = self.paste_at_index(start_index + count, values)
+            if not is_pasted:
+                break
+            count += 1
+        return self.summarize(count, len(rows))
+
     def paste_by_name(self, values: dict[str, str]) -> bool:
         """Write the values to the row with the same name, adding a row if there is none.
 
         Return False if no row can be added.
         """
-        key = (values.get(OWNER, "").casefold(), values.get("name", "").casefold())
-        index = self.index_by_key.get(key) if key[1] else None
+        owner = values.get(OWNER, "")
+        name = values.get("name", "")
+        key = (owner.casefold(), name.casefold())
+        index = self.index_by_key.get(key) if name else None
         if index is None:
-            saved_names = self.known.get(key)
-            if self.free and self.spec.grows:
-                index = self.free.pop(0)
+            saved_names = self.saved_names_by_key.get(key)
+            if self.blank_indexes and self.spec.grows:
+                index = self.blank_indexes.pop(0)
             elif self.total < MAX_ROWS and (self.spec.grows or saved_names):
                 index = self._append_row()
             else:
                 return False
-            self._initialize_row(
-                index, self.unbound_grid.member(*saved_names) if saved_names else self.model
-            )
+            row = self.unbound_grid.unbound_row(*saved_names) if saved_names else self.model
+            self._initialize_row(index, row)
             self.index_by_key[key] = index
-        if index in self.pasted:
-            name = " ".join(filter(None, (values.get(OWNER), values["name"])))
-            self.strange.append(f"“{name}” is listed more than once, so its last row was used.")
-        self.pasted.add(index)
+        if index in self.pasted_indexes:
+            title = f"{owner} {name}" if owner else name
+            self.remarks.append(f"“{title}” is listed more than once, so its last row was used.")
+        self.pasted_indexes.add(index)
         self._set_cells(index, values)
         return True
 
@@ -136,9 +158,9 @@ class _Page:
         Return False if no row can be added.
         """
         if index >= self.total:
-            if not self.spec.grows or self.goes_on or self.total >= MAX_ROWS:
+            if not self.spec.grows or self.has_next_page or self.total >= MAX_ROWS:
                 return False
-            owner = self.asked[self.total - 1].owner if self.total else ""
+            owner = self.row_by_index[self.total - 1].owner if self.total else ""
             index = self._append_row()
             self._initialize_row(index, self.model)
             values = {OWNER: owner, **values} if self.spec.inner else values
@@ -172,9 +194,9 @@ class _Page:
                 "more rows. To update rows on other pages, include the column headers and the "
                 "name column when you paste."
             )
-        if self.several:
-            suffix = " and others" if len(self.several) > MAX_SAID else ""
-            names = ", ".join(self.several[:MAX_SAID]) + suffix
+        if self.skipped_vms:
+            suffix = " and others" if len(self.skipped_vms) > MAX_NAMED else ""
+            names = ", ".join(self.skipped_vms[:MAX_NAMED]) + suffix
             messages.append(
                 "Some values were skipped for VMs that have more than one disk or NIC. Edit "
                 f"these VMs on their own pages: {names}."
@@ -187,85 +209,75 @@ class _Page:
         return self.total - 1
 
     def _initialize_row(self, index: int, row: GridRow) -> None:
-        self.asked[index] = row
+        """Write what a browser would post if the page showed the unbound ``row`` at ``index``."""
+        self.row_by_index[index] = row
         prefix = f"{self.spec.name}-{index}"
-        self.data[f"{prefix}-was"], self.data[f"{prefix}-of"] = row.was, row.of
-        for form in row.forms():
-            for key in form.fields:
-                value = form[key].value()
-                values = value if isinstance(value, list | tuple) else [value]
-                name = form.add_prefix(key).replace(
-                    str(form.prefix), _rebase_prefix(form, prefix), 1
-                )
-                if isinstance(form.fields[key], forms.BooleanField):
-                    if value:
-                        self.data[name] = "on"
-                    continue
-                self.data.setlist(
-                    name,
-                    ["" if posted_value is None else str(posted_value) for posted_value in values],
-                )
+        self.data[f"{prefix}-was"] = row.saved_name
+        self.data[f"{prefix}-of"] = row.saved_owner
+        self._write_initial_values(row.form, prefix)
+        for list_name, form in row.children.items():
+            self._write_initial_values(form, f"{prefix}-{list_name}")
+
+    def _write_initial_values(self, form: PartForm, prefix: str) -> None:
+        for key, form_field in form.fields.items():
+            initial = form[key].value()
+            if not isinstance(form_field, forms.BooleanField):
+                values = initial if isinstance(initial, list | tuple) else [initial]
+                texts = ["" if value is None else str(value) for value in values]
+                self.data.setlist(f"{prefix}-{key}", texts)
+            elif initial:
+                self.data[f"{prefix}-{key}"] = "on"
 
     def _set_cells(self, index: int, values: dict[str, str]) -> None:
         for column, text in values.items():
-            if text or self.asked[index].original is not None:  # a new row keeps its default
-                self._set(index, column, text)
+            if text or self.row_by_index[index].original is not None:  # a new row keeps its default
+                self._set_cell(index, column, text)
 
-    def _set(self, index: int, column: str, text: str) -> None:
-        prefix = f"{self.spec.name}-{index}"
+    def _set_cell(self, index: int, column: str, text: str) -> None:
+        input_name = f"{self.spec.name}-{index}-{column.replace('.', '-')}"
         if column == OWNER:
-            self.data[f"{prefix}-{OWNER}"] = text
+            self.data[input_name] = text
             return
-        name, dot, key = column.partition(".")
-        if dot and not self.asked[index].has_child_field(name, key):
-            if text and self.asked[index].was not in self.several:
-                self.several.append(self.asked[index].was)
+        row = self.row_by_index[index]
+        list_name, _, key = column.rpartition(".")
+        if list_name and not row.has_child_field(list_name, key):
+            if text and row.saved_name not in self.skipped_vms:
+                self.skipped_vms.append(row.saved_name)
             return
         form_field = self.field_for_column(column)
-        if not isinstance(form_field, forms.Field):
-            return
-        field = f"{prefix}-{name}-{key}" if dot else f"{prefix}-{column}"
+        if isinstance(form_field, forms.Field):
+            self._set_input(input_name, form_field, text)
+
+    def _set_input(self, input_name: str, form_field: forms.Field, text: str) -> None:
         values = _as_posted(form_field, text)
+        label = form_field.label
         if isinstance(form_field, forms.BooleanField) and values == [""]:
-            self.data.pop(field, None)
+            self.data.pop(input_name, None)
             if text and text.casefold() not in NO:
-                self.strange.append(f"“{text}” was interpreted as “No” for “{form_field.label}”.")
-        else:
-            self.data.setlist(field, values)
+                self.remarks.append(f"“{text}” was interpreted as “No” for “{label}”.")
+            return
+        self.data.setlist(input_name, values)
         if isinstance(form_field, forms.ChoiceField):
-            valid_values = {str(value) for value, _ in cast(Iterable[Any], form_field.choices)} | {
-                ""
-            }
-            self.strange += [
-                f"“{value}” is not a valid choice for “{form_field.label}”."
-                for value in values
-                if value not in valid_values
-            ]
-
-
-def _rebase_prefix(form: PartForm, prefix: str) -> str:
-    """Return the Django form prefix that ``form`` would have in another grid row.
-
-    ``prefix`` is the prefix of that other row. It replaces the list name and row number at the
-    start of the form's own prefix.
-    """
-    start = str(form.prefix).split("-")
-    return "-".join([prefix, *start[2:]])
+            for value in values:
+                if value and not form_field.valid_value(value):
+                    self.remarks.append(f"“{value}” is not a valid choice for “{label}”.")
 
 
 def _as_posted(form_field: forms.Field, text: str) -> list[str]:
     """Convert the text of a pasted cell to the values a browser would post for the field."""
     if isinstance(form_field, NameList):
-        return [_value(form_field, name) for name in re.split(r"[,;\n]\s*", text) if name.strip()]
+        return [
+            _choice_value(form_field, name) for name in re.split(r"[,;\n]\s*", text) if name.strip()
+        ]
     if isinstance(form_field, forms.ChoiceField):
-        return [_value(form_field, text)]
+        return [_choice_value(form_field, text)]
     if isinstance(form_field, forms.BooleanField):
         return ["on" if text.casefold() in YES else ""]
     separator = ", " if isinstance(form_field, ParsedField) and form_field.empty == () else " "
     return [re.sub(r"\s*\n\s*", separator, text)]
 
 
-def _value(form_field: forms.ChoiceField, text: str) -> str:
+def _choice_value(form_field: forms.ChoiceField, text: str) -> str:
     options = {str(value): str(label) for value, label in cast(Iterable[Any], form_field.choices)}
     option = matching_option(text, options)
     return text if option is None else option

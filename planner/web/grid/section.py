@@ -18,7 +18,7 @@ from planner.web.grid.empty_addresses import FILL, fill_empty_addresses
 from planner.web.grid.fill_actions import BUTTONS, find_fill_action
 from planner.web.grid.list_pages import ListPage, page_of_list
 from planner.web.grid.list_spec import ListSpec
-from planner.web.grid.new_names import PRESSED, format_created_message
+from planner.web.grid.new_names import CREATE_BUTTON, format_created_message
 from planner.web.grid.page_form import ExtraAction, PageForm
 from planner.web.grid.recommended import use_recommended
 from planner.web.grid.section_page import findings_response, render_item, render_tab
@@ -28,6 +28,7 @@ from planner.web.grid.tab_links import tab_links
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import open_plan, recoverable_form_page
 
+LAST_PAGE = "99999"  # the pager reduces this to the number of pages
 ALL_COLUMNS = "all-columns"  # session key for the grids that show all columns
 
 
@@ -128,7 +129,8 @@ def shows_all_columns(request: PageRequest, spec: ListSpec) -> bool:
     choice = request.POST.get(f"columns-{spec.name}")
     if choice in ("more", "fewer"):
         names = [name for name in names if name != spec.name]
-        names += [spec.name] if choice == "more" else []
+        if choice == "more":
+            names.append(spec.name)
         request.session[ALL_COLUMNS] = names
     return spec.name in names
 
@@ -140,14 +142,14 @@ def redirect_after_tab_save(request: PageRequest, code: UUID, form: PageForm) ->
     """
     announce_changes(request, form)
     if "mend" in request.POST:
-        return to_fixes(request, code)
+        return redirect_to_fix_preview(request, code)
     query = request.GET.copy()
     for table in form.grids:
         spec = table.spec
         is_copied = request.POST.get("like") == spec.name
         added = is_copied or any(row.original is None for row in table.grid.kept)
         if added and not spec.inner and len(spec.entries(form.apply_changes())) > spec.page_size:
-            query[f"page-{spec.name}"] = "99999"
+            query[f"page-{spec.name}"] = LAST_PAGE
             query.pop(f"find-{spec.name}", None)
     return redirect(f"{request.path}?{query.urlencode()}" if query else request.path)
 
@@ -168,7 +170,7 @@ def item(
     submitted = submission(request, opened)
     items = spec.items(opened.plan)
     is_new = number is None
-    index = len(items) if is_new else item_position(submitted.data, items, (number or 0) - 1)
+    index = len(items) if number is None else item_position(submitted.data, items, number - 1)
     if is_new and not (spec.grows and opened.editable):
         raise Http404
     form = PageForm(
@@ -186,7 +188,7 @@ def item(
         announce_changes(request, form)
         name = spec.items(form.apply_changes())[index].name
         total = len(spec.items(submitted.saved.plan)) if submitted.saved else 0
-        saved_index = item_position_now(submitted, spec, name)
+        saved_index = saved_item_position(submitted, spec, name)
         return redirect_after_item_save(request, code, (section, spec), saved_index, total)
     original = items[index] if index < len(items) else None
     extra = {
@@ -207,11 +209,11 @@ def item(
 
 def tab_or_404(page: str, slug: str | None) -> tuple[PlanSection, Tab]:
     """Return the section and tab for ``slug``, or raise 404. None selects the first tab."""
-    tabs = [(section, tab) for section in sections_of_page(page) for tab in section.tabs]
-    match = next((tab for tab in tabs if slug in (None, tab[1].slug)), None)
-    if match is None:
-        raise Http404
-    return match
+    for section in sections_of_page(page):
+        for tab in section.tabs:
+            if slug is None or slug == tab.slug:
+                return section, tab
+    raise Http404
 
 
 def list_or_404(page: str, slug: str) -> tuple[PlanSection, ListSpec]:
@@ -242,7 +244,7 @@ def read_original_name(data: QueryDict | None) -> str:
     return data.get("was", "").replace("\r\n", "\n") if data else ""
 
 
-def item_position_now(submitted: Submission, spec: ListSpec, name: str) -> int | None:
+def saved_item_position(submitted: Submission, spec: ListSpec, name: str) -> int | None:
     """Return the index of the list item called ``name`` in the plan that ``submitted`` has saved.
 
     Return None if the item was renamed or removed, or if nothing was saved.
@@ -251,7 +253,7 @@ def item_position_now(submitted: Submission, spec: ListSpec, name: str) -> int |
     return next((index for index, item in enumerate(items) if same_name(item.name, name)), None)
 
 
-def to_fixes(request: PageRequest, code: UUID) -> HttpResponse:
+def redirect_to_fix_preview(request: PageRequest, code: UUID) -> HttpResponse:
     query = {"fix": request.POST["mend"], "back": request.path}
     return redirect(f"{reverse('plan-findings', args=[code], query=query)}#preview")
 
@@ -266,8 +268,9 @@ def redirect_after_item_save(
     """Return the redirect that follows saving an item, depending on the button clicked."""
     section, spec = location
     if "mend" in request.POST:
-        return to_fixes(request, code)
-    if not {"stay", FILL, PRESSED}.isdisjoint(request.POST) and index is not None:
+        return redirect_to_fix_preview(request, code)
+    stays_on_item = any(button in request.POST for button in ("stay", FILL, CREATE_BUTTON))
+    if stays_on_item and index is not None:
         return redirect("plan-item", code, section.page, spec.slug, index + 1)
     if "following" in request.POST and index is not None and index + 1 < total:
         return redirect("plan-item", code, section.page, spec.slug, index + 2)

@@ -31,7 +31,7 @@ from planner.web.grid.introductions import EXAMPLES, INTRODUCTIONS, LIST_NOTES
 from planner.web.grid.list_pages import ListPage
 from planner.web.grid.memory_chart import chart_memory
 from planner.web.grid.merge_conflicts import choice_fields, conflict_form
-from planner.web.grid.page_form import PageForm
+from planner.web.grid.page_form import NEW_ITEM, PageForm
 from planner.web.grid.recommended import with_recommendation
 from planner.web.grid.section_save import Submission
 from planner.web.grid.sections import PlanSection, Tab
@@ -40,7 +40,7 @@ from planner.web.grid.tab_links import tab_links
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
 
-METERED = frozenset({"nodes", "vms", "operation"})  # sections whose main tab charts the memory
+WITH_MEMORY_CHART = frozenset({"nodes", "vms", "operation"})  # on the section's main tab
 MEMORY_RULES = frozenset(
     {"capacity.too-little-memory", "capacity.too-little-memory-after-failures"}
 )
@@ -54,13 +54,13 @@ def findings_panel(
     section: PlanSection,
     subject: str,
     *,
-    is_metered: bool,
+    has_memory_chart: bool,
 ) -> dict[str, Any]:
     """Return the template context for the findings panel of a plan editing page.
 
     If the page edits a single item, ``subject`` is the item's plan path, such as ``nodes/HV01``,
-    and only findings about that item are included. A page that ``is_metered`` charts the memory, so
-    it also lists a shortfall, whichever page that belongs to.
+    and only findings about that item are included. A page with the memory chart also lists a
+    shortfall, whichever page that belongs to.
     """
     page_findings = [
         finding for finding in report.findings if links.section(finding).page == section.page
@@ -68,13 +68,15 @@ def findings_panel(
     subject_findings = [finding for finding in page_findings if is_about(finding.subject, subject)]
     questions = questions_of(subject_findings, links)
     later = (finding for finding in report.later if links.section(finding).page == section.page)
-    charted = [
+    memory_findings = [
         finding
         for finding in report.findings
-        if is_metered and finding.rule.id in MEMORY_RULES and finding not in subject_findings
+        if has_memory_chart and finding.rule.id in MEMORY_RULES and finding not in subject_findings
     ]
     findings = [
-        finding for finding in (*charted, *subject_findings) if finding.level is not Level.UNKNOWN
+        finding
+        for finding in (*memory_findings, *subject_findings)
+        if finding.level is not Level.UNKNOWN
     ]
     return {
         "report": report,
@@ -115,7 +117,7 @@ def render_tab(
     section, tab = location
     code = opened.row.code
     others = other_clusters(opened.row, request.user)
-    context = _context(request, opened, location, form, submitted) | extra
+    context = _form_context(request, opened, location, form, submitted) | extra
     context["heading"], context["lead"] = INTRODUCTIONS[tab.slug]
     grids = [
         show_grid(code, section, table, list_page.pager, all_columns=list_page.all_columns)
@@ -155,13 +157,13 @@ def render_item(
 ) -> HttpResponse:
     section, _ = location
     others = other_clusters(opened.row, request.user)
-    context = _context(request, opened, location, form, submitted)
+    context = _form_context(request, opened, location, form, submitted)
     context["has_assumed"] = mark_assumed(opened.plan, section, form)
     context["free_addresses"] = show_free_addresses(form, (), others) if opened.editable else 0
     return render(request, "grid/item.html", {**context, **extra})
 
 
-def _context(
+def _form_context(
     request: PageRequest,
     opened: OpenedPlan,
     location: tuple[PlanSection, Tab],
@@ -175,7 +177,7 @@ def _context(
     )  # both users' changes, merged
     plan = merged_plan or opened.plan
     report = opened.report if is_latest_revision else rules.check(plan, *opened.terms)
-    findings = findings_of(request, opened, location, plan, report, form)
+    findings = _findings_context(request, opened, location, plan, report, form)
     questions = (*findings["questions"], *findings["more_questions"], *findings["later"])
     context = {
         **findings,
@@ -185,7 +187,7 @@ def _context(
         "wizard_step": tab.step,
         "decided": choice_fields(submitted.choices),
         "errors": form.errors if not submitted.restored else [],
-        "to": _comments(opened, section, form),
+        "to": _comments_url(opened, section, form),
         "said": opened.row.open_comments.get(section.slug, 0),
     }
     if opened.editable and not findings["of_item"]:
@@ -195,9 +197,9 @@ def _context(
     return context
 
 
-def _comments(opened: OpenedPlan, section: PlanSection, form: PageForm) -> str:
+def _comments_url(opened: OpenedPlan, section: PlanSection, form: PageForm) -> str:
     subject = form.subject(opened.plan)
-    topic = CommentTarget(section.slug, "" if subject.endswith("\n") else subject)
+    topic = CommentTarget(section.slug, "" if subject.endswith(NEW_ITEM) else subject)
     return f"{reverse('plan-comments', args=[opened.row.code])}?{topic.token}"
 
 
@@ -217,15 +219,17 @@ def findings_response(
     edited = as_entered(opened.plan, form.apply_changes()) if is_valid else opened.plan
     edited, _ = with_what_follows(opened.row, opened.plan, edited, request.user)
     plan = replace(edited, accepted=accepted)
-    context = findings_of(request, opened, location, plan, rules.check(plan, *opened.terms), form)
-    still_named = len(form.in_the_way)
-    context |= {"unreadable": not is_valid, "still_named": still_named, "answered": True}
+    context = _findings_context(
+        request, opened, location, plan, rules.check(plan, *opened.terms), form
+    )
+    dangling_count = len(form.dangling_references)
+    context |= {"unreadable": not is_valid, "still_named": dangling_count, "answered": True}
     context |= {"create_offers": form.create_offers, "create_all": form.create_all}
     context["outlook"] = preview_changes(opened.report, context["report"], opened.row.code)
     return render(request, "grid/_live_outcome.html", context)
 
 
-def findings_of(
+def _findings_context(
     request: PageRequest,
     opened: OpenedPlan,
     location: tuple[PlanSection, Tab],
@@ -235,10 +239,12 @@ def findings_of(
 ) -> dict[str, Any]:
     section, tab = location
     links = PlanLinks(plan, opened.row.code, form.anchor)
-    is_metered = tab.slug in METERED and tab.slug == section.slug
+    has_memory_chart = tab.slug in WITH_MEMORY_CHART and tab.slug == section.slug
     return {
-        **findings_panel(plan, report, links, section, form.subject(plan), is_metered=is_metered),
-        "meter": chart_memory(plan, links) if is_metered else None,
+        **findings_panel(
+            plan, report, links, section, form.subject(plan), has_memory_chart=has_memory_chart
+        ),
+        "meter": chart_memory(plan, links) if has_memory_chart else None,
         "result_tab": tab.slug,
         "row": opened.row,
         "editable": opened.editable,
@@ -258,9 +264,10 @@ def _propose_cables(grid: ShownGrid, team: Team) -> None:
         return
     cable_by_port = cables(grid.page.plan, cable_pattern(team))
     for line in grid.rows:
-        cable = cable_by_port.get(spec.subject(line.row.of, line.row.was))
+        cable = cable_by_port.get(spec.subject(line.row.saved_owner, line.row.saved_name))
         for index, leaf in leaves:
-            cell, value = line.cells[index], getattr(cable, leaf.name, None)
+            cell = line.cells[index]
+            value = getattr(cable, leaf.name, None)
             if value is None:
                 continue
             if cell.kind == "select":

@@ -43,9 +43,15 @@ class Tab:
 
     def grids_for(self, plan: Plan, requested: str = "") -> list[ListSpec]:
         """Return the lists that suit the plan, and the one named ``requested`` in any case."""
-        fitted = ((spec, spec.fit_to_plan(plan)) for spec in self.grids)
-        grids = [fit or spec for spec, fit in fitted if fit or spec.name == requested]
-        return grids if grids or self.blocks else [self.grids[0]]
+        grids = []
+        for spec in self.grids:
+            if fitted_spec := spec.fit_to_plan(plan):
+                grids.append(fitted_spec)
+            elif spec.name == requested:
+                grids.append(spec)
+        if not grids and not self.blocks:
+            return [self.grids[0]]  # The tab would otherwise be empty.
+        return grids
 
     def is_needed(self, plan: Plan) -> bool:
         """Return whether the tab is relevant to the plan. Its URL works either way."""
@@ -272,5 +278,8 @@ def list_on_page(page: str, slug: str) -> tuple[PlanSection, ListSpec] | None:
 
     Both arguments are segments of an item's URL. Return None if there is no such list.
     """
-    lists = ((section, spec) for section in sections_of_page(page) for spec in section.lists)
-    return next((location for location in lists if location[1].slug == slug), None)
+    for section in sections_of_page(page):
+        for spec in section.lists:
+            if spec.slug == slug:
+                return section, spec
+    return None

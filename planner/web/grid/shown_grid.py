@@ -42,14 +42,16 @@ class ShownRow:
 
 @dataclass(slots=True)
 class ShownGrid:
+    """A grid ready for rendering, reduced to the columns that fit on the page."""
+
     page: PageGrid
     columns: list[Column]
     rows: list[ShownRow]
-    model: ShownRow
+    model: ShownRow  # the blank row that the browser copies
     pager: Pager
     has_more: bool  # some columns are hidden
     all_columns: bool
-    names: list[tuple[str, list[str]]]
+    names: list[tuple[str, list[str]]]  # the key and the suggested names of each <datalist>
 
     @property
     def spec(self) -> ListSpec:
@@ -62,7 +64,9 @@ class ShownGrid:
     @property
     def is_unused(self) -> bool:
         """Return whether the list is one that few plans need, and nothing is entered in it."""
-        return self.spec.rare and not (self.rows or self.page.grid.total or self.page.is_change)
+        return self.spec.rare and not (
+            self.rows or self.page.grid.total or self.page.only_redisplays
+        )
 
     @property
     def differs(self) -> bool:
@@ -75,9 +79,9 @@ class ShownGrid:
         return self.pager.total - self.pager.last
 
     @property
-    def patterns(self) -> list[str]:
+    def copyable_names(self) -> list[str]:
         """Return the names of the saved items on this page, which the user can add copies of."""
-        return [line.row.was for line in self.rows if line.row.was]
+        return [line.row.saved_name for line in self.rows if line.row.saved_name]
 
 
 def item_url(code: UUID, section: PlanSection, spec: ListSpec, index: int, card: int) -> str:
@@ -89,7 +93,7 @@ def item_url(code: UUID, section: PlanSection, spec: ListSpec, index: int, card:
     return f"{url}#row-{spec.inner}-{card}" if spec.inner else url
 
 
-def _card(spec: ListSpec, plan: Plan, owner: int | None, item: Any) -> int:
+def _card_index(spec: ListSpec, plan: Plan, owner: int | None, item: Any) -> int:
     """Return the position of a nested ``item`` in the list of the node or array at ``owner``."""
     if not spec.inner or owner is None:
         return 0
@@ -98,94 +102,91 @@ def _card(spec: ListSpec, plan: Plan, owner: int | None, item: Any) -> int:
 
 
 def show_grid(
-    code: UUID,
-    section: PlanSection,
-    page: PageGrid,
-    pager: Pager,
-    *,
-    all_columns: bool,
+    code: UUID, section: PlanSection, page: PageGrid, pager: Pager, *, all_columns: bool
 ) -> ShownGrid:
-    spec, grid, plan = page.spec, page.grid, page.plan
-    position_by_name = {item.name: position for position, item in enumerate(spec.items(plan))}
-    usual = UsualValues(spec, [item for _, item in spec.entries(plan)])
+    """Prepare a grid for rendering, and record the columns that it omits in ``page.hidden``."""
+    spec = page.spec
+    usual = UsualValues(spec, [item for _, item in spec.entries(page.plan)])
+    rows = _show_rows(code, section, page, usual)
+    model = ShownRow(spec, page.grid.model, row_cells(spec, page.grid.model, usual), "", "__n__")
+
+    # Values that all rows share are edited above the grid, so only pinned ones keep their column.
+    indexes = [
+        index
+        for index, column in enumerate(spec.columns)
+        if column.pinned or column not in page.common.columns
+    ]
+    if not all_columns:
+        indexes = _limit_columns(spec, indexes, rows, model)
+    page.hidden = {column.key for index, column in enumerate(spec.columns) if index not in indexes}
+    for line in (*rows, model):
+        line.cells = [line.cells[index] for index in indexes]
+
+    common_keys = {column.key for column in page.common.columns}
+    return ShownGrid(
+        page=page,
+        columns=[spec.columns[index] for index in indexes],
+        rows=rows,
+        model=model,
+        pager=pager,
+        has_more=bool(page.hidden - common_keys),
+        all_columns=all_columns,
+        names=_datalists(page, [*rows, model]),
+    )
+
+
+def _show_rows(
+    code: UUID, section: PlanSection, page: PageGrid, usual: UsualValues
+) -> list[ShownRow]:
+    spec = page.spec
+    position_by_name = {item.name: position for position, item in enumerate(spec.items(page.plan))}
     rows = []
-    for row in grid.rows:
-        position = position_by_name.get(row.of if spec.inner else row.was)
-        card = _card(spec, plan, position, row.original)
+    for row in page.grid.rows:
+        position = position_by_name.get(row.saved_owner if spec.inner else row.saved_name)
+        card = _card_index(spec, page.plan, position, row.original)
         url = "" if position is None else item_url(code, section, spec, position, card)
         rows.append(ShownRow(spec, row, row_cells(spec, row, usual), url, row.index))
-    model = ShownRow(spec, grid.model, row_cells(spec, grid.model, usual), "", "__n__")
-    columns = _columns(spec, page.common.columns, rows, model, all_columns=all_columns)
-    page.hidden = {
-        column.key for position, column in enumerate(spec.columns) if position not in columns
-    }
-    for line in (*rows, model):
-        line.cells = [line.cells[position] for position in columns]
-    referenced_kinds = {cell.names for line in (*rows, model) for cell in line.cells if cell.names}
-    if spec.inner:
-        referenced_kinds.add(spec.place[-1:])  # the owners of the rows
-    return ShownGrid(
-        page,
-        [spec.columns[position] for position in columns],
-        rows,
-        model,
-        pager,
-        bool(page.hidden - {column.key for column in page.common.columns}),
-        all_columns,
-        [("-".join(kinds), _names(plan, kinds)) for kinds in sorted(referenced_kinds)],
-    )
+    return rows
 
 
-def _columns(
-    spec: ListSpec,
-    common: Sequence[Column],
-    rows: Sequence[ShownRow],
-    model: ShownRow,
-    *,
-    all_columns: bool,
+def _datalists(page: PageGrid, rows: Sequence[ShownRow]) -> list[tuple[str, list[str]]]:
+    """Return the names to suggest for each combination of plan lists that a cell can refer to."""
+    combinations = {cell.names for row in rows for cell in row.cells if cell.names}
+    if page.spec.inner:
+        combinations.add(page.spec.place[-1:])  # the owners of the rows
+    return [("-".join(kinds), _referable_names(page.plan, kinds)) for kinds in sorted(combinations)]
+
+
+def _limit_columns(
+    spec: ListSpec, indexes: list[int], rows: Sequence[ShownRow], model: ShownRow
 ) -> list[int]:
-    """Return the indexes of the grid columns to show.
+    """Return those of the column ``indexes`` that fit on the page.
 
-    Columns in ``common`` are edited once above the grid, and omitted unless they are pinned. Any
-    other column is always shown if one of its cells has an error, was changed or differs from the
-    other rows. Up to the column limit, the standard columns are added next, and then the optional
-    ones. ``model`` is the blank template row, and ``all_columns`` lifts the limit.
+    Required columns are always shown. Any room that is left goes to the standard columns first,
+    and then to the optional ones.
     """
-    candidates = [
-        index for index, column in enumerate(spec.columns) if column.pinned or column not in common
-    ]
-    if all_columns:
-        return candidates
-    cells = {index: [row.cells[index] for row in rows] for index in candidates}
-    # Browsers do not post unchecked boxes, so checkbox columns must always be on the page.
-    urgent = {
-        index for index in candidates if index == 0 or model.cells[index].kind in ("check", "picks")
-    }
-    urgent |= {
-        index
-        for index in candidates
-        if any(
-            grid_cell.errors or grid_cell.differs or grid_cell.changed for grid_cell in cells[index]
-        )
-    }
-    max_columns = max(MAX_COLUMNS - bool(spec.inner), len(urgent))
-    usual = [
-        index
-        for index in candidates
-        if index in urgent or _deserves_room(spec.columns[index], cells[index])
-    ]
-    return sorted(
-        sorted(usual, key=lambda index: (index not in urgent, spec.columns[index].more))[
-            :max_columns
-        ]
-    )
+    required = []
+    candidates = []
+    for index in indexes:
+        cells = [row.cells[index] for row in rows]
+        # Browsers do not post unchecked boxes, so checkbox columns must always be on the page.
+        has_checkboxes = model.cells[index].kind in ("check", "picks")
+        needs_attention = any(cell.errors or cell.differs or cell.changed for cell in cells)
+        if index == 0 or has_checkboxes or needs_attention:
+            required.append(index)
+        elif _deserves_room(spec.columns[index], cells):
+            candidates.append(index)
+    candidates.sort(key=lambda index: spec.columns[index].more)
+    limit = MAX_COLUMNS - 1 if spec.inner else MAX_COLUMNS
+    spare_columns = max(0, limit - len(required))
+    return sorted(required + candidates[:spare_columns])
 
 
 def _deserves_room(column: Column, cells: Sequence[GridCell]) -> bool:
     return not column.rare and (not column.on_site or any(cell.value for cell in cells))
 
 
-def _names(plan: Plan, kinds: tuple[str, ...]) -> list[str]:
+def _referable_names(plan: Plan, kinds: tuple[str, ...]) -> list[str]:
     names = [name for kind in kinds for name in get_referable_names(plan, kind, ())]
     return list(dict.fromkeys(names))[:MAX_NAMES]
 
@@ -219,11 +220,14 @@ def show_table(
             section,
             spec,
             position_by_name[name],
-            _card(spec, plan, position_by_name[name], item),
+            _card_index(spec, plan, position_by_name[name], item),
         )
         rows.append((name, url, [spec.value(column, item) for column in columns]))
     headers = [spec.owner if spec.inner else "Name", *map(spec.label, columns)]
-    common = [spec.value(column, page[0][1]) for column in shared if not column.more]
+    common = []
+    if shared:
+        _, first_item = page[0]
+        common = [spec.value(column, first_item) for column in shared if not column.more]
     return ShownTable(
         spec,
         page,

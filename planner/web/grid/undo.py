@@ -33,7 +33,7 @@ from planner.web.grid.sections import list_on_page
 from planner.web.http import PageRequest
 from planner.web.plan_access import may_see_revision, open_plan, plan_page, read_version
 
-PAGES = frozenset(
+RETURN_ROUTES = frozenset(
     {
         *("plan", "plan-findings", "plan-documents", "plan-item"),
         *("plan-servers", "plan-servers-tab"),
@@ -55,7 +55,7 @@ CLIENT_CHANGED = {
         "links have been restored."
     ),
 }
-NAMED = 3  # maximum number of listed reasons why an undo failed
+MAX_REASONS = 3  # maximum number of listed reasons why an undo failed
 
 
 def message_saved(request: PageRequest, saved: Saved) -> None:
@@ -78,8 +78,9 @@ def message_done(
 ) -> None:
     """Add a success message with a button that undoes the newest revision of the plan ``row``.
 
-    The message says what followed and which other options changed. Further messages offer what
-    was held back, and to repeat any renames. ``undo`` labels the button after an undo or a redo.
+    The message adds what the designer changed as a result, and which other options changed. Further
+    messages offer to review changes that the designer held back, and to repeat any renames in the
+    other options. ``undo`` labels the button after an undo or a redo.
     """
     plan = plan or load_stored_plan(row)
     is_edit = not undo and row.version > max(1, row.client_since)
@@ -87,8 +88,13 @@ def message_done(
     if followed := describe_followed(before, plan):
         message = f"{message.removesuffix('.')}. {followed}"
     message_with_undo(request, row, with_changed_options(request, row, message), undo or "Undo")
-    for saved_row in (row, *saved_together(row, request.user)) if is_edit else ():
-        _offer_held_back(request, saved_row)
+    if is_edit:
+        for saved_row in (row, *saved_together(row, request.user)):
+            _offer_held_back(request, saved_row)
+    _offer_renames(request, row)
+
+
+def _offer_renames(request: PageRequest, row: PlanRow) -> None:
     if renames := offered_renames(row, row.version, request.user):
         options = and_list(rename.row.part for rename in renames)
         names = join_names(
@@ -161,7 +167,8 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
             f"The change could not be undone because later changes depend on it: {dependencies}.",
         )
     else:
-        row, back = undone.row, request.POST.get("back")
+        row = undone.row
+        back = request.POST.get("back")
         is_elsewhere = back and row.letter and str(code) not in back  # on another option's page
         text = f"{undone.summary} ({row.part})" if is_elsewhere else undone.summary
         message_done(request, row, text, "Undo" if undone.again else "Redo")
@@ -169,8 +176,8 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _join_reasons(reasons: Sequence[str]) -> str:
-    unlisted_count = len(reasons) - NAMED
-    return "; ".join(reasons[:NAMED]) + (
+    unlisted_count = len(reasons) - MAX_REASONS
+    return "; ".join(reasons[:MAX_REASONS]) + (
         f" and {unlisted_count:,} more" if unlisted_count > 0 else ""
     )
 
@@ -185,9 +192,10 @@ def go_back(request: PageRequest, row: PlanRow) -> HttpResponse:
     rows = PlanRow.objects.visible_to(request.user).of_project(row)
     target_row = rows.filter(code=url_kwargs["code"]).first() if "code" in url_kwargs else None
     is_proposal_tab = (match.url_name or "").startswith("plan-proposal-edit-")
-    if target_row is None or not (match.url_name in PAGES or is_proposal_tab):
+    if target_row is None or not (match.url_name in RETURN_ROUTES or is_proposal_tab):
         return redirect(target_row or row)
-    code, plan = target_row.code, load_stored_plan(target_row)
+    code = target_row.code
+    plan = load_stored_plan(target_row)
     if match.url_name == "plan-item":
         place = list_on_page(url_kwargs["page"], url_kwargs["kind"])
         if place is None:

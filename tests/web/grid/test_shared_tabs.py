@@ -41,7 +41,7 @@ def test_removing_a_team_asks_about_the_references_in_the_other_grids(web, row):
 
     page = save_host_ports(web, row, {"teams-0-gone": "on"})
 
-    assert page.context["form"].in_the_way
+    assert page.context["form"].dangling_references
     assert now(row) == before
 
 

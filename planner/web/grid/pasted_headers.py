@@ -1,0 +1,149 @@
+"""Recognizes the header row of pasted text and matches its columns to a grid's fields."""
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from planner.core.units import conversion_factor
+from planner.importers.column_headers import ColumnHeader, read_headers, split_unit
+from planner.importers.columns import SourceTable
+from planner.importers.list_rows import (
+    looks_like_headers,
+    quote_row,
+)
+from planner.importers.vms.column_meanings import DISK_COUNT, SIZES, TOGETHER
+from planner.importers.vms.list_columns import ListColumns
+from planner.schema import Requirement, Vm
+from planner.web.grid.list_spec import ListSpec
+
+OWNER = "owner"  # the key of the column that names the node or array in a nested list
+MIN_KNOWN_HEADERS = 3  # a row with this many known headers is a header row
+Texts = list[str]
+
+
+def column_labels(spec: ListSpec) -> dict[str, str]:
+    """Return the grid's headers without units, keyed by field and in column order."""
+    labels = {OWNER: spec.owner} if spec.inner else {}
+    return labels | {
+        column.key: split_unit(spec.column_header(column))[0] for column in spec.columns
+    }
+
+
+def match_headers(
+    cells: Sequence[Texts], spec: ListSpec, labels: Mapping[str, str]
+) -> list[ColumnHeader]:
+    """Return a ``ColumnHeader`` for each cell of the first pasted row, matched to a grid field.
+
+    ``labels`` maps field keys to the grid's own headers. For VMs, a "Disks" column that holds the
+    number of disks is ignored. If no column lists individual disk sizes, the total size is used as
+    a single disk.
+    """
+    headers = read_headers(cells[0], spec.kind.__name__, labels)
+    if not any(header.key == "name" for header in headers):
+        headers = [
+            replace(header, key="name") if header.text.casefold() == "name" else header
+            for header in headers
+        ]
+    if spec.kind is not Vm:
+        return headers
+    counts = ListColumns(SourceTable(cells[0], cells[1:])).places[DISK_COUNT]
+    headers = [
+        replace(header, key="") if index in counts else header
+        for index, header in enumerate(headers)
+    ]
+    if any(header.key == SIZES for header in headers):
+        return headers
+    return [replace(header, key=SIZES) if header.key == TOGETHER else header for header in headers]
+
+
+def with_vcpus(
+    headers: list[ColumnHeader], rows: list[Texts], remarks: Texts
+) -> tuple[list[ColumnHeader], list[Texts], int | None]:
+    """Return the pasted headers and rows, with the vCPUs counted as a VM import counts them.
+
+    The third result is the index of the column of sockets that was multiplied into the vCPUs, if
+    any. Messages about the conversion are appended to ``remarks``.
+    """
+    columns = ListColumns(SourceTable([header.text for header in headers], rows))
+    if not columns.places["vcpus"]:
+        return headers, rows, None
+    vcpu_column = columns.places["vcpus"][0]
+    socket_column = next(iter(columns.places["sockets"]), None)
+
+    headers = [replace(header, key="") if header.key == "vcpus" else header for header in headers]
+    headers[vcpu_column] = replace(headers[vcpu_column], key="vcpus")
+    if socket_column is not None:
+        headers[socket_column] = ColumnHeader("")
+        rows = [list(row) for row in rows]
+        for row in rows:
+            problems: Texts = []
+            row[vcpu_column] = str(columns.vcpus(row, problems) or row[vcpu_column])
+            name = columns.text(row, "name") or quote_row(row)
+            remarks.extend(f"{name}: {problem}." for problem in problems)
+    remarks.extend(columns.notes_about("vcpus"))
+    return headers, rows, socket_column
+
+
+def is_header_row(headers: Sequence[ColumnHeader], below: Sequence[Texts], spec: ListSpec) -> bool:
+    """Return whether the first pasted row holds headers rather than values.
+
+    It does if enough of its cells are known headers, or if it has text above a numeric column.
+    """
+    texts = [header.text for header in headers if header.text]
+    known_count = sum(bool(header.key) for header in headers)
+    name = next((header.text for header in headers if header.key == "name"), "")
+    if known_count == 1 and name[-1:].isdigit():  # "Server1" and "Requirement 1" are values
+        return False
+    if (
+        known_count >= MIN_KNOWN_HEADERS
+        or known_count * 2 > len(texts)
+        or looks_like_headers(headers)
+    ):
+        return True
+    if name and spec.kind is Requirement:  # no requirement consists of a word such as "Description"
+        return True
+    if any(map(_is_number, texts)):
+        return False
+    return any(
+        header.text and _is_numeric_column(below, index) for index, header in enumerate(headers)
+    )
+
+
+def _is_numeric_column(rows: Sequence[Texts], index: int) -> bool:
+    texts = [row[index] for row in rows if row[index]]
+    return bool(texts) and all(map(_is_number, texts))
+
+
+def _is_number(text: str) -> bool:
+    """Return whether the text is a number, which may have separators and a unit: "1,024 MB"."""
+    return re.match(r"[0-9]+([.,' ][0-9]+)*\s*[^\W\d_]*$", text) is not None
+
+
+def without_unusable_columns(
+    headers: Sequence[ColumnHeader], field_of: Callable[[str], Any], remarks: Texts
+) -> list[ColumnHeader]:
+    """Return the pasted headers, with the field key cleared for each column that is unusable.
+
+    A column is unusable if the grid has no such field, it repeats an earlier column, or its unit
+    cannot be converted. Messages about units are appended to ``remarks``. ``field_of``
+    returns the form field for a column key.
+    """
+    checked_headers: list[ColumnHeader] = []
+    for header in headers:
+        is_known = header.key == OWNER or field_of(header.key) is not None
+        is_repeated = header.key != SIZES and any(
+            header.key == column_header.key for column_header in checked_headers
+        )
+        reader = getattr(field_of(header.key), "amounts", None)
+        if not is_known or is_repeated:
+            checked_headers.append(ColumnHeader(header.text))
+        elif header.unit and reader and conversion_factor(header.unit, reader.unit) is None:
+            remarks.append(
+                f"The “{header.text}” column was skipped because its unit is {header.unit} "
+                f"instead of {reader.unit}."
+            )
+            checked_headers.append(ColumnHeader(header.text))
+        else:
+            checked_headers.append(header)
+    return checked_headers
