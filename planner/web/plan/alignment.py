@@ -66,38 +66,49 @@ class Difference:
 def option_differences(row: PlanRow, user: User) -> list[Difference]:
     """Return what differs between the open options of the plan ``row``. Guests are told nothing."""
     options = open_options(row, user, Action.READ)
-    workloads = group_options(options, has_same_workload)
-    titles = group_options(options, _has_same_title)
-    if len(workloads) < 2 and len(titles) < 2:
+    workload_groups = group_options(options, has_same_workload)
+    title_groups = group_options(options, _has_same_title)
+    if len(workload_groups) < 2 and len(title_groups) < 2:
         return []
-    may = allowed_actions(authorize(user, row.code, Action.READ), for_team=True)
-    first, *others = plans = [load_stored_plan(group[0]) for group in workloads]
-    vms = join_names(dict.fromkeys(name for plan in others for name in differing_vms(first, plan)))
-    loads = list(map(Variant, workloads, map(_describe_workload, plans)))
-    differences = (
-        Difference("workload", loads, Action.EDIT in may, vms),
-        Difference(
-            "title", [Variant(rows, f"“{rows[0].title}”") for rows in titles], Action.EDIT in may
-        ),
-    )
-    return [
-        difference
-        for difference in differences
-        if len(difference.variants) > 1 and Action.READ in may
+    team_actions = allowed_actions(authorize(user, row.code, Action.READ), for_team=True)
+    if Action.READ not in team_actions:
+        return []
+
+    may_align = Action.EDIT in team_actions
+    differences = []
+    if len(workload_groups) > 1:
+        differences.append(_workload_difference(workload_groups, may_align=may_align))
+    if len(title_groups) > 1:
+        titles = [Variant(rows, f"“{rows[0].title}”") for rows in title_groups]
+        differences.append(Difference("title", titles, may_align))
+    return differences
+
+
+def _workload_difference(groups: list[list[PlanRow]], *, may_align: bool) -> Difference:
+    plans = [load_stored_plan(rows[0]) for rows in groups]
+    variants = [
+        Variant(rows, _describe_workload(plan)) for rows, plan in zip(groups, plans, strict=True)
     ]
+    vm_names: list[str] = []
+    for plan in plans[1:]:
+        vm_names += differing_vms(plans[0], plan)
+    return Difference("workload", variants, may_align, join_names(dict.fromkeys(vm_names)))
 
 
-def _has_same_title(first: Plan, other: Plan) -> bool:
+def _has_same_title(first: Plan, second: Plan) -> bool:
     """Return whether the titles are the same, apart from a suffix such as ", option B"."""
-    titles = {
-        OPTION_SUFFIX.sub("", plan.title)[:MAX_TITLE_BEFORE_SUFFIX] for plan in (first, other)
-    }
-    has_suffix = any(OPTION_SUFFIX.search(plan.title) for plan in (first, other))
-    return first.title == other.title or (has_suffix and len(titles) == 1)
+    if OPTION_SUFFIX.search(first.title) or OPTION_SUFFIX.search(second.title):
+        return _without_suffix(first.title) == _without_suffix(second.title)
+    return first.title == second.title
+
+
+def _without_suffix(title: str) -> str:
+    return OPTION_SUFFIX.sub("", title)[:MAX_TITLE_BEFORE_SUFFIX]
 
 
 def _describe_workload(plan: Plan) -> str:
-    load, policy = total_load(plan), plan.capacity
+    load = total_load(plan)
+    policy = plan.capacity
     disks_gib = sum(vm.count * (disk.size_gib or 0) for vm, disk in virtual_disks(plan))
     parts = [
         pluralize(load.vms, "VM"),

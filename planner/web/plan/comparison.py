@@ -51,9 +51,9 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     one_save = before == max(first, after - 1)
     heading = f"Revision {after}" if one_save else f"Changes from revision {before} to {after}"
     saves = visible_revisions(opened.row).filter(number__gt=before, number__lte=after)
+    listed_saves = [] if one_save else list(saves.select_related("author")[:MAX_SAVES])
     context["saves"] = [
-        (revision, without_bookkeeping(change_text(revision, first)))
-        for revision in saves.select_related("author")[: 0 if one_save else MAX_SAVES]
+        (revision, without_bookkeeping(change_text(revision, first))) for revision in listed_saves
     ]
     context |= {"one_save": one_save, "heading": heading, "first": first}
     context["may_duplicate"] = Action.EDIT in opened.team_may
@@ -67,7 +67,8 @@ def _read_revision_range(request: PageRequest, row: PlanRow) -> tuple[int, int]:
     "to" defaults to the latest revision, and "from" to the revision before "to".
     """
     after = read_requested_revision(request, "to", row, row.version)
-    return read_requested_revision(request, "from", row, max(1, after - 1), or_earlier=True), after
+    before = read_requested_revision(request, "from", row, max(1, after - 1), or_earlier=True)
+    return before, after
 
 
 @plan_page

@@ -24,7 +24,7 @@ from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version, reopen_plan
 
-HELD = "plan of a document"
+SIGNING_SALT = "plan of a document"
 
 
 @plan_page
@@ -56,7 +56,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if number is not None:
         return redirect("plan-history-restore", code, number)
     return _render_preview(
-        request, opened, signing.dumps([file.name, document], salt=HELD, compress=True)
+        request, opened, signing.dumps([file.name, document], salt=SIGNING_SALT, compress=True)
     )
 
 
@@ -77,7 +77,7 @@ def _render_upload_form(
 def _load_signed_plan(signed_plan: str) -> tuple[str, Plan]:
     """Return the file name and plan from the signed value that the preview form posted."""
     try:
-        name, document = signing.loads(signed_plan, salt=HELD)
+        name, document = signing.loads(signed_plan, salt=SIGNING_SALT)
     except signing.BadSignature:
         raise SuspiciousOperation("the submitted plan does not match the previewed plan") from None
     return name, plan_json.loads(json.dumps(document))

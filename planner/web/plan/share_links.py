@@ -33,7 +33,8 @@ def links_of(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
 
 def project_links(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
     """Return the links to all of the project's plans. A guest's role covers only one plan."""
-    if opened.is_guest or Action.SHARE in opened.may - opened.team_may:
+    shares_only_as_guest = Action.SHARE in opened.may and Action.SHARE not in opened.team_may
+    if opened.is_guest or shares_only_as_guest:
         return links_of(opened, user)
     plans = PlanRow.objects.visible_to(user).of_project(opened.row)
     return ShareLink.objects.filter(plan__in=plans).with_maker()

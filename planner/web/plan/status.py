@@ -61,9 +61,13 @@ def _proposal_state(row: PlanRow, status: ProjectStatus, user: User) -> str:
 
 def _describe_order(row: PlanRow, status: ProjectStatus, user: User) -> str:
     """Return the accepted option and price as a remark in parentheses, if either is known."""
-    value = offer_value(row, status, user)
+    details = []
     letter = row.proposal_plan.chosen_option.letter if row.project.accepted_id else ""
-    has_price = value and value.cents is not None and (letter or not row.proposal_plan.letter)
-    price = f"{money(value.cents, value.currency)} excluding VAT" if value and has_price else ""
-    details = ", ".join(filter(None, (letter and f"option {letter}", price)))
-    return details and f" ({details})"
+    if letter:
+        details.append(f"option {letter}")
+    value = offer_value(row, status, user)
+    if value and value.cents is not None:
+        is_option_unknown = not letter and row.proposal_plan.letter
+        if not is_option_unknown:
+            details.append(f"{money(value.cents, value.currency)} excluding VAT")
+    return f" ({', '.join(details)})" if details else ""

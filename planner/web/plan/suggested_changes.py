@@ -1,4 +1,8 @@
-"""The page that offers what follows from an edit to a published or accepted plan."""
+"""The page for reviewing design changes that were held back.
+
+The designer normally adapts a plan after every edit. Once a plan is published or accepted, those
+changes wait here until somebody applies or declines them.
+"""
 
 from uuid import UUID
 
@@ -21,7 +25,7 @@ from planner.web.plan_access import open_plan, plan_page, read_version
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show what follows from the edits that the design trails. POST applies or declines it."""
+    """Show the changes that the designer suggests. POST applies or declines them."""
     opened = open_plan(request, code)
     row = opened.row
     plan = held_back(row, request.user) or opened.plan

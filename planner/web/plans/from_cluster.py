@@ -13,7 +13,7 @@ from planner.as_built.process import RefusedReportError, plan_as_read
 from planner.documents.cluster_report_script import report_script
 from planner.importers.cluster_report import NotAClusterReportError, check_size_and_format
 from planner.importers.cluster_report.report import MAX_BYTES, TOO_LARGE
-from planner.models import Membership, Team
+from planner.models import Team
 from planner.services.cluster_reports import store_cluster_report
 from planner.services.plans.saving import create_plan
 from planner.web.forms.team_choice import TeamChoice
@@ -46,7 +46,8 @@ class ClusterForm(UploadForm):
         try:
             if (file.size or 0) > MAX_BYTES:
                 raise NotAClusterReportError(TOO_LARGE)
-            self.name, data = file.name, bytes(file.read())
+            self.name = file.name
+            data = bytes(file.read())
             check_size_and_format(data)
         except NotAClusterReportError as error:
             raise forms.ValidationError(str(error)) from None
@@ -57,9 +58,7 @@ class ClusterForm(UploadForm):
 @require_http_methods(["GET", "HEAD", "POST"])
 def from_cluster(request: PageRequest) -> HttpResponse:
     """Create a plan from an uploaded cluster report, and store that as the plan's first report."""
-    teams = Team.objects.filter(
-        memberships__user=request.user, memberships__role__in=Membership.WRITERS
-    ).order_by("name")
+    teams = Team.objects.editable_by(request.user).order_by("name")
     form_args = (request.POST, request.FILES) if request.method == "POST" else ()
     form = ClusterForm(*form_args, teams=teams)
     if form.is_valid():

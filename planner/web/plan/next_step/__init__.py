@@ -58,14 +58,21 @@ def next_step(
         return answers_step(row, status)
     if step := sale.approval_step(row, status, value, user):
         return step
-    if status.stage == "draft" and status.release:
-        return sale.step_when_published(row, status)
     if status.stage == "draft":
-        step = sale.step_when_designed(row, status, value)
-        return design_step(row, status) or (step if value else after_risks(step, row))
+        return _step_when_draft(row, status, value)
     if status.stage == "accepted" and (step := completion_step(row)):
         return step
     return _STEPS[status.stage](row, status)
+
+
+def _step_when_draft(row: PlanRow, status: ProjectStatus, value: OfferValue | None) -> NextStep:
+    if status.release:
+        return sale.step_when_published(row, status)
+    if step := design_step(row, status):
+        return step
+    step = sale.step_when_designed(row, status, value)
+    # Risks come first only until work on the proposal has begun.
+    return step if value else after_risks(step, row)
 
 
 def whose_turn(row: PlanRow, status: ProjectStatus) -> str:

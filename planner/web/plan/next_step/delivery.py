@@ -46,9 +46,10 @@ def step_when_ordered(row: PlanRow, status: ProjectStatus) -> NextStep:
     if not status.purpose:
         text = "Publish the build plan first so that everyone works from the same revision."
         url = _publish_url(row, Release.Status.CONSTRUCTION)
-        return NextStep(BUILD, text, "Publish build plan", url)
+        return NextStep(BUILD, text, "Publish build plan", url, builds_cluster=True)
     text = "Run Test-Cluster to create the report. Clusterwright will compare it with the plan."
-    return NextStep(BUILD, text, "Import report", reverse("plan-validation", args=[row.code]))
+    url = reverse("plan-validation", args=[row.code])
+    return NextStep(BUILD, text, "Import report", url, builds_cluster=True)
 
 
 def step_when_built(row: PlanRow, status: ProjectStatus) -> NextStep:
@@ -91,7 +92,8 @@ def with_dates(step: NextStep, status: ProjectStatus, dates: Calendar | None) ->
     """
     if dates is None or not (dates.delivery and dates.order_by) or status.lacks_option:
         return step
-    today, arrives = timezone.localdate(), dates.delivery.end
+    today = timezone.localdate()
+    arrives = dates.delivery.end
     text = ""
     if status.stage == "accepted":
         text = (
@@ -110,7 +112,7 @@ def with_progress(step: NextStep, row: PlanRow, progress: BuildState) -> NextSte
 
     The step is unchanged unless it suggests building the cluster and the build is partly complete.
     """
-    if not progress.done or progress.next is None or step.title != BUILD:
+    if not progress.done or progress.next is None or not step.builds_cluster:
         return step
     url = reverse("plan-documents-progress", args=[row.code])
     return replace(step, text=str(progress), button="View build steps", url=url)

@@ -11,6 +11,9 @@ from planner.services.offers.value import OfferValue
 from planner.services.projects.status import WITH_APPROVAL, ProjectStatus
 from planner.web.plan.next_step.step import Link, NextStep, build_plan
 
+DESIGN_COMPLETE = "The design is complete."
+CERTIFICATION_OPEN = "Hardware certification still needs to be checked before you order."
+
 
 def approval_step(
     row: PlanRow, status: ProjectStatus, value: OfferValue | None, user: User | None
@@ -56,49 +59,57 @@ def with_approval(step: NextStep, row: PlanRow, user: User) -> NextStep:
 
 def step_when_designed(row: PlanRow, status: ProjectStatus, value: OfferValue | None) -> NextStep:
     """Return the step after the design, which is a proposal only if there is a client to buy."""
-    is_lab = row.environment == "lab"
-    project_step_url = reverse("plan-wizard", args=[row.code, "project"])
-    state, certification_link = "The design is complete.", None
-    if row.counts.get("certification_open"):
-        state = "Hardware certification still needs to be checked before you order."
-        url = reverse("plan-wizard", args=[row.code, "certification"])
-        certification_link = Link("Check certification", url)
-    if not status.offer and (is_lab or not row.client_name):
-        title = "Build the lab" if is_lab else "Review the build plan"
-        alternative = None if is_lab else Link("Add a client for a proposal", project_step_url)
-        step = build_plan(row.code)
-        text = f"{state} {step.text}"
-        return replace(step, title=title, text=text, alternative=alternative or certification_link)
+    is_for_sale = row.client_name and row.environment != "lab"
+    if not status.offer and not is_for_sale:
+        return _step_without_proposal(row)
     if not row.client_name:
         text = "The proposal needs a client before you can send it."
-        return NextStep("Enter the client's name", text, "Enter name", project_step_url)
+        url = reverse("plan-wizard", args=[row.code, "project"])
+        return NextStep("Enter the client's name", text, "Enter name", url)
+    return _proposal_step(row, value)
+
+
+def _certification_link(row: PlanRow) -> Link | None:
+    """Return the link for checking the hardware's certification, unless that has been done."""
+    if not row.counts.get("certification_open"):
+        return None
+    return Link("Check certification", reverse("plan-wizard", args=[row.code, "certification"]))
+
+
+def _step_without_proposal(row: PlanRow) -> NextStep:
+    step = build_plan(row.code)
+    certification_link = _certification_link(row)
+    state = CERTIFICATION_OPEN if certification_link else DESIGN_COMPLETE
+    text = f"{state} {step.text}"
+    if row.environment == "lab":
+        return replace(step, title="Build the lab", text=text, alternative=certification_link)
+    url = reverse("plan-wizard", args=[row.code, "project"])
+    client_link = Link("Add a client for a proposal", url)
+    return replace(step, title="Review the build plan", text=text, alternative=client_link)
+
+
+def _proposal_step(row: PlanRow, value: OfferValue | None) -> NextStep:
+    certification_link = _certification_link(row)
     url = reverse("plan-proposal", args=[row.code])
     if value is None:
-        text = (
-            f"Add prices and dates. {state}"
-            if certification_link
-            else f"{state} Add prices and dates."
-        )
         title = f"Create a proposal for {row.client_name}"
+        if certification_link:
+            text = f"Add prices and dates. {CERTIFICATION_OPEN}"
+        else:
+            text = f"{DESIGN_COMPLETE} Add prices and dates."
         return NextStep(title, text, "Open proposal", url, certification_link)
     if value.open_prices:
         title = f"Enter {pluralize(value.open_prices, 'missing price')}"
         text = "The proposal can be sent once every item in it is priced."
         return NextStep(title, text, "Enter prices", url, certification_link)
-    send_url = reverse("plan-proposal-send", args=[row.code])
+    url = reverse("plan-proposal-send", args=[row.code])
     if not value.is_final:
         text = "The proposal cannot be sent while it has open items."
-        return NextStep(
-            "Finish the proposal", text, "Show open items", send_url, certification_link
-        )
-    text = (
-        "Everything is priced. "
-        f"{state if certification_link else 'Publish it to get the client link.'}"
-    )
+        return NextStep("Finish the proposal", text, "Show open items", url, certification_link)
     title = f"Send the proposal to {row.client_name}"
-    return NextStep(
-        title, text, "Review and send", send_url, certification_link, publishes="proposal"
-    )
+    advice = CERTIFICATION_OPEN if certification_link else "Publish it to get the client link."
+    text = f"Everything is priced. {advice}"
+    return NextStep(title, text, "Review and send", url, certification_link, publishes="proposal")
 
 
 def _version_name(status: ProjectStatus) -> str:
@@ -109,7 +120,8 @@ def _version_name(status: ProjectStatus) -> str:
 
 def step_when_published(row: PlanRow, status: ProjectStatus) -> NextStep:
     """Return the step for a version that has been published but has not reached the client."""
-    name, url = _version_name(status), reverse("plan-proposal-send", args=[row.code])
+    name = _version_name(status)
+    url = reverse("plan-proposal-send", args=[row.code])
     if status.is_over:
         text = f"{name.capitalize()} expired on {date(status.until)} before it was sent."
         return NextStep("Publish a new version", text, "Review and send", url)
@@ -121,7 +133,8 @@ def step_when_published(row: PlanRow, status: ProjectStatus) -> NextStep:
 
 
 def step_when_sent(row: PlanRow, status: ProjectStatus) -> NextStep:
-    client, name = row.client_name or "the client", _version_name(status).capitalize()
+    client = row.client_name or "the client"
+    name = _version_name(status).capitalize()
     send_url = reverse("plan-proposal-send", args=[row.code])
     revise = ("Open proposal", reverse("plan-proposal", args=[row.code]))
     if not status.offer:

@@ -32,6 +32,7 @@ class NextStep:
     asks: tuple[Stage, ...] = ()
     publishes: str = ""
     resolves_findings: bool = False
+    builds_cluster: bool = False
 
 
 def build_plan(code: UUID) -> NextStep:
