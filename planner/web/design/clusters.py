@@ -43,8 +43,10 @@ class SplitForm(forms.Form):
             label="Split by", choices=[(split_by, SPLITS[split_by]) for split_by in overview.splits]
         )
         groups = [(group, vms, part.name) for part in overview.parts for group, vms in part.groups]
-        self.groups = {f"name_{index}": group[0] for index, group in enumerate(groups[:MAX_GROUPS])}
-        for (group, vms, name), field in zip(groups, self.groups, strict=False):
+        self.groups: dict[str, str] = {}  # by field name
+        for index, (group, vms, name) in enumerate(groups[:MAX_GROUPS]):
+            field = f"name_{index}"
+            self.groups[field] = group
             self.fields[field] = forms.CharField(
                 label=f"{group} ({pluralize(vms, 'VM')})",
                 required=False,

@@ -18,12 +18,13 @@ class Drawing:
     """Builder for an SVG chart in which CSS classes give each shape its role."""
 
     def __init__(self, width: float, height: float, label: str) -> None:
-        self.size = width, height
+        self.width = width
+        self.height = height
         self.label = label
         self.parts: list[SafeString] = []
 
-    def line(self, d: str, css: str) -> None:
-        self.parts.append(format_html('<path d="{}" class="{}"/>', d, css))
+    def line(self, path_data: str, css: str) -> None:
+        self.parts.append(format_html('<path d="{}" class="{}"/>', path_data, css))
 
     def box(self, place: tuple[float, float, float, float], css: str) -> None:
         x, y, width, height = (f"{length:.1f}" for length in place)
@@ -45,7 +46,8 @@ class Drawing:
         return format_html(
             '<svg class="{}" viewBox="0 0 {} {}" role="img" aria-label="{}">{}</svg>',
             css,
-            *(f"{length:g}" for length in self.size),
+            f"{self.width:g}",
+            f"{self.height:g}",
             self.label,
             format_html_join("", "{}", ([part] for part in self.parts)),
         )
@@ -55,7 +57,10 @@ MAX_NAMED = 16  # nodes up to which the bars have room for names and percentages
 MAX_NARROW = 8
 ALMOST_FULL = 99  # percent above which rounding would hide that memory is left
 NOTE = Face("note", 12)
-TOP, HEIGHT, LEFT, RIGHT = 40.0, 160.0, 84.0, 128.0
+TOP = 40.0  # where a full bar starts
+HEIGHT = 160.0  # of a full bar
+LEFT_MARGIN = 84.0  # only the wide chart has margins
+RIGHT_MARGIN = 128.0
 
 
 def failure_chart(outcome: Restarts, plan: Plan) -> SafeString:
@@ -73,7 +78,7 @@ def failure_chart(outcome: Restarts, plan: Plan) -> SafeString:
     )
     wide = _draw_bars(outcome, usable_gib, growth_percent, Drawing(1006, 240, label))
     narrow = _draw_bars(outcome, usable_gib, growth_percent, Drawing(326, 240, label))
-    caption = _compare_measures(outcome, usable_gib, plan)
+    caption = _caption(outcome, usable_gib, plan)
     return format_html(
         '{}{}<figcaption class="muted">{}</figcaption>',
         wide.svg("wide"),
@@ -82,7 +87,7 @@ def failure_chart(outcome: Restarts, plan: Plan) -> SafeString:
     )
 
 
-def _fullest(outcome: Restarts, usable_gib: Mapping[str, float]) -> str:
+def _highest_utilization(outcome: Restarts, usable_gib: Mapping[str, float]) -> str:
     """Return the utilization of the fullest node that is left."""
     shares = (
         outcome.used_gib.get(name, 0) / size_gib
@@ -93,12 +98,13 @@ def _fullest(outcome: Restarts, usable_gib: Mapping[str, float]) -> str:
     return percent(math.floor(10 * share) / 10 if share > ALMOST_FULL else round(share))
 
 
-def _compare_measures(outcome: Restarts, usable_gib: Mapping[str, float], plan: Plan) -> str:
-    """Set the fullest node beside the total, which is the measure of the Capacity page."""
-    growth, total = plan.capacity.growth.memory, memory_after_failures(plan)
+def _caption(outcome: Restarts, usable_gib: Mapping[str, float], plan: Plan) -> str:
+    """Compare the fullest node with the overall utilization, which the Capacity page shows."""
+    growth = plan.capacity.growth.memory
+    total = memory_after_failures(plan)
     when = f"After {percent(growth)} growth" if growth else "After the failure"
     text = f"The bars are labeled with today's memory use. {when}, the fullest node is "
-    text += f"{_fullest(outcome, usable_gib)} full"
+    text += f"{_highest_utilization(outcome, usable_gib)} full"
     if not (total.demand_gib and total.supply_left_gib):
         return f"{text}."
     share = utilization(total.demand_gib, total.supply_left_gib)
@@ -108,49 +114,58 @@ def _compare_measures(outcome: Restarts, usable_gib: Mapping[str, float], plan: 
 def _draw_bars(
     outcome: Restarts, usable_gib: Mapping[str, float], growth_percent: float, chart: Drawing
 ) -> Drawing:
-    names = list(usable_gib)
-    is_wide = chart.size[0] > 500
-    left_margin, right_margin = (LEFT, RIGHT) if is_wide else (0.0, 0.0)
-    pitch = (chart.size[0] - left_margin - right_margin) / len(names)
-    has_names = len(names) <= (MAX_NAMED if is_wide else MAX_NARROW)
-    labels = fitting_names(names, pitch)
+    is_wide = chart.width > 500
+    left_edge = LEFT_MARGIN if is_wide else 0.0
+    right_edge = chart.width - (RIGHT_MARGIN if is_wide else 0.0)
+    slot_width = (right_edge - left_edge) / len(usable_gib)
+    bar_width = slot_width * 0.8
     bottom = TOP + HEIGHT
-    for index, name in enumerate(names):
-        x, width = left_margin + index * pitch + pitch * 0.1, pitch * 0.8
+    has_labels = len(usable_gib) <= (MAX_NAMED if is_wide else MAX_NARROW)
+    labels = fitting_names(list(usable_gib), slot_width)
+
+    for index, (name, size_gib) in enumerate(usable_gib.items()):
+        x = left_edge + index * slot_width + slot_width * 0.1
+        center = x + bar_width / 2
         if name in outcome.down:
-            chart.box((x, TOP, width, HEIGHT), "gone")
-            if has_names:
-                chart.text(x + width / 2, TOP + HEIGHT / 2, "fails", "mid name bad")
+            chart.box((x, TOP, bar_width, HEIGHT), "gone")
+            if has_labels:
+                chart.text(center, TOP + HEIGHT / 2, "fails", "mid name bad")
         else:
-            share = (
-                min(1.0, outcome.used_gib.get(name, 0) / usable_gib[name])
-                if usable_gib[name]
-                else 0
-            )
-            today = share / (1 + growth_percent / 100)
-            chart.box((x, TOP + HEIGHT * (1 - share), width, HEIGHT * share), "more")
-            chart.box((x, TOP + HEIGHT * (1 - today), width, HEIGHT * today), "full")
-            if has_names:
-                chart.text(x + width / 2, bottom - 8, f"{today:.0%}", "mid on")
-        if has_names:
-            chart.text(x + width / 2, bottom + 20, labels[index], "mid note")
-    chart.line(f"M{left_margin} {TOP}H{chart.size[0] - right_margin}", "limit")
+            grown_share = min(1.0, outcome.used_gib.get(name, 0) / size_gib) if size_gib else 0
+            share_today = grown_share / (1 + growth_percent / 100)
+            for share, css in ((grown_share, "more"), (share_today, "full")):
+                chart.box((x, TOP + HEIGHT * (1 - share), bar_width, HEIGHT * share), css)
+            if has_labels:
+                chart.text(center, bottom - 8, f"{share_today:.0%}", "mid on")
+        if has_labels:
+            chart.text(center, bottom + 20, labels[index], "mid note")
+
+    chart.line(f"M{left_edge} {TOP}H{right_edge}", "limit")
+    title = _title(outcome)
     if is_wide:
-        sizes = {f"{size_gib:,.0f} GiB" for size_gib in usable_gib.values()}
-        chart.text(left_margin - 8, TOP + 4, sizes.pop() if len(sizes) == 1 else "100%", "end name")
-        chart.text(left_margin - 8, TOP + 20, "for VMs", "end note")
-        x = chart.size[0] - right_margin + 10
-        chart.text(x, TOP + 14, f"{_fullest(outcome, usable_gib)} full", "name")
-        chart.text(x, TOP + 30, "on the fullest node", "note")
-        if growth_percent:
-            chart.text(x, TOP + 46, f"with {format_rounded(growth_percent)}% growth", "note")
-    down = "One node fails" if len(outcome.down) == 1 else f"{len(outcome.down)} nodes fail"
-    vms = pluralize(len(outcome.restarted), "VM")
-    caption = (
-        f"{down}: {vms} restarted on the remaining nodes" if is_wide else f"{down}: {vms} restarted"
-    )
-    chart.text(left_margin, 18, caption, "name")
+        _label_margins(outcome, usable_gib, growth_percent, chart)
+        title += " on the remaining nodes"
+    chart.text(left_edge, 18, title, "name")
     return chart
+
+
+def _title(outcome: Restarts) -> str:
+    failure = "One node fails" if len(outcome.down) == 1 else f"{len(outcome.down)} nodes fail"
+    return f"{failure}: {pluralize(len(outcome.restarted), 'VM')} restarted"
+
+
+def _label_margins(
+    outcome: Restarts, usable_gib: Mapping[str, float], growth_percent: float, chart: Drawing
+) -> None:
+    """Write the size of a full bar on the left, and the highest utilization on the right."""
+    sizes = {f"{size_gib:,.0f} GiB" for size_gib in usable_gib.values()}
+    chart.text(LEFT_MARGIN - 8, TOP + 4, sizes.pop() if len(sizes) == 1 else "100%", "end name")
+    chart.text(LEFT_MARGIN - 8, TOP + 20, "for VMs", "end note")
+    x = chart.width - RIGHT_MARGIN + 10
+    chart.text(x, TOP + 14, f"{_highest_utilization(outcome, usable_gib)} full", "name")
+    chart.text(x, TOP + 30, "on the fullest node", "note")
+    if growth_percent:
+        chart.text(x, TOP + 46, f"with {format_rounded(growth_percent)}% growth", "note")
 
 
 def fitting_names(names: Sequence[str], max_width: float) -> Sequence[str]:

@@ -1,9 +1,8 @@
 """Copy hardware models and templates between a plan and its team's hardware library."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
-from urllib.parse import urlencode
 from uuid import UUID
 
 from django.contrib import messages
@@ -35,7 +34,7 @@ from planner.web.teams.library_forms import AddTemplateForm, TemplateForm
 
 OWNERS_NAMED = 3
 # plan section for each template type
-STEPS = {"networks": "networks", "node": "nodes", "vm": "vms"}
+SECTION_OF_TEMPLATE = {"networks": "networks", "node": "nodes", "vm": "vms"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +44,7 @@ class HardwareLine:
     number: int
     like: ModelGroup
     offers: list[tuple[LibraryItem, str]]  # with certification status for the plan's version
-    is_kept: bool
+    is_kept: bool  # the library already has everything that the plan says about this model
 
     @property
     def name(self) -> str:
@@ -54,35 +53,42 @@ class HardwareLine:
 
     @property
     def kind(self) -> str:
-        return str(LibraryEntry.Kind(SLUGS[self.like.group[0]]).label)
+        device_class, _, _ = self.like.group
+        return str(LibraryEntry.Kind(SLUGS[device_class]).label)
 
     @property
     def where(self) -> str:
         owners = list(dict.fromkeys(self.like.owners))
         unnamed_count = len(owners) - OWNERS_NAMED
-        names = ", ".join(owners if unnamed_count <= 1 else owners[:OWNERS_NAMED])
-        names += f" and {unnamed_count} more" if unnamed_count > 1 else ""
+        if unnamed_count > 1:
+            names = f"{', '.join(owners[:OWNERS_NAMED])} and {unnamed_count} more"
+        else:
+            names = ", ".join(owners)
         return f"{self.like.port} on {names}" if self.like.port else names
 
 
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID) -> HttpResponse:
-    """Show the plan's hardware next to the library's. POST copies models in either direction."""
+    """Show the plan's hardware next to the library's. POST copies models in either direction.
+
+    The parameter ``of`` limits the page to the hardware of one node or array.
+    """
     opened = _open_editable_plan_or_404(request, code)
-    only = (request.POST if request.method == "POST" else request.GET).get("of", "")
-    if request.method == "POST":
-        version = read_version(request, opened.row)
-        opened = replace(opened, plan=plan_as_of(opened.row, version, opened.plan))
-    if request.method == "POST":
-        lines, _ = _lines(opened, only, sent=request.POST)
-        if "keep" in request.POST:
-            _save_to_library(request, opened, lines)
-        else:
-            _apply_from_library(request, opened, lines, only)
-        query = f"?{urlencode({'of': only})}" if only else ""
-        return redirect(f"{reverse('plan-servers-library', args=[code])}{query}")
-    return _render_page(request, opened, only)
+    if request.method != "POST":
+        return _render_page(request, opened, only=request.GET.get("of", ""))
+
+    only = request.POST.get("of", "")
+    version = read_version(request, opened.row)
+    opened = replace(opened, plan=plan_as_of(opened.row, version, opened.plan))
+    lines, _ = _hardware_lines(opened, only, data=request.POST)
+    if "keep" in request.POST:
+        _save_to_library(request, opened, lines)
+    else:
+        _apply_from_library(request, opened, lines, only)
+    return redirect(
+        reverse("plan-servers-library", args=[code], query={"of": only} if only else None)
+    )
 
 
 def _render_page(
@@ -93,8 +99,8 @@ def _render_page(
     add_form: AddTemplateForm | None = None,
 ) -> HttpResponse:
     search = request.GET.get("library", "")
-    lines, library_size = _lines(opened, only, search)
-    entries = _pieces(opened)
+    lines, library_size = _hardware_lines(opened, only, search)
+    entries = _team_templates(opened)
     vm = request.GET.get("vm", "")
     first = f"vm/{vm}" if vm else f"node/{only}"
     context = {
@@ -112,7 +118,7 @@ def _render_page(
     return render(request, "design/library.html", context)
 
 
-def _pieces(opened: OpenedPlan) -> QuerySet[LibraryEntry]:
+def _team_templates(opened: OpenedPlan) -> QuerySet[LibraryEntry]:
     return opened.row.team.library.filter(kind__in=("networks", "node", "vm"))
 
 
@@ -155,7 +161,7 @@ def add_template(request: PageRequest, code: UUID) -> HttpResponse:
     opened = _open_editable_plan_or_404(request, code)
     version = read_version(request, opened.row)
     plan = plan_as_of(opened.row, version, opened.plan)
-    form = AddTemplateForm(request.POST, entries=_pieces(opened))
+    form = AddTemplateForm(request.POST, entries=_team_templates(opened))
     if not form.is_valid():
         return _render_page(request, opened, add_form=form)
     entry: LibraryEntry = form.cleaned_data["entry"]
@@ -170,37 +176,47 @@ def add_template(request: PageRequest, code: UUID) -> HttpResponse:
     )
     if row is not None:
         message_done(request, row, f"“{entry.name}” was added to the plan.")
-    return redirect(BY_SLUG[STEPS[entry.kind]].url(code))
+    return redirect(BY_SLUG[SECTION_OF_TEMPLATE[entry.kind]].url(code))
 
 
-def _lines(
-    opened: OpenedPlan, only: str, search: str = "", sent: Mapping[str, Any] | None = None
+def _hardware_lines(
+    opened: OpenedPlan, only: str, search: str = "", data: Mapping[str, Any] | None = None
 ) -> tuple[list[HardwareLine], int]:
     """Return a ``HardwareLine`` for each hardware model in the plan, and the library's size.
 
     The size is the number of entries in the team's hardware library, and is given only if there are
-    too many to list. ``search`` is the text to search the library for, and ``sent`` holds the
+    too many to list. ``search`` is the text to search the library for, and ``data`` holds the
     submitted choice of library entry for each line.
     """
     groups = group_by_model(opened.plan, only)
-    requests = [
-        Wanted(SLUGS[like.group[0]], like.group[2], (sent or {}).get(f"take-{number}", ""))
-        for number, like in enumerate(groups)
-    ]
-    offers, size = library.offer_hardware(opened.row.team, requests, search)
+    lookups = []
+    for number, devices in enumerate(groups):
+        device_class, _, model = devices.group
+        selected_entry = data.get(f"take-{number}", "") if data else ""
+        lookups.append(Wanted(SLUGS[device_class], model, selected_entry))
+    matches, library_size = library.offer_hardware(opened.row.team, lookups, search)
+
     lines = []
-    for number, (like, items) in enumerate(zip(groups, offers, strict=True)):
-        same_model = next(
-            (item for item in items if item.entry.name.casefold() == like.group[2]), None
-        )
-        is_kept = same_model is not None and not library.adds_to_library(
-            same_model.model, model_of(like.first)
-        )
-        labeled_items = [
-            (item, _certification_text(item, opened.plan.windows_server)) for item in items
-        ]
-        lines.append(HardwareLine(number, like, labeled_items, is_kept))
-    return lines, size
+    for number, (devices, items) in enumerate(zip(groups, matches, strict=True)):
+        offers = [(item, _certification_text(item, opened.plan.windows_server)) for item in items]
+        lines.append(HardwareLine(number, devices, offers, _is_in_library(devices, items)))
+    return lines, library_size
+
+
+def _is_in_library(devices: ModelGroup, items: Iterable[LibraryItem]) -> bool:
+    _, _, model = devices.group
+    for item in items:
+        if item.entry.name.casefold() == model:
+            return not library.adds_to_library(item.model, model_of(devices.first))
+    return False
+
+
+def _is_certified(item: LibraryItem, version: str | None) -> bool:
+    """Return whether a model is certified for a Windows Server version, with no recheck due."""
+    certification = item.model.get_certification(version)
+    if certification is None or version in item.stale:
+        return False
+    return certification.status == "certified"
 
 
 def _certification_text(library_item: LibraryItem, version: str | None) -> str:
@@ -226,35 +242,23 @@ def _save_to_library(request: PageRequest, opened: OpenedPlan, lines: list[Hardw
 def _apply_from_library(
     request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine], only: str
 ) -> None:
-    selections = _selected_entries(request.POST, lines)
-    if not selections:
+    item_by_group = {}
+    for line in lines:
+        for item, _ in line.offers:
+            if request.POST.get(f"take-{line.number}") == str(item.entry.pk):
+                item_by_group[line.like.group] = item
+    if not item_by_group:
         messages.error(request, "Select hardware from the library first.")
         return
-    models = {line.like.group: library_item.model for line, library_item, _ in selections}
-    row = save_from_button(
-        request,
-        opened,
-        replace_models(opened.plan, models, only),
-        "Applied hardware models from the library",
-    )
+    models = {group: item.model for group, item in item_by_group.items()}
+    plan = replace_models(opened.plan, models, only)
+    row = save_from_button(request, opened, plan, "Applied hardware models from the library")
     if row is None:
         return
-    for name, certification in {
-        library_item.entry.name: certification for _, library_item, certification in selections
-    }.items():
-        if certification != "certified":
-            messages.warning(request, f"{name}: {certification}.")
+    item_by_name = {item.entry.name: item for item in item_by_group.values()}
+    for name, item in item_by_name.items():
+        if not _is_certified(item, plan.windows_server):
+            messages.warning(request, f"{name}: {_certification_text(item, plan.windows_server)}.")
     message_done(
-        request, row, f"Library hardware was applied to {len(selections)} of {len(lines)} rows."
+        request, row, f"Library hardware was applied to {len(models)} of {len(lines)} rows."
     )
-
-
-def _selected_entries(
-    sent: Mapping[str, Any], lines: list[HardwareLine]
-) -> list[tuple[HardwareLine, LibraryItem, str]]:
-    return [
-        (line, library_item, certification)
-        for line in lines
-        for library_item, certification in line.offers
-        if sent.get(f"take-{line.number}") == str(library_item.entry.pk)
-    ]

@@ -105,10 +105,12 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     overview, stored = overview_of(opened)
     is_posted = request.method == "POST"
     data = request.POST if is_posted else take_input(request)
-    sizing_data = data if data is not None and "growth" in data else None
-    server_data = data if data is not None and "growth" not in data else None
-    if Action.EDIT not in opened.team_may:
-        server_data = None  # only team members may change prices
+    # The page has two forms, and only the one that was submitted is bound.
+    sizing_data = server_data = None
+    if data is not None and "growth" in data:
+        sizing_data = data
+    elif Action.EDIT in opened.team_may:  # only team members may change prices
+        server_data = data
     sizing = SizingForm(
         sizing_data,
         plan=opened.plan,
@@ -141,7 +143,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "growth": growth_text(opened.plan.capacity.growth),
         "measured": stored.inventory.measured,
         "use_note": USE_NOTE,
-        **_answer(overview),
+        **_choices_context(overview),
     }
     return render(request, "design/server_choice.html", context)
 
@@ -163,7 +165,7 @@ def _price_list_preview(form: ServersForm, back: str) -> ListPreview:
     )
 
 
-def _answer(overview: MoveOverview) -> dict[str, Any]:
+def _choices_context(overview: MoveOverview) -> dict[str, Any]:
     """Return the template context for the best servers to buy.
 
     It also says which changes to the sizing inputs would make a different server the best choice.
@@ -189,7 +191,7 @@ def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
         plan = with_servers(overview.to_size, choice, overview.to_size.vms)
         with_names = rank == RANKS[0] and len(plan.vms) <= MAX_NAMED
         chart = failure_chart(failures[0], plan) if failures else SafeString("")
-        outcomes = tuple(_failure(restarts, with_names=with_names) for restarts in failures)
+        outcomes = tuple(_show_failure(restarts, with_names=with_names) for restarts in failures)
         shown_choice = ShownChoice(rank, choice, outcomes, chart)
         has_pool = overview.to_size.storage.type == "storage_spaces_direct"
         has_drives = has_pool and is_bare(overview.plan)
@@ -200,7 +202,7 @@ def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
         )
 
 
-def _failure(outcome: Restarts, *, with_names: bool) -> ShownFailure:
+def _show_failure(outcome: Restarts, *, with_names: bool) -> ShownFailure:
     names: defaultdict[str, list[str]] = defaultdict(list)
     if with_names:
         for name, node in outcome.restarted.items():
@@ -248,18 +250,18 @@ def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
         domain=request.POST.get("domain", "").strip(), subnet=request.POST.get("subnet", "").strip()
     )
     plan = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
-    is_whole = is_bare(plan)
+    designs_whole_plan = is_bare(plan)
     try:
         after = with_whole_plan(plan, choice, site, other_clusters(opened.row, request.user))
     except AnswersError as error:
         messages.error(request, f"No nodes were created. {error.message}")
         return redirect("plan-servers-choice", code)
     summary = f"Created {pluralize(choice.nodes, 'node')} ({name})"
-    save = save_derived_plan if is_whole else save_plan
+    save = save_derived_plan if designs_whole_plan else save_plan
     row = save_from_button(request, opened, after, summary=summary, save=save)
     if row is None:
         return redirect("plan-servers-choice", code)
-    if not is_whole:
+    if not designs_whole_plan:
         message_done(request, row, f"{summary}. Next, plan their networks.")
         return redirect("plan-networks", code)
     message_done(request, row, f"{summary}, along with networks, storage and cluster settings.")

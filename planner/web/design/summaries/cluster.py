@@ -1,7 +1,6 @@
 """The votes of the quorum, and the failures that it survives."""
 
 from collections.abc import Iterator
-from itertools import takewhile
 
 from planner.analysis.capacity.nodes_down import loses_pool_volumes
 from planner.analysis.quorum.dynamic_quorum import dynamic_witness, initial_votes
@@ -23,6 +22,7 @@ from planner.documents.chapters.quorum import (
 from planner.documents.content.blocks import Table, TableCell
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,
+    Figure,
     Panel,
     Summary,
     count_figure,
@@ -35,20 +35,12 @@ RATINGS = {ClusterFate.RUNS: "pass", ClusterFate.CHANCE: "warn", ClusterFate.STO
 def summarize(plan: Plan) -> Summary:
     if not plan.nodes:
         return Summary()
-    votes, tolerated = vote_table(plan), tolerated_node_failures(plan)
+    votes = vote_table(plan)
     sites = by_key((node.site, vote) for node, vote in zip(plan.nodes, votes.nodes, strict=True))
     outcomes = quorum_outcomes(plan)
     return Summary(
-        (
-            count_figure(len(plan.nodes), "node"),
-            (NOT_KNOWN, "votes") if votes.total is None else count_figure(votes.total, "vote"),
-            (str(votes.needed or NOT_KNOWN), "required for quorum"),
-            (
-                NOT_KNOWN if tolerated is None else str(tolerated),
-                f"node{'s' * (tolerated != 1)} can fail without losing quorum",
-            ),
-        ),
-        (Panel("Quorum after failures", "quorum", template=OUTCOMES),),
+        figures=tuple(_figures(plan, votes)),
+        panels=(Panel("Quorum after failures", "quorum", template=OUTCOMES),),
         context={
             "sites": list(sites.items()) if len(sites) > 1 else [(None, votes.nodes)],
             "witness": _witness(plan, votes),
@@ -60,14 +52,28 @@ def summarize(plan: Plan) -> Summary:
     )
 
 
+def _figures(plan: Plan, votes: VoteTable) -> Iterator[Figure]:
+    yield count_figure(len(plan.nodes), "node")
+    yield (NOT_KNOWN, "votes") if votes.total is None else count_figure(votes.total, "vote")
+    yield str(votes.needed or NOT_KNOWN), "required for quorum"
+    tolerated = tolerated_node_failures(plan)
+    count = NOT_KNOWN if tolerated is None else str(tolerated)
+    noun = "node" if tolerated == 1 else "nodes"
+    yield count, f"{noun} can fail without losing quorum"
+
+
 def tolerated_node_failures(plan: Plan) -> int | None:
     """Return how many nodes, whichever they are, can fail at once while the witness stays up."""
     if vote_table(plan).undecided:
         return None
     counting = initial_votes(plan).counting
     fates = simultaneous_failures(counting)
-    counts = range(1, len(counting.may_vote))
-    return len(list(takewhile(lambda nodes: fates[LostVotes(nodes)] is ClusterFate.RUNS, counts)))
+    tolerated = 0
+    for failed_nodes in range(1, len(counting.may_vote)):
+        if fates[LostVotes(failed_nodes)] is not ClusterFate.RUNS:
+            break
+        tolerated = failed_nodes
+    return tolerated
 
 
 def _rate_outcomes(plan: Plan, outcomes: Table) -> Iterator[list[tuple[str, TableCell, str]]]:

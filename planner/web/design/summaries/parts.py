@@ -55,4 +55,6 @@ def facts_panel(title: str, tab: str, settings: Iterable[Setting]) -> Panel:
 
 
 def count_figure(count: int, singular: str, plural: str = "") -> Figure:
-    return f"{count:,}", singular if count == 1 else plural or f"{singular}s"
+    if count == 1:
+        return "1", singular
+    return f"{count:,}", plural or f"{singular}s"

@@ -32,36 +32,40 @@ class PortRow(NamedTuple):
 
 def port_rows(plan: Plan, nodes: Sequence[Node] = ()) -> Iterator[PortRow]:
     """Yield a row for each port or team of the first of ``nodes``, by default the plan's."""
-    for node in (nodes or plan.nodes)[:1]:
-        for nics in by_key((nic.team or f"/{nic.name}", nic) for nic in node.nics).values():
-            purposes = _purposes(plan, node, nics[0])
-            carries = ", ".join(_traffic_names(purposes)) or "nothing"
-            text = f"Team: {carries}" if nics[0].team else carries
-            leads_with_iscsi = (
-                next((purpose for purpose in TRAFFIC if purpose in purposes), None) == "iscsi"
-            )
-            yield PortRow(
-                ", ".join(nic.name for nic in nics),
-                traffic_role(frozenset(purposes)),
-                text if leads_with_iscsi else capfirst(text),
-                _switches(nics),
-            )
-        for kind, hbas in by_key((hba.kind, hba) for hba in node.hbas).items():
-            switches = ", ".join(dict.fromkeys(hba.switch or "Direct" for hba in hbas))
-            carries = choices("Hba", "kind").get(kind, "Storage")
-            yield PortRow(", ".join(hba.name for hba in hbas), "storage", carries, switches)
+    nodes = nodes or plan.nodes
+    if not nodes:
+        return
+    node = nodes[0]
+    # A NIC without a team gets its own row. The slash sets it apart from a team of the same name.
+    nic_groups = by_key((nic.team or f"/{nic.name}", nic) for nic in node.nics)
+    for nics in nic_groups.values():
+        yield _nic_row(nics, _purposes(plan, node, nics[0]))
+    for kind, hbas in by_key((hba.kind, hba) for hba in node.hbas).items():
+        switches = ", ".join(dict.fromkeys(hba.switch or "Direct" for hba in hbas))
+        carries = choices("Hba", "kind").get(kind, "Storage")
+        yield PortRow(", ".join(hba.name for hba in hbas), "storage", carries, switches)
+
+
+def _nic_row(nics: list[Nic], purposes: set[str]) -> PortRow:
+    carries = ", ".join(_traffic_names(purposes)) or "nothing"
+    first_purpose = next((purpose for purpose in TRAFFIC if purpose in purposes), None)
+    if nics[0].team:
+        carries = f"Team: {carries}"
+    elif first_purpose != "iscsi":  # "iSCSI" keeps its spelling.
+        carries = capfirst(carries)
+    names = ", ".join(nic.name for nic in nics)
+    return PortRow(names, traffic_role(frozenset(purposes)), carries, _switches(nics))
 
 
 def _purposes(plan: Plan, node: Node, nic: Nic) -> set[str]:
-    connections = plan.connections_by_node[node.name.casefold()]
-    purposes: set[str] = {
-        purpose
-        for connection in connections
-        if nic in connection.nics
-        for purpose in connection.network.purposes
-    }
-    if any(nic in plan.nics_below(node, switch.name)[0] for switch in plan.virtual_switches):
-        purposes.add("vm")
+    purposes: set[str] = set()
+    for connection in plan.connections_by_node[node.name.casefold()]:
+        if nic in connection.nics:
+            purposes.update(connection.network.purposes)
+    for switch in plan.virtual_switches:
+        uplinks, *_ = plan.nics_below(node, switch.name)
+        if nic in uplinks:
+            purposes.add("vm")
     return purposes
 
 

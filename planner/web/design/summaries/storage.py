@@ -74,7 +74,7 @@ def _total(sizes: Iterable[float | None]) -> float | None:
     return sum(size or 0 for size in all_sizes) if all_sizes and None not in all_sizes else None
 
 
-def _size(size_gib: float | None, otherwise: str = NOT_SET, *, with_gib: bool = False) -> str:
+def _size_text(size_gib: float | None, otherwise: str = NOT_SET, *, with_gib: bool = False) -> str:
     return otherwise if size_gib is None else storage_size(size_gib, with_gib=with_gib)
 
 
@@ -84,51 +84,65 @@ def _figures(plan: Plan) -> Iterator[Figure]:
     used_gib = _total(None if space.undecided else space.taken_gib for space in spaces)
     for_vms = [space for space in spaces if space.volume.purpose == "csv" or space.taken_gib]
     capacity_gib = _total(volume_space.volume.size_gib for volume_space in for_vms)
-    yield _size(usable_storage_gib(plan), NOT_KNOWN), "usable"
+    yield _size_text(usable_storage_gib(plan), NOT_KNOWN), "usable"
     yield (
-        _size(_total(volume.size_gib for volume in volumes), NOT_KNOWN),
+        _size_text(_total(volume.size_gib for volume in volumes), NOT_KNOWN),
         f"allocated to {pluralize(len(volumes), 'volume')}",
     )
-    yield _size(used_gib, NOT_KNOWN), "used by VMs"
+    yield _size_text(used_gib, NOT_KNOWN), "used by VMs"
     if capacity_gib is None or used_gib is None:
         yield NOT_KNOWN, "free for VMs"
     else:
         free_gib = capacity_gib - used_gib
-        yield _size(abs(free_gib)), "shortfall" if free_gib < 0 else "free for VMs"
+        yield _size_text(abs(free_gib)), "shortfall" if free_gib < 0 else "free for VMs"
 
 
 def _volume_row(plan: Plan, volume: Volume, space: VolumeSpace | None) -> VolumeRow:
-    is_pooled = plan.storage_of(volume) == POOL
-    details = (
-        volume.purpose not in (None, "csv") and choice(volume.purpose, "Volume.purpose"),
-        is_pooled and volume.resiliency and choice(volume.resiliency, "Volume.resiliency"),
-        len(plan.storage.arrays) + plan.has_storage(POOL) > 1 and array_name(plan, volume),
-    )
-    detail, size_gib = (
-        ", ".join(text for text in details if text and text != volume.name),
-        volume.size_gib,
-    )
-    size = _size(size_gib, with_gib=True)
-    if space is None or not (volume.purpose == "csv" or space.taken_gib or space.undecided):
-        return VolumeRow(volume.name, detail, size)
-    used_text = NOT_KNOWN if space.undecided else _size(space.taken_gib)
-    if not size_gib or space.undecided:
-        return VolumeRow(volume.name, detail, size, used_text, NOT_KNOWN)
+    size_gib = volume.size_gib
+    row = VolumeRow(volume.name, _volume_detail(plan, volume), _size_text(size_gib, with_gib=True))
+    if space is None:
+        return row
+    if space.undecided:
+        return replace(row, used=NOT_KNOWN, free=NOT_KNOWN)
+    is_for_vms = volume.purpose == "csv" or space.taken_gib
+    if not is_for_vms:
+        return row
+    if not size_gib:
+        return replace(row, used=_size_text(space.taken_gib), free=NOT_KNOWN)
     free_gib = size_gib - space.taken_gib
-    free = _size(free_gib) if free_gib >= 0 else f"{_size(-free_gib)} short"
-    percent = min(100, round(100 * space.taken_gib / size_gib))
-    return VolumeRow(volume.name, detail, size, used_text, free, percent, free_gib < 0)
+    return replace(
+        row,
+        used=_size_text(space.taken_gib),
+        free=_size_text(free_gib) if free_gib >= 0 else f"{_size_text(-free_gib)} short",
+        percent=min(100, round(100 * space.taken_gib / size_gib)),
+        is_short=free_gib < 0,
+    )
+
+
+def _volume_detail(plan: Plan, volume: Volume) -> str:
+    """Name the volume's purpose, resiliency and array, unless they go without saying."""
+    details: list[str | None] = []
+    if volume.purpose not in (None, "csv"):
+        details.append(choice(volume.purpose, "Volume.purpose"))
+    if plan.storage_of(volume) == POOL and volume.resiliency:
+        details.append(choice(volume.resiliency, "Volume.resiliency"))
+    pool_count = 1 if plan.has_storage(POOL) else 0
+    if len(plan.storage.arrays) + pool_count > 1:
+        details.append(array_name(plan, volume))
+    return ", ".join(text for text in details if text and text != volume.name)
 
 
 def _volume_note(plan: Plan) -> str:
     disks_gib = _total(
         disk.size_gib and disk.size_gib * vm.count for vm in plan.vms for disk in vm.disks
     )
-    disks = f" ({_size(disks_gib)})" if disks_gib else ""
+    disks = f" ({_size_text(disks_gib)})" if disks_gib else ""
     note = f"Used space counts virtual disks at their maximum size{disks}, plus saved-state files."
-    for unplaced in unplaced_spaces(plan)[:1]:
+    if spaces := unplaced_spaces(plan):
+        unplaced = spaces[0]
+        size = _size_text(unplaced.taken_gib)
         qualifier = "At least" if unplaced.undecided else "Another"
-        note += f" {qualifier} {_size(unplaced.taken_gib)} is not assigned to any of these volumes."
+        note += f" {qualifier} {size} is not assigned to any of these volumes."
     if len(plan.storage.volumes) > 1:
         note += " Sizes are rounded, so the rows may not add up to the totals."
     return note
@@ -143,14 +157,14 @@ def _pool_panels(plan: Plan) -> Iterator[Panel]:
         note = "The pool is calculated once all drives, volume sizes and resiliency types are set."
         yield Panel("Storage pool", "storage", note=note)
     else:
-        facts = [("Raw capacity", _size(pool.raw_gib, with_gib=True))]
+        facts = [("Raw capacity", _size_text(pool.raw_gib, with_gib=True))]
         note = ""
         if (usable_gib := pool_usable_gib(plan)) is not None:
             spare_gib = usable_gib - pool.volumes_gib
             facts += [
-                ("Usable capacity", _size(usable_gib)),
-                ("Volumes", _size(pool.volumes_gib, with_gib=True)),
-                ("Shortfall" if spare_gib < 0 else "Unassigned", _size(abs(spare_gib))),
+                ("Usable capacity", _size_text(usable_gib)),
+                ("Volumes", _size_text(pool.volumes_gib, with_gib=True)),
+                ("Shortfall" if spare_gib < 0 else "Unassigned", _size_text(abs(spare_gib))),
             ]
             note = "Usable and unassigned capacity assume the current resiliency of the volumes."
         table = pool_table(pool)
@@ -187,13 +201,13 @@ def _array_panels(plan: Plan) -> Iterator[Panel]:
         controller_text = f" on {pluralize(controllers, 'controller')}" if controllers else ""
         facts = (
             ("Ports", f"{len(array.ports)}{controller_text}" if array.ports else None),
-            ("Usable capacity", _size(array.usable_gib, with_gib=True)),
-            ("Volumes", _size(space.volumes_gib or None, "")),
-            ("Replicas", _size(space.copies_gib or None, "")),
-            ("Snapshot reserve", _size(space.snapshots_gib or None, "")),
+            ("Usable capacity", _size_text(array.usable_gib, with_gib=True)),
+            ("Volumes", _size_text(space.volumes_gib or None, "")),
+            ("Replicas", _size_text(space.copies_gib or None, "")),
+            ("Snapshot reserve", _size_text(space.snapshots_gib or None, "")),
             (
                 "Shortfall" if (spare_gib or 0) < 0 else "Unassigned",
-                None if spare_gib is None else _size(abs(spare_gib)),
+                None if spare_gib is None else _size_text(abs(spare_gib)),
             ),
         )
         kind = "File server" if plan.type_of(array) == "smb" else "Array"
