@@ -67,10 +67,11 @@ class Meter:
     @property
     def widths(self) -> tuple[str, str]:
         """Return the lengths of the two bars, as SVG percentages of the available amount."""
-        today, grown = (
-            min(1, (demand or 0) / (self.available or 1)) for demand in (self.today, self.grown)
-        )
-        return f"{today:.1%}", f"{grown:.1%}"
+        return self._bar_width(self.today), self._bar_width(self.grown)
+
+    def _bar_width(self, demand: float | None) -> str:
+        share = (demand or 0) / (self.available or 1)
+        return f"{min(1, share):.1%}"
 
     @property
     def amounts(self) -> tuple[str, ...]:
@@ -109,8 +110,8 @@ def capacity_answer(plan: Plan) -> CapacityAnswer:
             f"{pluralize(len(plan.nodes), 'node')}."
         )
         return CapacityAnswer("fail", "No nodes would remain", scenario, (reason,))
-    meters = (_memory(state), _processors(state), _storage(plan))
-    unplaced = _unplaced(plan, state)
+    meters = (_memory_meter(state), _processor_meter(state), _storage_meter(plan))
+    unplaced = _describe_unplaced_vms(plan, state)
     shortage = _shortage(plan, state, meters, is_placed=not unplaced)
     outcome, title = shortage or _without_shortage(plan, state, meters[-1])
     sentences = (unplaced, pool_warning(plan, [tolerated]), growth_answer(plan), site_answer(plan))
@@ -152,12 +153,12 @@ def _without_shortage(plan: Plan, state: NodesDown, storage: Meter) -> tuple[Out
     return "pass", "The VM fits" if vms == 1 else f"All {vms:,} VMs fit"
 
 
-def _memory(state: NodesDown) -> Meter:
+def _memory_meter(state: NodesDown) -> Meter:
     memory = state.memory
     return Meter("Memory", memory.vms_gib, memory.demand_gib, memory.supply_left_gib)
 
 
-def _processors(state: NodesDown) -> Meter:
+def _processor_meter(state: NodesDown) -> Meter:
     load = state.processors
     if load.per_core is None:
         return Meter("CPU", None, None, None)
@@ -168,18 +169,24 @@ def _processors(state: NodesDown) -> Meter:
     return Meter("CPU", load.vcpus, load.needed, load.room, "{:,.0f} vCPUs".format, note)
 
 
-def _storage(plan: Plan) -> Meter:
+def _storage_meter(plan: Plan) -> Meter:
     """Measure the fullest volume, because a VM cannot use the free space of another one."""
     spaces = [
         space for space in (*volume_spaces(plan), *unplaced_spaces(plan)[1:]) if space.taken_gib
     ]
     known_spaces = [space for space in spaces if space.room_gib and not space.undecided]
     fullest = max(known_spaces, key=_fullness, default=None)
-    if fullest is None or (len(known_spaces) < len(spaces) and _fullness(fullest) <= 1):
+    # A volume with missing values may be fuller still, so only a shortfall is then certain.
+    has_unknown_volumes = len(known_spaces) < len(spaces)
+    if fullest is None or (has_unknown_volumes and _fullness(fullest) <= 1):
         return Meter("Storage", None, None, None)
     in_both_units = partial(storage_size, with_gib=True)
-    note = f"available on {fullest.volume.name}" + " (the fullest volume)" * (len(spaces) > 1)
-    today, size_gib, remark = fullest.taken_gib, fullest.volume.size_gib, ""
+    note = f"available on {fullest.volume.name}"
+    if len(spaces) > 1:
+        note += " (the fullest volume)"
+    today = fullest.taken_gib
+    size_gib = fullest.volume.size_gib
+    remark = ""
     if fullest.free_gib and size_gib:
         remark = (
             f"The VMs fill {utilization(today, size_gib)} of the volume's {storage_size(size_gib)} "
@@ -200,7 +207,7 @@ def _is_overallocated(plan: Plan) -> bool:
     return any((spare or 0) < 0 for spare in spares)
 
 
-def _unplaced(plan: Plan, state: NodesDown) -> str:
+def _describe_unplaced_vms(plan: Plan, state: NodesDown) -> str:
     """Return a sentence on the VMs that find no node although the totals suffice, or ""."""
     if state.fits is False or state.memory.spare_gib is None:
         return ""

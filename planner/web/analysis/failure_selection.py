@@ -16,7 +16,10 @@ from planner.core.plan import Plan
 
 MAX_SELECTED = 16  # components per URL
 LONGEST = 400  # characters accepted in one query parameter
-MODES = AT_ONCE, IN_ORDER, DRAIN = "at-once", "in-order", "drain"
+AT_ONCE = "at-once"
+IN_ORDER = "in-order"
+DRAIN = "drain"
+MODES = (AT_ONCE, IN_ORDER, DRAIN)
 GROUPS = {
     "Racks and power": ("rack", "chassis", "feed"),
     "Sites": ("site", "link"),
@@ -71,7 +74,9 @@ class PartLinks:
             return f"?{self.selection.toggle_component(part).query}"
         if part.kind != "node":
             return ""
-        return f"?{Selection(() if self.selection.parts == (part,) else (part,), DRAIN).query}"
+        is_drained = self.selection.parts == (part,)
+        nodes = () if is_drained else (part,)
+        return f"?{Selection(nodes, DRAIN).query}"
 
 
 def read_selection(plan: Plan, query: QueryDict) -> Selection:
@@ -83,7 +88,8 @@ def read_selection(plan: Plan, query: QueryDict) -> Selection:
     how = query.get("how", AT_ONCE)
     texts = query.getlist("lose")
     if "node" in query:
-        how, texts = DRAIN, [f"node:{name}" for name in query.getlist("node") if name]
+        how = DRAIN
+        texts = [f"node:{name}" for name in query.getlist("node") if name]
     elif "past" in query or "then" in query:
         texts, how = _parse_legacy_events(plan, query)
     parts: dict[Component, None] = {}
@@ -118,12 +124,16 @@ def _parse_legacy_events(plan: Plan, query: QueryDict) -> tuple[list[str], str]:
     }
     codes["w"] = "witness"
     events = [*query.get("past", "").split("."), "-".join(query.getlist("then"))]
-    down: dict[str, int] = {}
+    event_by_failed_code: dict[str, int] = {}
     for index, event in enumerate(events):
         for code in event.split("-"):
-            if down.pop(code, None) is None and code in codes:
-                down[code] = index
-    return [codes[code] for code in down], IN_ORDER if len({*down.values()}) > 1 else AT_ONCE
+            if code in event_by_failed_code:
+                del event_by_failed_code[code]
+            elif code in codes:
+                event_by_failed_code[code] = index
+    event_count = len(set(event_by_failed_code.values()))
+    how = IN_ORDER if event_count > 1 else AT_ONCE
+    return [codes[code] for code in event_by_failed_code], how
 
 
 def _resolve_components(plan: Plan, text: str) -> tuple[Component, ...]:

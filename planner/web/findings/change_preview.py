@@ -31,11 +31,11 @@ class ChangePreview:
 
     before: Report
     after: Report
-    gone: list[FoldedFindings]
-    come: list[FoldedFindings]
+    gone: list[FoldedFindings]  # findings that the change resolves
+    come: list[FoldedFindings]  # findings that it introduces
     changed: list[LevelChange]
     answered: list[Question]
-    asked: list[Question]
+    asked: list[Question]  # questions that it raises
 
     @property
     def levels(self) -> list[tuple[str, int, int]]:
@@ -63,13 +63,15 @@ def preview_changes(before: Report, after: Report, code: UUID) -> ChangePreview:
     the plan's UUID, which is used in links.
     """
     changed = finding_changes(before, after)
-    old, new = PlanLinks(before.plan, code), PlanLinks(after.plan, code)
-    open_before, open_after = questions_of(before.findings, old), questions_of(after.findings, new)
+    old_links = PlanLinks(before.plan, code)
+    new_links = PlanLinks(after.plan, code)
+    open_before = questions_of(before.findings, old_links)
+    open_after = questions_of(after.findings, new_links)
     return ChangePreview(
         before,
         after,
-        gone=fold_findings(_without_open_questions(changed.gone), old),
-        come=fold_findings(_without_open_questions(changed.come), new),
+        gone=fold_findings(_without_open_questions(changed.gone), old_links),
+        come=fold_findings(_without_open_questions(changed.come), new_links),
         changed=_count_level_changes(changed.changed),
         answered=_only_in(open_before, open_after),
         asked=_only_in(open_after, open_before),

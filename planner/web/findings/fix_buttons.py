@@ -9,7 +9,7 @@ from planner.core.plan import Plan
 from planner.rules import Finding
 from planner.rules.fixes import Fix, fixes_for
 
-LOOKED_AT = 20  # findings per line that are checked for available fixes
+MAX_CHECKED = 20  # findings per line that are checked for available fixes
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,7 +25,7 @@ class FixButton:
 def fix_buttons_for(findings: Iterable[Finding], plan: Plan) -> list[FixButton]:
     """Return one button for each fix that applies to any of the findings."""
     buttons: dict[str, FixButton] = {}
-    for finding in islice(findings, LOOKED_AT):
+    for finding in islice(findings, MAX_CHECKED):
         for fix in fixes_for(plan, finding.rule.id, finding.subject, finding.missing):
             buttons.setdefault(fix.name, FixButton(fix, finding.rule.id))
     return list(buttons.values())

@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from planner.core import sections
 from planner.core.assumptions import assumed_places
-from planner.core.paths import names_in
+from planner.core.paths import names_in, path
 from planner.core.plan import Plan
 from planner.core.structure import member_name, part_of
 from planner.rules import Finding
@@ -28,23 +28,24 @@ _SECTION_OF_NODE_KEY = {
     key: BY_SLUG[section] for section, keys in sections.NODE_KEYS.items() for key in keys
 }
 
-_OF_THE_PLATFORM = ("platform.", "lifecycle.")
+_PLATFORM_RULES = ("platform.", "lifecycle.")
 
 
 class PlanLinks:
     """Builds links to the pages and form fields where a plan's values are edited.
 
-    ``here`` is an optional callback that returns a field's HTML ID if it is on the current page.
+    ``find_local_id`` is an optional callback that returns a field's HTML ID if it is on the current
+    page.
     """
 
     def __init__(
         self,
         plan: Plan,
         code: UUID,
-        here: Callable[[str, str | None], str | None] | None = None,
+        find_local_id: Callable[[str, str | None], str | None] | None = None,
     ) -> None:
         self.code = code
-        self._here = here
+        self._find_local_id = find_local_id
         self._index_by_name: dict[tuple[str, ...], dict[str, int]] = {}
         for spec in (spec for section in PLAN_SECTIONS for spec in section.lists):
             names = {item.name.casefold(): index for index, item in enumerate(spec.items(plan))}
@@ -52,21 +53,21 @@ class PlanLinks:
         self.plan = plan
 
     def section(self, finding: Finding) -> PlanSection:
-        if self._is_of_the_platform(finding):
+        if self._is_about_platform(finding):
             return BY_SLUG["platform"]
         return section_of(finding.subject, finding.missing)
 
     def url(self, finding: Finding) -> str:
-        if self._is_of_the_platform(finding):
+        if self._is_about_platform(finding):
             return self.url_of_section("platform")
         return self.url_of(finding.subject, finding.missing)
 
-    def _is_of_the_platform(self, finding: Finding) -> bool:
+    def _is_about_platform(self, finding: Finding) -> bool:
         """Return whether the finding concerns the plan-wide Windows Server version.
 
         Return False if any node has its own version, edition, installation option or update level.
         """
-        if finding.subject != "nodes" or not finding.rule.id.startswith(_OF_THE_PLATFORM):
+        if finding.subject != "nodes" or not finding.rule.id.startswith(_PLATFORM_RULES):
             return False
         platform_fields = ("windows_server", "edition", "installation", "update_level")
         return not any(getattr(node, name) for node in self.plan.nodes for name in platform_fields)
@@ -77,14 +78,14 @@ class PlanLinks:
         ``subject`` looks like ``nodes/HV01``. If ``missing`` names a field of the object, the URL
         leads to that field.
         """
-        local_id = self._here(subject, missing) if self._here else None
+        local_id = self._find_local_id(subject, missing) if self._find_local_id else None
         if local_id:
             return f"#{local_id}"
         names = names_in(subject)
         if "*" in names and subject in self._first_assumed:
-            return self._url_of_kind(subject)
+            return self._url_of_pattern(subject)
         section = section_of(subject, missing)
-        field = (missing or "").split("/") if missing else []
+        field = names_in(missing) if missing else []
         for spec in section.lists:
             depth = len(spec.place)
             if tuple(names[:depth]) != spec.place or len(names) <= depth:
@@ -94,37 +95,41 @@ class PlanLinks:
                 url = reverse("plan-item", args=[self.code, section.page, spec.slug, index + 1])
                 anchor = self._item_anchor(spec, index, names[depth + 1 :], field)
                 return f"{url}{anchor}"
-        return _place_on_page(self.code, section, names, field)
+        return _url_in_section(self.code, section, names, field)
 
-    def _url_of_kind(self, pattern: str) -> str:
+    def _url_of_pattern(self, pattern: str) -> str:
         """Return the URL for editing the first assumed value that matches a path pattern.
 
-        An assumed value is one that was filled in for the user and is not yet confirmed. A pattern
-        looks like ``nodes/*/nics/*/model``. The URL leads to the value's grid cell or, if no grid
-        has a column for it, to its field on the item's page.
+        A pattern looks like ``nodes/*/nics/*/model``. The URL leads to the value's grid cell or, if
+        no grid has a column for it, to its field on the item's page.
         """
-        keys, place = pattern.split("/"), self._first_assumed[pattern].split("/")
-        end = len(keys) - keys[::-1].index("*")  # start of the item's own field path
-        subject, field = "/".join(place[:end]), "/".join(place[end:])
-        lists = [key for key in keys[:end] if key != "*"]
+        pattern_steps = names_in(pattern)
+        last_wildcard = max(index for index, step in enumerate(pattern_steps) if step == "*")
+        item_depth = last_wildcard + 1
+        item_pattern = path(*pattern_steps[:item_depth])
+        field = path(*pattern_steps[item_depth:])
+        subject = path(*names_in(self._first_assumed[pattern])[:item_depth])
         section = section_of(subject, field)
         for spec in section.grids:
-            nested_steps = [spec.inner] if spec.inner else []
-            fitted = spec.fit_to_plan(self.plan) if [*spec.place, *nested_steps] == lists else None
-            key = _key(spec.kind, field.split("/"))
-            if fitted is not None and any(column.key == key for column in fitted.columns):
-                tab = section.list_tab(spec)
-                if spec.matrix:  # has a row for each node, not for each item
-                    return section.url(self.code, tab)
-                subjects = [
-                    spec.subject(owner, item.name) for owner, item in spec.entries(self.plan)
-                ]
-                if key in (column.key for column in common_columns(fitted, self.plan)):
-                    cell = f"#div_id_all-{spec.name}-{key}"
-                else:
-                    cell = cell_address(spec, subjects.index(subject), key)
-                return f"{section.url(self.code, tab)}{cell}"
+            if spec.pattern == item_pattern and (
+                url := self._cell_url(section, spec, subject, field)
+            ):
+                return url
         return self.url_of(subject, field)
+
+    def _cell_url(self, section: PlanSection, spec: ListSpec, subject: str, field: str) -> str:
+        """Return the URL of an item's cell in a grid, or "" if the grid has no such column."""
+        key = _form_key(spec.kind, names_in(field))
+        fitted_spec = spec.fit_to_plan(self.plan)
+        if fitted_spec is None or not any(column.key == key for column in fitted_spec.columns):
+            return ""
+        url = section.list_url(self.code, spec)
+        if spec.matrix:  # has a row for each node, not for each item
+            return url
+        if any(column.key == key for column in common_columns(fitted_spec, self.plan)):
+            return f"{url}#div_id_all-{spec.name}-{key}"
+        subjects = [spec.subject(owner, item.name) for owner, item in spec.entries(self.plan)]
+        return url + cell_address(spec, subjects.index(subject), key)
 
     @cached_property
     def _first_assumed(self) -> dict[str, str]:
@@ -144,19 +149,23 @@ class PlanLinks:
         return reverse("plan", args=[self.code])
 
     def _item_anchor(self, spec: ListSpec, index: int, names: list[str], field: list[str]) -> str:
-        rows = [nested_spec.name for nested_spec in spec.rows]
-        if names and names[0] in rows and len(names) > 1:
-            members = getattr(spec.items(self.plan)[index], names[0])
+        """Return the URL fragment on an item's page. ``names`` may lead to a nested item."""
+        nested_lists = [nested_spec.name for nested_spec in spec.rows]
+        if len(names) > 1 and names[0] in nested_lists:
+            list_name, name = names[:2]
+            members = getattr(spec.items(self.plan)[index], list_name)
             for member_index, member in enumerate(members):
-                name = member_name(member)
-                if name.casefold() == names[1].casefold():
-                    if field:
-                        key = _key(spec.kind, [names[0], *field])
-                        return f"#div_id_{names[0]}-{member_index}-{key}"
-                    return f"#row-{names[0]}-{member_index}"
-        if field and field[0] in rows:
+                if member_name(member).casefold() != name.casefold():
+                    continue
+                if not field:
+                    return f"#row-{list_name}-{member_index}"
+                key = _form_key(spec.kind, [list_name, *field])
+                return f"#div_id_{list_name}-{member_index}-{key}"
+        if not field:
+            return ""
+        if field[0] in nested_lists:
             return f"#rows-{field[0]}"
-        return f"#div_id_item-{_key(spec.kind, field)}" if field else ""
+        return f"#div_id_item-{_form_key(spec.kind, field)}"
 
 
 def section_of(subject: str, missing: str | None) -> PlanSection:
@@ -164,17 +173,18 @@ def section_of(subject: str, missing: str | None) -> PlanSection:
 
     If ``missing`` names one of the object's fields, return the section for that field.
     """
-    names = [*subject.split("/"), *(missing or "").split("/")]
-    names = [name for name in names if name]
-    if names and names[0] == "nodes":
-        return next(
-            (_SECTION_OF_NODE_KEY[name] for name in names[2:3] if name in _SECTION_OF_NODE_KEY),
-            BY_SLUG["nodes"],
-        )
-    return _SECTION_OF_KEY.get(names[0] if names else "", BY_SLUG["engagement"])
+    names = [name for name in (*names_in(subject), *names_in(missing or "")) if name]
+    match names:
+        case ["nodes", _, node_field, *_] if node_field in _SECTION_OF_NODE_KEY:
+            return _SECTION_OF_NODE_KEY[node_field]
+        case ["nodes", *_]:
+            return BY_SLUG["nodes"]
+        case [plan_field, *_] if plan_field in _SECTION_OF_KEY:
+            return _SECTION_OF_KEY[plan_field]
+    return BY_SLUG["engagement"]
 
 
-def _place_on_page(code: UUID, section: PlanSection, names: list[str], field: list[str]) -> str:
+def _url_in_section(code: UUID, section: PlanSection, names: list[str], field: list[str]) -> str:
     """Return the URL of the tab or form field in ``section`` that edits a plan path.
 
     ``names`` holds the segments of the object's path, and ``field`` those of the field's path. If
@@ -182,17 +192,17 @@ def _place_on_page(code: UUID, section: PlanSection, names: list[str], field: li
     """
     steps = [name for name in (*names, *field) if name]
     for spec in section.grids:
-        place = [*spec.place, *filter(None, [spec.inner])]
+        place = names_in(spec.list_path)
         if place == steps[: len(place)]:
             return section.list_url(code, spec)
     for tab in section.tabs:
-        anchor = next(filter(None, (_anchor(block, steps) for block in tab.blocks)), "")
-        if anchor:
-            return f"{section.url(code, tab)}{anchor}"
+        for block in tab.blocks:
+            if anchor := _block_anchor(block, steps):
+                return f"{section.url(code, tab)}{anchor}"
     return section.url(code)
 
 
-def _anchor(block: Block, steps: list[str]) -> str:
+def _block_anchor(block: Block, steps: list[str]) -> str:
     if block.place and list(block.place) == steps:
         return f"#block-{block.prefix}"
     if not _contains_path(block, steps):
@@ -200,17 +210,16 @@ def _anchor(block: Block, steps: list[str]) -> str:
     field_steps = steps[len(block.place) :]
     if any(spec.name == field_steps[0] for spec in block.rows):
         return f"#rows-{field_steps[0]}"
-    return f"#div_id_{block.prefix}-{_key(block.kind, field_steps)}"
+    return f"#div_id_{block.prefix}-{_form_key(block.kind, field_steps)}"
 
 
 def _contains_path(block: Block, steps: list[str]) -> bool:
-    depth = len(block.place)
-    if list(block.place) != steps[:depth]:
-        return False
-    return bool(block.place) or (bool(steps) and steps[0] in block.only)
+    if block.place:
+        return list(block.place) == steps[: len(block.place)]
+    return bool(steps) and steps[0] in block.only  # The block edits fields of the plan itself.
 
 
-def _key(kind: type, field: list[str]) -> str:
+def _form_key(kind: type, field: list[str]) -> str:
     """Return the form field name for the attribute path ``field`` of the dataclass ``kind``.
 
     For example, ``["processor", "dep"]`` gives ``processor_dep``. A path to a certification gives
@@ -219,13 +228,11 @@ def _key(kind: type, field: list[str]) -> str:
     part: type = kind
     key_steps: list[str] = []
     for name in field:
-        nested = part_of(part, name)
-        if nested is not None and nested[1]:
-            key_steps = []
+        part, is_list = part_of(part, name) or (part, False)
+        if is_list:
+            key_steps = []  # The items of a list have their own forms.
         else:
             key_steps.append(name)
-        if nested is not None:
-            part = nested[0]
     if field and field[-1] == "certification":
         key_steps.append("status")
     return "_".join(key_steps)

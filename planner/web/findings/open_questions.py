@@ -19,7 +19,7 @@ from planner.web.grid.sections import BY_SLUG, PLAN_SECTIONS, PlanSection
 
 GRAVE = (Level.BLOCKER, Level.UNSUPPORTED)
 
-Key = tuple[str, str, str]
+Key = tuple[str, str, str]  # the section's slug, the class name and the field name
 
 
 @dataclass(frozen=True, slots=True)

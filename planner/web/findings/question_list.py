@@ -22,7 +22,7 @@ from planner.web.findings.open_questions import QuestionPlace, questions_of
 from planner.web.findings.suggested_owner import TEXTS, QuestionText, question_text
 
 # Fields that differ per object, so one answer cannot apply to several nodes.
-OWN = frozenset(
+PER_OBJECT_FIELDS = frozenset(
     {
         *("address", "iscsi_initiator", "management_address", "rack", "rack_unit", "serial"),
         *("site", "switch", "switch_port", "wwnn", "wwpn"),
@@ -129,76 +129,104 @@ def open_questions(
     other people come before those for the plan's author. A value is omitted if ``answers`` already
     holds an answer for it that awaits review.
     """
-    answered = {(place, answer.field) for answer in answers for place in answer.places}
-    values: dict[tuple[str, str], list[str]] = {}
-    lists: dict[str, list[tuple[str, QuestionPlace]]] = {}
-    models: dict[str, list[Finding]] = {}  # by the path of the device
-    reasons: dict[str, list[Finding]] = {}  # by the slug of the question
-    needed = questions_of(findings, links)
-    findings_by_place = by_key(
-        ((finding.subject, finding.missing), finding)
-        for question in needed
-        for finding in question.findings
-    )
-    for name, place in (
-        (question.label, place) for question in needed for place in question.places
-    ):
-        *nested_steps, field = (place.missing or "").split("/")
+    gaps = _Gaps(plan)
+    for unset_field in questions_of(findings, links):
+        findings_by_place = by_key(
+            ((finding.subject, finding.missing), finding) for finding in unset_field.findings
+        )
+        for place in unset_field.places:
+            gaps.add(unset_field.label, place, findings_by_place[place.subject, place.missing])
+    gaps.add_on_site_values()
+    rank_by_slug = {slug: rank for rank, slug in enumerate(TEXTS)}
+
+    def sort_key(question: OpenQuestion) -> tuple[int, bool, int]:
+        is_for_author = question.text.owner is None
+        return STAGES.index(question.stage), is_for_author, rank_by_slug[question.text.slug]
+
+    return sorted(gaps.questions(answers), key=sort_key)
+
+
+class _Gaps:
+    """Collects what a plan lacks: single values, whole lists and details of hardware models."""
+
+    def __init__(self, plan: Plan) -> None:
+        self.plan = plan
+        # The paths of the objects that one answer applies to, by (what they share, field name).
+        self.values: dict[tuple[str, str], list[str]] = {}
+        self.lists_by_slug: dict[str, list[tuple[str, QuestionPlace]]] = {}
+        self.findings_by_slug: dict[str, list[Finding]] = {}
+        self.findings_by_device: dict[str, list[Finding]] = {}
+        self.for_handover: tuple[str, ...] = ()
+
+    def add(self, label: str, place: QuestionPlace, findings: list[Finding]) -> None:
+        """Record something that ``findings`` report as missing."""
+        *nested_steps, field = names_in(place.missing or "")
         subject = "/".join(filter(None, (place.subject, *nested_steps)))
-        text = question_text(*field_at(subject, field))
-        if text.slug in HARDWARE.values() or "certification" in (*nested_steps, field):
-            models.setdefault(place.subject, []).extend(
-                findings_by_place[place.subject, place.missing]
-            )
-            continue
-        reasons.setdefault(text.slug, []).extend(findings_by_place[place.subject, place.missing])
-        if (field,) not in (leaf.path for leaf in leaves(class_at(subject, field))):
-            lists.setdefault(text.slug, []).append((name, place))
+        slug = question_text(*field_at(subject, field)).slug
+        if slug in HARDWARE.values() or "certification" in (*nested_steps, field):
+            self.findings_by_device.setdefault(place.subject, []).extend(findings)
+            return
+        self.findings_by_slug.setdefault(slug, []).extend(findings)
+        is_single_value = any(leaf.path == (field,) for leaf in leaves(class_at(subject, field)))
+        if is_single_value:
+            self._add_value(subject, field)
         else:
-            is_own = field in OWN or names_in(subject)[0] != "nodes"
-            key = subject if is_own else path(*names_in(subject)[2:])
-            # If no node has an update level, the rules report only the first node.
-            subjects = (
-                like_subjects(plan, subject, field) if field == "update_level" else (subject,)
+            self.lists_by_slug.setdefault(slug, []).append((label, place))
+
+    def _add_value(self, subject: str, field: str) -> None:
+        names = names_in(subject)
+        shared_path = subject
+        if names[0] == "nodes" and field not in PER_OBJECT_FIELDS:
+            shared_path = path(*names[2:])  # Without the node's name, one answer covers all nodes.
+        subjects = self.values.setdefault((shared_path, field), [])
+        if field == "update_level":  # If no node has one, the rules report only the first node.
+            subjects.extend(like_subjects(self.plan, subject, field))
+        else:
+            subjects.append(subject)
+
+    def add_on_site_values(self) -> None:
+        """Add the missing serials and rack positions, after everything that the rules need."""
+        rules_need_racks = any(field == "rack" for _, field in self.values)
+        self.for_handover = () if rules_need_racks else ("rack",)
+        for node in self.plan.nodes:
+            subject = path("nodes", node.name)
+            for field in ("serial", "rack", "rack_unit"):
+                if getattr(node, field) is None:
+                    self.values.setdefault((subject, field), [subject])
+
+    def questions(self, answers: Iterable[Question]) -> Iterator[OpenQuestion]:
+        """Yield the questions. A missing list joins the values of the same question, if any."""
+        remaining_lists = dict(self.lists_by_slug)
+        for question in group_into_questions(self._unanswered_values(answers)):
+            yield replace(
+                question,
+                lists=tuple(remaining_lists.pop(question.slug, ())),
+                for_handover=self.for_handover,
+                findings=tuple(self.findings_by_slug.get(question.slug, ())),
             )
-            values.setdefault((key, field), []).extend(subjects)
-    can_wait = () if any(field == "rack" for _, field in values) else ("rack",)
-    for node in plan.nodes:
-        for field in ("serial", "rack", "rack_unit"):
-            if getattr(node, field) is None:
-                values.setdefault((path("nodes", node.name), field), [path("nodes", node.name)])
-    missing = (
-        Question(places=places, field=field)
-        for (_, field), paths in values.items()
-        if (places := [place for place in dict.fromkeys(paths) if (place, field) not in answered])
-    )
-    questions = [
-        replace(question, lists=tuple(lists.pop(question.slug, ())), for_handover=can_wait)
-        for question in group_into_questions(missing)
-    ]
-    questions += [OpenQuestion(slug, TEXTS[slug], lists=tuple(lists[slug])) for slug in lists]
-    questions = [
-        replace(question, findings=tuple(reasons.get(question.slug, ()))) for question in questions
-    ]
-    questions += _about_models(plan, models)
-    order = {slug: index for index, slug in enumerate(TEXTS)}
-    return sorted(
-        questions,
-        key=lambda open_question: (
-            STAGES.index(open_question.stage),
-            open_question.text.owner is None,
-            order[open_question.text.slug],
-        ),
-    )
+        for slug, lists in remaining_lists.items():
+            findings = tuple(self.findings_by_slug[slug])
+            yield OpenQuestion(slug, TEXTS[slug], lists=tuple(lists), findings=findings)
+        yield from _model_questions(self.plan, self.findings_by_device)
+
+    def _unanswered_values(self, answers: Iterable[Question]) -> Iterator[Question]:
+        answered = {(place, answer.field) for answer in answers for place in answer.places}
+        for (_, field), subjects in self.values.items():
+            places = [place for place in dict.fromkeys(subjects) if (place, field) not in answered]
+            if places:
+                yield Question(places=places, field=field)
 
 
-def _about_models(plan: Plan, findings: dict[str, list[Finding]]) -> Iterator[OpenQuestion]:
-    """Yield the question about each hardware model for whose devices there are ``findings``."""
+def _model_questions(
+    plan: Plan, findings_by_device: dict[str, list[Finding]]
+) -> Iterator[OpenQuestion]:
+    """Yield the question about each hardware model for whose devices there are findings."""
     for question in hardware_questions(plan):
-        if model_findings := [
-            finding for place in question.values[0].places for finding in findings.get(place, ())
-        ]:
-            yield replace(question, findings=tuple(model_findings))
+        findings = []
+        for device in question.values[0].places:
+            findings += findings_by_device.get(device, [])
+        if findings:
+            yield replace(question, findings=tuple(findings))
 
 
 def group_into_questions(values: Iterable[Question]) -> list[OpenQuestion]:
@@ -219,21 +247,22 @@ def group_into_questions(values: Iterable[Question]) -> list[OpenQuestion]:
 def hardware_questions(plan: Plan) -> Iterator[OpenQuestion]:
     """Yield a question for each hardware model, prefilled with the values its devices share."""
     counts: Counter[str] = Counter()
-    for like in like_parts(plan):
-        if like.kind not in HARDWARE:
+    for devices in like_parts(plan):
+        if devices.kind not in HARDWARE:
             continue  # processors are covered by the server question
-        text = TEXTS[HARDWARE[like.kind]]
+        text = TEXTS[HARDWARE[devices.kind]]
         counts[text.slug] += 1
         values = []
-        for part, field in (name.split(".") for name in text.fields.split()):
+        for qualified_name in text.fields.split():
+            part, field = qualified_name.split(".")
             places = [
-                f"{device}/processor" if part == "Processor" else device for device in like.paths
+                f"{device}/processor" if part == "Processor" else device for device in devices.paths
             ]
             distinct_values = {getattr(find_part(plan, place), field) for place in places}
             common = distinct_values.pop() if len(distinct_values) == 1 else None
             values.append(Question(places=places, field=field, value=common))
         number = f"-{counts[text.slug]}" if counts[text.slug] > 1 else ""
-        yield OpenQuestion(f"{text.slug}{number}", text, tuple(values), hardware=like)
+        yield OpenQuestion(f"{text.slug}{number}", text, tuple(values), hardware=devices)
 
 
 def place_text(places: list[str]) -> str:

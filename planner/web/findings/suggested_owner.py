@@ -41,16 +41,21 @@ class QuestionText:
     owner: Owner | None
     words: str
     reason: str = ""
-    fields: str = ""
+    fields: str = ""  # separated by spaces, such as "Node.vendor Node.model"
 
 
-TEXTS = {
-    slug: QuestionText(slug, None if owner == "you" else Owner(owner), **text)
-    for owner, texts in tomllib.loads(
-        Path(__file__).with_name("questions.toml").read_text("utf-8")
-    ).items()
-    for slug, text in texts.items()
-}
+def _load_texts() -> dict[str, QuestionText]:
+    """Read the questions by slug. The file has a table for each owner, and "you" is the author."""
+    tables = tomllib.loads(Path(__file__).with_name("questions.toml").read_text("utf-8"))
+    texts = {}
+    for owner_name, questions in tables.items():
+        owner = None if owner_name == "you" else Owner(owner_name)
+        for slug, wording in questions.items():
+            texts[slug] = QuestionText(slug, owner, **wording)
+    return texts
+
+
+TEXTS = _load_texts()
 _BY_FIELD = {field: text for text in TEXTS.values() for field in text.fields.split()}
 
 

@@ -1,0 +1,178 @@
+"""Views that accept a finding, with a reason for the build plan, and withdraw an acceptance."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from dataclasses import replace
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
+from django.utils import timezone
+from django.utils.html import escape
+from django.views.decorators.http import require_POST
+
+from planner import plan_json
+from planner.core.accepted_findings import subject_state
+from planner.core.plan import Plan
+from planner.rules import Finding, Level
+from planner.schema import AcceptedFinding
+from planner.services.plans.merging import StaleSaveError
+from planner.services.plans.saving import save_plan
+from planner.web.analysis.accept_form import AcceptForm
+from planner.web.analysis.findings import findings_page
+from planner.web.findings.findings import ACCEPTABLE
+from planner.web.http import PageRequest, wants_fragment
+from planner.web.plan_access import (
+    OpenedPlan,
+    open_plan,
+    plan_page,
+    read_back_url,
+    read_version,
+    recoverable_text_page,
+)
+
+
+@recoverable_text_page
+@require_POST
+def accept_finding(request: PageRequest, code: UUID) -> HttpResponse:
+    opened = open_plan(request, code)
+    form = AcceptForm(request.POST)
+    if not form.is_valid():
+        if wants_fragment(request):
+            return panel_response(
+                [str(error) for errors in form.errors.values() for error in errors]
+            )
+        return findings_page(request, opened, form)
+    rule = form.cleaned_data["rule"]
+    posted_subjects = {subject.replace("\r\n", "\n") for subject in form.subjects}
+    findings = [finding for finding in opened.report.findings if finding.rule.id == rule]
+    findings = [
+        finding
+        for finding in findings
+        if finding.subject in posted_subjects and finding.missing is None
+    ]
+    # If an object has several findings, the level of its first one counts.
+    levels = {
+        finding.subject: finding.level
+        for finding in reversed(findings)
+        if finding.level in ACCEPTABLE
+    }
+    subjects = sorted(levels)
+    if not subjects:
+        return _nothing_to_accept(request, code, findings)
+    until = form.cleaned_data["until"]
+    accepted = [
+        AcceptedFinding(
+            rule=rule,
+            subject=subject,
+            reason=form.cleaned_data["reason"].replace("\r\n", "\n"),
+            by=form.cleaned_data["by"],
+            on=timezone.localdate().isoformat(),
+            until=until and until.isoformat(),
+            state=subject_state(opened.plan, subject, levels[subject]),
+        )
+        for subject in subjects
+    ]
+    problem = _save_accepted_findings(
+        request, opened, (*_other_acceptances(opened.plan, rule, subjects), *accepted)
+    )
+    success_message = (
+        "Finding accepted." if len(subjects) == 1 else f"{len(subjects)} findings accepted."
+    )
+    return _respond(request, code, problem, success_message)
+
+
+def _nothing_to_accept(
+    request: PageRequest, code: UUID, findings: Sequence[Finding]
+) -> HttpResponse:
+    """Return a response that tells the user why a finding could not be accepted.
+
+    ``findings`` holds the saved plan's findings that match the request. The finding may be a
+    blocker, concern unsaved changes or be resolved already.
+    """
+    if any(finding.level is Level.BLOCKER for finding in findings):
+        message = (
+            "Blockers cannot be accepted. You must fix this finding before you can build the "
+            "cluster."
+        )
+    elif wants_fragment(request):
+        message = (
+            "The finding was not accepted because it relates to unsaved changes. Save the page, "
+            "then try again."
+        )
+    else:
+        message = "This finding has already been resolved, so you don't need to accept it."
+    return _respond(request, code, message, "")
+
+
+@plan_page
+@require_POST
+def withdraw_acceptance(request: PageRequest, code: UUID) -> HttpResponse:
+    opened = open_plan(request, code)
+    subject = request.POST.get("subject", "").replace("\r\n", "\n")
+    others = _other_acceptances(opened.plan, request.POST.get("rule", ""), [subject])
+    if len(others) == len(opened.plan.accepted):
+        raise Http404
+    problem = _save_accepted_findings(request, opened, others)
+    return _respond(request, code, problem, "Acceptance withdrawn.")
+
+
+def _other_acceptances(
+    plan: Plan, rule: str, subjects: Sequence[str]
+) -> tuple[AcceptedFinding, ...]:
+    folded_subjects = {subject.casefold() for subject in subjects}
+    return tuple(
+        acceptance
+        for acceptance in plan.accepted
+        if acceptance.rule != rule or acceptance.subject.casefold() not in folded_subjects
+    )
+
+
+def _save_accepted_findings(
+    request: PageRequest, opened: OpenedPlan, accepted: tuple[AcceptedFinding, ...]
+) -> str:
+    """Save the plan with ``accepted`` as its complete list of accepted findings.
+
+    Return an error message if the save failed, or else "".
+    """
+    version = read_version(request, opened.row)
+    plan = replace(opened.plan, accepted=accepted)
+    try:
+        save_plan(row=opened.row, plan=plan, version=version, by=request.user)
+    except StaleSaveError as error:
+        other_author = error.by or "another user"
+        return (
+            f"Your change was not saved because {other_author} updated the accepted findings "
+            "after you opened this page. Try again."
+        )
+    except plan_json.InvalidPlanError:
+        return (
+            "Your change was not saved because the plan was updated after you opened this page. "
+            "Try again."
+        )
+    return ""
+
+
+def _respond(request: PageRequest, code: UUID, problem: str, success_message: str) -> HttpResponse:
+    """Show the error ``problem``, or else the success message, and redirect the user back.
+
+    For an htmx request, show the error in the findings panel or, on success, make the page's form
+    refresh its findings.
+    """
+    if wants_fragment(request):
+        if problem:
+            return panel_response([problem])
+        check_again = json.dumps({"change": {"target": "#answers"}})
+        return HttpResponse(status=204, headers={"HX-Trigger": check_again})
+    if problem:
+        messages.warning(request, problem)
+    else:
+        messages.success(request, success_message)
+    return redirect(read_back_url(request.POST, code))
+
+
+def panel_response(lines: Sequence[str]) -> HttpResponse:
+    return HttpResponse(" ".join(map(escape, lines)))
