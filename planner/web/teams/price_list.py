@@ -59,6 +59,7 @@ class PriceForm(RowForm):
     keys = ("name", "kind", "cores", "memory_gib")
     part = "ListedPrice"
     dates = ("valid_until",)
+    labels_and_units = {"memory_gib": ("Memory", "GiB")}
 
     name = forms.CharField(
         label="Name", max_length=200, error_messages={"required": "Enter a name."}
