@@ -150,6 +150,7 @@ class ListSpec:
     rare: bool = False
     groups: tuple[FieldGroup, ...] = ()
     owner_keys: tuple[str, ...] = ()
+    plural: str = ""  # the noun for several items, if the title is not that noun
 
     @cached_property
     def _resolved_path(self) -> _ResolvedPath:
@@ -212,21 +213,14 @@ class ListSpec:
         return self.name if not self.inner and self.name in WORDS else ""
 
     @property
-    def has_plural_title(self) -> bool:
-        return self.title.endswith("s")
-
-    @property
     def has_quantity(self) -> bool:
         """Return whether a row can stand for several items, such as nine identical drives."""
         return any(column.key == "count" for column in self.columns)
 
     @property
     def many(self) -> str:
-        """Return the plural noun for the list's items, for use in the middle of a sentence.
-
-        A title such as "Node storage" is not a plural, so ``one`` is used instead.
-        """
-        return lower_first(self.title) if self.has_plural_title else f"{self.one}s"
+        """Return the plural noun for the list's items, for use in the middle of a sentence."""
+        return self.plural or lower_first(self.title)
 
     @property
     def owner(self) -> str:
@@ -334,9 +328,12 @@ class ListSpec:
         """Return the headers of all columns, including units."""
         return tuple(map(self.column_header, self.columns))
 
-    def column_header(self, column: Column) -> str:
+    def unit(self, column: Column) -> str:
         leaf = self.leaf(column)
-        unit = field_info(leaf.part, leaf.name).unit
+        return field_info(leaf.part, leaf.name).unit
+
+    def column_header(self, column: Column) -> str:
+        unit = self.unit(column)
         text = self.label(column)
         if not unit:
             return text

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from planner.core.units import conversion_factor
-from planner.importers.column_headers import ColumnHeader, read_headers, split_unit
+from planner.importers.column_headers import ColumnHeader, read_headers
 from planner.importers.columns import SourceTable
 from planner.importers.list_rows import (
     looks_like_headers,
@@ -19,15 +19,20 @@ from planner.web.grid.list_spec import ListSpec
 
 OWNER = "owner"  # the key of the column that names the node or array in a nested list
 MIN_KNOWN_HEADERS = 3  # a row with this many known headers is a header row
+# ``read_headers`` does not treat these as units, so it matches them as part of the label.
+UNITS_IN_LABEL = frozenset({"U", "hours"})
 Texts = list[str]
 
 
 def column_labels(spec: ListSpec) -> dict[str, str]:
-    """Return the grid's headers without units, keyed by field and in column order."""
+    """Return the labels that pasted headers are matched with, by field and in column order."""
     labels = {OWNER: spec.owner} if spec.inner else {}
-    return labels | {
-        column.key: split_unit(spec.column_header(column))[0] for column in spec.columns
-    }
+    for column in spec.columns:
+        if spec.unit(column) in UNITS_IN_LABEL:
+            labels[column.key] = spec.column_header(column)
+        else:
+            labels[column.key] = spec.label(column)
+    return labels
 
 
 def match_headers(

@@ -116,4 +116,5 @@ NODE_STORAGE = ListSpec(
     rows=(DRIVES,),
     fields=NODE_KEYS["storage"],
     grows=False,
+    plural="nodes",
 )
