@@ -96,13 +96,14 @@ def _suggest_page_addresses(
     form: PageForm, free_addresses: Mapping[Position, str]
 ) -> dict[Position, str]:
     """Return the suggested IP addresses for the page's fields and for all rows of its lists."""
+    return {place: address for place, address in free_addresses.items() if _is_on_page(form, place)}
+
+
+def _is_on_page(form: PageForm, place: Position) -> bool:
     specs = [INTERFACES] if form.matrix else [grid.spec for grid in form.grids]
-    return {
-        place: address
-        for place, address in free_addresses.items()
-        if any(_is_in_grid(spec, place) for spec in specs)
-        or any(_is_in_block(block, place) for block in form.blocks)
-    }
+    if any(_is_in_grid(spec, place) for spec in specs):
+        return True
+    return any(_is_in_block(block, place) for block in form.blocks)
 
 
 def _is_in_grid(spec: ListSpec, place: Position) -> bool:

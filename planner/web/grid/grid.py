@@ -154,9 +154,13 @@ class Grid:
             PartForm, plan=plan, pending_names=pending_names, compact=True, keys=spec.keys
         )
         self._make_form = form or cells
-        entries = spec.entries(plan) if members is None else [("", member) for member in members]
+        if members is None:
+            entries = spec.entries(plan)
+            page_size = spec.page_size
+        else:
+            entries = [("", member) for member in members]
+            page_size = len(members)
         self.total = len(entries)
-        page_size = spec.page_size if members is None else len(members)
         self.page = range(page_size) if page is None else page
         self._saved_items = {
             (saved_owner, identity(spec.name, item)): item for saved_owner, item in entries

@@ -90,14 +90,15 @@ class NetworkMatrix(PageTable):
             data, self.remarks = paste_into_matrix(data)
         self.networks = self._read_network_names(data)
         nodes = {node.name: node for node in plan.nodes}
-        node_names = (
-            self._read_node_names(data)
-            if data is not None
-            else [name for index, name in enumerate(nodes) if rows is None or index in rows]
-        )
+        if data is None:
+            node_names = [name for index, name in enumerate(nodes) if rows is None or index in rows]
+        else:
+            node_names = self._read_node_names(data)
         self.rows: list[tuple[Node, list[MatrixCell]]] = []
-        for name in dict.fromkeys(name for name in node_names if name in nodes):
-            index = node_names.index(name)
+        for index, name in enumerate(node_names):
+            is_repeated = name in node_names[:index]
+            if name not in nodes or is_repeated:
+                continue
             cells = [
                 self._cell(data, nodes[name], network, f"{NAME}-{index}-{column}")
                 for column, network in enumerate(self.networks)

@@ -36,27 +36,22 @@ def column_labels(spec: ListSpec) -> dict[str, str]:
 
 
 def match_headers(
-    cells: Sequence[Texts], spec: ListSpec, labels: Mapping[str, str]
+    rows: Sequence[Texts], spec: ListSpec, labels: Mapping[str, str]
 ) -> list[ColumnHeader]:
-    """Return a ``ColumnHeader`` for each cell of the first pasted row, matched to a grid field.
-
-    ``labels`` maps field keys to the grid's own headers. For VMs, a "Disks" column that holds the
-    number of disks is ignored. If no column lists individual disk sizes, the total size is used as
-    a single disk.
-    """
-    headers = read_headers(cells[0], spec.kind.__name__, labels)
+    """Return a ``ColumnHeader`` for each cell of the first pasted row, matched to a grid field."""
+    headers = read_headers(rows[0], spec.kind.__name__, labels)
     if not any(header.key == "name" for header in headers):
-        headers = [
-            replace(header, key="name") if header.text.casefold() == "name" else header
-            for header in headers
-        ]
-    if spec.kind is not Vm:
-        return headers
-    counts = ListColumns(SourceTable(cells[0], cells[1:])).places[DISK_COUNT]
-    headers = [
-        replace(header, key="") if index in counts else header
-        for index, header in enumerate(headers)
-    ]
+        for index, header in enumerate(headers):
+            if header.text.casefold() == "name":
+                headers[index] = replace(header, key="name")
+    return _match_disk_headers(headers, rows) if spec.kind is Vm else headers
+
+
+def _match_disk_headers(headers: list[ColumnHeader], rows: Sequence[Texts]) -> list[ColumnHeader]:
+    """Ignore a column that counts disks. Without single sizes, read the total as one disk."""
+    headers = list(headers)
+    for index in ListColumns(SourceTable(rows[0], rows[1:])).places[DISK_COUNT]:
+        headers[index] = replace(headers[index], key="")
     if any(header.key == SIZES for header in headers):
         return headers
     return [replace(header, key=SIZES) if header.key == TOGETHER else header for header in headers]
