@@ -1,6 +1,6 @@
 """What a draft promises although nobody entered it, for the consultant to check before sending."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from django.urls import reverse
@@ -32,41 +32,45 @@ class Commitments(NamedTuple):
 
 def default_commitments(draft: Draft) -> list[Commitments]:
     """Return the printed commitments that are samples, or were derived from the plans."""
-    proposal = draft.prepared.proposal
-    offer, duties = proposal.offer, proposal.offer.duties or Duties()
+    offer = draft.prepared.proposal.offer
+    duties = offer.duties or Duties()
     defaults = {text for place, text in standard_fields(offer) if place in draft.prepared.defaults}
+
+    def only_defaults(texts: Iterable[str] | None) -> list[Line]:
+        return [text for text in texts or () if text in defaults]
+
+    goals = [goal.proof or goal.goal for goal in offer.goals or ()]
+    work = [*only_defaults(duties.provider), *only_defaults(goals), *_promised_methods(draft)]
+    groups: list[tuple[str, str, list[Line]]] = [
+        ("Your work", "texts", work),
+        ("Terms and payments", "terms", list(_default_terms(offer, defaults))),
+        ("Schedule", "schedule", list(_default_dates(draft, defaults))),
+        ("Client responsibilities", "texts", only_defaults(duties.client)),
+        ("Assumptions", "texts", only_defaults(offer.assumptions)),
+        ("Exclusions", "texts", only_defaults(offer.exclusions)),
+    ]
+    return [
+        Commitments(title, f"plan-proposal-edit-{tab}", texts)
+        for title, tab, texts in groups
+        if texts
+    ]
+
+
+def _default_terms(offer: Offer, defaults: set[str]) -> Iterator[str]:
+    """Yield the terms and payments that still have their sample wording."""
     has_default_payment_days = offer.payment_days == LANGUAGES["en"].texts.payment_days
     samples = Offer(
         terms=tuple(term for term in offer.terms or () if term.text in defaults),
         payment_days=offer.payment_days if has_default_payment_days else None,
     )
-    provider_texts = (*duties.provider, *(goal.proof or goal.goal for goal in offer.goals or ()))
-    groups: dict[tuple[str, str], list[Line]] = {
-        ("Your work", "texts"): [
-            *(text for text in provider_texts if text in defaults),
-            *_methods(draft),
-        ],
-        ("Terms and payments", "terms"): [
-            *(text for _, text in terms(samples)),
-            *(
-                payment_name(payment)
-                for payment in offer.payments or ()
-                if payment.when in defaults
-            ),
-        ],
-        ("Schedule", "schedule"): [*_dates(draft, defaults)],
-        ("Client responsibilities", "texts"): [duty for duty in duties.client if duty in defaults],
-        ("Assumptions", "texts"): [text for text in offer.assumptions or () if text in defaults],
-        ("Exclusions", "texts"): [text for text in offer.exclusions or () if text in defaults],
-    }
-    return [
-        Commitments(title, f"plan-proposal-edit-{tab}", texts)
-        for (title, tab), texts in groups.items()
-        if texts
-    ]
+    for _, text in terms(samples):
+        yield text
+    for payment in offer.payments or ():
+        if payment.when in defaults:
+            yield payment_name(payment)
 
 
-def _methods(draft: Draft) -> Iterator[Line]:
+def _promised_methods(draft: Draft) -> Iterator[Line]:
     proposal = draft.prepared.proposal
     yield from (paragraph.text for paragraph in approach(proposal))
     if len(proposal.offer.keys) == 1 and "resilience" not in draft.info.left_out:
@@ -74,7 +78,7 @@ def _methods(draft: Draft) -> Iterator[Line]:
         yield from dict.fromkeys(filter(None, tests))
 
 
-def _dates(draft: Draft, defaults: set[str]) -> Iterator[str]:
+def _default_dates(draft: Draft, defaults: set[str]) -> Iterator[str]:
     """Yield the start unless it was entered, and each phase with a default duration or result."""
     proposal = draft.prepared.proposal
     if proposal.phases and draft.offer.start_on != proposal.offer.start_on:
@@ -104,8 +108,13 @@ def unplanned_migrations(draft: Draft) -> Iterator[Hurdle]:
                 return
 
 
+def lacks_company_name(offer: Offer, row: PlanRow) -> bool:
+    """Return whether the proposal would name a personal team as its sender."""
+    return not offer.provider.name and row.team.personal
+
+
 def missing_company(draft: Draft, row: PlanRow) -> Iterator[Hurdle]:
-    if row.team.personal and not draft.prepared.proposal.offer.provider.name:
+    if lacks_company_name(draft.prepared.proposal.offer, row):
         text = f"Your company name is missing, so the proposal comes from “{row.team.name}”."
         url = reverse("plan-proposal", args=[row.code], fragment="id_company")
         yield Hurdle(text, url, "Enter company name")

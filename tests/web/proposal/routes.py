@@ -8,6 +8,8 @@ ROUTES = {
         f"plan-proposal-edit-{tab}": plan(READ, EDIT, guests=False)
         for tab in ("prices", "schedule", "texts", "terms", "cover")
     },
+    "plan-proposal-create": plan(None, EDIT, guests=False),
+    "plan-proposal-revision-restore": plan(None, EDIT, guests=False),
     "plan-proposal-costs": plan(READ, EDIT, posted=200, guests=False),
     "plan-proposal-preview": plan(None, EDIT, posted=200, guests=False),
     "plan-proposal-prepare": plan(None, READ, posted=204, guests=False),
