@@ -24,8 +24,15 @@ from planner.vmware.move_settings import MoveSettings
 from planner.web.forms.fields import DayField, amount_field, integer_field
 
 ASSUMPTIONS = (
-    *("renewal", "term", "vmware_cores", "vmware_ends", "months_until_moved", "old_watts"),
-    *("new_watts", "least_order", "replaces_hosts"),
+    "renewal",
+    "term",
+    "vmware_cores",
+    "vmware_ends",
+    "months_until_moved",
+    "old_watts",
+    "new_watts",
+    "least_order",
+    "replaces_hosts",
 )
 MAX_WATTS = 10_000_000
 
@@ -64,76 +71,89 @@ class CostForm(forms.Form):
     )
 
     def __init__(self, data: QueryDict | None, overview: MoveOverview, costs: RunningCosts) -> None:
-        settings, cores = costs.settings, cores_billed(overview.hosts)
-        initial = {name: getattr(settings, name) for name in self.base_fields}
+        initial = {name: getattr(costs.settings, name) for name in self.base_fields}
         super().__init__(data, initial=initial)
         self.costs = costs
-        ends, today = overview.settings.waves.vmware_ends, overview.asked_on or overview.today
-        start = "the end of the subscription" if ends and ends > today else date(today)
-        self.fields |= {
-            "vmware_cores": integer_field(
-                "VMware licensed cores",
-                settings.vmware_cores,
-                minimum=1,
-                required=False,
-                help_text=(
-                    f"Leave blank to use {cores:,}, the number calculated from the existing hosts."
-                )
-                if cores and not costs.facts.vms_left
-                else (
-                    "Enter the host cores that the migrated VMs use today, counting at least "
-                    f"{MIN_CORES_PER_PROCESSOR} cores per processor."
-                ),
-            ),
-            "vmware_ends": DayField(
-                label="VMware subscription end date",
-                initial=ends,
-                required=False,
-                help_text="Leave blank to assume that the subscription has to be renewed now.",
-            ),
-            "months_until_moved": amount_field(
-                "VMware renewal needed during migration (months)",
-                settings.months_until_moved,
-                maximum=120,
-                required=False,
-                help_text=(
-                    "VMware subscriptions are sold in whole years. Leave blank to use "
-                    f"{costs.facts.months_until_moved:g}, the number of months from {start} to "
-                    "the last migration wave."
-                ),
-            ),
-            "old_watts": amount_field(
-                "Total power of existing hosts (W)",
-                settings.old_watts,
-                maximum=MAX_WATTS,
-                required=False,
-            ),
-            "new_watts": amount_field(
-                "Total power of new hosts (W)",
-                settings.new_watts,
-                maximum=MAX_WATTS,
-                required=False,
-                help_text=(
-                    f"Leave blank to use {costs.facts.watts:,g} W, the total for the planned nodes."
-                )
-                if costs.facts.watts
-                else "The plan does not specify the power consumption of every node.",
-            ),
-        }
+        self._add_subscription_fields(overview)
+        self._add_power_fields()
         for key in self.items:
-            price = settings.prices.get(key)
-            self.fields[key] = amount_field(
-                f"Price for {ITEMS[key].title}",
-                price.amount if price and price.currency == settings.currency else None,
-                maximum=1_000_000_000,
-                required=False,
+            self._add_price_fields(key)
+
+    def _add_subscription_fields(self, overview: MoveOverview) -> None:
+        settings, facts = self.costs.settings, self.costs.facts
+        cores = cores_billed(overview.hosts)
+        if cores and not facts.vms_left:
+            cores_help = (
+                f"Leave blank to use {cores:,}, the number calculated from the existing hosts."
             )
-            self.fields[f"{key}_source"] = forms.CharField(
-                label=f"Price source for {ITEMS[key].title}",
-                initial=price.source if price else "",
-                required=False,
-                max_length=200,
+        else:
+            cores_help = (
+                "Enter the host cores that the migrated VMs use today, counting at least "
+                f"{MIN_CORES_PER_PROCESSOR} cores per processor."
             )
+        self.fields["vmware_cores"] = integer_field(
+            "VMware licensed cores",
+            settings.vmware_cores,
+            minimum=1,
+            required=False,
+            help_text=cores_help,
+        )
+        end_date = overview.settings.waves.vmware_ends
+        self.fields["vmware_ends"] = DayField(
+            label="VMware subscription end date",
+            initial=end_date,
+            required=False,
+            help_text="Leave blank to assume that the subscription has to be renewed now.",
+        )
+        today = overview.asked_on or overview.today
+        start = "the end of the subscription" if end_date and end_date > today else date(today)
+        self.fields["months_until_moved"] = amount_field(
+            "VMware renewal needed during migration (months)",
+            settings.months_until_moved,
+            maximum=120,
+            required=False,
+            help_text=(
+                "VMware subscriptions are sold in whole years. Leave blank to use "
+                f"{facts.months_until_moved:g}, the number of months from {start} to "
+                "the last migration wave."
+            ),
+        )
+
+    def _add_power_fields(self) -> None:
+        settings = self.costs.settings
+        if planned_watts := self.costs.facts.watts:
+            help_text = f"Leave blank to use {planned_watts:,g} W, the total for the planned nodes."
+        else:
+            help_text = "The plan does not specify the power consumption of every node."
+        self.fields["old_watts"] = amount_field(
+            "Total power of existing hosts (W)",
+            settings.old_watts,
+            maximum=MAX_WATTS,
+            required=False,
+        )
+        self.fields["new_watts"] = amount_field(
+            "Total power of new hosts (W)",
+            settings.new_watts,
+            maximum=MAX_WATTS,
+            required=False,
+            help_text=help_text,
+        )
+
+    def _add_price_fields(self, key: str) -> None:
+        settings = self.costs.settings
+        price = settings.prices.get(key)
+        self.fields[key] = amount_field(
+            f"Price for {ITEMS[key].title}",
+            price.amount if price and price.currency == settings.currency else None,
+            maximum=1_000_000_000,
+            required=False,
+        )
+        self.fields[f"{key}_source"] = forms.CharField(
+            label=f"Price source for {ITEMS[key].title}",
+            initial=price.source if price else "",
+            required=False,
+            max_length=200,
+        )
 
     @property
     def items(self) -> tuple[str, ...]:
@@ -149,38 +169,39 @@ class CostForm(forms.Form):
 
     @property
     def prices(self) -> Iterator["ShownPrice"]:
-        """Yield a ``ShownPrice`` for each price in the cost comparison, missing prices first.
-
-        Each has the form fields for the amount and its source, and a status text such as "Missing".
-        """
-        today = timezone.localdate()
+        """Yield the form fields and the status of each price, missing prices first."""
         for key in self.items:
-            price, is_final = self.costs.price(key), self.costs.is_final(key)
-            is_open = not is_final and key not in OPTIONAL
-            state = "Missing" if is_open else ""
-            if price and not is_final:
-                state = f"{price.amount_text} (advisor's estimate)"
-            elif price:
-                state = price.origin if price.kind == "list" else price.day
-                if price.kind == "list":
-                    state = f"{price.amount_text}, {state}"
-                if why := price.why_old(today):
-                    advice = f"Check this price because it is {why}."
-                    is_open, state = True, f"{state}. {advice}" if state else advice
+            state, is_open = self._price_status(key)
             yield ShownPrice(
                 ITEMS[key].title, ITEMS[key].per, self[key], self[f"{key}_source"], state, is_open
             )
 
-    def settings(self, now: MoveSettings) -> MoveSettings:
-        """Return the current migration settings ``now`` with the entered cost values applied.
+    def _price_status(self, key: str) -> tuple[str, bool]:
+        """Return a price's status text, and whether the user needs to enter or check the price."""
+        price = self.costs.price(key)
+        is_required = key not in OPTIONAL
+        if price is None:
+            return ("Missing" if is_required else ""), is_required
+        if not self.costs.is_final(key):
+            return f"{price.amount_text} (advisor's estimate)", is_required
+        status = f"{price.amount_text}, {price.origin}" if price.kind == "list" else price.day
+        if reason := price.why_old(timezone.localdate()):
+            advice = f"Check this price because it is {reason}."
+            return (f"{status}. {advice}" if status else advice), True
+        return status, False
+
+    def settings(self, current: MoveSettings) -> MoveSettings:
+        """Return the ``current`` migration settings with the entered cost values applied.
 
         These are the assumptions, the prices and the lines excluded from the cost comparison. Call
         ``is_valid()`` first.
         """
-        values, prices = self.cleaned_data, dict(now.costs.prices)
+        values = self.cleaned_data
+        prices = dict(current.costs.prices)
         currency = self.costs.settings.currency
         for key in self.items:
-            amount, source = values[key], values[f"{key}_source"]
+            amount = values[key]
+            source = values[f"{key}_source"]
             old_price = prices.pop(key, None)
             old_amount = old_price.amount if old_price and old_price.currency == currency else None
             if old_price and (amount, source) == (old_amount, old_price.source):
@@ -199,11 +220,11 @@ class CostForm(forms.Form):
         changes = {name: values[name] for name in ASSUMPTIONS}
         ends = changes.pop("vmware_ends")
         if "vmware_ends" in self.data:  # a form from before this field existed keeps the date
-            now = replace(now, waves=replace(now.waves, vmware_ends=ends))
-        left_out = {*now.costs.left_out, *self.data.get("leave-out", "").split()}
+            current = replace(current, waves=replace(current.waves, vmware_ends=ends))
+        left_out = {*current.costs.left_out, *self.data.get("leave-out", "").split()}
         left_out -= {self.data.get("compare")}
         changes["left_out"] = tuple(key for key in LINES if key in left_out)
-        return replace(now, costs=replace(now.costs, prices=prices, **changes))
+        return replace(current, costs=replace(current.costs, prices=prices, **changes))
 
 
 @dataclass(frozen=True, slots=True)

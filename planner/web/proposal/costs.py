@@ -22,7 +22,7 @@ from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.restarts import with_servers
-from planner.vmware.costs import ITEMS, LINES, of_years
+from planner.vmware.costs import ITEMS, LINES, RunningCosts, of_years
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.team_prices import prices_from_settings
 from planner.web.http import PageRequest
@@ -73,7 +73,7 @@ class Comparison:
     def __init__(
         self, request: PageRequest, opened: OpenedProposal, overview: MoveOverview
     ) -> None:
-        offer, plans = _offer(request, opened, overview)
+        offer, plans = _offer_and_plans(request, opened, overview)
         self.order = accepted_order(opened.row)
         self.recommended = offer.best
         self.open: tuple[str, ...] = ()
@@ -82,39 +82,41 @@ class Comparison:
         else:
             key = opened.option.letter if opened.option.letter in offer.keys else offer.best
             self.offer, self.open = _as_designed(replace(offer, recommended=key), plans)
-        if not opened.row.cluster and (opened.option != opened.row or len(offer.keys) > 1):
+        has_options = opened.option != opened.row or len(offer.keys) > 1
+        if has_options and not opened.row.cluster:
             overview = replace(overview, plan=plans.get(self.offer.best, overview.plan))
+
         costs = costs_in(opened.row, overview, self.offer.currency)
         self.form = CostForm(cost_input(request), overview, costs)
         self.vmware_cores = overview.vmware_cores
-        rows = move_costs(self.offer, running_costs(costs))
-        keys = {title: key for key, title in LINES.items()}
-        self.lines = [
-            ShownLine(
-                move_cost.item,
-                move_cost.note
-                or (
-                    _warn_about_work_days(self.offer, overview)
-                    if move_cost.item == OFFERED["services"]
-                    else ""
-                ),
-                [_round_to_currency_units(cents) for cents in move_cost.amounts_cents],
-                move_cost.open or "",
-                keys.get(move_cost.item, ""),
-            )
-            for move_cost in rows
-        ]
         self.left_out = [(key, LINES[key]) for key in costs.settings.left_out if key in LINES]
-        self.periods = _periods(rows, costs.years)
-        self.last = self.periods[-1]
         self.is_estimate = costs.has_estimates
         self.in_proposal = of_years(costs.quoted.years) if costs.quoted else ""
-        self.others = []
-        for change, changed in costs.others() if self.last.saved is not None else ():
-            other = _periods(move_costs(self.offer, running_costs(changed)), changed.years)[-1]
-            if other.saved is not None:
-                figure = " (based on an advisor's estimate)" * changed.has_estimates
-                self.others.append((f"{change}{figure}", other))
+
+        rows = move_costs(self.offer, running_costs(costs))
+        self.lines = [self._present_line(row, overview) for row in rows]
+        self.periods = _periods(rows, costs.years)
+        self.last = self.periods[-1]
+        self.others = [] if self.last.saved is None else self._what_if_results(costs)
+
+    def _present_line(self, cost: MoveCost, overview: MoveOverview) -> ShownLine:
+        note = cost.note or ""
+        if not note and cost.item == OFFERED["services"]:
+            note = _warn_about_work_days(self.offer, overview)
+        amounts = [_round_to_currency_units(cents) for cents in cost.amounts_cents]
+        key_by_title = {title: key for key, title in LINES.items()}
+        return ShownLine(cost.item, note, amounts, cost.open or "", key_by_title.get(cost.item, ""))
+
+    def _what_if_results(self, costs: RunningCosts) -> list[tuple[str, Period]]:
+        """Return a label and the totals of the longest period for each changed assumption."""
+        results = []
+        for label, variant in costs.others():
+            rows = move_costs(self.offer, running_costs(variant))
+            longest_period = _periods(rows, variant.years)[-1]
+            if longest_period.saved is not None:
+                caveat = " (based on an advisor's estimate)" if variant.has_estimates else ""
+                results.append((label + caveat, longest_period))
+        return results
 
     @property
     def labeled_lines(self) -> list[tuple[ShownLine, list[tuple[str, int | None]]]]:
@@ -193,7 +195,7 @@ def has_cost_source(row: PlanRow) -> bool:
     return bool(move.read_at or entered.vmware_cores or entered.prices.keys() & ITEMS.keys())
 
 
-def _offer(
+def _offer_and_plans(
     request: PageRequest, opened: OpenedProposal, overview: MoveOverview
 ) -> tuple[Offer, dict[str, Plan]]:
     """Return the offer (the proposal's data) and the plan of each of its options.
@@ -210,7 +212,8 @@ def _offer(
         plan = load_stored_plan(opened.option)
         if overview.choice and not plan.nodes:
             plan = with_servers(plan, overview.choice, plan.vms)
-        plans, entered = {"A": plan}, prices_from_settings(overview.settings)
+        plans = {"A": plan}
+        entered = prices_from_settings(overview.settings)
         offer = new_offer(team=row.team, plans=plans, by=request.user, entered=entered)
     return offer, plans
 

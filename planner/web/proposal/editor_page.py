@@ -229,7 +229,8 @@ class ShownOption:
 
 
 def _present_option(option: Option, saved_draft: Draft, editor: OfferEditor) -> ShownOption:
-    key, form = option.key, editor.form
+    key = option.key
+    form = editor.form
     plan = saved_draft.rows.get(key)
     verdict = report_of(plan, saved_draft.plans[key]).verdict if plan else ""
     is_best = key == editor.stored.best

@@ -3,7 +3,6 @@
 from django.http import HttpResponse
 from django.shortcuts import render
 
-from planner.core.grouping import by_key
 from planner.documents.proposal.english.prices import GROUPS, line_name, line_quantity
 from planner.documents.proposal.english.words import (
     amount,
@@ -14,6 +13,7 @@ from planner.documents.proposal.english.words import (
     quantity,
 )
 from planner.offers.prices import IN_TOTAL, lines_of, total, vat
+from planner.offers.schema import Group, Offer
 from planner.services.acceptance_answers import order_details
 from planner.services.offers.accepted import AcceptedOrder
 from planner.services.plans.verdicts import settle_verdicts
@@ -26,47 +26,59 @@ from planner.web.proposal.tabs import tab_links
 
 def order_page(request: PageRequest, opened: OpenedProposal, order: AcceptedOrder) -> HttpResponse:
     """Show the accepted option's price lines, whatever has happened to the draft since."""
-    offer, key, exact = order.offer, order.key, has_cents(order.offer)
-    units = {price.name: unit_of(price) for price in offer.prices or () if price.piece}
-    groups = by_key(
-        (
-            line.group,
-            (
-                line_name(line),
-                quantity(line.quantity(key), units[line.name])
-                if line.name in units
-                else line_quantity(line, key),
-                amount(line.unit_price_cents, exact=exact),
-                amount(line.cents(key), exact=exact),
-            ),
-        )
-        for line in lines_of(offer, key)
-        if not line.is_optional
-    )
-    net, tax = total(offer, key), vat(offer, key)
-    sums = [("Total excluding VAT", amount(net, exact=exact))]
-    if offer.discount_percent:
-        sums.insert(0, (discount_name(offer), discount_amount(offer, key, exact=exact)))
-    if net is not None and tax is not None:
-        sums.append((f"VAT ({percent(offer.vat_percent or 0)})", amount(tax, exact=exact)))
-        sums.append(("Total including VAT", amount(net + tax, exact=exact)))
-    accepted = opened.row.chosen_option
-    settle_verdicts([accepted])
-    due = accepted.counts["due"]
+    offer, key = order.offer, order.key
+    rows = _rows_by_group(offer, key)
+    accepted_plan = opened.row.chosen_option
+    settle_verdicts([accepted_plan])
+    questions_by_stage = accepted_plan.counts["due"]
+    has_due_questions = bool(questions_by_stage["proposal"] or questions_by_stage["order"])
     context = {
         "row": opened.option,
-        "accepted": accepted,
-        "has_questions": order.status.stage == "accepted" and bool(due["proposal"] or due["order"]),
+        "accepted": accepted_plan,
+        "has_questions": order.status.stage == "accepted" and has_due_questions,
         "is_changed": any(changed_designs([opened.row.project])),
         "editable": opened.editable,
         "tabs": tab_links(opened, "order"),
         "order": order,
         "option": next((option for option in offer.options if option.key == key), None),
-        "total": amount(net, exact=exact),
-        "groups": [(GROUPS[group], groups[group]) for group in IN_TOTAL if group in groups],
-        "sums": sums,
-        "annual": groups.get("yearly"),
+        "total": amount(total(offer, key), exact=has_cents(offer)),
+        "groups": [(GROUPS[group], rows[group]) for group in IN_TOTAL if group in rows],
+        "sums": _total_rows(offer, key),
+        "annual": rows.get("yearly"),
         "has_optional": any(line.is_optional for line in lines_of(offer, key)),
         "details": order_details(order.reply) if order.reply else (),
     }
     return render(request, "proposal/order.html", context)
+
+
+def _rows_by_group(offer: Offer, key: str) -> dict[Group, list[tuple[str, str, str, str]]]:
+    """Return the name, quantity, unit price and amount of each line that is not optional."""
+    exact = has_cents(offer)
+    units = {price.name: unit_of(price) for price in offer.prices or () if price.piece}
+    rows: dict[Group, list[tuple[str, str, str, str]]] = {}
+    for line in lines_of(offer, key):
+        if line.is_optional:
+            continue
+        if line.name in units:
+            count = quantity(line.quantity(key), units[line.name])
+        else:
+            count = line_quantity(line, key)
+        unit_price = amount(line.unit_price_cents, exact=exact)
+        line_total = amount(line.cents(key), exact=exact)
+        rows.setdefault(line.group, []).append((line_name(line), count, unit_price, line_total))
+    return rows
+
+
+def _total_rows(offer: Offer, key: str) -> list[tuple[str, str]]:
+    """Return the label and amount of the discount, the totals and the VAT."""
+    exact = has_cents(offer)
+    net = total(offer, key)
+    tax = vat(offer, key)
+    rows = []
+    if offer.discount_percent:
+        rows.append((discount_name(offer), discount_amount(offer, key, exact=exact)))
+    rows.append(("Total excluding VAT", amount(net, exact=exact)))
+    if net is not None and tax is not None:
+        rows.append((f"VAT ({percent(offer.vat_percent or 0)})", amount(tax, exact=exact)))
+        rows.append(("Total including VAT", amount(net + tax, exact=exact)))
+    return rows

@@ -1,6 +1,6 @@
 """Builds the Send page: what the client gets, the approval, and the versions and links so far."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from django.db.models import QuerySet
@@ -11,7 +11,7 @@ from planner.documents.proposal.english.migration import wave_schedule
 from planner.documents.proposal.english.summary import title as default_title
 from planner.documents.proposal.english.words import has_cents, money, percent
 from planner.documents.proposal.preparation import missing_days_remarks
-from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review
+from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review, User
 from planner.offers.clusters import clusters_of
 from planner.offers.prices import total
 from planner.services import approval
@@ -37,7 +37,7 @@ from planner.web.proposal.preview import preview_pages
 from planner.web.public_links import get_share_link_url
 from planner.web.wizard import summaries
 
-EARLIER = 20  # maximum number of older reviews shown
+MAX_EARLIER_REVIEWS = 20  # maximum number of older reviews shown
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +86,8 @@ def load_proposal(request: PageRequest, opened: OpenedPlan) -> Proposal | None:
 
 
 def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
-    row, proposal = opened.row, load_proposal(request, opened)
+    row = opened.row
+    proposal = load_proposal(request, opened)
     status = None if opened.is_guest else status_of(row.project)
     is_sold = status is not None and "accepted" in status.dates
     context: dict[str, object] = {
@@ -101,20 +102,29 @@ def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
         "releases": visible_releases(row, for_guest=opened.is_guest),
         **_approval(request, opened, proposal, is_sold=is_sold),
     }
-    if proposal and status:
-        context |= _contents(proposal, status, is_sold=is_sold) | _sending(
-            request, opened, proposal
-        )
-        is_to_send = not (is_sold or context["up_to_date"] or context["job"])
-        if (context["mine"] or is_to_send) and not wants_fragment(request):
-            context["pages"] = preview_pages(proposal.draft)
-        if (context["mine"] or is_to_send) and proposal.draft.has_nodes:
-            context["commitments"] = default_commitments(proposal.draft)
-            context["missing_days"] = list(missing_days_remarks(proposal.draft.prepared.proposal))
-            company = missing_company(proposal.draft, opened.row)
-            context["mismatches"] = [*company, *unplanned_migrations(proposal.draft)]
-        if (move := proposal.draft.prepared.proposal.offer.migration) and not is_sold:
-            context["waves"] = tuple(wave_schedule(move))
+    if proposal is None or status is None:
+        return context
+    context |= _contents(proposal, status, is_sold=is_sold)
+    context |= _sending(request, opened, proposal)
+    is_reviewer = context["mine"] is not None
+    needs_sending = not (is_sold or context["up_to_date"] or context["job"])
+    if is_reviewer or needs_sending:
+        context |= _proofreading(request, row, proposal.draft)
+    migration = proposal.draft.prepared.proposal.offer.migration
+    if migration and not is_sold:
+        context["waves"] = tuple(wave_schedule(migration))
+    return context
+
+
+def _proofreading(request: PageRequest, row: PlanRow, draft: Draft) -> dict[str, object]:
+    """Return the preview, and the points to check before approving or sending the draft."""
+    context: dict[str, object] = {}
+    if not wants_fragment(request):
+        context["pages"] = preview_pages(draft)
+    if draft.has_nodes:
+        context["commitments"] = default_commitments(draft)
+        context["missing_days"] = list(missing_days_remarks(draft.prepared.proposal))
+        context["mismatches"] = [*missing_company(draft, row), *unplanned_migrations(draft)]
     return context
 
 
@@ -184,47 +194,56 @@ def _approval(
     request: PageRequest, opened: OpenedPlan, proposal: Proposal | None, *, is_sold: bool
 ) -> dict[str, object]:
     """Return the reviews of the proposal, or of the plan if there is no proposal left to send."""
-    row, user = opened.row, request.user
-    unsold_proposal = None if is_sold else proposal
-    revision = (
-        unsold_proposal.revision if unsold_proposal else row.revisions.get(number=row.version)
-    )
-    versions = unsold_proposal.draft.versions if unsold_proposal else None
+    row = opened.row
+    user = request.user
+    unsold = None if is_sold else proposal
+    with_prices = unsold is not None
+    revision = unsold.revision if unsold else row.revisions.get(number=row.version)
+    versions = unsold.draft.versions if unsold else None
     reviews = approval.latest_reviews(revision, versions)
     approvals = approval.approvals(revision, versions)
     readable = approval.all_reviews(row, guest=user if opened.is_guest else None)
     if opened.is_guest:  # Guests see who answered, but can read only the answers addressed to them.
         readable_ids = set(readable.values_list("pk", flat=True))
         for review in reviews:
-            review.comment = review.comment if review.pk in readable_ids else ""
+            if review.pk not in readable_ids:
+                review.comment = ""
+    # Requests for this plan come before those for the other options.
+    pending = sorted(pending_reviews(opened), key=lambda review: review.plan_id != row.pk)
+    lacks_approval = approval.lacks_approval(approvals, row, user, with_prices=with_prices)
+    sender = _find_sender(row, approvals, with_prices=with_prices) if lacks_approval else None
+    return {
+        "mine": next((review for review in pending if review.reviewer_id == user.pk), None),
+        "pending": pending,
+        "reviews": [*reviews, *pending],
+        "earlier": readable.exclude(pk__in=[review.pk for review in reviews])[:MAX_EARLIER_REVIEWS],
+        "approved": bool(approvals),
+        "is_returned": bool(reviews) and not approvals,
+        "lacks_approval": lacks_approval,
+        "sender": sender,
+        "may_ask": Action.EDIT in opened.may and approval.possible_reviewers(row, user).exists(),
+        "build_questions": opened.report.for_stage("build").question_count,
+        "before": _earlier_approved_revision(row),
+    }
+
+
+def _find_sender(row: PlanRow, approvals: Iterable[Review], *, with_prices: bool) -> User | None:
+    """Return a colleague who requested one of the approvals and needs no other to publish."""
+    for review in approvals:
+        requester = review.asked_by
+        if requester and not approval.needs_approval(row, requester, with_prices=with_prices):
+            return requester
+    return None
+
+
+def _earlier_approved_revision(row: PlanRow) -> int:
+    """Return the last approved revision's number, or 0 if there is none or it is still current."""
     numbers = {
         number
         for number in approval.approved_revision_numbers(row)
         if number >= first_revision(row)
     }
-    pending = sorted(pending_reviews(opened), key=lambda review: review.plan_id != row.pk)
-    lacks_approval = approval.lacks_approval(
-        approvals, row, user, with_prices=bool(unsold_proposal)
-    )
-    askers = (review.asked_by for review in approvals if lacks_approval and review.asked_by)
-    senders = (
-        asker
-        for asker in askers
-        if not approval.needs_approval(row, asker, with_prices=bool(unsold_proposal))
-    )
-    return {
-        "mine": next((review for review in pending if review.reviewer_id == user.pk), None),
-        "pending": pending,
-        "reviews": [*reviews, *pending],
-        "earlier": readable.exclude(pk__in=[review.pk for review in reviews])[:EARLIER],
-        "approved": bool(approvals),
-        "is_returned": bool(reviews) and not approvals,
-        "lacks_approval": lacks_approval,
-        "sender": next(senders, None),  # may publish with an approval that is not enough for user
-        "may_ask": Action.EDIT in opened.may and approval.possible_reviewers(row, user).exists(),
-        "build_questions": opened.report.for_stage("build").question_count,
-        "before": max(numbers, default=0) if row.version not in numbers else 0,
-    }
+    return 0 if row.version in numbers else max(numbers, default=0)
 
 
 def _open_points(opened: OpenedPlan) -> Iterator[Hurdle]:

@@ -1,6 +1,8 @@
 """The note in the proposal editor that says where a proposal's texts come from."""
 
+from collections.abc import Mapping
 from dataclasses import replace
+from typing import Any
 
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
@@ -18,31 +20,44 @@ WITH_SAMPLES = (*SINGLE_LISTS, "duties", "terms")  # sample texts are printed wh
 
 def describe_texts_origin(row: PlanRow, offer: Offer, draft: Draft) -> str:
     """Return a note on whether the payment terms and texts are the team's standard ones."""
-    standard = standard_parts(row.team, next(iter(draft.plans.values())))
-    current_offer, standard_offer = map(with_current_wording, (offer, Offer(**standard)))
-    if current_offer.payment_days is None:  # older offers lack this field
+    first_plan = next(iter(draft.plans.values()))
+    if deviations := _find_deviations(offer, standard_parts(row.team, first_plan)):
+        return _describe_deviations(deviations)
+    _, has_team_texts = texts_of(row.team)
+    if has_team_texts:
+        return "This proposal uses your team's standard payment schedule and texts."
+    return "This proposal uses sample texts. Have a lawyer review the terms before you send it."
+
+
+def _find_deviations(offer: Offer, standard: Mapping[str, Any]) -> dict[str, str]:
+    """Map the label of each part that is not standard to "custom", "sample" or "empty"."""
+    offer = with_current_wording(offer)
+    standard_offer = with_current_wording(Offer(**standard))
+    if offer.payment_days is None:  # older offers lack this field
         standard_offer = replace(standard_offer, payment_days=None)
-    states: dict[str, str] = {}  # by the label of a part, which can span several fields
+    states: dict[str, str] = {}
     for name in standard:
-        if (value := getattr(current_offer, name)) == getattr(standard_offer, name):
+        value = getattr(offer, name)
+        if value == getattr(standard_offer, name):
             continue
         state = "custom"
         if value is None and name in WITH_SAMPLES:
             state = "sample"
         elif value == () and name in SINGLE_LISTS:
-            state = "no"
-        states[PARTS[name]] = state if states.get(PARTS[name], state) == state else "custom"
-    if states:
-        parts = by_key((state, part) for part, state in states.items())
-        missing = (f"no {part}" for part in parts.pop("no", ()))
-        differences = and_list(
-            [*(f"{state} {and_list(labels)}" for state, labels in parts.items()), *missing]
-        )
-        samples = " The samples are printed until you enter your own texts." * ("sample" in parts)
-        return (
-            f"This proposal has {differences}.{samples} All other content uses your team's "
-            "standard texts."
-        )
-    if texts_of(row.team)[1]:
-        return "This proposal uses your team's standard payment schedule and texts."
-    return "This proposal uses sample texts. Have a lawyer review the terms before you send it."
+            state = "empty"
+        label = PARTS[name]
+        if label in states and states[label] != state:  # A part can span several fields.
+            state = "custom"
+        states[label] = state
+    return states
+
+
+def _describe_deviations(states: Mapping[str, str]) -> str:
+    labels_by_state = by_key((state, label) for label, state in states.items())
+    empty_labels = labels_by_state.pop("empty", [])
+    phrases = [f"{state} {and_list(labels)}" for state, labels in labels_by_state.items()]
+    phrases += [f"no {label}" for label in empty_labels]
+    text = f"This proposal has {and_list(phrases)}."
+    if "sample" in labels_by_state:
+        text += " The samples are printed until you enter your own texts."
+    return f"{text} All other content uses your team's standard texts."

@@ -46,23 +46,28 @@ class PrintedWording:
         return replace(replace(self._with_omitted(offer), phases=edited.phases), **unchanged)
 
     def _with_omitted(self, offer: Offer) -> Offer:
-        def merged(texts: tuple[str, ...], stored: tuple[str, ...] | None) -> tuple[str, ...]:
-            return (
-                *texts,
-                *(text for text in stored or () if text in self.omitted and text not in texts),
+        """Add the stored texts that the editor did not show, except to lists that were cleared."""
+        if offer.goals:
+            omitted_goals = [
+                goal
+                for goal in self.stored.goals or ()
+                if goal.goal in self.omitted and goal not in offer.goals
+            ]
+            offer = replace(offer, goals=(*offer.goals, *omitted_goals))
+        if offer.duties:
+            stored_duties = self.stored.duties or Duties()
+            duties = Duties(
+                provider=self._add_omitted(offer.duties.provider, stored_duties.provider),
+                client=self._add_omitted(offer.duties.client, stored_duties.client),
             )
+            offer = replace(offer, duties=duties)
+        if offer.assumptions:
+            assumptions = self._add_omitted(offer.assumptions, self.stored.assumptions or ())
+            offer = replace(offer, assumptions=assumptions)
+        if offer.exclusions:
+            exclusions = self._add_omitted(offer.exclusions, self.stored.exclusions or ())
+            offer = replace(offer, exclusions=exclusions)
+        return offer
 
-        stored, duties, before = self.stored, offer.duties, self.stored.duties or Duties()
-        goals = tuple(goal for goal in stored.goals or () if goal.goal in self.omitted)
-        return replace(
-            offer,
-            goals=offer.goals
-            and (*offer.goals, *(goal for goal in goals if goal not in offer.goals)),
-            duties=duties
-            and Duties(
-                provider=merged(duties.provider, before.provider),
-                client=merged(duties.client, before.client),
-            ),
-            assumptions=offer.assumptions and merged(offer.assumptions, stored.assumptions),
-            exclusions=offer.exclusions and merged(offer.exclusions, stored.exclusions),
-        )
+    def _add_omitted(self, texts: tuple[str, ...], stored: tuple[str, ...]) -> tuple[str, ...]:
+        return texts + tuple(text for text in stored if text in self.omitted and text not in texts)
