@@ -49,16 +49,17 @@ def single_licenses(plan: Plan) -> Mapping[Piece, int]:
     minimums = licenses(plan, failures).nodes
     maximums = licenses(_with_windows(plan), failures).nodes
     for node, low, high in zip(plan.nodes, minimums, maximums, strict=True):
-        version, edition = license_version(plan, node), license_edition(plan, node)
+        version = license_version(plan, node)
+        edition = license_edition(plan, node)
         if edition == "hyper_v_server":
             if not high.guests:
                 continue  # the host is free, and no VM runs Windows
-            many = low.sets > MAX_STANDARD_SETS and version != "2008r2"
-            edition = "datacenter" if many else _smaller_edition(version)
+            is_datacenter_cheaper = low.sets > MAX_STANDARD_SETS and version != "2008r2"
+            edition = "datacenter" if is_datacenter_cheaper else _smaller_edition(version)
             if not low.guests:
                 counts[_piece(version, edition, "guest_os")] += 1
                 continue
-        lacks, number = _number(version, edition, low, high)
+        lacks, number = _count_licenses(version, edition, low, high)
         counts[_piece(version, edition, lacks)] += number
     if vms := desktops(plan):  # licensed per user or device, which a plan does not count
         counts[Piece(kind="licences", model=DESKTOPS, inside=(pluralize(vms, "VM"),))] = 1
@@ -86,7 +87,7 @@ def _smaller_edition(version: Version) -> Edition:
     return "enterprise" if version == "2008r2" else "standard"
 
 
-def _number(
+def _count_licenses(
     version: Version, edition: Edition | None, low: NodeLicenses, high: NodeLicenses
 ) -> tuple[str, int]:
     """Return ("", license count) for a node, or (missing value, 1) if the count is unknown.

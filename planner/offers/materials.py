@@ -5,7 +5,6 @@ from dataclasses import dataclass, replace
 from typing import Literal, get_args
 
 from planner.core.formatting import and_list
-from planner.core.grouping import by_key
 from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.offers.schema import Piece
@@ -48,17 +47,17 @@ class Material:
 
 def merge_identical(lines: Iterable[Material]) -> list[Material]:
     """Combine the lines that differ only in their quantity and devices."""
-    identical_lines = by_key(
-        (replace(line, quantity=line.quantity and 1, devices=()), line) for line in lines
-    )
-    return [
-        replace(
-            key,
-            quantity=key.quantity and sum(line.quantity or 0 for line in group),
-            devices=tuple(dict.fromkeys(name for line in group for name in line.devices)),
-        )
-        for key, group in identical_lines.items()
-    ]
+    groups: dict[Material, list[Material]] = {}
+    for line in lines:
+        # A line whose quantity is open is never combined with one that has a quantity.
+        quantity = 1 if line.quantity else line.quantity
+        groups.setdefault(replace(line, quantity=quantity, devices=()), []).append(line)
+    merged_lines = []
+    for template, group in groups.items():
+        total = None if template.quantity is None else sum(line.quantity or 0 for line in group)
+        devices = dict.fromkeys(name for line in group for name in line.devices)
+        merged_lines.append(replace(template, quantity=total, devices=tuple(devices)))
+    return merged_lines
 
 
 def in_group_order(lines: Iterable[Material]) -> tuple[Material, ...]:

@@ -79,28 +79,33 @@ def switch_line(plan: Plan, piece: Piece, switch: Switch | None) -> Material:
     if switch is None:
         remark = "The switches have not been chosen yet."
         return Material("Switches", item, None, remark=remark, piece=piece)
-    counts = switch_port_counts(plan, switch)
-    mtu = switch_mtu(plan, switch.name)
-    specification = join_details(
-        switch.model,
-        counts and _ports(counts, piece),
-        switch.kind == "ethernet" and _has_mixed_speeds(counts) and "speed configurable per port",
-        mtu and f"jumbo frames of at least {number(frame_bytes(mtu))} bytes",
-        needs_flow_control(plan, switch.name) and "Data Center Bridging (DCB)",
-        any(link.stacked and switch.name in (link.a, link.b) for link in switch_links(plan))
-        and "stackable",
-        len(switch.power_feeds) > 1 and "redundant power supplies",
-    )
-    unlinked = _without_link(plan) | _in_split_fabrics(plan)
-    omitted = [
-        *(["links to other switches"] if switch.name in unlinked else ()),
-        *(["uplinks"] if switch.name in _without_uplink(plan) else ()),
-        *_unconnected_storage(plan, switch),
-    ]
-    remark = f"Allow additional ports for {and_list(omitted)}." if omitted else ""
+    specification = join_details(switch.model, *_switch_details(plan, piece, switch))
+    uncounted_uses = []
+    if switch.name in _switches_without_link(plan) | _switches_in_split_fabrics(plan):
+        uncounted_uses.append("links to other switches")
+    if switch.name in _switches_without_uplink(plan):
+        uncounted_uses.append("uplinks")
+    uncounted_uses += _unconnected_storage(plan, switch)
+    remark = f"Allow additional ports for {and_list(uncounted_uses)}." if uncounted_uses else ""
     return Material(
         "Switches", item, 1, specification, remark, "Not required", (switch.name,), piece
     )
+
+
+def _switch_details(plan: Plan, piece: Piece, switch: Switch) -> Iterator[str]:
+    counts = switch_port_counts(plan, switch)
+    if counts:
+        yield _describe_ports(counts, piece)
+    if switch.kind == "ethernet" and _has_mixed_speeds(counts):
+        yield "speed configurable per port"
+    if mtu := switch_mtu(plan, switch.name):
+        yield f"jumbo frames of at least {number(frame_bytes(mtu))} bytes"
+    if needs_flow_control(plan, switch.name):
+        yield "Data Center Bridging (DCB)"
+    if any(link.stacked and switch.name in (link.a, link.b) for link in switch_links(plan)):
+        yield "stackable"
+    if len(switch.power_feeds) > 1:
+        yield "redundant power supplies"
 
 
 def _unconnected_storage(plan: Plan, switch: Switch) -> Iterator[str]:
@@ -113,48 +118,42 @@ def _unconnected_storage(plan: Plan, switch: Switch) -> Iterator[str]:
             yield array.name
 
 
-def _ports(counts: Mapping[CableKind, int], piece: Piece) -> str:
+def _describe_ports(counts: Mapping[CableKind, int], piece: Piece) -> str:
     """Describe the ports to order, which are at least those of the ``piece`` that is sold."""
-
-    needed, sold = sum(counts.values()), priced_ports(piece)
-    stated = piece.inside if sold >= needed else ()
-
-    def use(kind: CableKind) -> str:
+    needed = sum(counts.values())
+    is_piece_enough = priced_ports(piece) >= needed
+    uses = {}
+    for kind in counts:
+        uses[kind] = PORT_USES[kind.purpose]
         speed = gbps(kind.speed_gbps)
-        is_new = _has_mixed_speeds(counts) or speed.replace(NARROW, " ") not in stated
-        return (f"at {speed} " if kind.speed_gbps and is_new else "") + PORT_USES[kind.purpose]
-
-    uses = and_list(f"{count} {use(kind)}" for kind, count in counts.items())
-    if sold >= needed:
-        return f"{' at '.join(piece.inside)} (the design uses {uses})".replace(
-            " Gbit/s", f"{NARROW}Gbit/s"
-        )
+        piece_states_speed = is_piece_enough and speed.replace(NARROW, " ") in piece.inside
+        if kind.speed_gbps and (_has_mixed_speeds(counts) or not piece_states_speed):
+            uses[kind] = f"at {speed} {uses[kind]}"
+    breakdown = and_list(f"{count} {uses[kind]}" for kind, count in counts.items())
+    if is_piece_enough:
+        text = f"{' at '.join(piece.inside)} (the design uses {breakdown})"
+        return text.replace(" Gbit/s", f"{NARROW}Gbit/s")
     total = f"at least {pluralize(needed, 'port')}"
-    return f"{total} {use(next(iter(counts)))}" if len(counts) == 1 else f"{total} ({uses})"
+    if len(uses) == 1:
+        (only_use,) = uses.values()
+        return f"{total} {only_use}"
+    return f"{total} ({breakdown})"
 
 
 def _has_mixed_speeds(kinds: Iterable[CableKind]) -> bool:
     """Return whether servers and storage connect to a switch at more than one speed."""
-    return (
-        len(
-            {
-                kind.speed_gbps
-                for kind in kinds
-                if kind.speed_gbps and kind.purpose in ("node", "array")
-            }
-        )
-        > 1
-    )
+    device_cables = (kind for kind in kinds if kind.purpose in ("node", "array"))
+    return len({kind.speed_gbps for kind in device_cables if kind.speed_gbps}) > 1
 
 
-def _without_link(plan: Plan) -> set[str]:
+def _switches_without_link(plan: Plan) -> set[str]:
     unlinked_networks = (network for network in plan.networks if lacks_link(plan, network))
     return {
         name for network in unlinked_networks for name in switches_by_network(plan)[network.name]
     }
 
 
-def _in_split_fabrics(plan: Plan) -> set[str]:
+def _switches_in_split_fabrics(plan: Plan) -> set[str]:
     """Return the switches of each SAN fabric that the plan's links do not hold together."""
     fabrics = by_key(
         (switch.fabric.casefold(), switch.name) for switch in plan.switches if switch.fabric
@@ -163,7 +162,7 @@ def _in_split_fabrics(plan: Plan) -> set[str]:
     return {name for names in split for name in names}
 
 
-def _without_uplink(plan: Plan) -> set[str]:
+def _switches_without_uplink(plan: Plan) -> set[str]:
     return {name for network in plan.networks for name in lacking_uplink(plan, network)}
 
 
@@ -182,13 +181,18 @@ def cable_lines(plan: Plan) -> Iterator[Material]:
         if kind.purpose in ("node", "bmc") and any(node.chassis for node in plan.nodes):
             remark = f"{remark} Connections inside a chassis need no cable.".strip()
         yield _cable(kind, count, remark)
+    yield from _omitted_cables(plan)
+
+
+def _omitted_cables(plan: Plan) -> Iterator[Material]:
+    """Yield the cables for the storage ports, links, uplinks and BMCs that the plan omits."""
     is_direct = any(kind.purpose == "node_to_array" for kind in cable_counts(plan))
     if not is_direct and any(not (array.ports or array.owned) for array in physical_arrays(plan)):
         yield _cable(CableKind("array", None), None, "Order one cable per storage port.")
     remark = "The quantity assumes two cables per link."
     for kind, links in _omitted_links(plan).items():
         yield _cable(kind, CABLES_PER_LINK * links, f"{remark} {ADVICE[kind.purpose]}")
-    if switches := _without_uplink(plan) - _owned_switches(plan):
+    if switches := _switches_without_uplink(plan) - _owned_switches(plan):
         remark = f"The quantity assumes one uplink per switch. {ADVICE['uplink']}"
         yield _cable(CableKind("uplink", "ethernet"), len(switches), remark)
     connected = {port.device.name for port in cabled_ports(plan) if port.name == BMC}
@@ -214,7 +218,8 @@ def _joins_owned(plan: Plan, port: CabledPort) -> bool:
 
 
 def _is_owned_port(plan: Plan, port: CabledPort) -> bool:
-    part, device = part_at(plan, port.place), port.device
+    part = part_at(plan, port.place)
+    device = port.device
     if isinstance(device, Node) and any(part in card for card in added_cards(device)):
         return False
     return bool(device.owned) and not (isinstance(part, ArrayPort) and part.owned is False)
@@ -226,30 +231,31 @@ def _owned_switches(plan: Plan) -> set[str]:
 
 def _omitted_links(plan: Plan) -> Counter[CableKind]:
     """Count the links that would join the switches of each network and of each SAN fabric."""
+    owned_switches = _owned_switches(plan)
+    kind_by_pair = {}
+    for medium, names in _switches_to_join(plan):
+        for pair, purpose in joining_links(plan, names):
+            if not owned_switches.issuperset(pair):
+                kind_by_pair[pair] = CableKind(purpose, medium)
+    return Counter(kind_by_pair[pair] for pair in sorted(kind_by_pair))
+
+
+def _switches_to_join(plan: Plan) -> Iterator[tuple[Medium, Iterable[str]]]:
+    """Yield the medium and the names of each set of switches that lacks links."""
     unlinked_sets = {
         switches_by_network(plan)[network.name]
         for network in plan.networks
         if lacks_link(plan, network)
     }
-    groups = [names for names in unlinked_sets if not any(names < other for other in unlinked_sets)]
-    split = _in_split_fabrics(plan)
-    fabrics = by_key(
-        ((switch.fabric or "").casefold(), switch.name)
-        for switch in plan.switches
-        if switch.name in split
-    )
-    by_medium: dict[Medium, Iterable[Iterable[str]]] = {
-        "ethernet": groups,
-        "fibre_channel": fabrics.values(),
-    }
-    links = {
-        pair: CableKind(purpose, medium)
-        for medium, sets in by_medium.items()
-        for names in sets
-        for pair, purpose in joining_links(plan, names)
-        if not _owned_switches(plan).issuperset(pair)
-    }
-    return Counter(kind for _, kind in sorted(links.items()))
+    for names in unlinked_sets:
+        is_part_of_larger_set = any(names < other for other in unlinked_sets)
+        if not is_part_of_larger_set:
+            yield "ethernet", names
+    split_names = _switches_in_split_fabrics(plan)
+    switches = (switch for switch in plan.switches if switch.name in split_names)
+    fabrics = by_key(((switch.fabric or "").casefold(), switch.name) for switch in switches)
+    for members in fabrics.values():
+        yield "fibre_channel", members
 
 
 def _cable(kind: CableKind, count: int | None, remark: str) -> Material:

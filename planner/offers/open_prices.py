@@ -44,14 +44,14 @@ def open_prices(offer: Offer, plans: Mapping[str, Plan]) -> tuple[OpenPrice, ...
 
     If an option has none, its total covers everything that its plan needs.
     """
-    return tuple(
-        open_price
-        for key, plan in plans.items()
-        for open_price in (*_hardware(offer.prices or (), key, plan), *_work(offer, key))
-    )
+    prices: list[OpenPrice] = []
+    for key, plan in plans.items():
+        prices += _PriceCheck(offer.prices or (), key, plan).run()
+        prices += _unpriced_work(offer, key)
+    return tuple(prices)
 
 
-def _work(offer: Offer, key: str) -> Iterator[OpenPrice]:
+def _unpriced_work(offer: Offer, key: str) -> Iterator[OpenPrice]:
     if offer.day_rate_cents is None and any(phase.days.get(key) for phase in offer.phases or ()):
         yield OpenPrice(key=key, reason="price")
     is_promised = offer.phases or (offer.duties and offer.duties.provider)
@@ -59,107 +59,121 @@ def _work(offer: Offer, key: str) -> Iterator[OpenPrice]:
         yield OpenPrice(key=key, reason="work")
 
 
-def _hardware(lines: Sequence[Price], key: str, plan: Plan) -> Iterator[OpenPrice]:
-    needed = pieces(plan)
-    bought = {
-        index: price
-        for index, price in enumerate(lines)
-        if price.quantity.get(key) and not (price.is_extra or price.is_client_hardware)
-    }
-    former = {
-        index: price for index, price in bought.items() if price.piece and price.piece not in needed
-    }
-    others = {index: price for index, price in bought.items() if price.piece is None}
-    replaced = {  # prices of items that the design no longer has
-        index: price
-        for index, price in enumerate(lines)
-        if price.counts == DESIGN and not price.quantity and price.unit_price_cents is not None
-    }
-    priced = dict(bought)  # lines whose quantity is correct
-    for piece, count in needed.items():
-        indexes = tuple(index for index, price in bought.items() if price.piece == piece)
-        number = sum(bought[index].quantity[key] for index in indexes)
-        if number == count and not piece.lacks:
-            continue
-        former_index = None if indexes else _former_line(piece, former, others, replaced)
-        indexes = indexes if former_index is None else (former_index,)
-        yield OpenPrice(
-            key=key,
-            reason="plan" if piece.lacks else _reason(indexes, former_index),
-            name=lines[indexes[0]].name if indexes else "",
-            piece=piece,
-            lines=indexes,
-            was=None if former_index is None else lines[former_index].piece,
-            in_offer=sum(lines[index].quantity.get(key, 0) for index in indexes),
-            in_plan=count,
-        )
-        for index in indexes:
-            for group in (former, others, priced):
-                group.pop(index, None)
-    for index, price in former.items():
-        number = priced.pop(index).quantity[key]
-        yield OpenPrice(
-            key=key, reason="quantity", name=price.name, lines=(index,), in_offer=number
-        )
-    for changed in _find_quantity_mismatches(lines, key, plan):
-        if changed.lines[0] in others:
-            priced.pop(changed.lines[0])
-            yield changed
-    for index, price in priced.items():
-        if price.unit_price_cents is None:
-            former_index = _former_line(price.piece, {}, {}, replaced) if price.piece else None
+class _PriceCheck:
+    """Compares the price lines of the option ``key`` with the items that its plan needs.
+
+    ``unreported`` starts with the lines in the option's total, by index. Each step removes those
+    that it reports, so that no line is reported twice. ``retired`` holds the lines that kept their
+    price when their item left all designs.
+    """
+
+    def __init__(self, lines: Sequence[Price], key: str, plan: Plan) -> None:
+        self.lines = lines
+        self.key = key
+        self.plan = plan
+        self.needed = pieces(plan)
+        self.unreported: dict[int, Price] = {}
+        self.retired: dict[int, Price] = {}
+        for index, line in enumerate(lines):
+            if line.quantity.get(key) and not (line.is_extra or line.is_client_hardware):
+                self.unreported[index] = line
+            elif line.counts == DESIGN and not line.quantity and line.unit_price_cents is not None:
+                self.retired[index] = line
+
+    def run(self) -> Iterator[OpenPrice]:
+        yield from self._report_needed_items()
+        yield from self._report_surplus_lines()
+        yield from self._report_manual_quantities()
+        yield from self._report_unpriced_lines()
+
+    def _report_needed_items(self) -> Iterator[OpenPrice]:
+        """Yield the plan's items that the offer does not have in the right quantity."""
+        for piece, count in self.needed.items():
+            indexes = [index for index, line in self.unreported.items() if line.piece == piece]
+            if self._quantity(indexes) == count and not piece.lacks:
+                continue
+            reason: Reason = "quantity" if indexes else "line"
+            former_piece = None
+            if not indexes and (predecessors := self._predecessors(piece)):
+                reason = "configuration"
+                indexes = predecessors[:1]
+                former_piece = self.lines[indexes[0]].piece
+            for index in indexes:
+                self.unreported.pop(index, None)
             yield OpenPrice(
-                key=key,
-                reason="price",
-                name=price.name,
-                piece=price.piece,
-                lines=(index,),
-                was=None if former_index is None else lines[former_index].piece,
+                key=self.key,
+                reason="plan" if piece.lacks else reason,
+                name=self.lines[indexes[0]].name if indexes else "",
+                piece=piece,
+                lines=tuple(indexes),
+                was=former_piece,
+                in_offer=self._quantity(indexes),
+                in_plan=count,
             )
 
+    def _report_surplus_lines(self) -> Iterator[OpenPrice]:
+        for index, line in self._surplus_lines().items():
+            del self.unreported[index]
+            yield OpenPrice(
+                key=self.key,
+                reason="quantity",
+                name=line.name,
+                lines=(index,),
+                in_offer=line.quantity[self.key],
+            )
 
-def _reason(indexes: tuple[int, ...], was: int | None) -> Reason:
-    if was is not None:
-        return "configuration"
-    return "quantity" if indexes else "line"
+    def _report_manual_quantities(self) -> Iterator[OpenPrice]:
+        for mismatch in _find_quantity_mismatches(self.lines, self.key, self.plan):
+            (index,) = mismatch.lines
+            if index in self.unreported:
+                del self.unreported[index]
+                yield mismatch
+
+    def _report_unpriced_lines(self) -> Iterator[OpenPrice]:
+        for index, line in self.unreported.items():
+            if line.unit_price_cents is None:
+                predecessors = _similar_lines(line.piece, self.retired) if line.piece else []
+                yield OpenPrice(
+                    key=self.key,
+                    reason="price",
+                    name=line.name,
+                    piece=line.piece,
+                    lines=(index,),
+                    was=self.lines[predecessors[0]].piece if predecessors else None,
+                )
+
+    def _quantity(self, indexes: Sequence[int]) -> float:
+        return sum(self.lines[index].quantity.get(self.key, 0) for index in indexes)
+
+    def _surplus_lines(self) -> dict[int, Price]:
+        """Return the lines for items that the plan no longer needs."""
+        return {
+            index: line
+            for index, line in self.unreported.items()
+            if line.piece and line.piece not in self.needed
+        }
+
+    def _predecessors(self, piece: Piece) -> list[int]:
+        """Return the indexes of the lines whose item ``piece`` may have replaced, best first."""
+        indexes = _similar_lines(piece, self._surplus_lines())
+        for index, line in self.unreported.items():
+            counts_piece = line.counts and is_counted(piece, line.counts)
+            if line.piece is None and line.group == group_of(piece) and counts_piece:
+                indexes.append(index)
+        return indexes + _similar_lines(piece, self.retired)
 
 
-def _former_line(
-    piece: Piece,
-    former: Mapping[int, Price],
-    others: Mapping[int, Price],
-    replaced: Mapping[int, Price],
-) -> int | None:
-    """Return the index of the price line for the item that ``piece`` has replaced, or None.
-
-    Three mappings of price lines by index are searched in order. ``former`` has the lines for items
-    that the plan no longer needs, ``others`` those not linked to an item, and ``replaced`` those
-    that kept a price but have no quantity. A line for the same model is preferred.
-    """
-    same_model, same_kind = _alike(piece, former)
-    before, older = _alike(piece, replaced)
-    unknown = [
-        index
-        for index, price in others.items()
-        if price.counts and price.group == group_of(piece) and is_counted(piece, price.counts)
-    ]
-    return next(iter((*same_model, *same_kind, *unknown, *before, *older)), None)
-
-
-def _alike(piece: Piece, lines: Mapping[int, Price]) -> tuple[list[int], list[int]]:
-    """Return the indexes of the price lines for items like ``piece``, as two lists.
-
-    The first list has the lines for the same model. The second has all lines for the same kind of
-    item, such as servers. Both list the newest line first.
-    """
-    kind = piece.kind, piece.cluster
-    same_kind = {
-        index: price.piece
-        for index, price in lines.items()
-        if price.piece and (price.piece.kind, price.piece.cluster) == kind
-    }
-    same_model = [index for index, other in same_kind.items() if other.model == piece.model]
-    return same_model[::-1], [*same_kind][::-1]
+def _similar_lines(piece: Piece, lines: dict[int, Price]) -> list[int]:
+    """Return the indexes of the lines for this kind of item: the same model first, then newest."""
+    same_model = []
+    other_models = []
+    for index, line in reversed(lines.items()):
+        if line.piece and line.piece.kind == piece.kind and line.piece.cluster == piece.cluster:
+            if line.piece.model == piece.model:
+                same_model.append(index)
+            else:
+                other_models.append(index)
+    return same_model + other_models
 
 
 def changed_quantities(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[OpenPrice]:

@@ -31,7 +31,7 @@ class Sale:
     @property
     def materials(self) -> tuple[Material, ...]:
         """Return the bill of materials, together with the items that only the proposal has."""
-        custom = [price for price in self._unlinked if not price.counts]
+        custom = [price for price in self._manual_lines if not price.counts]
         added = self._as_materials(custom)
         added += self._as_materials(self.selected, "The client selected this optional item.")
         return in_group_order((*map(self._with_owned, bill_of_materials(self.plan)), *added))
@@ -41,11 +41,12 @@ class Sale:
         return self._as_materials(self.unconfirmed)
 
     def _as_materials(self, prices: Iterable[Price], remark: str = "") -> list[Material]:
-        return [
-            Material("Also in the proposal", price.name, count, remark=remark)
-            for price in prices
-            if (count := ceil(price.quantity[self.key]) - (price.owned or 0)) > 0
-        ]
+        materials = []
+        for price in prices:
+            count = ceil(price.quantity[self.key]) - (price.owned or 0)
+            if count > 0:
+                materials.append(Material("Also in the proposal", price.name, count, remark=remark))
+        return materials
 
     def differences(self) -> Iterator[str]:
         """Yield a sentence for each item whose number differs between the order and the design."""
@@ -57,20 +58,20 @@ class Sale:
             for price in self.lines
             if price.piece and not (price.piece.lacks or price.piece.owned)
         }
-        changed = set()
+        changed_kinds = set()
         for piece, line in sold.items():
             accepted = sum(price.quantity[self.key] for price in self.lines if price.piece == piece)
             if accepted != planned[piece]:
-                changed.add(piece.kind)
+                changed_kinds.add(piece.kind)
                 yield (
                     f"The client accepted {number(accepted)} {TIMES} {line.name}, but the design "
                     f"has {planned[piece] or 'none'} of these."
                 )
-        if self._unlinked:  # a line that was entered manually may cover anything
+        if self._manual_lines:  # a line that was entered manually may cover anything
             return
         for material in bill_of_materials(self.plan):
             is_unsold = material.piece and not (
-                material.piece.kind in changed or self._sold_as(material.piece)
+                material.piece.kind in changed_kinds or self._sold_as(material.piece)
             )
             if is_unsold and material.quantity:
                 yield (
@@ -79,7 +80,7 @@ class Sale:
                 )
 
     @property
-    def _unlinked(self) -> list[Price]:
+    def _manual_lines(self) -> list[Price]:
         return [price for price in self.lines if price.piece is None]
 
     def _sold_as(self, piece: Piece) -> Piece | None:

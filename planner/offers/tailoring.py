@@ -21,12 +21,17 @@ from planner.offers.stored_texts import clause_of, own_texts
 Changes = Mapping[Clause, Clause | None]  # None omits the clause
 
 NO_BUILD: Changes = {
-    **dict.fromkeys((Clause.BUILDS, Clause.FAILOVER, Clause.MAINTENANCE, Clause.PATCHING)),
+    Clause.BUILDS: None,
+    Clause.FAILOVER: None,
+    Clause.MAINTENANCE: None,
+    Clause.PATCHING: None,
     Clause.ACCEPTANCE: Clause.ACCEPTANCE_WITHOUT_TESTS,
 }
 NO_HANDOVER: Changes = {Clause.HANDS_OVER: None}
 NO_MIGRATION: Changes = {
-    **dict.fromkeys((Clause.MIGRATES, Clause.TESTS_MIGRATED_VMS, Clause.BACKS_UP)),
+    Clause.MIGRATES: None,
+    Clause.TESTS_MIGRATED_VMS: None,
+    Clause.BACKS_UP: None,
     Clause.MIGRATION_HOURS: Clause.WORKING_HOURS,
     Clause.GROWTH_PROOF: Clause.FINAL_GROWTH_PROOF,
 }
@@ -40,8 +45,11 @@ NEW_VMS: Changes = {
 EXISTING_CLUSTER: Changes = {
     **NO_BUILD,
     **NO_MIGRATION,
-    **dict.fromkeys((Clause.GROWTH, Clause.PREPARES_ROOM, Clause.VENDORS)),
-    **dict.fromkeys((Clause.SERVER_ROOM, Clause.NO_DISPOSAL)),
+    Clause.GROWTH: None,
+    Clause.PREPARES_ROOM: None,
+    Clause.VENDORS: None,
+    Clause.SERVER_ROOM: None,
+    Clause.NO_DISPOSAL: None,
     Clause.BACKS_UP: Clause.BACKS_UP_BEFORE_WORK,
 }
 SOME_HARDWARE_OWNED: Changes = {
@@ -53,7 +61,8 @@ SOME_HARDWARE_OWNED: Changes = {
     Clause.VENDORS: Clause.VENDORS_ON_CLUSTER,
 }
 ALL_HARDWARE_OWNED: Changes = {
-    **dict.fromkeys((Clause.SERVER_ROOM, Clause.NO_DISPOSAL)),
+    Clause.SERVER_ROOM: None,
+    Clause.NO_DISPOSAL: None,
     Clause.SUPPLIES: Clause.SUPPLIES_LICENSES,
     Clause.PREPARES_ROOM: Clause.PREPARES_HARDWARE,
 }
@@ -75,22 +84,25 @@ class Tailoring:
         return clause.value if clause else None
 
     def apply(self, offer: Offer) -> Offer:
-        def kept(texts: tuple[str, ...]) -> tuple[str, ...]:
+        def without_omitted(texts: tuple[str, ...]) -> tuple[str, ...]:
             return tuple(filter(self.printed, texts))
 
         duties = offer.duties
         offer = replace(
             offer,
             goals=offer.goals and tuple(goal for goal in offer.goals if self.printed(goal.goal)),
-            duties=duties and Duties(provider=kept(duties.provider), client=kept(duties.client)),
-            assumptions=offer.assumptions and kept(offer.assumptions),
-            exclusions=offer.exclusions and kept(offer.exclusions),
+            duties=duties
+            and Duties(
+                provider=without_omitted(duties.provider), client=without_omitted(duties.client)
+            ),
+            assumptions=offer.assumptions and without_omitted(offer.assumptions),
+            exclusions=offer.exclusions and without_omitted(offer.exclusions),
         )
         return map_standard_texts(offer, lambda _, text: self.printed(text) or text)
 
 
 def tailoring_for(offer: Offer, plans: Mapping[str, Plan]) -> Tailoring:
-    return Tailoring((*_for_work(offer, plans), *_for_hardware(offer, plans)))
+    return Tailoring((*_changes_for_work(offer, plans), *_changes_for_hardware(offer, plans)))
 
 
 def tailor(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
@@ -106,7 +118,7 @@ def tailor(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     return offer
 
 
-def _for_work(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
+def _changes_for_work(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
     if is_existing := are_existing(plans):
         yield EXISTING_CLUSTER
     elif offer.phases:
@@ -120,14 +132,14 @@ def _for_work(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
         yield NO_MIGRATION
 
 
-def _for_hardware(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
-    if not any(map(owned_pieces, plans.values())):
+def _changes_for_hardware(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
+    if not any(owned_pieces(plan) for plan in plans.values()):
         return
     yield SOME_HARDWARE_OWNED
-    lines = (
-        price for price in offer.prices or () if price.group == "hardware" and price.piece is None
+    sells_planned_hardware = any(buys_hardware(plan) for plan in plans.values())
+    sells_other_hardware = any(
+        price.group == "hardware" and price.piece is None and any(price.quantity.values())
+        for price in offer.prices or ()
     )
-    if not any(map(buys_hardware, plans.values())) and not any(
-        any(price.quantity.values()) for price in lines
-    ):
+    if not (sells_planned_hardware or sells_other_hardware):
         yield ALL_HARDWARE_OWNED

@@ -18,7 +18,8 @@ Port = TypeVar("Port", Nic, Hba)
 def unnamed_pieces(plan: Plan, piece: Piece) -> Iterator[Piece]:
     """Yield the same configuration as the plan's item ``piece``, with some of its names not set.
 
-    Items that lack fewer names tend to come first.
+    For example, a server that was priced without a model keeps that price once it is known to be a
+    Dell R660. Items that lack fewer names tend to come first.
     """
     plain_piece = replace(piece, cluster="")
     for cluster, cluster_plan in clusters_of(plan):
@@ -45,15 +46,18 @@ def _variants(plan: Plan, item: Hardware) -> Iterator[Piece]:
         yield from (replace(piece, model=model) for model in (device.model or "", ""))
     elif isinstance(device, Node):
         models = dict.fromkeys((piece.model, device.model or "", ""))
-        for model, processor, inside in product(models, (piece.processor, ""), _adapters(device)):
+        for model, processor, inside in product(
+            models, (piece.processor, ""), _adapter_variants(device)
+        ):
             yield replace(piece, model=model, processor=processor, inside=inside)
 
 
-def _adapters(node: Node) -> Iterator[tuple[str, ...]]:
+def _adapter_variants(node: Node) -> Iterator[tuple[str, ...]]:
     """Yield a server's adapters as they are, without one of their models, and without all."""
     models = sorted({port.model for port in ports(node) if port.model})
     for unset in ([], *([model] for model in models), models):
-        nics, hbas = _without_models(node.nics, unset), _without_models(node.hbas, unset)
+        nics = _without_models(node.nics, unset)
+        hbas = _without_models(node.hbas, unset)
         yield server_piece(replace(node, nics=nics, hbas=hbas)).inside
 
 

@@ -27,15 +27,15 @@ UPGRADES = {  # by ``Piece.type``
 
 def server_upgrades(node: Node) -> Iterator[Piece]:
     if memory := added_memory_gib(node):
-        yield Piece(kind="upgrade", type="memory", memory_gib=memory, inside=_fits(node))
+        yield Piece(kind="upgrade", type="memory", memory_gib=memory, inside=_target_model(node))
     yield from map(card_piece, added_cards(node))
 
 
 def array_upgrades(array: StorageArray) -> Iterator[Piece]:
     if capacity := added_capacity_gib(array):
-        yield Piece(kind="upgrade", type="capacity", size_gib=capacity, inside=_fits(array))
+        yield Piece(kind="upgrade", type="capacity", size_gib=capacity, inside=_target_model(array))
     for _ in added_controllers(array):
-        yield Piece(kind="upgrade", type="controller", inside=_fits(array))
+        yield Piece(kind="upgrade", type="controller", inside=_target_model(array))
 
 
 def card_piece(card: Sequence[Nic | Hba]) -> Piece:
@@ -51,6 +51,6 @@ def card_piece(card: Sequence[Nic | Hba]) -> Piece:
     )
 
 
-def _fits(device: Node | StorageArray) -> tuple[str, ...]:
+def _target_model(device: Node | StorageArray) -> tuple[str, ...]:
     """Name the model that an upgrade is for, because its price does not apply to others."""
     return (f"for {name}",) if (name := model_name(device)) else ()

@@ -237,7 +237,7 @@ def test_days_to_pay_default_only_with_the_sample_terms():
 def test_offer_without_the_new_terms_is_written_as_before():
     text = offer_json.dumps(Offer())
 
-    assert [name for name in offer_json.OFFER_ADDED if name in text] == []
+    assert [name for name in offer_json.OPTIONAL_OFFER_FIELDS if name in text] == []
     assert offer_json.loads(offer_json.dumps(Offer(payment_days=0))).payment_days == 0
 
 

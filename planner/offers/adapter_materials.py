@@ -1,0 +1,152 @@
+"""The network adapters and HBAs in a bill of materials."""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from planner.core.formatting import (
+    and_list,
+    choice,
+    gbps,
+    pluralize,
+)
+from planner.core.grouping import by_key
+from planner.core.host_ports import physical_port, ports
+from planner.core.ownership import added_cards, existing_server, is_owned
+from planner.core.plan import Plan
+from planner.offers.materials import (
+    CERTIFIED,
+    NOT_CERTIFIED,
+    Material,
+    certification_status,
+    join_details,
+    not_set,
+)
+from planner.offers.owned_materials import mark_if_owned
+from planner.offers.upgrades import card_piece
+from planner.schema import Hba, Nic, Node
+
+ONBOARD = re.compile(r"on-?board|embedded|integrated|\blom\b", re.IGNORECASE)
+FREE_SLOT = "Confirm that each server has a free slot."
+Card = Sequence[Nic | Hba]  # the ports of one card
+
+
+def adapter_lines(plan: Plan, node: Node) -> Iterator[Material]:
+    """Yield a line for each card in a node, and for the ports whose card is not set."""
+    cards = by_key((port.card.casefold(), port) for port in ports(node) if port.card)
+    for name, card in cards.items():
+        line = _card_line(plan, node, card)
+        yield replace(line, item=f"{line.item} (onboard)") if ONBOARD.search(name) else line
+    for added_card in added_cards(node):
+        if not added_card[0].card:
+            yield _card_line(plan, node, added_card)
+
+    # Identical ports without a card share a line, which leaves the number of cards open.
+    loose_ports = (port for port in ports(existing_server(node)) if not port.card)
+    ports_by_line = by_key((_card_line(plan, node, [port]), port) for port in loose_ports)
+    for identical_ports in ports_by_line.values():
+        line = _card_line(plan, node, identical_ports, per_server=True)
+        remark = line.remark if node.owned else not_set({"number of cards": None})
+        yield replace(line, quantity=None, remark=remark)
+
+
+def _card_line(plan: Plan, node: Node, card: Card, *, per_server: bool = False) -> Material:
+    """Return the line for a card or, with ``per_server``, for ports on any number of cards."""
+    nics = [port for port in card if isinstance(port, Nic)]
+    hbas = [port for port in card if isinstance(port, Hba)]
+    model = next((port.model for port in card if port.model), "")
+    speed = max(port.speed_gbps or 0 for port in card)
+    is_installed = all(is_owned(node, port) for port in card)
+
+    # A card that is still to be chosen has to match the other cards in its SET teams.
+    nics_to_match = [] if model or is_installed else _teammates(plan, node, nics)
+    port_count = _count_ports(card)
+    if not (per_server or node.owned):  # Upgrades are priced by their own ports.
+        port_count = max(port_count, _largest_card_size(node, nics_to_match))
+
+    port_text = pluralize(port_count, "port")
+    if not is_installed:
+        port_text = f"at least {port_text}"
+    if speed:
+        port_text += f" at {gbps(speed)}"
+    if per_server:
+        port_text += " per server"
+    line = Material(
+        group="Servers",
+        item=_item_name(nics, hbas),
+        quantity=1,
+        specification=join_details(model, port_text, *_features(nics, hbas)),
+        remark=f"{not_set({'speed': speed})} {_teaming_remark(node, nics_to_match)}".strip(),
+        certification=_worst_certification(plan, node, card, model),
+        devices=(node.name,),
+    )
+    if node.owned and not is_installed:
+        return replace(line, remark=f"{line.remark} {FREE_SLOT}".strip(), piece=card_piece(card))
+    return mark_if_owned(plan, line, node, "cards" if nics else "hbas")
+
+
+def _teammates(plan: Plan, node: Node, nics: Sequence[Nic]) -> list[Nic]:
+    """Return the node's other NICs that share a SET team with any of ``nics``."""
+    teammates = []
+    for team in plan.teams:
+        if team.kind == "set":
+            members = plan.nics_below(node, team.name)[0]
+            if any(member in nics for member in members):
+                teammates += [member for member in members if member not in nics]
+    return teammates
+
+
+def _count_ports(card: Card) -> int:
+    return len({physical_port(port) for port in card})
+
+
+def _largest_card_size(node: Node, nics: Sequence[Nic]) -> int:
+    """Return the number of ports on the largest card that holds any of ``nics``, or 0."""
+    size = 0
+    for name in {nic.card.casefold() for nic in nics if nic.card}:
+        card = [port for port in ports(node) if (port.card or "").casefold() == name]
+        size = max(size, _count_ports(card))
+    return size
+
+
+def _item_name(nics: Sequence[Nic], hbas: Sequence[Hba]) -> str:
+    if not nics:
+        return f"{_protocols(hbas)} HBA".strip()
+    return "Converged network adapter" if hbas else "Network adapter"
+
+
+def _protocols(hbas: Sequence[Hba]) -> str:
+    return and_list(dict.fromkeys(choice(hba.kind, "Hba.kind") for hba in hbas if hba.kind))
+
+
+def _features(nics: Sequence[Nic], hbas: Sequence[Hba]) -> Iterator[str]:
+    speeds = sorted({nic.speed_gbps for nic in nics if nic.speed_gbps})
+    is_partitioned = _count_ports(nics) < len(nics)
+    if len(speeds) > 1 and not is_partitioned:
+        yield f"support for mixed port speeds ({and_list(map(gbps, speeds))})"
+    rdma_types = [choice(nic.rdma, "Nic.rdma") for nic in nics if nic.rdma not in (None, "none")]
+    if rdma_types:
+        yield f"RDMA ({and_list(dict.fromkeys(rdma_types))})"
+    if any(nic.sr_iov for nic in nics):
+        yield "SR-IOV"
+    if nics and hbas:
+        yield _protocols(hbas)
+    if any(hba.npiv for hba in hbas):
+        yield "NPIV"
+
+
+def _teaming_remark(node: Node, nics_to_match: Sequence[Nic]) -> str:
+    if not nics_to_match:
+        return ""
+    if node.owned:
+        names = and_list(nic.name for nic in nics_to_match)
+        return f"For teaming, it must have the same controller and driver as {names}."
+    return "Adapters in the same SET team must be identical."
+
+
+def _worst_certification(plan: Plan, node: Node, card: Card, model: str) -> str:
+    versions = (plan.version_of(node),)
+    statuses = [certification_status(plan, replace(port, model=model), versions) for port in card]
+    if NOT_CERTIFIED in statuses:
+        return NOT_CERTIFIED
+    return next((status for status in statuses if status != CERTIFIED), CERTIFIED)

@@ -1,0 +1,79 @@
+"""The Windows licenses in a bill of materials."""
+
+from planner.analysis.capacity.license_versions import oldest_license_version
+from planner.analysis.capacity.licenses import guests_per_license_set, licenses, max_guests_by_node
+from planner.core.formatting import (
+    and_list,
+    number,
+    pluralize,
+)
+from planner.core.labels import version_name
+from planner.core.plan import VERSIONS, Plan
+from planner.offers.licenses import (
+    CORES_IN_A_PACK,
+    DESKTOPS,
+    is_pack,
+    license_pieces,
+    single_licenses,
+)
+from planner.offers.materials import (
+    Material,
+)
+from planner.offers.schema import Piece
+
+DOWNGRADE = "Buy the current version, and confirm that it includes downgrade rights to {}."
+UNCOUNTED_LICENSES = {
+    "cores": "The quantity depends on the processors, which have not been chosen yet.",
+    "edition": "Choose an edition that supports clustering.",
+    "guest_os": "Confirm the guest OS of each VM, because it affects the quantity.",
+}
+
+
+def license_line(plan: Plan, piece: Piece, count: int) -> Material:
+    if piece.model == DESKTOPS:
+        remark = "Desktop Windows is licensed per user or device. Confirm the number needed."
+        specification = f"For {and_list(piece.inside)}"
+        return Material(
+            "Licenses", "Windows desktop licenses", None, specification, remark, piece=piece
+        )
+    item = piece.model.replace("Windows Server", version_name(piece.type))
+    downgrade = (
+        "" if piece.type == VERSIONS[-1] else f" {DOWNGRADE.format(version_name(piece.type))}"
+    )
+    if piece.lacks:
+        remark = UNCOUNTED_LICENSES[piece.lacks] + downgrade
+        return Material("Licenses", item, None, "", remark, piece=piece)
+    remark = ""
+    if is_pack(piece):
+        cores = single_licenses(plan)[piece]
+        specification = f"{CORES_IN_A_PACK}-core license pack"
+        remark = f"The servers need {number(cores)} core licenses."
+        if remaining_cores := cores % CORES_IN_A_PACK:
+            packs = pluralize((remaining_cores + 1) // 2, "two-core pack")
+            remark += f" You can replace the last pack with {packs}."
+    elif piece.type != "2008r2":
+        specification = "License for two processors"
+    else:
+        specification = "Processor license" if "Datacenter" in piece.model else "Server license"
+    if "Datacenter" not in piece.model:
+        remark += f" {_license_basis(plan)}"
+    remark += downgrade
+    if not is_pack(piece):
+        remark += " Current versions are licensed per core, so request a per-core quote."
+    return Material("Licenses", item, count, specification, remark.strip(), piece=piece)
+
+
+def _license_basis(plan: Plan) -> str:
+    """Say how many VMs a node may run with licenses that do not cover an unlimited number."""
+    nodes = licenses(plan, plan.capacity.node_failures_to_tolerate).nodes
+    guests_today = max(max_guests_by_node(plan).values(), default=0)
+    has_growth = any(node.guests > guests_today for node in nodes)
+    growth = " The quantity includes the planned growth." if has_growth else ""
+    set_counts = {node.sets for node in nodes}
+    server_licenses = [piece for piece in license_pieces(plan) if piece.model != DESKTOPS]
+    is_uniform = len(set_counts) == 1 and len(server_licenses) == 1
+    guests_per_set = guests_per_license_set(plan.edition, oldest_license_version(plan))
+    if not is_uniform or not guests_per_set or plan.host.other_roles:
+        return f"The licenses depend on the number of Windows Server VMs.{growth}"
+    vms = pluralize(guests_per_set * set_counts.pop(), "Windows Server VM")
+    return f"These licenses allow up to {vms} on each node.{growth}"

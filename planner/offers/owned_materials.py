@@ -1,0 +1,35 @@
+"""Marks the lines of a bill of materials for hardware that the client already owns."""
+
+from dataclasses import replace
+
+from planner.analysis.capacity.storage_need import is_too_small
+from planner.core.guessed_hardware import Topic, guessed_hardware
+from planner.core.paths import names_in
+from planner.core.plan import Plan
+from planner.offers.materials import (
+    OWNED,
+    Material,
+)
+from planner.schema import Node, StorageArray, Switch
+
+TOO_SMALL = "This capacity is too small for the VMs and their reserves. Review it before you order."
+GUESSED = "This is an assumption. Confirm what the client has."
+
+
+def mark_if_owned(
+    plan: Plan, line: Material, device: Node | StorageArray | Switch | None, *topics: Topic
+) -> Material:
+    """Move a line out of the order if the client owns its device.
+
+    ``topics`` are what the line describes. It gets a remark if the plan only assumes any of them.
+    """
+    if device is None or not device.owned:
+        return line
+    subjects = (guess.subject for guess in guessed_hardware(plan) if guess.topic in topics)
+    is_guessed = any(not subject or names_in(subject)[-1] == device.name for subject in subjects)
+    remark = ""
+    if is_guessed:
+        remark = GUESSED
+    elif isinstance(device, StorageArray) and is_too_small(plan, device):
+        remark = TOO_SMALL
+    return replace(line, group=OWNED, remark=remark, piece=None)
