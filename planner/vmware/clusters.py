@@ -20,7 +20,7 @@ from planner.sizing.standard_servers import standard_servers
 from planner.vmware.move_settings import ClusterSplit, Pools, SplitBy
 
 DATABASES, OTHERS = "Databases", "Other VMs"
-NOWHERE = {"cluster": "Without a cluster", "site": "Without a datacenter"}
+FALLBACK_NAMES = {"cluster": "Without a cluster", "site": "Without a datacenter"}
 DATABASE = re.compile(
     r"sql|oracle|postgres|mongo|mariadb"
     r"|(?<![a-z])(?:db|ora|hana)(?![a-z])"  # matches DB01 and APP-DB, but not SANDBOX
@@ -38,9 +38,9 @@ def group_names(by: SplitBy, pools: Pools) -> Callable[[SourceVm], str]:
     patterns in ``pools``.
     """
     if by == "cluster":
-        return lambda vm: vm.cluster or NOWHERE[by]
+        return lambda vm: vm.cluster or FALLBACK_NAMES[by]
     if by == "site":
-        return lambda vm: vm.site or NOWHERE[by]
+        return lambda vm: vm.site or FALLBACK_NAMES[by]
 
     def purpose(vm: SourceVm) -> str:
         looks_like_database = DATABASE.search(vm.name) or DATABASE.search(vm.group)
@@ -239,22 +239,29 @@ def split_export(
     """
     name_of = group_names(split.by or "cluster", pools)
     names = [part.name for part in parts]
-    homes = {vm.row: name_of(vm) for vm in exported}  # a VM may have another name in the plan
+    group_by_row = {
+        vm.row: name_of(vm) for vm in exported
+    }  # a VM may have another name in the plan
     machines: defaultdict[str, list[SourceVm]] = defaultdict(list)
-    clusters: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    vm_counts: defaultdict[str, Counter[str]] = defaultdict(Counter)  # by old, then new cluster
     for vm in inventory.machines:
-        group = homes.get(vm.row) or name_of(vm)
+        group = group_by_row.get(vm.row) or name_of(vm)
         name = split.names.get(group, group)
         name = name if name in names else names[0]
         machines[name].append(vm)
-        clusters[vm.cluster][name] += vm.count
-    owners = {old: new.most_common(1)[0][0] for old, new in clusters.items()}
+        vm_counts[vm.cluster][name] += vm.count
+    destination_by_source = {}
+    for source, counts in vm_counts.items():
+        [(destination, _)] = counts.most_common(1)
+        destination_by_source[source] = destination
     return tuple(
         replace(
             inventory,
             machines=tuple(machines[name]),
             hosts=tuple(
-                host for host in inventory.hosts if owners.get(host.cluster, names[0]) == name
+                host
+                for host in inventory.hosts
+                if destination_by_source.get(host.cluster, names[0]) == name
             ),
         )
         for name in names

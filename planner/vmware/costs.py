@@ -21,7 +21,7 @@ MIN_CORES_PER_PROCESSOR = 16  # knowledge.broadcom.com/external/article/313548
 MIN_CORES_PER_ORDER = 72  # from an adviser's report, disputed: prices.MIN_ORDER_PAGE
 TERMS = (1, 3, 5)  # VMware subscription terms, in years
 HOURS_PER_YEAR = 8760
-SOLD = {"vcf": "VMware Cloud Foundation", "vvf": "VMware vSphere Foundation"}
+PRODUCT_NAMES = {"vcf": "VMware Cloud Foundation", "vvf": "VMware vSphere Foundation"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +42,7 @@ def vmware_item(renewal: str, years: int) -> str:
     An example is ``vcf_5``. The three-year key has no suffix, for compatibility with earlier
     Clusterwright releases.
     """
-    return renewal if years == TERMS[1] else f"{renewal}_{years}"
+    return renewal if years == 3 else f"{renewal}_{years}"
 
 
 ITEMS = {
@@ -50,7 +50,7 @@ ITEMS = {
         vmware_item(renewal, years): CostItem(
             f"{title}, {pluralize(years, 'year')}", "core and year", "per core per year"
         )
-        for renewal, title in SOLD.items()
+        for renewal, title in PRODUCT_NAMES.items()
         for years in TERMS
     },
     "backup": CostItem("Backup for Hyper-V", "year, in total", "per year, in total"),
@@ -82,9 +82,11 @@ def vmware_cores(hosts: Iterable[tuple[int, int]]) -> int | None:
 
 def cores_billed(hosts: Iterable[SourceHost]) -> int | None:
     """Return the cores that VMware bills for the hosts in an export, or None if unknown."""
-    return vmware_cores(
-        (host.sockets or 1, -(-(host.cores or 0) // (host.sockets or 1))) for host in hosts
-    )
+    sizes = []
+    for host in hosts:
+        sockets = host.sockets or 1
+        sizes.append((sockets, math.ceil((host.cores or 0) / sockets)))
+    return vmware_cores(sizes)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -161,9 +163,7 @@ class RunningCosts:
 
         If a VMware subscription term is selected, only multiples of that term are returned.
         """
-        return tuple(
-            period for period in self.periods if not period % (self.settings.term or period)
-        )
+        return tuple(period for period in self.periods if period % self._term(period) == 0)
 
     @property
     def quoted(self) -> "RunningCosts | None":
@@ -190,7 +190,8 @@ class RunningCosts:
 
     def price(self, key: str) -> Price | None:
         """Return an item's price, or None if there is none in the selected currency."""
-        entered, currency = self.settings.prices.get(key), self.settings.currency
+        entered = self.settings.prices.get(key)
+        currency = self.settings.currency
         if entered and entered.currency == currency:
             return entered
         if list_price := find_listed_cost(self.listed, ITEMS[key].title, ITEMS[key].unit, currency):
@@ -225,14 +226,17 @@ class RunningCosts:
     @property
     def items(self) -> tuple[str, ...]:
         """Return the keys of all items that need a price, in the order of the comparison."""
-        terms = {self._term(years) for years in self.years} | ({1} if self.renewed_years else set())
+        terms = {self._term(years) for years in self.years}
+        if self.renewed_years:
+            terms.add(1)
         vmware = (vmware_item(self.settings.renewal, years) for years in sorted(terms))
         return (*vmware, *(key for keys in self.lines.values() for key in keys))
 
     @property
     def has_estimates(self) -> bool:
         """Return whether any price in the comparison is an adviser's estimate."""
-        return any((price := self.price(key)) and price.kind == "estimate" for key in self.items)
+        prices = (self.price(key) for key in self.items)
+        return any(price and price.kind == "estimate" for price in prices)
 
     def billable_cores(self, cores: int) -> int:
         """Return the number of cores that VMware bills for an order of ``cores``.
@@ -253,15 +257,15 @@ class RunningCosts:
         yield self.vmware
         yearly: dict[str, tuple[Fraction, Fraction]] = {}
         for key, prices in self.lines.items():
-            stay, move, note = self._yearly(key, prices)
-            if missing := [*self._missing(key, prices)]:
+            stay, move, note = self._annual_costs(key)
+            if missing := [*self._missing_values(key, prices)]:
                 none = (None,) * len(self.years)
                 yield CostRow(LINES[key], "", none, open=and_list(missing))
                 continue
             yearly[key] = stay, move
             amounts = tuple((_cents(stay * years), _cents(move * years)) for years in self.years)
             yield CostRow(LINES[key], note, amounts, source=self._sources(prices))
-        yield from self._together(yearly)
+        yield from self._parallel_operation(yearly)
         for key in OPTIONAL:
             if self.price(key):
                 once = _cents(self._amount(key))
@@ -276,25 +280,24 @@ class RunningCosts:
         An unknown value is 0.
         """
         new = self.facts.watts if self.settings.new_watts is None else self.settings.new_watts
-        return new if self.settings.replaces_hosts else self.settings.old_watts or 0, new
+        if self.settings.replaces_hosts:
+            return new, new
+        return self.settings.old_watts or 0, new
 
-    def _yearly(self, key: str, prices: Sequence[str]) -> tuple[Fraction, Fraction, str]:
-        """Return the annual cost of the category ``key`` as (on VMware, on Hyper-V, note).
-
-        ``prices`` holds the keys of the category's prices, as in ``lines``. The note explains the
-        figures and may be empty.
-        """
-        new, old = self._amount(prices[0]), self._amount(prices[-1])
+    def _annual_costs(self, key: str) -> tuple[Fraction, Fraction, str]:
+        """Return the annual cost of the category ``key`` as (on VMware, on Hyper-V, note)."""
         if key == "power":
-            stay, move = (new * exact(watts) * HOURS_PER_YEAR / 1000 for watts in self.watts)
-            sides = zip(self.watts, ("stay", "migrate"), strict=True)
-            return stay, move, ", ".join(f"{watts:,g} W if you {side}" for watts, side in sides)
+            stay_watts, move_watts = self.watts
+            per_watt = self._amount("power") * HOURS_PER_YEAR / 1000
+            note = f"{stay_watts:,g} W if you stay, {move_watts:,g} W if you migrate"
+            return per_watt * exact(stay_watts), per_watt * exact(move_watts), note
         if key == "support":
-            new *= self.facts.nodes
-            return old if len(prices) > 1 else new, new, ""
-        return old, new, ""
+            move = self._amount("support") * self.facts.nodes
+            stay = move if self.settings.replaces_hosts else self._amount("old_support")
+            return stay, move, ""
+        return self._amount("old_backup"), self._amount("backup"), ""
 
-    def _missing(self, key: str, prices: Sequence[str]) -> Iterator[str]:
+    def _missing_values(self, key: str, prices: Sequence[str]) -> Iterator[str]:
         """Yield a message for each price or wattage that the cost category ``key`` lacks.
 
         ``prices`` holds the keys of the prices that the category needs.
@@ -318,60 +321,76 @@ class RunningCosts:
 
         A client who migrates renews it year by year until the last VM has been migrated.
         """
-        old, new = (
-            self.billable_cores(self.facts.vmware_cores),
-            self.billable_cores(self.facts.new_vmware_cores),
-        )
-        staying = new if self.settings.replaces_hosts else old
-        renewal, renewed_years = self.settings.renewal, self.renewed_years
-        vms_left = 0 if self.settings.vmware_cores else self.facts.vms_left
-        if not old or not staying or vms_left:
-            lacks = "the number of cores licensed for VMware is unknown"
-            if vms_left:
-                lacks = (
-                    f"the existing hosts also run {pluralize(vms_left, 'VM')} outside "
-                    "this migration, so enter the number of cores for the migrated VMs only"
-                )
-            return CostRow("VMware", "", (None,) * len(self.years), open=lacks)
+        if reason := self._why_cores_are_unknown():
+            return CostRow("VMware", "", (None,) * len(self.years), open=reason)
+        product = self.settings.renewal
         amounts: list[tuple[int, int] | None] = []
-        missing: set[int] = set()
+        unpriced_terms: set[int] = set()
         for years in self.years:
-            terms = {self._term(years)} | ({1} if renewed_years else set())
-            if lacking := {
-                term for term in terms if self.price(vmware_item(renewal, term)) is None
-            }:
-                missing |= lacking
+            if terms := self._unpriced_terms(years):
+                unpriced_terms |= terms
                 amounts.append(None)
                 continue
-            stay = staying * years * self._amount(vmware_item(renewal, self._term(years)))
-            move = old * min(renewed_years, years) * self._amount(vmware_item(renewal, 1))
+            term_price = self._amount(vmware_item(product, self._term(years)))
+            one_year_price = self._amount(vmware_item(product, 1))
+            stay = self._cores_if_staying * years * term_price
+            move = self._current_cores * min(self.renewed_years, years) * one_year_price
             amounts.append((_cents(stay), _cents(move)))
-        note = (
-            f"{staying:,} cores{' on the new servers' * self.settings.replaces_hosts} if you stay"
-        )
-        if self.settings.term and len(self.years) > 1:
-            note += ", renewed annually at today's price"
-        moving = (
-            f"{old:,} cores for {pluralize(renewed_years, 'year')}"
-            if renewed_years
-            else "no renewal"
-        )
-        note += f"; {moving} if you migrate"
+        why_open = ""
+        if unpriced_terms:
+            noun = "terms" if len(unpriced_terms) > 1 else "a term"
+            lengths = of_years(unpriced_terms)
+            why_open = f"{PRODUCT_NAMES[product]} has not been priced for {noun} of {lengths}"
         return CostRow(
-            "VMware",
-            note,
-            tuple(amounts),
-            (None, 12 * renewed_years),
-            self._sources(key for key in self.items if key in SHIPPED),
-            (
-                f"{SOLD[renewal]} has not been priced for "
-                f"{'terms' if len(missing) > 1 else 'a term'} of {of_years(missing)}"
-            )
-            if missing
-            else "",
+            item="VMware",
+            note=self._vmware_note(),
+            amounts=tuple(amounts),
+            paid_months=(None, 12 * self.renewed_years),
+            source=self._sources(key for key in self.items if key in SHIPPED),
+            open=why_open,
         )
 
-    def _together(self, yearly: dict[str, tuple[Fraction, Fraction]]) -> Iterator[CostRow]:
+    @property
+    def _current_cores(self) -> int:
+        return self.billable_cores(self.facts.vmware_cores)
+
+    @property
+    def _cores_if_staying(self) -> int:
+        if self.settings.replaces_hosts:
+            return self.billable_cores(self.facts.new_vmware_cores)
+        return self._current_cores
+
+    def _why_cores_are_unknown(self) -> str:
+        if self.facts.vms_left and not self.settings.vmware_cores:
+            return (
+                f"the existing hosts also run {pluralize(self.facts.vms_left, 'VM')} outside this "
+                "migration, so enter the number of cores for the migrated VMs only"
+            )
+        if not (self._current_cores and self._cores_if_staying):
+            return "the number of cores licensed for VMware is unknown"
+        return ""
+
+    def _unpriced_terms(self, years: int) -> set[int]:
+        """Return the subscription terms whose price a comparison over ``years`` years lacks."""
+        terms = {self._term(years)}
+        if self.renewed_years:
+            terms.add(1)
+        product = self.settings.renewal
+        return {term for term in terms if self.price(vmware_item(product, term)) is None}
+
+    def _vmware_note(self) -> str:
+        servers = " on the new servers" if self.settings.replaces_hosts else ""
+        staying = f"{self._cores_if_staying:,} cores{servers} if you stay"
+        if self.settings.term and len(self.years) > 1:
+            staying += ", renewed annually at today's price"
+        migrating = "no renewal"
+        if self.renewed_years:
+            migrating = f"{self._current_cores:,} cores for {pluralize(self.renewed_years, 'year')}"
+        return f"{staying}; {migrating} if you migrate"
+
+    def _parallel_operation(
+        self, yearly: dict[str, tuple[Fraction, Fraction]]
+    ) -> Iterator[CostRow]:
         """Yield a cost row for running the old platform in parallel during the migration.
 
         ``yearly`` maps each cost category to its annual cost as (on VMware, on Hyper-V). If the
@@ -428,8 +447,9 @@ class RunningCosts:
 
 def of_years(terms: Iterable[int]) -> str:
     """Format a list of terms as text, such as ``1, 3 and 5 years``."""
-    *_, last = ordered = sorted(terms)
-    return and_list(map(str, ordered)) + (" year" if last == 1 else " years")
+    years = sorted(terms)
+    unit = "year" if years[-1] == 1 else "years"
+    return f"{and_list(map(str, years))} {unit}"
 
 
 def _cents(amount: Fraction) -> int:

@@ -41,7 +41,7 @@ class CountRules:
         """Return the export with the appliances and clusters that the rules exclude left out."""
         if not (self.without_own or self.other_clusters):
             return inventory
-        return replace(inventory, machines=tuple(map(self._marked, inventory.machines)))
+        return replace(inventory, machines=tuple(map(self._mark_if_excluded, inventory.machines)))
 
     def hosts_of(self, inventory: Inventory) -> tuple[SourceHost, ...]:
         """Return the export's hosts, apart from those of the clusters that were not imported."""
@@ -52,7 +52,7 @@ class CountRules:
         imported = (vm for vm in inventory.machines if vm.cluster not in self.other_clusters)
         return [vm for vm in imported if is_vmware_own(vm) and vm.power != "off"]
 
-    def _marked(self, vm: SourceVm) -> SourceVm:
+    def _mark_if_excluded(self, vm: SourceVm) -> SourceVm:
         is_entered = "physical" in vm.traits and not vm.cluster
         if vm.cluster in self.other_clusters and not is_entered:
             return replace(vm, left_out=vm.left_out or OTHER_CLUSTER)
@@ -62,19 +62,16 @@ class CountRules:
 
     def after_import(self, inventory: Inventory, given: Iterable[ImportedVm]) -> Self:
         """Return the rules that describe which of an export's VMs have been imported."""
-        keys, vms = {imported_vm.key for imported_vm in given}, inventory.machines
-        imported_rows = [vm for key, vm in zip(vm_keys(vms), vms, strict=True) if key in keys]
-        has_off = any(vm.power == "off" for vm in vms)
-        rules = (
-            replace(self, with_off=any(vm.power == "off" for vm in imported_rows))
-            if has_off
-            else self
-        )
+        vms = inventory.machines
+        keys = {imported_vm.key for imported_vm in given}
+        imported_vms = [vm for key, vm in zip(vm_keys(vms), vms, strict=True) if key in keys]
+        rules = self
+        if any(vm.power == "off" for vm in vms):
+            rules = replace(self, with_off=any(vm.power == "off" for vm in imported_vms))
         exclusion_reason = exclusion_check(rules.choices)
-        others = {vm.cluster for vm in vms if not exclusion_reason(vm)} - {
-            vm.cluster for vm in imported_rows
-        }
-        return replace(rules, other_clusters=tuple(sorted(others)))
+        eligible_clusters = {vm.cluster for vm in vms if not exclusion_reason(vm)}
+        imported_clusters = {vm.cluster for vm in imported_vms}
+        return replace(rules, other_clusters=tuple(sorted(eligible_clusters - imported_clusters)))
 
 
 def is_vmware_own(vm: SourceVm) -> bool:

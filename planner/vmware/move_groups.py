@@ -1,7 +1,7 @@
 """Suggests which VMs in an export form an application and should be migrated together."""
 
 import re
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import translate
@@ -15,9 +15,9 @@ from planner.vmware.obstacles import OBSTACLES, ObstacleLevel, obstacles_of
 from planner.vmware.waves import ORDER, Criticality, MoveGroup, join_groups
 
 MIN_PORT_GROUPS = 4  # a port group implies an application only if it has at most 1/4 of the VMs
-Unit = list[SourceVm]
+Unit = list[SourceVm]  # VMs that must migrate together
 Halves = frozenset[tuple[str, int]]
-FIRST_PART = re.compile(r"[^\W\d_]+")
+NAME_PREFIX = re.compile(r"[^\W\d_]+")
 BACKUP = re.compile(r"backup|veeam|commvault|avamar|nakivo|rubrik|cohesity", re.IGNORECASE)
 
 
@@ -53,7 +53,9 @@ def propose_groups(
     units = _group_inseparable_vms(vms)
     separation = _Separation(vms)
     applications = tuple(applications)
-    units_by_application = by_key(zip(_claims(units, applications), units, strict=True))
+    units_by_application = by_key(
+        zip(_application_indexes(units, applications), units, strict=True)
+    )
     unclaimed_units = units_by_application.pop(None, [])
     user_groups = (
         replace(
@@ -82,37 +84,50 @@ def _copied_in_advance(group: MoveGroup) -> MoveGroup:
 def merge_applications(
     listed: Iterable[ListedVm], groups: Iterable[MoveGroup], applications: Sequence[Application]
 ) -> tuple[Application, ...]:
-    """Return the user-defined applications (VM groups), updated from an imported VM list.
+    """Return the user-defined ``applications``, updated from the imported rows in ``listed``.
 
-    ``applications`` holds the current applications, and ``listed`` the imported rows, which assign
-    VMs to applications. An imported application is only added or replaced if its VMs or criticality
-    differ from the migration group of the same name in ``groups``. Otherwise that group stays as it
-    is, whether it was suggested or entered by the user.
+    An imported application is only added or replaced if its VMs or criticality differ from the
+    migration group of the same name in ``groups``. Otherwise that group stays as it is, whether it
+    was suggested or entered by the user.
     """
-    rows = by_key((listed_vm.application.casefold(), listed_vm) for listed_vm in listed)
-    homes = {listed_vm.vm.casefold(): key for key, members in rows.items() for listed_vm in members}
-    group_by_name = {group.name.casefold(): group for group in groups}
-    entered = {}
+    rows_by_application = by_key((row.application.casefold(), row) for row in listed)
+    application_by_vm = {
+        row.vm.casefold(): key for key, rows in rows_by_application.items() for row in rows
+    }
+    merged = {}
     for application in applications:
         key = application.name.casefold()
-        vms = tuple(name for name in application.vms if homes.get(name.casefold(), key) == key)
+        # A VM stays in its application unless the list assigns it to another one.
+        vms = [vm for vm in application.vms if application_by_vm.get(vm.casefold()) in (None, key)]
         if vms:
-            entered[key] = replace(application, vms=vms)
-    for key, members in rows.items():
-        names = {listed_vm.vm.casefold(): listed_vm.vm for listed_vm in members}
-        before = group_by_name.get(key)
-        level = next((listed_vm.criticality for listed_vm in members if listed_vm.criticality), "")
-        level = level or (before.criticality if before else "medium")
-        has_same_vms = before and {*map(str.casefold, before.names)} == {*names}
-        if before and has_same_vms and before.criticality == level:
-            continue
-        entered[key] = Application(
-            name=members[0].application,
-            vms=tuple(names.values()),
-            criticality=next(criticality for criticality in ORDER if criticality == level),
-            is_pilot=bool(before and before.is_pilot),
-        )
-    return tuple(entered.values())
+            merged[key] = replace(application, vms=tuple(vms))
+
+    group_by_name = {group.name.casefold(): group for group in groups}
+    for key, rows in rows_by_application.items():
+        group = group_by_name.get(key)
+        application = _read_application(rows, group)
+        if group is None or _differs(application, group):
+            merged[key] = application
+    return tuple(merged.values())
+
+
+def _read_application(rows: Sequence[ListedVm], group: MoveGroup | None) -> Application:
+    """Build an application from its rows. What they omit comes from its current ``group``."""
+    names = {row.vm.casefold(): row.vm for row in rows}
+    default_level = group.criticality if group else "medium"
+    level = next((row.criticality for row in rows if row.criticality), default_level)
+    return Application(
+        name=rows[0].application,
+        vms=tuple(names.values()),
+        criticality=next(criticality for criticality in ORDER if criticality == level),
+        is_pilot=group is not None and group.is_pilot,
+    )
+
+
+def _differs(application: Application, group: MoveGroup) -> bool:
+    listed_names = {name.casefold() for name in application.vms}
+    current_names = {name.casefold() for name in group.names}
+    return listed_names != current_names or application.criticality != group.criticality
 
 
 class _Separation:
@@ -136,46 +151,44 @@ class _Separation:
         return frozenset((rule, self._halves[rule, name]) for rule, name in rules)
 
     def parts(self, units: Iterable[Unit]) -> list[list[Unit]]:
-        """Divide ``units`` into as few lists as their anti-affinity rules allow, usually one.
-
-        A unit is a group of VMs that must migrate together. Units that a rule keeps apart go into
-        different lists.
-        """
+        """Put each unit into the first list that its anti-affinity rules allow, or a new one."""
         parts: list[tuple[set[tuple[str, int]], list[Unit]]] = []
         for unit in units:
             halves = self.halves(unit)
-            others = {(rule, 1 - half) for rule, half in halves}
-            fitting = (part for part in parts if others.isdisjoint(part[0]))
-            part = next(fitting, None)
-            if part is None:
-                part = (set(), [])
-                parts.append(part)
-            part[0].update(halves)
-            part[1].append(unit)
-        return [part for _, part in parts]
+            opposite_halves = {(rule, 1 - half) for rule, half in halves}
+            for part_halves, part_units in parts:
+                if opposite_halves.isdisjoint(part_halves):
+                    part_halves.update(halves)
+                    part_units.append(unit)
+                    break
+            else:
+                parts.append((set(halves), [unit]))
+        return [part_units for _, part_units in parts]
 
 
 def _separating_rules(vm: SourceVm) -> Iterator[str]:
     yield from {rule.casefold() for rule in (*vm.apart, vm.anti_affinity) if rule}
 
 
-def _claims(units: Iterable[Unit], applications: Sequence[Application]) -> Iterator[int | None]:
+def _application_indexes(
+    units: Iterable[Unit], applications: Sequence[Application]
+) -> Iterator[int | None]:
     """Yield the index in ``applications`` of the application that each unit belongs to.
 
     A unit is a group of VMs that must migrate together. It belongs to the first application that
     lists any of its VMs, and gets None if none does. An exact VM name takes precedence over a
     wildcard pattern.
     """
-    places: dict[str, int] = {}
+    index_by_name: dict[str, int] = {}
     patterns = []
     for index, application in enumerate(applications):
         for name in map(str.casefold, application.vms):
-            places.setdefault(name, index)
+            index_by_name.setdefault(name, index)
             if "*" in name or "?" in name:
                 patterns.append((index, re.compile(translate(name))))
     for unit in units:
         names = [vm.name.casefold() for vm in unit]
-        indexes = [places[name] for name in names if name in places]
+        indexes = [index_by_name[name] for name in names if name in index_by_name]
         indexes = indexes or [
             index for index, pattern in patterns if any(map(pattern.match, names))
         ]
@@ -201,27 +214,24 @@ def _port_groups(vms: Sequence[SourceVm], max_vms: int) -> Callable[[SourceVm], 
 
 
 def _suggest_groups(
-    units: list[Unit],
-    max_vms: int,
-    separation: _Separation,
-    port_group: Callable[[SourceVm], str],
+    units: list[Unit], max_vms: int, separation: _Separation, port_group: Callable[[SourceVm], str]
 ) -> tuple[MoveGroup, ...]:
+    """Group the units by folder, then those that are left by name prefix, then by port group."""
     groups = [(_name_of(unit), [unit]) for unit in units if _moves_last(unit)]
-    units = [unit for unit in units if not _moves_last(unit)]
-    for kind in (_folder, _first_part, port_group):
-        by_name: defaultdict[str, list[Unit]] = defaultdict(list)
-        for unit in units:
-            by_name[kind(unit[0])].append(unit)
-        units = []
-        for name, related_units in by_name.items():
+    ungrouped = [unit for unit in units if not _moves_last(unit)]
+    for criterion in (_folder, _name_prefix, port_group):
+        units_by_name = by_key((criterion(unit[0]), unit) for unit in ungrouped)
+        ungrouped = []
+        for name, related_units in units_by_name.items():
             parts = separation.parts(related_units)
             for number, part in enumerate(parts, 1):
-                vms = [vm for unit in part for vm in unit]
-                if name and len(part) > 1 and _count(vms) <= max_vms:
-                    groups.append((f"{name}, part {number}" if len(parts) > 1 else name, part))
+                vm_count = sum(_count(unit) for unit in part)
+                if name and len(part) > 1 and vm_count <= max_vms:
+                    title = f"{name}, part {number}" if len(parts) > 1 else name
+                    groups.append((title, part))
                 else:
-                    units += part
-    groups += [(_name_of(unit), [unit]) for unit in units]
+                    ungrouped += part
+    groups += [(_name_of(unit), [unit]) for unit in ungrouped]
     return tuple(join_groups(name, _pieces(part, separation)) for name, part in groups)
 
 
@@ -245,25 +255,25 @@ def _moves_last(unit: Unit) -> bool:
 
 
 def _group_inseparable_vms(vms: Sequence[SourceVm]) -> list[Unit]:
-    """Group VMs that share a disk or an affinity rule, either directly or through other VMs."""
-    unit_of: dict[str, Unit] = {}
+    """Group VMs that share a disk or an affinity rule, either directly or through other VMs.
+
+    Each VM starts as its own unit. If two units share such a tie, the smaller joins the larger.
+    """
+    unit_by_tie: dict[str, Unit] = {}
     units: dict[int, Unit] = {}
     for vm in vms:
         unit: Unit = [vm]
         units[id(unit)] = unit
         for tie in _ties(vm):
-            other = unit_of.get(tie, unit)
-            if other is not unit:
-                small, unit = sorted((other, unit), key=len)
-                unit += small
-                del units[id(small)]
-                unit_of.update(
-                    dict.fromkeys(
-                        [member_tie for member in small for member_tie in _ties(member)], unit
-                    )
-                )
-            unit_of[tie] = unit
-    return [*units.values()]
+            tied_unit = unit_by_tie.get(tie, unit)
+            if tied_unit is not unit:
+                smaller, unit = sorted((tied_unit, unit), key=len)
+                unit.extend(smaller)
+                del units[id(smaller)]
+                for member in smaller:
+                    unit_by_tie.update(dict.fromkeys(_ties(member), unit))
+            unit_by_tie[tie] = unit
+    return list(units.values())
 
 
 def _ties(vm: SourceVm) -> Iterator[str]:
@@ -275,9 +285,9 @@ def _folder(vm: SourceVm) -> str:
     return vm.group
 
 
-def _first_part(vm: SourceVm) -> str:
+def _name_prefix(vm: SourceVm) -> str:
     """Return a VM name's prefix before any digit or punctuation: ``erp`` for ``ERP-APP01``."""
-    match = FIRST_PART.match(vm.name.casefold())
+    match = NAME_PREFIX.match(vm.name.casefold())
     return match[0] if match else ""
 
 

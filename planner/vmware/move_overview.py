@@ -89,7 +89,8 @@ class MoveOverview:
     @cached_property
     def license_prices(self) -> LicensePrices:
         """Return the Windows Server prices, with None for a price in another currency."""
-        costs, listed_prices = self.settings.costs, self.known_licenses
+        costs = self.settings.costs
+        listed_prices = self.known_licenses
         amounts: list[float | None] = []
         for key, shipped in (("standard", STANDARD), ("datacenter", DATACENTER)):
             price = costs.prices.get(key)
@@ -124,7 +125,8 @@ class MoveOverview:
     def changes(self) -> tuple[Alternative, ...]:
         """Return the alternative server choices that result from changing one assumption."""
         off = Workload.of_vms(vm for vm in self.existing.off if vm.memory_gib and vm.vcpus)
-        guests, vms = self.work.windows_guests, self.existing.counted
+        guests = self.work.windows_guests
+        vms = self.existing.counted
         counted_vms = CountedVms(self.work, off, guests, 0, (), vms=vms)
         if not self.found:
             return ()
@@ -154,9 +156,9 @@ class MoveOverview:
         used.
         """
         split = self.settings.clusters
-        return (
-            split if split.by in self.splits else replace(split, by=next(iter(self.splits), None))
-        )
+        if split.by in self.splits:
+            return split
+        return replace(split, by=self.splits[0] if self.splits else None)
 
     @cached_property
     def parts(self) -> tuple[ClusterPart, ...]:
@@ -166,7 +168,8 @@ class MoveOverview:
     @cached_property
     def clusters(self) -> ClusterComparison:
         """Return the comparison of one cluster for all VMs with several separate clusters."""
-        plan, all_vms = self.to_size, ClusterPart("", (), self.to_size.vms)
+        plan = self.to_size
+        all_vms = ClusterPart(name="", groups=(), vms=plan.vms)
         return ClusterComparison(
             best_of(plan, all_vms, self.found),
             tuple(
@@ -197,7 +200,8 @@ class MoveOverview:
 
     @cached_property
     def waves(self) -> tuple[ScheduledWave, ...]:
-        settings, rules = self.settings.waves, self.move_rules
+        settings = self.settings.waves
+        rules = self.move_rules
         groups = propose_groups(
             self.existing.counted,
             min(rules.most_vms or VMS_IN_WAVE, VMS_IN_WAVE),
@@ -253,7 +257,8 @@ class MoveOverview:
         The period ends with the last migration wave. It starts when the current subscription ends,
         or today if that date is unknown or has passed.
         """
-        today, ends = self.asked_on or self.today, self.settings.waves.vmware_ends
+        today = self.asked_on or self.today
+        ends = self.settings.waves.vmware_ends
         start = max(ends, today) if ends else today
         days = (self.waves[-1].day - start).days if self.waves else 0
         return max(0, math.ceil(days / DAYS_PER_MONTH))

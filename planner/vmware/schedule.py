@@ -4,7 +4,7 @@ import datetime
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass
-from itertools import accumulate
+from itertools import accumulate, pairwise
 
 from planner.core.formatting import and_list
 from planner.core.labels import PILOT
@@ -108,15 +108,17 @@ def _wave_days(
     """
     # A cutover on Thursday leaves Friday for fixes.
     earliest = period.first if period else today + NOTICE_DAYS * DAY
-    first = settings.first_day or earliest + (THURSDAY - earliest.weekday()) % 7 * DAY
+    days_until_thursday = (THURSDAY - earliest.weekday()) % 7
+    first = settings.first_day or earliest + days_until_thursday * DAY
     while period and first < period.first:
         first += 7 * DAY
     days = [first + steps * settings.days_between * DAY for steps in _intervals_before(waves)]
-    if not (days and period and period.last and period.completion) or days[-1] <= period.last:
+    if not (days and period and period.last and period.completion):
         return days
-    if settings.days_between != USUAL_INTERVAL or (
-        settings.first_day and first > period.completion
-    ):
+    ends_in_time = days[-1] <= period.last
+    has_own_interval = settings.days_between != USUAL_INTERVAL
+    starts_after_project = settings.first_day is not None and first > period.completion
+    if ends_in_time or has_own_interval or starts_after_project:
         return days
     start = first if settings.first_day else period.first
     with_weekends = settings.first_day is not None and first.weekday() >= SATURDAY
@@ -129,10 +131,11 @@ def _intervals_before(waves: Sequence[Wave]) -> list[int]:
     The interval is doubled after the pilot, which measures the copy speed. It is also doubled
     before the first wave that has blockers, to leave time for resolving them.
     """
-    steps = (
-        2 if index == 0 or (wave.is_blocked and not waves[index].is_blocked) else 1
-        for index, wave in enumerate(waves[1:])
-    )
+    steps = []
+    for index, (previous, wave) in enumerate(pairwise(waves)):
+        follows_pilot = index == 0
+        is_first_blocked = wave.is_blocked and not previous.is_blocked
+        steps.append(2 if follows_pilot or is_first_blocked else 1)
     return list(accumulate(steps, initial=0)) if waves else []
 
 

@@ -84,15 +84,7 @@ def _vm_rows(
         for group in wave.wave.groups:
             for name in group.names:
                 vm = vms[name]
-                obstacles = [OBSTACLES[key] for key in obstacles_of(vm)]
-                blockers, others = (
-                    "; ".join(
-                        f"{obstacle.title}: {obstacle.remedy}"
-                        for obstacle in obstacles
-                        if (obstacle.level is ObstacleLevel.BLOCKED) is is_blocked
-                    )
-                    for is_blocked in (True, False)
-                )
+                blockers, others = _describe_obstacles(vm)
                 yield (
                     wave.number,
                     wave.day.isoformat(),
@@ -108,6 +100,20 @@ def _vm_rows(
                     others,
                     "",
                 )
+
+
+def _describe_obstacles(vm: SourceVm) -> tuple[str, str]:
+    """Return one text with a VM's blockers, and one with its other migration issues."""
+    blockers = []
+    others = []
+    for key in obstacles_of(vm):
+        obstacle = OBSTACLES[key]
+        text = f"{obstacle.title}: {obstacle.remedy}"
+        if obstacle.level is ObstacleLevel.BLOCKED:
+            blockers.append(text)
+        else:
+            others.append(text)
+    return "; ".join(blockers), "; ".join(others)
 
 
 def wave_calendar(waves: Sequence[ScheduledWave], uid: str, stamp: datetime.datetime) -> bytes:
@@ -137,7 +143,7 @@ def wave_calendar(waves: Sequence[ScheduledWave], uid: str, stamp: datetime.date
             f"DTSTART:{wave.starts:%Y%m%dT%H%M%S}",
             f"DTEND:{wave.ends:%Y%m%dT%H%M%S}",
             f"SUMMARY:{_escape_text(f'Wave {wave.number}: {wave.name}')}",
-            f"DESCRIPTION:{_escape_text(chr(10).join(description))}",
+            "DESCRIPTION:" + _escape_text("\n".join(description)),
             "END:VEVENT",
         ]
     lines.append("END:VCALENDAR")

@@ -157,19 +157,17 @@ def plan_waves(groups: Iterable[MoveGroup], rules: MoveRules) -> tuple[Wave, ...
     them by itself is split, or gets its own wave and a remark if its VMs must stay together. If no
     group is marked as the pilot, one is chosen.
     """
-    ranked_groups = _split_groups(sorted(groups, key=_by_rank), rules)
+    ranked_groups = _split_groups(sorted(groups, key=_rank), rules)
+    ready = [group for group in ranked_groups if not (group.blockers or group.moves_last)]
+    blocked = [group for group in ranked_groups if group.blockers and not group.moves_last]
+    last = [group for group in ranked_groups if group.moves_last]
     pilot = tuple(group for group in ranked_groups if group.is_pilot and not group.blockers)
-    others = [group for group in ranked_groups if not group.moves_last]
-    ready = [group for group in others if not group.blockers]
-    pilot = pilot or _extend_pilot(_pilot(ready, rules), ready, rules)
-    return (
-        *([_wave(pilot, rules)] if pilot else []),
-        *_fill_waves((group for group in ready if group not in pilot), rules),
-        *_fill_waves((group for group in others if group.blockers), rules),
-        *_fill_waves(
-            (group for group in ranked_groups if group.moves_last and group not in pilot), rules
-        ),
-    )
+    if not pilot:
+        pilot = _extend_pilot(_choose_pilot(ready, rules), ready, rules)
+    waves = [_wave(pilot, rules)] if pilot else []
+    for batch in (ready, blocked, last):
+        waves += _fill_waves([group for group in batch if group not in pilot], rules)
+    return tuple(waves)
 
 
 def _split_groups(groups: Sequence[MoveGroup], rules: MoveRules) -> list[MoveGroup]:
@@ -181,40 +179,55 @@ def _split_groups(groups: Sequence[MoveGroup], rules: MoveRules) -> list[MoveGro
 
 
 def _pilot_sample(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup | None, int]:
-    """Return the group to take the pilot from and the number of its pieces, if that is better.
+    """Return the group to split the pilot off from, and how many of its pieces to take.
 
-    A group of different VMs is probably an application. It is used only if it has to be split
-    anyway, or if there would be no pilot otherwise.
+    Return (None, 0) if the user chose a pilot, or if whole groups make one with no more data.
     """
     ready = [group for group in groups if not (group.blockers or group.moves_last)]
-    unsplit_pilot, size = _pilot(ready, rules), max(1, _pilot_size(ready))
-    sources = [
-        group
-        for group in ready
-        if len(group.pieces) > size
-        and group.criticality == ready[0].criticality
-        and (not unsplit_pilot or len(group.names) == 1 or any(_excess((group,), rules)))
-    ]
-    if not sources or any(group.is_pilot for group in ready):
+    if any(group.is_pilot for group in ready):
+        return None, 0
+    unsplit_pilot = _choose_pilot(ready, rules)
+    size = max(1, _pilot_size(ready))
+    sources = [group for group in _least_critical(ready) if len(group.pieces) > size]
+    if unsplit_pilot:
+        # A group of different VMs is probably an application, so keep it whole if it fits a wave.
+        sources = [
+            group for group in sources if len(group.names) == 1 or not _fits_wave([group], rules)
+        ]
+    if not sources:
         return None, 0
     source = min(sources, key=lambda group: group.data_gib / group.vms)
-    data_gib = sum(group.data_gib for group in source.pieces[:size])
+    sample_gib = sum(piece.data_gib for piece in source.pieces[:size])
+    if unsplit_pilot and sum(group.data_gib for group in unsplit_pilot) <= sample_gib:
+        return None, 0
+    return source, size
+
+
+def _least_critical(ranked_groups: Sequence[MoveGroup]) -> list[MoveGroup]:
+    return [group for group in ranked_groups if group.criticality == ranked_groups[0].criticality]
+
+
+def _fits_wave(groups: Sequence[MoveGroup], rules: MoveRules) -> bool:
+    return not any(_exceeded_limits(groups, rules))
+
+
+def _fits_pilot(groups: Sequence[MoveGroup], rules: MoveRules) -> bool:
     return (
-        (None, 0)
-        if unsplit_pilot and sum(group.data_gib for group in unsplit_pilot) <= data_gib
-        else (source, size)
+        sum(group.vms for group in groups) <= MAX_IN_PILOT
+        and _fits_wave(groups, rules)
+        and not any(group.is_separated_from(other) for group, other in combinations(groups, 2))
     )
 
 
 def _split(group: MoveGroup, rules: MoveRules, sample: int) -> Iterator[MoveGroup]:
     """Yield the group in parts that each fit a wave, with up to ``sample`` pieces as the pilot."""
-    if not (group.pieces and (sample or any(_excess((group,), rules)))):
+    if not group.pieces or (not sample and _fits_wave([group], rules)):
         yield group
         return
     parts: list[list[MoveGroup]] = [[]]
     for piece in group.pieces:
-        is_sampled = len(parts) == 1 and len(parts[0]) == sample
-        if parts[-1] and (is_sampled or any(_excess((*parts[-1], piece), rules))):
+        is_pilot_full = len(parts) == 1 and len(parts[0]) == sample
+        if parts[-1] and (is_pilot_full or not _fits_wave([*parts[-1], piece], rules)):
             parts.append([])
         parts[-1].append(piece)
     for number, pieces in enumerate(parts, 1):
@@ -231,7 +244,7 @@ def _fill_waves(groups: Iterable[MoveGroup], rules: MoveRules) -> Iterator[Wave]
         for index, group in enumerate(waiting):
             if any(map(group.is_separated_from, wave)):
                 later.append(group)
-            elif wave and list(_excess((*wave, group), rules)):
+            elif wave and not _fits_wave([*wave, group], rules):
                 later += waiting[index:]
                 break
             else:
@@ -253,43 +266,44 @@ def room_after_waves(waves: Sequence[Wave], room_gib: float, growth_percent: flo
     return rooms
 
 
-def _by_rank(group: MoveGroup) -> tuple[int, float, str]:
+def _rank(group: MoveGroup) -> tuple[int, float, str]:
     """Return the sort key of a group. A row of identical VMs ranks like one of them."""
     data_gib = group.data_gib / group.vms if len(group.names) == 1 else group.data_gib
     return ORDER.index(group.criticality), data_gib, group.name.casefold()
 
 
-def _pilot(ready: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup, ...]:
+def _choose_pilot(ready: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup, ...]:
     """Choose one or two small, low-criticality pilot groups that cover common guest systems.
 
     Rare operating systems are ignored. Ties go to the group that ranks first, and to one group
     rather than two.
     """
-    candidates = (
-        [group for group in ready if group.criticality == ready[0].criticality] if ready else []
-    )
-    small: dict[frozenset[str], MoveGroup] = {}  # first group for each set of guest systems
-    for group in candidates:
-        if group.vms <= MAX_IN_PILOT and not any(_excess((group,), rules)):
-            small.setdefault(group.systems, group)
-    choices = [
-        choice
-        for number in range(1, GROUPS_IN_PILOT + 1)
-        for choice in combinations(small.values(), number)
-        if sum(group.vms for group in choice) <= MAX_IN_PILOT
-        and not any(_excess(choice, rules))
-        and not any(group.is_separated_from(other) for group, other in combinations(choice, 2))
-    ]
-    vms = Counter[str]()  # by operating system
-    for group in ready:
-        vms.update(dict.fromkeys(group.systems, group.vms))
-    usual = {system: count for system, count in vms.items() if count >= USUAL_SHARE * vms.total()}
+    candidates: dict[frozenset[str], MoveGroup] = {}  # first group for each set of guest systems
+    for group in _least_critical(ready):
+        if _fits_pilot([group], rules):
+            candidates.setdefault(group.systems, group)
+    pilots = []
+    for size in range(1, GROUPS_IN_PILOT + 1):
+        pilots += [
+            pilot for pilot in combinations(candidates.values(), size) if _fits_pilot(pilot, rules)
+        ]
+    vms_by_system = _count_common_systems(ready)
 
-    def usual_vms(choice: tuple[MoveGroup, ...]) -> int:
-        systems = frozenset[str]().union(*(group.systems for group in choice))
-        return sum(usual.get(system, 0) for system in systems)
+    def count_represented_vms(pilot: tuple[MoveGroup, ...]) -> int:
+        systems = {system for group in pilot for system in group.systems}
+        return sum(vms_by_system.get(system, 0) for system in systems)
 
-    return max(choices, key=usual_vms, default=())
+    return max(pilots, key=count_represented_vms, default=())
+
+
+def _count_common_systems(groups: Sequence[MoveGroup]) -> dict[str, int]:
+    """Map each common guest OS to the number of VMs in the groups that use it."""
+    counts = Counter[str]()
+    for group in groups:
+        for system in group.systems:
+            counts[system] += group.vms
+    minimum = USUAL_SHARE * counts.total()
+    return {system: count for system, count in counts.items() if count >= minimum}
 
 
 def _pilot_size(ready: Sequence[MoveGroup]) -> int:
@@ -299,35 +313,25 @@ def _pilot_size(ready: Sequence[MoveGroup]) -> int:
 def _extend_pilot(
     pilot: tuple[MoveGroup, ...], ready: Sequence[MoveGroup], rules: MoveRules
 ) -> tuple[MoveGroup, ...]:
-    """Return the VM groups of the pilot wave, adding more of them for a large migration.
-
-    Small, low-criticality groups are added from ``ready``, the ordered candidates, as long as the
-    wave stays within the limits in ``rules``.
-    """
+    """Add low-criticality groups from ``ready`` until the pilot suits the migration's size."""
+    if not pilot:
+        return pilot
     target_size = _pilot_size(ready)
-    for candidate in ready if pilot else ():
-        larger_pilot = (*pilot, candidate)
-        if (
-            sum(group.vms for group in pilot) >= target_size
-            or candidate.criticality != pilot[0].criticality
-        ):
+    for candidate in ready:
+        is_large_enough = sum(group.vms for group in pilot) >= target_size
+        if is_large_enough or candidate.criticality != pilot[0].criticality:
             break
-        is_free = candidate not in pilot and not any(map(candidate.is_separated_from, pilot))
-        if (
-            is_free
-            and sum(group.vms for group in larger_pilot) <= MAX_IN_PILOT
-            and not [*_excess(larger_pilot, rules)]
-        ):
-            pilot = larger_pilot
+        if candidate not in pilot and _fits_pilot([*pilot, candidate], rules):
+            pilot = (*pilot, candidate)
     return pilot
 
 
 def _wave(groups: tuple[MoveGroup, ...], rules: MoveRules) -> Wave:
     blockers = (blocker for group in groups for blocker in group.blockers)
-    return Wave(groups, rules, tuple(dict.fromkeys((*blockers, *_excess(groups, rules)))))
+    return Wave(groups, rules, tuple(dict.fromkeys((*blockers, *_exceeded_limits(groups, rules)))))
 
 
-def _excess(groups: Sequence[MoveGroup], rules: MoveRules) -> Iterator[str]:
+def _exceeded_limits(groups: Sequence[MoveGroup], rules: MoveRules) -> Iterator[str]:
     """Yield a remark for each wave limit that the groups exceed: VM count or window length."""
     vms = sum(group.vms for group in groups)
     hours = sum(rules.last_copy_hours(group) for group in groups)
