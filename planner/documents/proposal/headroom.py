@@ -51,7 +51,7 @@ class Usage:
 
 
 @dataclass(frozen=True, slots=True)
-class Room:
+class ClusterLoad:
     """The load on the remaining servers while ``down`` servers are unavailable.
 
     ``cpu`` is None if the plan sets no limit for vCPUs. ``left_out`` counts the VMs that do not fit
@@ -80,16 +80,16 @@ class Room:
 
 
 @once_per_plan
-def rooms(plan: Plan) -> tuple[Room, ...]:
+def cluster_loads(plan: Plan) -> tuple[ClusterLoad, ...]:
     """Return the load with all servers up, after a failure, and after one during maintenance.
 
     The result ends before the first state that the cluster is not known to survive, and is empty
     if sizes are missing or guessed.
     """
-    return () if guessed_topics(plan) & SERVER_SIZES else tuple(_rooms(plan))
+    return () if guessed_topics(plan) & SERVER_SIZES else tuple(_cluster_loads(plan))
 
 
-def _rooms(plan: Plan) -> Iterator[Room]:
+def _cluster_loads(plan: Plan) -> Iterator[ClusterLoad]:
     unlimited = without_ratio(plan)
     for down in range(min(MAX_DOWN + 1, len(plan.nodes))):
         tolerance = placement_tolerance(plan, down)
@@ -107,12 +107,13 @@ def _rooms(plan: Plan) -> Iterator[Room]:
         cpu = _usage(vcpus.vcpus, vcpus.needed, vcpus.room)
         left_out = len(tolerance.placement.not_placed)
         is_slower = left_out and cpu and not offline and placement_tolerance(unlimited, down).fits
-        yield Room(down, memory, cpu, left_out, offline, bool(is_slower))
+        yield ClusterLoad(down, memory, cpu, left_out, offline, bool(is_slower))
 
 
-def room_after_site_loss(plan: Plan) -> Room | None:
+def load_after_site_loss(plan: Plan) -> ClusterLoad | None:
     """Return the load after the worst loss of a site, if the cluster survives losing any site."""
-    loss, outcome = worst_site_loss(plan), site_failure(plan)
+    loss = worst_site_loss(plan)
+    outcome = site_failure(plan)
     if loss is None or outcome is None or not outcome.is_survived:
         return None
     memory = _usage(loss.today.memory_gib, loss.grown.memory_gib, loss.available_gib)
@@ -121,7 +122,7 @@ def room_after_site_loss(plan: Plan) -> Room | None:
     if memory is None:
         return None
     is_slower = not offline and site_lacks_only_cpu(plan)
-    return Room(len(loss.nodes), memory, cpu, len(loss.grown.left_out), offline, is_slower)
+    return ClusterLoad(len(loss.nodes), memory, cpu, len(loss.grown.left_out), offline, is_slower)
 
 
 def site_lacks_only_cpu(plan: Plan) -> bool:
@@ -137,13 +138,16 @@ def _fits_any_site(plan: Plan) -> bool:
 @once_per_plan
 def storage_shortage(plan: Plan) -> Shortage:
     """Return the worst shortage of space on any volume, array or storage pool."""
-    pool, volumes = pool_space(plan), volumes_by_array(plan)
-    if (pool and not pool.undecided and pool.taken_gib > pool.raw_gib) or any(
-        sum(volume.size_gib or 0 for volume in volumes[array.name.casefold()]) > array.usable_gib
-        for array in plan.storage.arrays
-        if array.usable_gib
-    ):
+    pool = pool_space(plan)
+    if pool and not pool.undecided and pool.taken_gib > pool.raw_gib:
         return Shortage.TODAY
+    volumes = volumes_by_array(plan)
+    for array in plan.storage.arrays:
+        if array.usable_gib:
+            allocated_gib = sum(volume.size_gib or 0 for volume in volumes[array.name.casefold()])
+            if allocated_gib > array.usable_gib:
+                return Shortage.TODAY
+    # Disks without a volume count only as part of the overall total, which follows their own entry.
     spaces = (*volume_spaces(plan), *unplaced_spaces(plan)[1:])
     return max(map(_shortage, spaces), default=Shortage.NONE)
 

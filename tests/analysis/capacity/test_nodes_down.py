@@ -105,7 +105,7 @@ def test_capacity_promises_no_more_failed_nodes_than_the_pool_tolerates(resilien
 
     answer = next(capacity_lines(plan, placement_tolerance(plan, 2)))
 
-    assert Facts(plan, check(plan), today, today).rooms[-1].down == most
+    assert Facts(plan, check(plan), today, today).loads[-1].down == most
     assert ("can go offline" in side_by_side(plan).note) == (most == 1)
     assert ("volumes are offline" in answer) == (most == 1)
 

@@ -7,7 +7,7 @@ import pytest
 from planner.core.plan_templates import for_other_clients
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.preparation import paper_check
-from planner.documents.proposal.english.scope import SUPPORT_FOR_OWNED
+from planner.documents.proposal.english.side_costs import SUPPORT_FOR_OWNED
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.preparation import prepare

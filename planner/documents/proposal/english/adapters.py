@@ -22,8 +22,12 @@ def adapters(nodes: Collection[Node]) -> str:
     if len(descriptions) == 1 and all(descriptions):
         spread = f". {SPREAD}" if all(map(_mixes_port_types, nodes)) else ""
         return f"{descriptions.pop()}{spread}"
-    nics = ["network adapters"] * any(node.nics for node in nodes)
-    return and_list(nics + ["storage adapters"] * any(node.hbas for node in nodes))
+    kinds = []
+    if any(node.nics for node in nodes):
+        kinds.append("network adapters")
+    if any(node.hbas for node in nodes):
+        kinds.append("storage adapters")
+    return and_list(kinds)
 
 
 def _mixes_port_types(node: Node) -> bool:
@@ -40,6 +44,7 @@ def _port_type(nic: Nic) -> tuple[float, bool]:
 
 
 def _counted_ports(node: Node) -> str:
+    """List a server's ports by type, or return "" if their number or type is uncertain."""
     is_shared = len(set(map(physical_port, ports(node)))) < len(ports(node))
     network = network_ports(node)
     if is_shared or not network or not all(hba.kind for hba in node.hbas):
@@ -59,6 +64,6 @@ def network_ports(node: Node) -> tuple[str, ...]:
         return ()
     kinds = Counter(map(_port_type, node.nics))
     return tuple(
-        count_with_noun(count, f"{gbps(speed)} {'RDMA ' * has_rdma}network port")
+        count_with_noun(count, f"{gbps(speed)} {'RDMA ' if has_rdma else ''}network port")
         for (speed, has_rdma), count in sorted(kinds.items())
     )

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from planner.analysis.failures import FailureResult
 from planner.analysis.failures.effects import UNNOTICED
 from planner.analysis.requirements import AnsweredRequirement
 from planner.documents.content.blocks import Block, Heading, Table, TableCell, make_trimmed_table
@@ -40,31 +41,25 @@ def goals(proposal: Proposal) -> Iterator[Block]:
 
 def requirements(proposal: Proposal) -> Iterator[Block]:
     """Yield a table of the client's requirements that shows whether each option meets them."""
-    options = [option for option in proposal.offer.options if option.key in proposal.facts]
-    if not proposal.requirements or not options:
+    keys = [option.key for option in proposal.offer.options if option.key in proposal.facts]
+    if not proposal.requirements or not keys:
         return
-    width = 60 // len(options)
-    headers = [f"Option {option.key}" if len(options) > 1 else "Our response" for option in options]
-    headings = (
-        Heading("Requirement", 100 - width * len(options), "text"),
-        *(Heading(header, width, "text") for header in headers),
-    )
-    answers = zip(*(proposal.answers(option.key) for option in options), strict=True)
-    facts = [proposal.facts[option.key] for option in options]
-    rows = tuple(
-        (
-            TableCell(_format_attribution(row[0].requirement), lead=row[0].title),
-            *(
-                TableCell(
-                    sentence(_explain_answer(answered, option_facts)),
-                    lead=_verdict(answered, option_facts),
-                )
-                for answered, option_facts in zip(row, facts, strict=True)
-            ),
-        )
-        for row in answers
-    )
-    yield Table("", headings, rows)
+    width = 60 // len(keys)
+    headings = [Heading("Requirement", 100 - width * len(keys), "text")]
+    for key in keys:
+        label = f"Option {key}" if len(keys) > 1 else "Our response"
+        headings.append(Heading(label, width, "text"))
+    answers = {key: proposal.answers(key) for key in keys}
+    rows = []
+    for index, answered in enumerate(answers[keys[0]]):
+        title = TableCell(_format_attribution(answered.requirement), lead=answered.title)
+        cells = [_answer_cell(answers[key][index], proposal.facts[key]) for key in keys]
+        rows.append((title, *cells))
+    yield Table("", tuple(headings), tuple(rows))
+
+
+def _answer_cell(answered: AnsweredRequirement, facts: Facts) -> TableCell:
+    return TableCell(sentence(_explain_answer(answered, facts)), lead=_verdict(answered, facts))
 
 
 def _verdict(answered: AnsweredRequirement, facts: Facts) -> str:
@@ -89,54 +84,57 @@ def _conditions(answered: AnsweredRequirement, facts: Facts) -> str:
 
 def _format_attribution(requirement: Requirement) -> str:
     """Return who stated a requirement and when, such as "Requested by Petra Lang on 12 Nov"."""
-    author, day = requirement.said_by, requirement.said_on
-    details = " ".join(filter(None, (author and f"by {author}", day and f"on {short_date(day)}")))
-    return details and f"Requested {details}"
+    author = f" by {requirement.said_by}" if requirement.said_by else ""
+    day = f" on {short_date(requirement.said_on)}" if requirement.said_on else ""
+    return f"Requested{author}{day}" if author or day else ""
 
 
 def _explain_answer(answered: AnsweredRequirement, facts: Facts) -> str:
-    """Explain in nontechnical terms why a plan does or does not meet a client requirement.
-
-    ``answered`` holds the requirement and the result of checking the plan against it.
-    """
+    """Explain in nontechnical terms why a plan does or does not meet a client requirement."""
     answer, requirement = answered.answer, answered.requirement
-    if (
-        requirement.met is False or answer.reason == requirement.evidence
-    ):  # a user entered this result
+    is_entered_by_user = requirement.met is False or answer.reason == requirement.evidence
+    if is_entered_by_user:
         return requirement.evidence or ""
     if answer.is_met is None:
-        return (
-            "this will be verified by testing"
-            if not requirement.measure
-            else "some details are still to be confirmed"
-        )
+        if requirement.measure:
+            return "some details are still to be confirmed"
+        return "this will be verified by testing"
     if conditions := _conditions(answered, facts):
         return conditions
     if answer.failure is not None:
-        part = answer.failure.parts[0]
-        outcome = outcome_of(answer.failure)
-        line = FailureLine((SUBJECTS[part.kind],), outcome, (part.last,))
-        is_general = requirement.measure in ("component_failure", "redundancy")
-        failed = ""
-        if is_general and outcome.effect != UNNOTICED:
-            start = "for example, if" if answer.is_met else "if"
-            failed = f"{start} {describe_failure(line, facts.servers)}, "
-        impact = f"{failed}{describe_user_impact(outcome, facts, at_worst=not failed)}"
-        impact += _proviso(answered, facts)
-        is_site = requirement.measure == "site_failure" and answer.is_met
-        if is_site and facts.site_loss and not facts.site_loss.fits:
-            return f"{impact}, but the planned growth would require more capacity"
-        return impact
+        return _explain_failure(answered, answer.failure, facts)
     if requirement.measure == "growth":
-        room = (
-            "the design has enough capacity for"
-            if answer.is_met
-            else "the design does not have enough capacity for"
-        )
-        is_tight = bool(answer.is_met and facts.storage_shortage)
-        but = ", but the storage will need to be expanded to keep enough space free" * is_tight
-        return f"{room} growth of {growth(facts)}{but}"
+        return _explain_growth(facts, is_met=answer.is_met)
     if requirement.measure == "supported":
-        rules = "our review against Microsoft's requirements found no support issues"
-        return rules if answer.is_met else titles(facts, Level.UNSUPPORTED)
-    return ANSWERS[requirement.measure or "", bool(answer.is_met)] + _proviso(answered, facts)
+        no_issues = "our review against Microsoft's requirements found no support issues"
+        return no_issues if answer.is_met else titles(facts, Level.UNSUPPORTED)
+    return ANSWERS[requirement.measure or "", answer.is_met] + _proviso(answered, facts)
+
+
+def _explain_failure(answered: AnsweredRequirement, failure: FailureResult, facts: Facts) -> str:
+    """Describe the simulated failure that decides whether a requirement is met."""
+    measure = answered.requirement.measure
+    is_met = answered.answer.is_met
+    outcome = outcome_of(failure)
+    covers_any_component = measure in ("component_failure", "redundancy")
+    if covers_any_component and outcome.effect != UNNOTICED:
+        part = failure.parts[0]
+        line = FailureLine((SUBJECTS[part.kind],), outcome, (part.last,))
+        opening = "for example, if" if is_met else "if"
+        event = describe_failure(line, facts.servers)
+        text = f"{opening} {event}, {describe_user_impact(outcome, facts)}"
+    else:
+        text = describe_user_impact(outcome, facts, at_worst=True)
+    text += _proviso(answered, facts)
+    if measure == "site_failure" and is_met and facts.site_loss and not facts.site_loss.fits:
+        text += ", but the planned growth would require more capacity"
+    return text
+
+
+def _explain_growth(facts: Facts, *, is_met: bool) -> str:
+    if not is_met:
+        return f"the design does not have enough capacity for growth of {growth(facts)}"
+    text = f"the design has enough capacity for growth of {growth(facts)}"
+    if facts.storage_shortage:
+        text += ", but the storage will need to be expanded to keep enough space free"
+    return text

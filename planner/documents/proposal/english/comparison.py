@@ -1,6 +1,6 @@
 """Proposal section that shows where the options differ, followed by what they have in common."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -13,7 +13,7 @@ from planner.documents.proposal.english.failure_table import LIMITS
 from planner.documents.proposal.english.failures import describe_line, describe_recovery
 from planner.documents.proposal.english.headroom import capacity
 from planner.documents.proposal.english.options import (
-    WHEN,
+    DECISIVE_FAILURES,
     configuration,
     harm,
     is_recommended,
@@ -31,13 +31,14 @@ from planner.documents.proposal.english.words import (
     storage_size,
 )
 from planner.documents.proposal.facts import Facts
+from planner.documents.proposal.failures import FailureLine
 from planner.documents.proposal.headroom import Usage
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.pieces import has_pool
 from planner.offers.prices import annual_total
 
 FAILURES = {
-    **WHEN,
+    **DECISIVE_FAILURES,
     "connection": "a cable or adapter fails",
     "switch": "a switch fails",
     "power": "a power feed fails",
@@ -46,7 +47,7 @@ FAILURES = {
     "witness": "the witness (the cluster's tiebreaker) fails",
     "chassis": "a chassis fails",
     "rack": "a rack fails",
-    "room": "a site fails",
+    "site": "a site fails",
     "line": "a link between the sites fails",
 }
 
@@ -60,23 +61,32 @@ class Row(NamedTuple):
 
 def comparison(proposal: Proposal, *, with_resilience: bool = True) -> Iterator[Block]:
     """Yield the comparison. Without resilience, it has only the failures behind the advice."""
-    offer = proposal.offer
-    failures = (_failure(proposal, subject) for subject in (FAILURES if with_resilience else WHEN))
-    rows = [*_facts(proposal), *filter(None, failures)]
-    yield _differences(proposal, [*(row for row in rows if len(row.cells) > 1), *_costs(proposal)])
-    for key in (key for key in offer.keys if key != offer.best):
-        for callout in warning(proposal.facts[key]):
-            yield replace(callout, title=f"Option {key}: {callout.title}")
-    for text, keys in by_key((risks(proposal.facts[key]), key) for key in offer.keys).items():
-        if text:
-            yield Text((Strong(f"Risks in {options_named(keys)}: "), text))
+    rows = list(_design_rows(proposal))
+    subjects = FAILURES if with_resilience else DECISIVE_FAILURES
+    for subject in subjects:
+        if row := _failure_row(proposal, subject):
+            rows.append(row)
+    differing_rows = [row for row in rows if len(row.cells) > 1]
+    common_rows = [row for row in rows if len(row.cells) == 1]
+    yield _differences(proposal, [*differing_rows, *_cost_rows(proposal)])
+    yield from _warnings_and_risks(proposal)
     if with_resilience:
         headings = Heading("Common features", 30, "text"), Heading("Description", 70, "text")
-        common = (
-            (TableCell(row.label, "strong"), *row.cells) for row in rows if len(row.cells) == 1
-        )
-        yield Table("", headings, tuple(common), dense=True)
+        body = tuple((TableCell(row.label, "strong"), *row.cells) for row in common_rows)
+        yield Table("", headings, body, dense=True)
         yield Text(f"We simulated each failure in a software model. {LIMITS}", "small")
+
+
+def _warnings_and_risks(proposal: Proposal) -> Iterator[Block]:
+    offer = proposal.offer
+    for key in offer.keys:
+        if key != offer.best:  # whose warnings are on the first page
+            for callout in warning(proposal.facts[key]):
+                yield replace(callout, title=f"Option {key}: {callout.title}")
+    keys_by_text = by_key((risks(proposal.facts[key]), key) for key in offer.keys)
+    for text, keys in keys_by_text.items():
+        if text:
+            yield Text((Strong(f"Risks in {options_named(keys)}: "), text))
 
 
 def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:
@@ -100,69 +110,75 @@ def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:
     return Table("", (first, *columns), body, totals=frozenset({len(body) - 1}), dense=True)
 
 
-def _facts(proposal: Proposal) -> Iterator[Row]:
-    facts = [proposal.facts[key] for key in proposal.offer.keys]
-    texts = {
+def _design_rows(proposal: Proposal) -> Iterator[Row]:
+    options = [proposal.facts[key] for key in proposal.offer.keys]
+    volume_sizes = [facts.volumes_gib for facts in options]
+    texts_by_label = {
         "When to choose": [sentence(purpose(option)) for option in proposal.offer.options],
-        "Configuration": [*map(configuration, facts)],
-        "Operating system": [*map(_systems, facts)],
-        "Total memory": [*map(_memory, facts)],
-        "Storage for VMs": [
-            storage_size(option.volumes_gib) if option.volumes_gib else "" for option in facts
-        ],
-        "Load with one server down": [*_loads(facts)],
-        "Capacity": [*map(capacity, facts)],
+        "Configuration": [configuration(facts) for facts in options],
+        "Operating system": [_operating_systems(facts) for facts in options],
+        "Total memory": [_memory(facts) for facts in options],
+        "Storage for VMs": [storage_size(gib) if gib else "" for gib in volume_sizes],
+        "Load with one server down": list(_loads(options)),
+        "Capacity": [capacity(facts) for facts in options],
     }
-    for label, values in texts.items():
-        if any(values):
-            yield Row(
-                label,
-                [
-                    TableCell(text or DASH)
-                    for text in (values if len({*values}) > 1 else values[:1])
-                ],
-            )
+    for label, texts in texts_by_label.items():
+        if len(set(texts)) > 1:
+            yield Row(label, [TableCell(text or DASH) for text in texts])
+        elif any(texts):
+            yield Row(label, [TableCell(texts[0])])
 
 
-def _costs(proposal: Proposal) -> Iterator[Row]:
-    offer, exact = proposal.offer, has_cents(proposal.offer)
-    annual = [annual_total(offer, key) for key in offer.keys]
-    rows = {"Annual costs (additional)": annual} if {*annual} != {0} else {}
-    for label, amounts in (rows | {TOTAL: [*proposal.totals.values()]}).items():
-        yield Row(
-            label,
-            [TableCell(sentence(money(cents, offer.currency, exact=exact))) for cents in amounts],
-        )
+def _cost_rows(proposal: Proposal) -> Iterator[Row]:
+    offer = proposal.offer
+    exact = has_cents(offer)
+
+    def cell(cents: int | None) -> TableCell:
+        return TableCell(sentence(money(cents, offer.currency, exact=exact)))
+
+    annual_costs = [annual_total(offer, key) for key in offer.keys]
+    if any(cents != 0 for cents in annual_costs):
+        yield Row("Annual costs (additional)", [cell(cents) for cents in annual_costs])
+    yield Row(TOTAL, [cell(cents) for cents in proposal.totals.values()])
 
 
-def _failure(proposal: Proposal, subject: str) -> Row | None:
+def _failure_row(proposal: Proposal, subject: str) -> Row | None:
     """Return the row for a type of failure, or None if no option has such a component."""
     facts = {key: proposal.facts[key] for key in proposal.offer.keys}
-    lines = {key: line for key, option in facts.items() if (line := option.failure(subject))}
+    lines = _lines_by_option(facts, subject)
     if not lines:
         return None
     label = sentence(FAILURES[subject])
-    cells = {key: _impact(option, subject) for key, option in facts.items()}
-    harms = {key: harm(option, subject) for key, option in facts.items()}
+    harms = {key: harm(facts[key], subject) for key in facts}
     # Describing each outcome for the same cluster leaves only the differences that users notice.
     largest = max(lines, key=lambda key: facts[key].servers)
     impacts = {key: describe_line(line, facts[largest]) for key, line in lines.items()}
-    for key, line in lines.items():
-        same_impact = (other for other in lines if impacts[other] == impacts[key])
-        better = [other for other in same_impact if harms[other][:2] < harms[key][:2]]
-        if better and not line.outcome.is_open:
-            remark = f"More VMs are affected than in {options_named(better)}."
-            cells[key] = replace(cells[key], text=f"{cells[key].text} {remark}")
-    results = {
+    descriptions = {
         (impacts[key], describe_recovery(line, facts[key]), _is_slower(facts[key], subject))
         for key, line in lines.items()
     }
-    if len(results) > 1 or len({*harms.values()}) > 1:
-        return Row(label, [*cells.values()])
-    cell = cells[largest]
-    if len(lines) < len(facts):
-        cell = replace(cell, text=f"{cell.text} This applies to {options_named([*lines])}.")
-    return Row(label, [cell])
+
+    is_common = len(descriptions) == 1 and len(set(harms.values())) == 1
+    if is_common:
+        cell = _impact(facts[largest], subject)
+        if len(lines) < len(facts):
+            cell = replace(cell, text=f"{cell.text} This applies to {options_named(list(lines))}.")
+        return Row(label, [cell])
+
+    # Where the wording is the same although the harm differs, a remark tells the options apart.
+    cells = {key: _impact(facts[key], subject) for key in facts}
+    for key, line in lines.items():
+        same_wording = [other for other in lines if impacts[other] == impacts[key]]
+        better = [other for other in same_wording if harms[other].affects_fewer_vms(harms[key])]
+        if better and not line.outcome.is_open:
+            remark = f"More VMs are affected than in {options_named(better)}."
+            cells[key] = replace(cells[key], text=f"{cells[key].text} {remark}")
+    return Row(label, list(cells.values()))
+
+
+def _lines_by_option(facts: Mapping[str, Facts], subject: str) -> dict[str, FailureLine]:
+    lines = {key: facts[key].failure(subject) for key in facts}
+    return {key: line for key, line in lines.items() if line is not None}
 
 
 def _impact(facts: Facts, subject: str) -> TableCell:
@@ -170,7 +186,7 @@ def _impact(facts: Facts, subject: str) -> TableCell:
     if line is None:
         if subject == "storage" and has_pool(facts.plan):
             return TableCell("Not applicable, because the data is stored in the servers.")
-        is_place = subject in ("power", "rack", "room")  # which exists even if no plan names it
+        is_place = subject in ("power", "rack", "site")  # which exists even if no plan names it
         return TableCell("Not simulated." if is_place else "Not applicable.")
     recovery = describe_recovery(line, facts)
     if line.outcome.effect == UNNOTICED and not line.outcome.stops_live_migration:
@@ -184,10 +200,13 @@ def _impact(facts: Facts, subject: str) -> TableCell:
 
 
 def _is_slower(facts: Facts, subject: str) -> bool:
-    return subject == "maintenance" and any(room.is_only_slower for room in facts.rooms[2:])
+    if subject != "maintenance":
+        return False
+    load = facts.load_with(servers_down=2)
+    return load is not None and load.is_only_slower
 
 
-def _systems(facts: Facts) -> str:
+def _operating_systems(facts: Facts) -> str:
     names = (system_name(cluster.version, cluster.plan.edition) for _, cluster in facts.clusters)
     return and_list([*dict.fromkeys(names)])
 
@@ -199,18 +218,18 @@ def _memory(facts: Facts) -> str:
 
 def _loads(facts: Sequence[Facts]) -> Iterator[str]:
     """Yield each option's load with one server down, for every resource that limits an option."""
-    rooms = [next((room for room in option.rooms if room.down == 1), None) for option in facts]
-    by_cpu = [bool(room.cpu and room.cpu.grown > room.memory.grown) for room in rooms if room]
-    for room in rooms:
+    loads = [option.load_with(servers_down=1) for option in facts]
+    is_cpu_bound = [bool(load.cpu and load.cpu.grown > load.memory.grown) for load in loads if load]
+    for load in loads:
         parts = []
-        if room and not all(by_cpu):
-            parts.append(_load("memory", room.memory))
-        if room and room.cpu and any(by_cpu):
-            parts.append(_load("CPU capacity", room.cpu))
+        if load and not all(is_cpu_bound):
+            parts.append(_load("memory", load.memory))
+        if load and load.cpu and any(is_cpu_bound):
+            parts.append(_load("CPU capacity", load.cpu))
         yield "; ".join(parts)
 
 
 def _load(name: str, usage: Usage) -> str:
     today = round(100 * usage.today)
-    grown = f" today, {usage.percent}% after growth" * (usage.percent != today)
+    grown = f" today, {usage.percent}% after growth" if usage.percent != today else ""
     return f"{today}% of {name}{grown}"

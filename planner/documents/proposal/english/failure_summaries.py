@@ -57,7 +57,7 @@ def if_site_fails(facts: Facts) -> str:
     if not outcome.is_survived or outcome.stopped or outcome.cut_off:
         return " A site failure can leave VMs unavailable."
     survives = f"also survives the loss of an entire site{site_proviso(facts.plan)}"
-    if any(line.is_outgrown and "room" in line.subjects for line in facts.failures):
+    if any(line.is_outgrown and "site" in line.subjects for line in facts.failures):
         return f" At today's load, the cluster {survives}."
     return f" The cluster {survives}."
 

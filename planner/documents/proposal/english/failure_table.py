@@ -22,7 +22,7 @@ TESTED = {
     "controller": "storage controller",
     "server": "server",
     "line": "site link",
-    "room": "site",
+    "site": "site",
     "witness": "witness",
 }
 
@@ -50,7 +50,7 @@ def _failure_table(facts: Facts) -> Table:
     rows = tuple(
         (
             TableCell(sentence(describe_failure(line, facts.servers)), "strong"),
-            TableCell(sentence(describe_line(line, facts)) + "." * line.is_outgrown),
+            TableCell(sentence(describe_line(line, facts)) + ("." if line.is_outgrown else "")),
             TableCell(sentence(describe_recovery(line, facts))),
         )
         for line in facts.failures

@@ -33,7 +33,8 @@ LACKS = {  # what a plan needs before a quantity is known
 
 def price_name(piece: Piece) -> str:
     """Return an item's name for the price table, prefixed with its cluster if there are several."""
-    return f"{piece.cluster}: " * bool(piece.cluster) + ", ".join(name_parts(piece))
+    name = ", ".join(name_parts(piece))
+    return f"{piece.cluster}: {name}" if piece.cluster else name
 
 
 def name_for_client(name: str, piece: Piece) -> str:
@@ -42,7 +43,7 @@ def name_for_client(name: str, piece: Piece) -> str:
     The stored ``name`` starts with the type of item, because it is a key in price lists. Whatever
     follows that key is kept, and so is a name that a user chose instead.
     """
-    cluster = f"{piece.cluster}: " * bool(piece.cluster)
+    cluster = f"{piece.cluster}: " if piece.cluster else ""
     key, *sizes = name_parts(piece)
     model = piece.model or (piece.type if piece.kind == "drive" else "")
     title = key
@@ -65,7 +66,9 @@ def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:
             distinctions = [detail for detail in _details(piece) if detail not in common]
             if piece.lacks and len(group) > 1:
                 distinctions.append(NO_QUANTITY)
-            names[piece] = ", ".join((name, *distinctions)) + f" ({PROVIDED})" * bool(piece.owned)
+            names[piece] = ", ".join((name, *distinctions))
+            if piece.owned:
+                names[piece] += f" ({PROVIDED})"
     return names
 
 
@@ -119,7 +122,7 @@ def _details(piece: Piece) -> Iterator[str]:
     if piece.processor:
         yield piece.processor
     if piece.sockets:
-        yield f"{piece.sockets} processor{'s' * (piece.sockets > 1)}"
+        yield f"{piece.sockets} processor{'s' if piece.sockets > 1 else ''}"
     if piece.kind == "storage" and piece.type:
         yield choices("StorageArray", "type").get(piece.type, piece.type)
     elif piece.kind == "switch" and piece.type:
@@ -131,11 +134,13 @@ def _details(piece: Piece) -> Iterator[str]:
 
 
 def price_unit(piece: Piece) -> str:
-    if piece.kind == "licences" and not piece.type:
+    if piece.kind != "licences":
+        return "piece"
+    if not piece.type:
         return "lump sum"
-    if piece.kind == "licences":
-        return "pack" if is_pack(piece) else "server" if piece.lacks else "licence"
-    return "piece"
+    if is_pack(piece):
+        return "pack"
+    return "server" if piece.lacks else "licence"
 
 
 def open_price(offer: Offer, price: OpenPrice) -> str:
@@ -158,32 +163,35 @@ def why_open(price: OpenPrice) -> str:
     if piece and piece.lacks:
         return f"the plan does not specify {LACKS.get(piece.lacks, piece.lacks)}"
     if piece and price.was:
-        return _change(price.was, piece)
+        return _describe_change(price.was, piece)
     if piece and price.reason == "configuration":
         planned = price_name(piece)
         return f"the price may be for a different configuration. The plan specifies {planned}"
     if price.reason == "quantity":
-        in_offer, in_plan = (
-            number(count) if count else "none" for count in (price.in_offer, price.in_plan)
-        )
+        in_offer = number(price.in_offer) if price.in_offer else "none"
+        in_plan = number(price.in_plan) if price.in_plan else "none"
         is_short = 0 < (price.in_offer or 0) < (price.in_plan or 0)
-        by_vms = is_short and piece is not None and is_pack(piece) and "Standard" in piece.model
-        why = ", which allows for any planned failover and growth" if by_vms else ""
+        depends_on_vms = (
+            is_short and piece is not None and is_pack(piece) and "Standard" in piece.model
+        )
+        why = ", which allows for any planned failover and growth" if depends_on_vms else ""
         return f"{in_offer} in the proposal but {in_plan} in the plan{why}"
     return ""
 
 
-def _change(old: Piece, new: Piece) -> str:
+def _describe_change(old: Piece, new: Piece) -> str:
     """Describe how the item that was priced differs from the item now in the plan.
 
     Details that already appear in the new item's name are not repeated.
     """
-    before, after = [*_details(old)], [*_details(new)]
+    before = [*_details(old)]
+    after = [*_details(new)]
     removed_details = join_names([detail for detail in before if detail not in after])
     added = [detail for detail in after if detail not in before]
     if removed_details and added:
         unnamed = join_names([detail for detail in added if detail not in name_parts(new)])
-        return f"the price is for {removed_details}{unnamed and f', not {unnamed}'}"
+        contrast = f", not {unnamed}" if unnamed else ""
+        return f"the price is for {removed_details}{contrast}"
     if removed_details:
         return f"the price includes {removed_details}"
     return f"the price does not include {join_names(added)}" if added else ""

@@ -1,7 +1,7 @@
 """Summarizes a design's risks for a buyer, who cannot be expected to understand rule titles."""
 
 from planner.core.formatting import and_list
-from planner.documents.proposal.english.words import number, sentence
+from planner.documents.proposal.english.words import count_with_noun, sentence
 from planner.documents.proposal.facts import Facts
 from planner.rules import Level
 from planner.rules.base import Rule
@@ -71,21 +71,26 @@ OTHER = "the cluster configuration"
 def risks(facts: Facts) -> str:
     """Return plain sentences about a design's risks, or "" if it has none."""
     rules = facts.rules(Level.RISK)
-    consequences = {CONSEQUENCE_OF.get(rule.id) for rule in rules}
-    is_later = any(room.is_only_slower and room.is_enough_today for room in facts.rooms[1:2])
+    reported = {CONSEQUENCE_OF.get(rule.id) for rule in rules}
     texts = [
-        f"{sentence(f'after the planned growth, {text}' if text == SLOWER and is_later else text)}."
-        for text in CONSEQUENCES
-        if text in consequences
+        _describe(consequence, facts) for consequence in CONSEQUENCES if consequence in reported
     ]
-    others = [rule for rule in rules if rule.id not in CONSEQUENCE_OF]
-    if others:
-        areas = and_list(list(dict.fromkeys(map(_area, others))))
-        kind = f"{'other ' * bool(texts)}technical risk"
-        count = f"one {kind}" if len(others) == 1 else f"{number(len(others))} {kind}s"
+    other_rules = [rule for rule in rules if rule.id not in CONSEQUENCE_OF]
+    if other_rules:
+        areas = and_list(dict.fromkeys(_area(rule) for rule in other_rules))
+        noun = "other technical risk" if texts else "technical risk"
+        count = count_with_noun(len(other_rules), noun)
         document = "as-built documentation" if facts.plan.is_existing else "build plan"
         texts.append(f"We found {count} related to {areas}. See the {document} for details.")
     return " ".join(texts)
+
+
+def _describe(consequence: str, facts: Facts) -> str:
+    if consequence == SLOWER:
+        load = facts.load_with(servers_down=1)
+        if load and load.is_only_slower and load.is_enough_today:
+            return f"After the planned growth, {consequence}."
+    return f"{sentence(consequence)}."
 
 
 def _area(rule: Rule) -> str:

@@ -20,7 +20,7 @@ def is_name_of(text: str, piece: Piece) -> bool:
     Server version, gave storage in another unit, or used the wording in ``FORMER_WORDING``.
     """
     current = _with_current_wording(text)
-    if text != current and f"{current},".casefold().startswith(f"{price_name(piece)},".casefold()):
+    if text != current and _starts_with_name(current, price_name(piece)):
         return _details_match(current, piece)
     former = {
         "switch": [f"Switch {piece.model}".rstrip()],
@@ -28,8 +28,7 @@ def is_name_of(text: str, piece: Piece) -> bool:
         "storage": _former_storage_names(piece),
     }.get(piece.kind, [])
     return any(
-        f"{text},".casefold().startswith(f"{name},".casefold())
-        and SIZES.findall(text) == SIZES.findall(name)
+        _starts_with_name(text, name) and SIZES.findall(text) == SIZES.findall(name)
         for name in {price_name(piece), *former}
         if name and not piece.lacks
     )
@@ -47,17 +46,21 @@ def former_price_names(name: str, piece: Piece) -> list[str]:
     return [name]
 
 
+def _starts_with_name(text: str, name: str) -> bool:
+    """Return whether the text is the name in any letter case, or continues it after a comma."""
+    return f"{text},".casefold().startswith(f"{name},".casefold())
+
+
 def _former_storage_names(piece: Piece) -> list[str]:
     """Return an array's former names, starting with the rounder size that version 1.0.0 chose."""
     size_gib = piece.size_gib or 0
-    sizes = (size_gib / GIB_IN_A_TIB, "TiB"), (gib_to_tb(size_gib), "TB")
-    return [
-        f"{f'{noun} {piece.model}'.rstrip()}, {format_rounded(size)} {unit} usable"
-        for noun in ("Storage system", "Storage array")
-        for size, unit in sorted(
-            sizes, key=lambda size_and_unit: abs(size_and_unit[0] - round(size_and_unit[0]))
-        )
-    ]
+    sizes = {"TiB": size_gib / GIB_IN_A_TIB, "TB": gib_to_tb(size_gib)}
+    units = sorted(sizes, key=lambda unit: abs(sizes[unit] - round(sizes[unit])))
+    names = []
+    for noun in ("Storage system", "Storage array"):
+        device = f"{noun} {piece.model}".rstrip()
+        names += [f"{device}, {format_rounded(sizes[unit])} {unit} usable" for unit in units]
+    return names
 
 
 def _with_current_wording(text: str) -> str:

@@ -1,0 +1,232 @@
+"""The costs that a design causes besides its hardware, such as cables and application licenses.
+
+``scope.py`` adds their texts to a proposal that neither prices nor mentions them.
+"""
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from planner.core.guest_os import is_desktop, parse_guest_os
+from planner.core.plan import Plan
+from planner.core.vms import vms_by_guest
+from planner.documents.proposal.english.recovery import external_recovery
+from planner.documents.proposal.english.site_conditions import needs_mediator
+from planner.documents.proposal.failures import assumes_power_feeds
+from planner.offers.clauses import Clause
+from planner.offers.clusters import clusters_of
+from planner.offers.pieces import buys_hardware, owned_pieces
+
+APPLICATIONS = {
+    "sql_server": "SQL Server",
+    "sql_cluster": "SQL Server",
+    "exchange": "Exchange Server",
+    "sharepoint": "SharePoint Server",
+}
+NO_SERVICE = "^(?!services: ).*"  # Work on a product does not include its license.
+CABLES = "Cables and optical transceivers, which you will need to order separately"
+MORE_CABLES = "Any cables and optical transceivers that you do not already have"
+EXTENDED_SUPPORT = "Hardware support beyond the manufacturer's standard warranty"
+SUPPORT_FOR_OWNED = (
+    "Support and repairs for the hardware that you provide, unless listed in the prices"
+)
+CABLING = (
+    r"(?<!power )\bcabl(e|es|ing)\b(?! management)"
+    r"|\boptics\b|transceiver|\b(DAC|AOC)s?\b"
+)
+AZURE = r"azure(?! edition| stack| local| backup| arc| site)|cloud witness"
+CALS = r"\bCALs?\b|client access"
+REMOTE_DESKTOP = r"\bRDS\b|remote desktop"
+BACKUP_SETUP = (
+    r"set(s|ting)? up (the )?backup|managed backup|backup (as a )?service"
+    r"|^services: (?!.*backup server).*(backup|veeam|commvault)"
+)
+HARDWARE_SUPPORT = (
+    r"(hardware|manufacturer|vendor)('s)? (support|maintenance)"
+    r"|warranty extension|extended warranty"
+    r"|prosupport|care ?pack|tech ?care|\bNBD\b|next business day"
+    r"|^hardware: .*(support|warranty|maintenance)"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class SideCost:
+    """A cost that is easily forgotten. ``text`` returns its wording, or "" if a plan lacks it.
+
+    ``keywords`` is a regular expression that recognizes the cost in a price line or a text.
+    """
+
+    keywords: str
+    text: Callable[[Plan], str]
+    is_assumption: bool = False
+
+
+def cluster_plans(plan: Plan) -> list[Plan]:
+    return [cluster for _, cluster in clusters_of(plan)]
+
+
+def _has_role(plan: Plan, role: str) -> bool:
+    return any(role in vm.roles for vm in plan.vms)
+
+
+def _client_access(plan: Plan) -> str:
+    """Return the exclusion for CALs, which the hosts alone do not require."""
+    guests = [guest for guest in vms_by_guest(plan) if not is_desktop(guest or "")]
+    if any(guest and parse_guest_os(guest).is_windows for guest in guests):
+        return "Windows Server client access licenses"
+    return "Client access licenses for any Windows Server VMs" if None in guests else ""
+
+
+def _runs(plan: Plan, product: str) -> bool:
+    if product == "SQL Server" and any(_is_sql_name(vm.name) for vm in plan.vms):
+        return True
+    return any(_has_role(plan, role) for role, name in APPLICATIONS.items() if name == product)
+
+
+def _is_sql_name(name: str) -> bool:
+    return mentions(r"(?<!my)(?<!postgre)(?<!pg)(?<!no)sql", name)
+
+
+def _application(product: str) -> SideCost:
+    return SideCost(
+        rf"{NO_SERVICE}\b{product.split()[0]}\b",
+        lambda plan: f"{product} licenses" if _runs(plan, product) else "",
+    )
+
+
+def _linux(plan: Plan) -> str:
+    has_any = any(
+        mentions(r"red hat|rhel|suse linux|sles", guest or "") for guest in vms_by_guest(plan)
+    )
+    return "Linux subscriptions" if has_any else ""
+
+
+def cable_exclusion(plan: Plan) -> str:
+    if plan.is_existing:
+        return ""
+    return MORE_CABLES if owned_pieces(plan) else CABLES
+
+
+def azure_assumption(plan: Plan) -> str:
+    if not any(cluster.quorum.witness.type == "cloud" for cluster in cluster_plans(plan)):
+        return ""
+    return (
+        "You will provide and pay for the Azure subscription and the Internet access that the "
+        "cloud witness requires."
+    )
+
+
+def _needs_directory(plan: Plan, *, outside: bool = False) -> bool:
+    """Return whether a new cluster needs a domain, or a domain controller ``outside`` itself."""
+    directories = [cluster.directory for cluster in cluster_plans(plan) if not cluster.is_existing]
+    has_domain = any(directory.mode in ("domain", "ad_detached") for directory in directories)
+    return has_domain and (
+        not outside or any(directory.controller_outside for directory in directories)
+    )
+
+
+def _directory(plan: Plan) -> str:
+    text = "You will provide Active Directory and DNS"
+    if _needs_directory(plan, outside=True):
+        return f"{text}, with a domain controller outside the cluster."
+    return f"{text}." if _needs_directory(plan) else ""
+
+
+def _domain_controller(plan: Plan) -> str:
+    text = "Supply and setup of a domain controller outside the cluster"
+    return text if _needs_directory(plan, outside=True) else ""
+
+
+def _disaster_recovery(plan: Plan) -> str:
+    text = "Disaster recovery systems, licenses, links, setup and tests not listed in the prices"
+    return text if external_recovery(plan) else ""
+
+
+def _power(plan: Plan) -> str:
+    is_assumed = any(assumes_power_feeds(cluster) for cluster in cluster_plans(plan))
+    return Clause.TWO_CIRCUITS.value if is_assumed else ""
+
+
+def _backups(plan: Plan) -> str:
+    if any(cluster.is_vmware_migration for cluster in cluster_plans(plan)):
+        return "You will set up backups on the new platform before your VMs move there."
+    text = "You will set up backups on the new platform before your VMs go live there."
+    return "" if plan.is_existing else text
+
+
+def _site_link(plan: Plan) -> str:
+    has_sites = any(
+        len({node.site for node in cluster.nodes} - {None}) > 1 for cluster in cluster_plans(plan)
+    )
+    return "You will provide and pay for the network links between your sites." if has_sites else ""
+
+
+def witness_site(plan: Plan) -> str:
+    """Return the site of a stretched cluster's file share witness if it has no nodes, or ""."""
+    witness = plan.quorum.witness
+    sites = {node.site.casefold() for node in plan.nodes if node.site}
+    site = (witness.site or "") if witness.type == "file_share" and len(sites) > 1 else ""
+    return "" if site.casefold() in sites else site
+
+
+def _witness_share(plan: Plan) -> str:
+    if not any(witness_site(cluster) for cluster in cluster_plans(plan) if not cluster.is_existing):
+        return ""
+    return (
+        "You will provide the file share for the cluster's tiebreaker at a separate site that "
+        "all servers can reach."
+    )
+
+
+def _mediator(plan: Plan) -> str:
+    if not any(needs_mediator(cluster) for cluster in cluster_plans(plan)):
+        return ""
+    return (
+        "You will provide a third site for the storage vendor's mediator service, which decides "
+        "which array stays online if a site fails."
+    )
+
+
+SUPPORT_COST = SideCost(
+    HARDWARE_SUPPORT, lambda plan: EXTENDED_SUPPORT if buys_hardware(plan) else ""
+)
+SIDE_COSTS = (
+    SideCost(rf"^(?!.*({REMOTE_DESKTOP}|SQL|exchange|sharepoint)).*({CALS})", _client_access),
+    SideCost(
+        rf"{NO_SERVICE}({REMOTE_DESKTOP})",
+        lambda plan: (
+            "Remote Desktop Services licenses" if _has_role(plan, "remote_desktop") else ""
+        ),
+    ),
+    *map(_application, dict.fromkeys(APPLICATIONS.values())),
+    SideCost(rf"{NO_SERVICE}(linux|red hat|rhel|suse|sles)", _linux),
+    SideCost(
+        r"application licen[sc]e",
+        lambda plan: "Application licenses not listed in this proposal" if plan.vms else "",
+    ),
+    SideCost(CABLING, cable_exclusion),
+    SUPPORT_COST,
+    SideCost(
+        r"(support|warranty|maintenance).*(existing|you provide)",
+        lambda plan: SUPPORT_FOR_OWNED if owned_pieces(plan) else "",
+    ),
+    SideCost(AZURE, azure_assumption, is_assumption=True),
+    SideCost(
+        r"^(?!(hardware|licen.es): ).*(active directory|domain controller)",
+        _directory,
+        is_assumption=True,
+    ),
+    SideCost(r"domain controller", _domain_controller),
+    SideCost(r"disaster recovery", _disaster_recovery),
+    SideCost(r"power (circuit|feed)", _power, is_assumption=True),
+    SideCost(BACKUP_SETUP, _backups, is_assumption=True),
+    SideCost(
+        r"(site|WAN) (link|connection)|dark fib|links? between", _site_link, is_assumption=True
+    ),
+    SideCost(r"tiebreaker|share witness|witness share", _witness_share, is_assumption=True),
+    SideCost(r"mediator", _mediator, is_assumption=True),
+)
+
+
+def mentions(keywords: str, text: str) -> bool:
+    return re.search(keywords, text, re.IGNORECASE) is not None
