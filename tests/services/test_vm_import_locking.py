@@ -85,15 +85,15 @@ def test_saving_10000_vms_locks_database_for_less_than_10_percent_of_total_time(
 
 
 def test_vm_import_keeps_changes_saved_concurrently(import_vms, row, alice, monkeypatch):
-    pack = vm_import.packed_section
+    pack = vm_import.pack_changed_sections
 
-    def pack_while_somebody_saves(plan, section):
-        monkeypatch.setattr(vm_import, "packed_section", pack)
+    def pack_while_somebody_saves(old, new):
+        monkeypatch.setattr(vm_import, "pack_changed_sections", pack)
         noted = replace(load_stored_plan(row), notes="Meanwhile")
         save_plan(row=row, plan=noted, version=1, by=alice)
-        return pack(plan, section)
+        return pack(old, new)
 
-    monkeypatch.setattr(vm_import, "packed_section", pack_while_somebody_saves)
+    monkeypatch.setattr(vm_import, "pack_changed_sections", pack_while_somebody_saves)
     saved = import_vms(vms(3))
 
     assert (saved.version, ImportedVmValues.objects.get().version) == (3, 3)

@@ -29,15 +29,14 @@ class OptionRename(PlanChange):
 
     @property
     def former_names(self) -> list[str]:
-        old, new = (
-            [plan.cluster.name, *(node.name for node in plan.nodes)]
-            for plan in (self.old, self.new)
+        pairs = zip(
+            _cluster_and_node_names(self.old), _cluster_and_node_names(self.new), strict=True
         )
-        return [
-            old_name
-            for old_name, new_name in zip(old, new, strict=True)
-            if old_name and old_name != new_name
-        ]
+        return [old_name for old_name, new_name in pairs if old_name and old_name != new_name]
+
+
+def _cluster_and_node_names(plan: Plan) -> list[str | None]:
+    return [plan.cluster.name, *(node.name for node in plan.nodes)]
 
 
 def group_options(
@@ -47,16 +46,10 @@ def group_options(
     groups: list[list[PlanRow]] = []
     for row in rows:
         plan = load_stored_plan(row)
-        group = next(
-            (
-                group
-                for group in groups
-                if all(same(load_stored_plan(member), plan) for member in group)
-            ),
-            None,
-        )
-        if group:
-            group.append(row)
+        for group in groups:
+            if all(same(load_stored_plan(member), plan) for member in group):
+                group.append(row)
+                break
         else:
             groups.append([row])
     return groups
@@ -65,12 +58,12 @@ def group_options(
 def align_workload(*, row: PlanRow, by: User) -> list[PlanRow]:
     """Give the other open options the workload of ``row``, and return those that changed."""
 
-    def aligned(option: PlanRow, plan: Plan, source: Plan) -> Plan:
+    def copy_workload(option: PlanRow, plan: Plan, source: Plan) -> Plan:
         if has_same_workload(plan, source):
             return plan
         return follow_workload(plan, plan, source, resize=not is_committed(option))
 
-    return _align(row, by, aligned)
+    return _align(row, by, copy_workload)
 
 
 def align_title(*, row: PlanRow, by: User) -> list[PlanRow]:
@@ -79,13 +72,15 @@ def align_title(*, row: PlanRow, by: User) -> list[PlanRow]:
 
 
 @transaction.atomic
-def _align(row: PlanRow, by: User, aligned: Callable[[PlanRow, Plan, Plan], Plan]) -> list[PlanRow]:
+def _align(row: PlanRow, by: User, align: Callable[[PlanRow, Plan, Plan], Plan]) -> list[PlanRow]:
+    """Save ``align(option, its plan, the plan of row)`` to each of the other open options."""
     lock_project(row)
     source = snapshot(row)
-    plans = {option: load_stored_plan(option) for option in open_options(row, by) if option != row}
-    changes = [
-        PlanChange(option, plan, aligned(option, plan, source)) for option, plan in plans.items()
-    ]
+    changes = []
+    for option in open_options(row, by):
+        if option != row:
+            plan = load_stored_plan(option)
+            changes.append(PlanChange(option, plan, align(option, plan, source)))
     return store_together(changes, by)
 
 
@@ -98,26 +93,35 @@ def offered_renames(row: PlanRow, number: int, user: User) -> list[OptionRename]
     if not row.letter or number <= row.client_since:
         return []
     current = load_stored_plan(row)
-    old, new = (
-        replace(plan_as_of(row, version, current), vms=()) for version in (number - 1, number)
+    old = plan_as_of(row, number - 1, current)
+    new = plan_as_of(row, number, current)
+    node_renames = _node_renames(old, new)
+    is_cluster_renamed = (
+        old.cluster.name and new.cluster.name and old.cluster.name != new.cluster.name
     )
-    moves = moved_paths(old, new)
-    nodes = {
-        node.name: names_in(new_path)[-1]
-        for node in old.nodes
-        if (new_path := moves.get(path("nodes", node.name).casefold()))
-    }
-    is_renamed = old.cluster.name and new.cluster.name and old.cluster.name != new.cluster.name
+    if not node_renames and not is_cluster_renamed:
+        return []
+
     renames = []
-    for option in open_options(row, user) if nodes or is_renamed else ():
+    for option in open_options(row, user):
         plan = load_stored_plan(option)
-        changed = apply_renames(plan, ("nodes",), "nodes", nodes)
-        if is_renamed and plan.cluster.name == old.cluster.name:
+        changed = apply_renames(plan, ("nodes",), "nodes", node_renames)
+        if is_cluster_renamed and plan.cluster.name == old.cluster.name:
             changed = replace(changed, cluster=replace(plan.cluster, name=new.cluster.name))
         if changed != plan and option != row:
             changed = follow_assumed(plan, confirm_edited(plan, changed))
             renames.append(OptionRename(option, plan, changed))
     return renames
+
+
+def _node_renames(old: Plan, new: Plan) -> dict[str, str]:
+    """Return the new name of each renamed node by its old name."""
+    new_paths = moved_paths(replace(old, vms=()), replace(new, vms=()))
+    new_names = {}
+    for node in old.nodes:
+        if new_path := new_paths.get(path("nodes", node.name).casefold()):
+            new_names[node.name] = names_in(new_path)[-1]
+    return new_names
 
 
 @transaction.atomic

@@ -1,4 +1,8 @@
-"""Runs the designer on stored plans, or holds its changes back where people rely on the design."""
+"""Runs the designer on stored plans, or holds its changes back where people rely on the design.
+
+An edit normally updates the rest of the design. Once a plan is committed, those updates wait for
+a user's review, and ``Plan.held_since`` is the first revision whose updates are still waiting.
+"""
 
 from django.db.models import Q
 
@@ -24,12 +28,12 @@ def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
 def is_committed(row: PlanRow) -> bool:
     """Return whether a plan is published, accepted, being built or in operation."""
     project = row.project
-    is_marked = project.accepted_at or project.ordered_at or project.in_operation_at
-    if row.stage != "proposal" or is_marked:
+    has_manual_stage = project.accepted_at or project.ordered_at or project.in_operation_at
+    if row.stage != "proposal" or has_manual_stage:
         return True
-    covering = Q(plan=row) | Q(plan=row.proposal_plan, offer__isnull=False)
+    plan_or_proposal = Q(plan=row) | Q(plan=row.proposal_plan, offer__isnull=False)
     since = row.client_since_at or row.created_at
-    published = Release.objects.filter(covering, withdrawn_at=None, issued_at__gte=since)
+    published = Release.objects.filter(plan_or_proposal, withdrawn_at=None, issued_at__gte=since)
     return published.exists() or row.step_records.exists()
 
 
@@ -38,12 +42,13 @@ def with_what_follows(row: PlanRow, before: Plan, after: Plan, user: User) -> tu
     designed = design(before, after, other_clusters(row, user))
     if designed is after or not is_committed(row):
         return designed, False
-    with_new_names = follow_assumed(before, after, except_for=("/address", "/gateway", "/vlan"))
-    return with_new_names, with_new_names != designed
+    # Suggested values such as names still follow the edit, but addresses and VLANs do not.
+    partly_updated = follow_assumed(before, after, except_for=("/address", "/gateway", "/vlan"))
+    return partly_updated, partly_updated != designed
 
 
 def note_held_back(row: PlanRow) -> None:
-    """Remember the revision that was just written, if it is the first that the design trails."""
+    """Record that the newest revision's design updates are waiting, unless earlier ones are too."""
     if (row.held_since or 0) <= row.client_since:
         set_held_since(row, row.version)
 
@@ -54,7 +59,7 @@ def set_held_since(row: PlanRow, number: int | None) -> None:
 
 
 def held_back(row: PlanRow, user: User) -> Plan | None:
-    """Return the plan with what follows from the edits that its design trails, if there are any."""
+    """Return the plan with the waiting design updates applied, or None if there are none."""
     if not row.held_since or not row.client_since < row.held_since <= row.version:
         return None
     current = load_stored_plan(row)

@@ -1,6 +1,5 @@
 """Derives the rows of the hardware models from a plan document, as plain column values."""
 
-from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NamedTuple, get_args
 
@@ -18,6 +17,7 @@ from planner.schema.fields import Purpose
 
 MAX_INTEGER = 2**31 - 1  # the limit of an integer column, which plan fields do not have
 Columns = dict[str, Any]
+Doubts = dict[str, bool | None]  # see ``_certification_doubts``
 
 
 class NicRows(NamedTuple):
@@ -44,65 +44,73 @@ class HardwareRows(NamedTuple):
 
 def may_change_rows(old: Plan, new: Plan) -> bool:
     """Return False if only VMs, assumptions or network settings differ, which no row records."""
-    old_networks, new_networks = (
-        ([(network.name, network.purposes) for network in plan.networks], vm_switches(plan))
-        for plan in (old, new)
-    )
-    return (
-        old_networks != new_networks
-        or replace(old, vms=new.vms, assumed=new.assumed, networks=new.networks) != new
-    )
+    if _network_purposes(old) != _network_purposes(new) or vm_switches(old) != vm_switches(new):
+        return True  # These decide the traffic roles.
+    return replace(old, vms=new.vms, assumed=new.assumed, networks=new.networks) != new
+
+
+def _network_purposes(plan: Plan) -> list[tuple[str, tuple[Purpose, ...]]]:
+    return [(network.name, network.purposes) for network in plan.networks]
 
 
 def hardware_rows(plan: Plan) -> HardwareRows:
     """Return the column values for a plan's nodes, NICs, HBAs and storage."""
     doubts = _certification_doubts(plan)
+    nodes = [_node_rows(plan, node, doubts) for node in plan.nodes]
+    return HardwareRows(nodes, _storage_rows(plan, doubts))
 
-    def common(part: Node | Nic | Hba | StorageArray, *subject: str) -> Columns:
-        certification = part.certification or Certification()
-        return {
-            **_copy(part, "name", "model", "firmware"),
-            "certification_status": certification.status,
-            "certification_windows_server": certification.windows_server,
-            "certification_checked_on": certification.checked_on,
-            "is_certified": doubts.get(path(*subject, part.name), True),
-        }
 
-    def node_rows(node: Node) -> NodeRows:
-        roles = _traffic_roles(plan, node)
-        nics = [
-            NicRows(
-                common(nic, "nodes", node.name, "nics") | _copy(nic, "speed_gbps", "driver"),
-                tuple(role for role in get_args(Purpose) if (nic.name, role) in roles),
-            )
-            for nic in node.nics
-        ]
-        hbas = [
-            common(hba, "nodes", node.name, "hbas")
-            | _copy(hba, "kind", "speed_gbps", "driver", "wwpn", "address")
-            for hba in node.hbas
-        ]
-        return NodeRows(common(node, "nodes") | _node_columns(node), nics, hbas)
+def _node_rows(plan: Plan, node: Node, doubts: Doubts) -> NodeRows:
+    roles = _traffic_roles(plan, node)
+    nics = []
+    for nic in node.nics:
+        columns = _component_columns(nic, path("nodes", node.name, "nics", nic.name), doubts)
+        columns |= _copy_fields(nic, "speed_gbps", "driver")
+        nic_roles = tuple(role for role in get_args(Purpose) if (nic.name, role) in roles)
+        nics.append(NicRows(columns, nic_roles))
+    hbas = []
+    for hba in node.hbas:
+        columns = _component_columns(hba, path("nodes", node.name, "hbas", hba.name), doubts)
+        columns |= _copy_fields(hba, "kind", "speed_gbps", "driver", "wwpn", "address")
+        hbas.append(columns)
+    columns = _component_columns(node, path("nodes", node.name), doubts) | _node_columns(node)
+    return NodeRows(columns, nics, hbas)
 
-    storage = [
-        common(array, "storage", "arrays")
-        | _copy(array, "vendor", "owned", "single_subnet", "standby_controller")
-        | {"type": plan.type_of(array)}
-        for array in plan.storage.arrays
-    ]
+
+def _storage_rows(plan: Plan, doubts: Doubts) -> list[Columns]:
+    """Return a row for each array, and one for the plan's storage type if no array provides it."""
+    rows = []
+    for array in plan.storage.arrays:
+        columns = _component_columns(array, path("storage", "arrays", array.name), doubts)
+        columns |= _copy_fields(array, "vendor", "owned", "single_subnet", "standby_controller")
+        columns["type"] = plan.type_of(array)
+        rows.append(columns)
     if plan.storage.type and not plan.arrays_of(plan.storage.type):
-        storage.append({"name": "", "type": plan.storage.type, "is_array": False})
-    return HardwareRows([node_rows(node) for node in plan.nodes], storage)
+        rows.append({"name": "", "type": plan.storage.type, "is_array": False})
+    return rows
 
 
-def _copy(part: object, *names: str) -> Columns:
+def _component_columns(
+    part: Node | Nic | Hba | StorageArray, part_path: str, doubts: Doubts
+) -> Columns:
+    certification = part.certification or Certification()
+    return {
+        **_copy_fields(part, "name", "model", "firmware"),
+        "certification_status": certification.status,
+        "certification_windows_server": certification.windows_server,
+        "certification_checked_on": certification.checked_on,
+        "is_certified": doubts.get(part_path, True),
+    }
+
+
+def _copy_fields(part: object, *names: str) -> Columns:
     return {name: getattr(part, name) for name in names}
 
 
 def _node_columns(node: Node) -> Columns:
     processor = node.processor
     return {
-        **_copy(node, "vendor", "serial", "management_address", "memory_gib", "owned"),
+        **_copy_fields(node, "vendor", "serial", "management_address", "memory_gib", "owned"),
         "processor_vendor": processor.vendor,
         "processor_model": processor.model,
         "processor_sockets": _fit_integer(processor.sockets),
@@ -115,7 +123,7 @@ def _fit_integer(value: int | None) -> int | None:
     return value if value is None or value <= MAX_INTEGER else None
 
 
-def _certification_doubts(plan: Plan) -> dict[str, bool | None]:
+def _certification_doubts(plan: Plan) -> Doubts:
     """Map the path of each component that the certification rules do not pass to the reason.
 
     The reason is False if the component is not certified, and None if that is an open question.
@@ -133,16 +141,12 @@ def _traffic_roles(plan: Plan, node: Node) -> set[tuple[str, Purpose]]:
     A NIC has the roles of the networks that the host reaches through it. VM traffic is the
     exception: once a plan has virtual switches, it runs only over those that VMs use.
     """
-    roles = {
-        (nic.name, role)
-        for connection in plan.connections_by_node[node.name.casefold()]
-        for role in connection.network.purposes
-        if role != "vm" or not plan.virtual_switches
-        for nic in connection.nics
-    }
-    return roles | {(nic.name, "vm") for nic in _external_uplinks(plan, node)}
-
-
-def _external_uplinks(plan: Plan, node: Node) -> Iterator[Nic]:
+    roles: set[tuple[str, Purpose]] = set()
+    for connection in plan.connections_by_node[node.name.casefold()]:
+        for role in connection.network.purposes:
+            if role != "vm" or not plan.virtual_switches:
+                roles.update((nic.name, role) for nic in connection.nics)
     for switch in vm_switches(plan):
-        yield from plan.nics_below(node, switch.name)[0]
+        uplinks, _, _ = plan.nics_below(node, switch.name)
+        roles.update((nic.name, "vm") for nic in uplinks)
+    return roles

@@ -16,7 +16,7 @@ from planner.services.plans.revisions import (
     digests_of,
     last_change,
     plan_as_of,
-    section_document,
+    section_digests,
 )
 from planner.services.plans.stored_plan import Digests, plan_with
 
@@ -88,31 +88,37 @@ def plan_to_store(
     """
     if version == row.version:
         return validate_and_normalize(plan, current)
-    plan, base = canonical(plan), digests_of(row, version)
-    my_digests = {section: section_document(plan, section)[0] for section in sections.TOP_KEYS}
-    merged_plan = _merge_sections(base, (my_digests, plan), (row.digests, current))
+
+    # Try to merge whole sections before comparing individual fields.
+    plan = canonical(plan)
+    base_digests = digests_of(row, version)
+    merged_plan = _merge_sections(base_digests, plan, current, row.digests)
     if merged_plan is not None and plan.assumed == current.assumed:
         return merged_plan
-    before = plan_with(base)
+
+    before = plan_with(base_digests)
     sides = _valid_choices(row, current, plan, before, choices or ConflictChoices())
     merged = merge_edits(before, plan, current, sides)
     if merged.open:
-        last = last_change(
-            row, {sections.section_of(conflict.place[::2]) for conflict in merged.open}, version
-        )
+        their_revision = last_change(row, set(map(_section_of, merged.open)), version)
         keep_mine: dict[str, Side] = {conflict.key: "mine" for conflict in merged.open}
-        both = merge_edits(before, plan, current, {**sides, **keep_mine})
+        with_my_values = merge_edits(before, plan, current, {**sides, **keep_mine})
         raise StaleSaveError(
             merged.clashes,
             merged.open,
             version=row.version,
-            by=last.author,
-            changed_at=last.made_at,
-            plan=None if both.faults else both.plan,
+            by=their_revision.author,
+            changed_at=their_revision.made_at,
+            plan=None if with_my_values.faults else with_my_values.plan,
         )
     if merged.faults:
         raise FaultyPlanError(merged.plan, merged.faults)
     return merged.plan
+
+
+def _section_of(conflict: Conflict) -> str:
+    field_names = conflict.place[::2]  # skips the item names, as in nodes/HV01/nics
+    return sections.section_of(field_names)
 
 
 def validate_and_normalize(plan: Plan, stored: Plan | None = None) -> Plan:
@@ -123,26 +129,24 @@ def validate_and_normalize(plan: Plan, stored: Plan | None = None) -> Plan:
 
 
 def _merge_sections(
-    base: Digests, mine: tuple[Digests, Plan], theirs: tuple[Digests, Plan]
+    base_digests: Digests, mine: Plan, theirs: Plan, their_digests: Digests
 ) -> Plan | None:
     """Merge two concurrent edits of a plan by taking each section whole from one of them.
 
-    ``base`` holds the section digests of the revision that both started from. ``mine`` and
-    ``theirs`` are (section digests, plan) pairs. Return None if both changed a section differently
-    or the result has broken references.
+    ``base_digests`` identifies the revision that both started from. Return None if both changed a
+    section differently or the result has broken references.
     """
-    my_changes = sections.changed_sections(base, mine[0])
-    their_changes = sections.changed_sections(base, theirs[0])
-    if any(
-        change in their_changes and mine[0][change] != theirs[0][change] for change in my_changes
-    ):
-        return None
-    merged_plan = sections.plan_from_sections(
-        {
-            key: sections.section_content(mine[1] if key in my_changes else theirs[1], key)
-            for key in sections.TOP_KEYS
-        }
-    )
+    my_digests = section_digests(mine)
+    my_sections = sections.changed_sections(base_digests, my_digests)
+    their_sections = sections.changed_sections(base_digests, their_digests)
+    for section in my_sections:
+        if section in their_sections and my_digests[section] != their_digests[section]:
+            return None
+    contents = {}
+    for section in sections.TOP_KEYS:
+        source = mine if section in my_sections else theirs
+        contents[section] = sections.section_content(source, section)
+    merged_plan = sections.plan_from_sections(contents)
     return None if reference_faults(merged_plan) else canonical(merged_plan)
 
 

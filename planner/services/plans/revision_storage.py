@@ -51,6 +51,9 @@ def write_revision(
     ]
     documents = texts or {section: packed_section(new, section) for section in changed}
     store_section_documents(documents.values())
+
+    new_digests = {section: digest for section, (digest, _) in documents.items()}
+    was_checked = row.rule_pack != OPEN
     revision = Revision(
         plan=row,
         number=row.version + 1,
@@ -58,10 +61,10 @@ def write_revision(
         author_number=by.pk,
         made_at=timezone.now(),
         summary=summary or _summarize_changes(old, new, changed),
-        digests={**row.digests, **{section: digest for section, (digest, _) in documents.items()}},
+        digests={**row.digests, **new_digests},
         rule_pack=pack_version(),
-        verdict_before=None if row.rule_pack == OPEN else row.verdict,
-        stage_before=None if row.rule_pack == OPEN else row.stage,
+        verdict_before=row.verdict if was_checked else None,
+        stage_before=row.stage if was_checked else None,
         undoes=undoes,
         restores=restores,
         batch=batch,

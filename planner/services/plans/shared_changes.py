@@ -67,13 +67,16 @@ def saved_together(row: PlanRow, user: User) -> list[PlanRow]:
     if not _has_other_plans(row):
         return []
     batch = row.revisions.values_list("batch", flat=True).get(number=row.version)
-    return plans_of_batches(row, user, [batch] if batch else []).get(batch, [])
+    if batch is None:
+        return []
+    return plans_of_batches(row, user, [batch]).get(batch, [])
 
 
 def changed_only_details(row: PlanRow) -> bool:
     """Return whether the newest revision changed only the section with the title and client."""
     before = row.revisions.filter(number=row.version - 1).values_list("digests", flat=True).first()
-    changed = {name for name, _ in row.digests.items() - (before or {}).items()}
+    old_digests = before or {}
+    changed = {name for name, digest in row.digests.items() if digest != old_digests.get(name)}
     return changed - {"accepted"} == {"engagement"}  # "accepted" says whether the title is assumed.
 
 
@@ -104,34 +107,53 @@ def shared_changes(
     ``designs``, the options that are not committed are sized for a new workload. Without
     ``all_options``, they keep their title and workload.
     """
-    row, old, new = change.row, change.old, change.new
-    new_client, new_list = old.client != new.client, old.requirements != new.requirements
-    reaches_options = _has_other_plans(row) and (
-        undoes or old.title != new.title or may_affect_workload(old, new)
-    )
-    if not (new_client or new_list or reaches_options):
+    row = change.row
+    is_undo = bool(undoes)
+    if not _may_affect_others(change, is_undo=is_undo):
         return []
     options = open_options(row, by) if all_options else []
     undone = row.revisions.get(number=undoes) if undoes and options else None
+
     changes = []
     others = PlanRow.objects.of_project(row).exclude(pk=row.pk).order_by("pk")
     for other in others.select_related("team").select_for_update(of=("self",)):
         plan = load_stored_plan(other)
-        reverted = _reverted(other, plan, undone) if undone and other in options else None
-        if reverted:
-            changes.append(reverted)
-            continue
-        changed = follow_assumed(plan, replace(plan, client=new.client)) if new_client else plan
-        if new_list:
-            last = max(other.history_from, other.version - 1)
-            before = plan_as_of(other, last, plan).requirements if undoes else ()
-            changed = follow_requirements(changed, old, new, before)
+        if undone and other in options:
+            reversal = _undo_in_option(other, plan, undone)
+            if reversal:
+                changes.append(reversal)
+                continue
+        new_plan = _follow_client_and_requirements(other, plan, change, is_undo=is_undo)
         # An option that is newer than the undone save has inherited its changes.
         if other in options and (undone is None or other.created_at > undone.made_at):
             resize = designs and not is_committed(other)
-            changed = _follow_title(follow_workload(changed, old, new, resize=resize), old, new)
-        changes.append(PlanChange(other, plan, changed))
-    return [change for change in changes if change.old != change.new]
+            new_plan = follow_workload(new_plan, change.old, change.new, resize=resize)
+            new_plan = _follow_title(new_plan, change.old, change.new)
+        changes.append(PlanChange(other, plan, new_plan))
+    return [other_change for other_change in changes if other_change.old != other_change.new]
+
+
+def _may_affect_others(change: PlanChange, *, is_undo: bool) -> bool:
+    old, new = change.old, change.new
+    if old.client != new.client or old.requirements != new.requirements:
+        return True
+    if not _has_other_plans(change.row):
+        return False
+    return is_undo or old.title != new.title or may_affect_workload(old, new)
+
+
+def _follow_client_and_requirements(
+    row: PlanRow, plan: Plan, change: PlanChange, *, is_undo: bool
+) -> Plan:
+    """Return ``plan``, the content of ``row``, with the client and requirements from ``change``."""
+    new_plan = plan
+    if change.old.client != change.new.client:
+        new_plan = follow_assumed(plan, replace(plan, client=change.new.client))
+    if change.old.requirements != change.new.requirements:
+        previous_version = max(row.history_from, row.version - 1)
+        restorable = plan_as_of(row, previous_version, plan).requirements if is_undo else ()
+        new_plan = follow_requirements(new_plan, change.old, change.new, restorable)
+    return new_plan
 
 
 def with_title_of(plan: Plan, source: Plan) -> Plan:
@@ -142,21 +164,26 @@ def with_title_of(plan: Plan, source: Plan) -> Plan:
 
 
 def _follow_title(plan: Plan, old: Plan, new: Plan) -> Plan:
-    """Return ``plan`` with a changed title. One that only followed the client replaces no other."""
-    if old.title == new.title or (plan.title != old.title and "title" in assumed_places(new)):
+    """Copy a changed title to ``plan``, unless a suggested title would replace a different one."""
+    if old.title == new.title:
+        return plan
+    has_own_title = plan.title != old.title
+    if has_own_title and "title" in assumed_places(new):
         return plan
     return with_title_of(plan, new)
 
 
-def _reverted(row: PlanRow, plan: Plan, undone: Revision) -> PlanChange | None:
+def _undo_in_option(row: PlanRow, plan: Plan, undone: Revision) -> PlanChange | None:
     """Return the change that undoes an option's part of the save ``undone``, if it has one."""
-    revisions = row.revisions.filter(batch=undone.batch, number__gt=row.history_from)
-    revision = revisions.first() if undone.batch else None
+    if not undone.batch:
+        return None
+    revision = row.revisions.filter(batch=undone.batch, number__gt=row.history_from).first()
     if revision is None:
         return None
-    merged = merge_edits(
-        plan_as_of(row, revision.number, plan), plan_as_of(row, revision.number - 1, plan), plan
-    )
+    after_save = plan_as_of(row, revision.number, plan)
+    before_save = plan_as_of(row, revision.number - 1, plan)
+    # Going back is an edit of the saved state, which is merged with the later edits.
+    merged = merge_edits(after_save, before_save, plan)
     if merged.open:
         values = join_names(conflict.description for conflict in merged.open)
         raise SharedChangeError(f"The same values were edited later in {row.part}: {values}.")
@@ -180,14 +207,13 @@ def authorize_shared(
     try:
         authorize(by, change.row.code, Action.EDIT, for_team=for_team, others=rows)
     except NotAllowedError:
-        parts = {
-            "client details": change.old.client != change.new.client,
-            "client requirements": any(
-                other.old.requirements != other.new.requirements for other in others
-            ),
-        }
+        parts = []
+        if change.old.client != change.new.client:
+            parts.append("client details")
+        if any(other.old.requirements != other.new.requirements for other in others):
+            parts.append("client requirements")
         raise SharedChangeError(
-            f"The {' and '.join(name for name in parts if parts[name])} apply to the whole "
+            f"The {' and '.join(parts)} apply to the whole "
             "project, but you have permission to edit only part of it. Revert your changes to "
             "them, or ask an editor on the team to make the changes."
         ) from None

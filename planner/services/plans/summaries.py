@@ -1,9 +1,10 @@
-"""Reads stored revision summaries, and words those of an undo and of a carried save."""
+"""Writes the revision summaries for an undo, and for changes copied from another option."""
 
 from planner.comparison import changes_summary
 from planner.comparison.summary import ASSUMPTIONS_UPDATED
 from planner.comparison.workload import describe_workload
 from planner.core.formatting import join_names
+from planner.core.plan import Plan
 from planner.former_wording.revision_summaries import BOOKKEEPING
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.shared_changes import PlanChange
@@ -27,7 +28,8 @@ def without_bookkeeping(summary: str) -> str:
 def undo_summary(undone: str) -> str:
     """Return the summary of a revision that undoes one with the summary ``undone``."""
     description = without_bookkeeping(undone).removeprefix(UNDONE).removeprefix(REDONE)
-    return (REDONE if undone.startswith(UNDONE) else UNDONE) + description.removeprefix(WIZARD)
+    marker = REDONE if undone.startswith(UNDONE) else UNDONE
+    return marker + description.removeprefix(WIZARD)
 
 
 def carried_summary(change: PlanChange, summary: str) -> str:
@@ -40,17 +42,18 @@ def carried_summary(change: PlanChange, summary: str) -> str:
     if change.undoes:
         return undo_summary(change.row.revisions.get(number=change.undoes).summary)
     if summary.startswith(UNDONE):
-        return UNDONE + (_cause(PlanChange(change.row, new, old)) or changes_summary(new, old))
+        return UNDONE + (_describe_workload_change(new, old) or changes_summary(new, old))
     if summary.startswith(REDONE):
-        return REDONE + (_cause(change) or changes_summary(old, new))
-    cause = _cause(change) if summary.startswith(WIZARD) else ""
-    return cause and WIZARD + cause
+        return REDONE + (_describe_workload_change(old, new) or changes_summary(old, new))
+    if summary.startswith(WIZARD):
+        description = _describe_workload_change(old, new)
+        return WIZARD + description if description else ""
+    return ""
 
 
-def _cause(change: PlanChange) -> str:
+def _describe_workload_change(old: Plan, new: Plan) -> str:
     """Describe a change of workload as the wizard does, without its effects on the design."""
-    old, new = change.old, change.new
-    phrases = [*describe_workload(old, new)]
+    phrases = list(describe_workload(old, new))
     if phrases and old.client != new.client:
         phrases.append("client changed")
     if phrases and old.title != new.title:

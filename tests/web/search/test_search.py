@@ -75,8 +75,8 @@ def test_search_terms_are_updated_on_save_and_backfilled_for_plans_without_them(
 @pytest.mark.slow
 def test_large_search_term_update_is_deferred_to_worker(row, alice, monkeypatch):
     """Indexing thousands of VMs during a save would keep other users waiting."""
-    monkeypatch.setattr(searchable, "MAX_AT_ONCE", 3)
-    monkeypatch.setattr(searchable, "STEP", 2)
+    monkeypatch.setattr(searchable, "MAX_INLINE_VMS", 3)
+    monkeypatch.setattr(searchable, "TERMS_PER_TRANSACTION", 2)
     names = [f"VM-{index}" for index in range(9)]
     more = replace(PLAN, vms=(*PLAN.vms, *(Vm(name=name) for name in names)))
     before = set(row.search_terms.values_list("pk", flat=True))
