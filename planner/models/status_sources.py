@@ -38,7 +38,7 @@ class StatusSourceQuerySet(CompatibleQuerySet[Source]):
 
 
 class StatusSource(models.Model):
-    """A record that ``services.projects.status`` reads.
+    """A record that ``services.projects.history`` reads.
 
     ``plan_lookup`` leads from the record to its plan. If ``status_fields`` is set, changes to other
     fields leave the status as it is.

@@ -10,7 +10,7 @@ from django.db import connection
 from planner.models import Plan as PlanRow, Project
 from planner.services.approval import request_review
 from planner.services.plans.saving import save_plan
-from planner.services.projects.status import compute_statuses
+from planner.services.projects.history import compute_statuses
 from planner.services.sharing import create_link, revoke_link
 from planner.services.teams.members import change_role
 from tests.support.projects import a_bare_project, current_status

@@ -19,7 +19,7 @@ from planner.services.clients.redaction import client_pattern, redact_team
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import current_offer
 from planner.services.plans.saving import delete_plans, save_plan
-from planner.services.projects.status import compute_statuses
+from planner.services.projects.history import compute_statuses
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
 from tests.support.tenancy import tenant_models
 

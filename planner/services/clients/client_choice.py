@@ -69,7 +69,7 @@ def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange 
     if stated is ClientChange.RETURN:
         return True
     before = client_change.present_name(row, old)
-    if not (name and before) or name == normalize_client_name(before):
+    if not name or not before or name == normalize_client_name(before):
         return False
     if stated is ClientChange.ASK and without_legal_form(before) != without_legal_form(name):
         return True
@@ -95,7 +95,8 @@ def decide_client_change(
         if not _can_return(row):
             raise CannotReturnError
         return stated
-    former, name = client_change.former_name(row), new.client.name or ""
+    former = client_change.former_name(row)
+    name = new.client.name or ""
     returns = normalize_client_name(former) == normalize_client_name(name) and _can_return(row)
     if stated is ClientChange.ASK:
         before = client_change.present_name(row, old) or ""

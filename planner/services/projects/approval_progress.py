@@ -67,17 +67,21 @@ def approval_progress(
     ``offer`` is given, an answer counts only if it covers that offer as it is now. ``after`` is the
     time of the last publication, which ends an approval.
     """
-    latest: dict[int | None, Review] = {}
+    latest_by_reviewer: dict[int | None, Review] = {}
     for review in reviews:
-        if _time(review) > after and (not review.answer or _is_current(review, plans, offer)):
-            latest.setdefault(review.reviewer_id, review)
-    returned, approved, pending = (
-        [review for review in latest.values() if review.answer == answer]
-        for answer in (Answer.RETURNED, Answer.APPROVED, Answer.NONE)
-    )
+        if _last_activity(review) <= after:
+            continue
+        if review.answer == Answer.NONE or _is_current(review, plans, offer):
+            latest_by_reviewer.setdefault(review.reviewer_id, review)
+
+    latest_reviews = latest_by_reviewer.values()
+    returned = [review for review in latest_reviews if review.answer == Answer.RETURNED]
+    approved = [review for review in latest_reviews if review.answer == Answer.APPROVED]
+    pending = [review for review in latest_reviews if review.answer == Answer.NONE]
     if returned:
         return _progress("returned", returned)
-    if pending and all(review.is_advisory for review in approved):
+    has_binding_approval = any(not review.is_advisory for review in approved)
+    if pending and not has_binding_approval:
         return _progress("pending", pending)
     return _progress("approved", approved) if approved else None
 
@@ -86,13 +90,13 @@ def _progress(state: State, reviews: Sequence[Review]) -> ApprovalProgress:
     return ApprovalProgress(
         state=state,
         who=and_list(sorted(str(review.reviewer or "a former member") for review in reviews)),
-        since=min(map(_time, reviews)),
+        since=min(map(_last_activity, reviews)),
         plan=str(reviews[0].plan.code),
         is_advisory=all(review.is_advisory for review in reviews),
     )
 
 
-def _time(review: Review) -> datetime.datetime:
+def _last_activity(review: Review) -> datetime.datetime:
     return review.answered_at or review.asked_at
 
 
@@ -106,6 +110,7 @@ def _is_current(review: Review, plans: Sequence[PlanRow], offer: Offer | None) -
         offer.version,
     ):
         return False
+    # The keys are those of ``Draft.versions``. If several plans have no letter, the first is "A".
     versions = {plan.letter or "A": plan.version for plan in reversed(plans)}
     versions |= {f"cluster {plan.cluster}": plan.version for plan in plans if plan.cluster}
     return all(versions.get(key) == number for key, number in review.plans.items())

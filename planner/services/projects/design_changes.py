@@ -13,6 +13,7 @@ from planner.models.sections import ContentKey, content_key, plan_of
 from planner.schema import Assumption, Certification
 from planner.services.projects.status_cache import status_of
 
+# These details are recorded during every build, and do not change the design.
 RECORDED_FIELDS = frozenset({"title", "name", "certification", "driver", "firmware", "switch_port"})
 
 
@@ -37,16 +38,27 @@ def changed_designs(projects: Sequence[Project]) -> Iterator[ChangedDesign]:
     client was deciding.
     """
     releases = list(_accepted_releases(projects))
-    published = Q(pk__in=[release.revision_id for release in releases if not release.has_prices])
-    for option in (plan for release in releases for plan in (release.plans or {}).values()):
-        for reference in (option, *option.get("clusters", {}).values()):
-            published |= Q(plan__code=reference["code"], number=reference["revision"])
     plans = PlanRow.objects.filter(project__in=[release.plan.project_id for release in releases])
     rows = plans.filter(deleted_at=None).select_related("project").in_bulk()
-    for revision in Revision.objects.filter(published, plan__in=list(rows)).order_by("plan_id"):
+    revisions = Revision.objects.filter(_is_published_in(releases), plan__in=list(rows))
+    for revision in revisions.order_by("plan_id"):
         row = rows[revision.plan_id]
-        if not row.is_closed and _differ(content_key(revision.digests), content_key(row.digests)):
+        if row.is_closed:
+            continue
+        if _designs_differ(content_key(revision.digests), content_key(row.digests)):
             yield ChangedDesign(row, revision.number)
+
+
+def _is_published_in(releases: Sequence[Release]) -> Q:
+    """Return the condition for the revisions that these build plans and proposals show."""
+    condition = Q(pk__in=[release.revision_id for release in releases if not release.has_prices])
+    for release in releases:
+        options = release.plans or {}
+        for option in options.values():
+            clusters = option.get("clusters", {})
+            for reference in (option, *clusters.values()):
+                condition |= Q(plan__code=reference["code"], number=reference["revision"])
+    return condition
 
 
 def _accepted_releases(projects: Sequence[Project]) -> Iterable[Release]:
@@ -65,10 +77,11 @@ def _accepted_releases(projects: Sequence[Project]) -> Iterable[Release]:
 
 
 @lru_cache(maxsize=1024)  # so that a page need not load both plans again
-def _differ(accepted: ContentKey, current: ContentKey) -> bool:
+def _designs_differ(accepted: ContentKey, current: ContentKey) -> bool:
     if accepted == current:
         return False
-    before, after = remove_client(plan_of(accepted)), remove_client(plan_of(current))
+    before = remove_client(plan_of(accepted))
+    after = remove_client(plan_of(current))
     return any(map(_alters_design, changes(before, after)))
 
 
@@ -76,4 +89,5 @@ def _alters_design(change: Change) -> bool:
     """Return whether a change goes beyond the details that are recorded during every build."""
     if change.part in (Assumption, Certification) or change.field in RECORDED_FIELDS:
         return False
-    return change.came or change.before not in (None, ())
+    replaces_value = change.before not in (None, ())
+    return change.came or replaces_value

@@ -1,5 +1,7 @@
 """Marks the project stages that cannot be derived, such as ordered, or undoes that."""
 
+import datetime
+
 from django.db import transaction
 from django.utils import timezone
 
@@ -12,7 +14,7 @@ from planner.models import (
 from planner.services import audit
 from planner.services.clients.client_change import of_present_client
 from planner.services.plans.linked_options import update_accepted
-from planner.services.projects.status import ENTERED, STAGES, ProjectStage, ProjectStatus
+from planner.services.projects.status import DATE_COLUMNS, STAGES, ProjectStage, ProjectStatus
 from planner.services.projects.status_cache import status_of
 
 
@@ -40,32 +42,61 @@ def enter_stage(
     """
     PlanRow.objects.of_project(row).lock()
     project = Project.objects.select_related("first_plan").get(pk=row.project_id)
-    first, status = project.first_plan, status_of(project)
-    expected = next_stage(status)
-    is_next = stage == expected or (stage, expected) == ("accepted", "sent")  # which implies it
-    if not (status.stage == stage and status.can_undo if undo else is_next):
+    status = status_of(project)
+    if not _is_possible(status, stage, undo=undo):
         raise OtherStageError
+
     title = STAGES[stage].lower()
-    event_text = f"undid marking the plan as {title}" if undo else f"marked the plan as {title}"
-    timestamp = None if undo else project.accepted_at if status.lacks_option else timezone.now()
+    if undo:
+        event_text = f"undid marking the plan as {title}"
+        _store_stage_time(project, status, stage, None)
+        if stage == "accepted":
+            update_accepted(row)
+    else:
+        event_text = f"marked the plan as {title}"
+        # Selecting the option afterward keeps the time of the acceptance.
+        reached_at = project.accepted_at if status.lacks_option else timezone.now()
+        _store_stage_time(project, status, stage, reached_at)
+        if stage == "accepted":
+            options = options_to_accept(project.first_plan)
+            row = _select_option(options, option)
+            Project.objects.filter(pk=project.pk).update(accepted=row)
+            if len(options) > 1:
+                event_text += f" (option {option})"
+    audit.record(team=row.team, kind="plan.stage", text=event_text, by=by, plan=project.first_plan)
+    return row
+
+
+def _is_possible(status: ProjectStatus, stage: ProjectStage, *, undo: bool) -> bool:
+    if undo:
+        return status.stage == stage and status.can_undo
+    if stage == "accepted":  # An acceptance implies that the proposal was sent.
+        return next_stage(status) in ("sent", "accepted")
+    return next_stage(status) == stage
+
+
+def _store_stage_time(
+    project: Project,
+    status: ProjectStatus,
+    stage: ProjectStage,
+    reached_at: datetime.datetime | None,
+) -> None:
     if stage == "sent":
+        first = project.first_plan
         proposals = of_present_client(first.releases.with_prices(), "plan")
         releases = proposals if proposals.exists() else first.releases.without_prices()
-        releases.filter(number=status.release).update(sent_at=timestamp)
+        releases.filter(number=status.release).update(sent_at=reached_at)
     else:
-        Project.objects.filter(pk=project.pk).update(**{ENTERED[stage]: timestamp})
-    if stage == "accepted" and undo:
-        update_accepted(row)
-    elif stage == "accepted":
-        options = options_to_accept(first)
-        matching_options = [plan for plan in options if len(options) == 1 or plan.letter == option]
-        if not matching_options:
-            raise NoOptionError
-        row = matching_options[0]
-        Project.objects.filter(pk=project.pk).update(accepted=row)
-        event_text += f" (option {option})" if len(options) > 1 else ""
-    audit.record(team=row.team, kind="plan.stage", text=event_text, by=by, plan=first)
-    return row
+        Project.objects.filter(pk=project.pk).update(**{DATE_COLUMNS[stage]: reached_at})
+
+
+def _select_option(options: list[PlanRow], letter: str) -> PlanRow:
+    if len(options) == 1:
+        return options[0]
+    for option in options:
+        if option.letter == letter:
+            return option
+    raise NoOptionError
 
 
 def options_to_accept(first: PlanRow) -> list[PlanRow]:
@@ -92,11 +123,13 @@ def next_stage(status: ProjectStatus) -> ProjectStage | None:
     """
     if status.lacks_option:
         return "accepted"
-    if status.stage == "draft" and status.release and not (status.is_over or status.questions):
+    if status.questions:
+        return None
+    if status.stage == "draft" and status.release and not status.is_over:
         return "sent"
-    after: dict[ProjectStage, ProjectStage] = {
+    successors: dict[ProjectStage, ProjectStage] = {
         "sent": "accepted",
         "accepted": "ordered",
         "built": "operation",
     }
-    return None if status.questions else after.get(status.stage)
+    return successors.get(status.stage)

@@ -1,5 +1,6 @@
 """Caches each project's status for list pages. ``models.status_sources`` expires it."""
 
+import datetime
 from collections.abc import Iterable, Sequence
 
 from django.db import transaction
@@ -10,9 +11,10 @@ from planner.models import Project
 from planner.models.plans import PlanQuerySet
 from planner.plan_json import adapter
 from planner.services.outages import if_possible
-from planner.services.projects.status import ProjectStatus, WaitingOn, compute_statuses
+from planner.services.projects.history import compute_statuses
+from planner.services.projects.status import ProjectStatus, WaitingOn
 
-CACHED = ("status", "status_valid_until", "waiting_on")
+CACHED_FIELDS = ("status", "status_valid_until", "waiting_on")
 MAX_PER_REQUEST = 200
 
 
@@ -26,25 +28,28 @@ def status_of(project: Project) -> ProjectStatus:
 def refresh_statuses(projects: Iterable[Project]) -> None:
     """Recompute and store the status of those projects whose cached status has expired."""
     today = timezone.localdate()
-    expired = {
-        project.pk: project
-        for project in projects
-        if project.waiting_on is None or (project.status_valid_until or today) < today
-    }
+    expired = {project.pk: project for project in projects if _has_expired(project, today)}
     if not expired:
         return
-    locked: list[Project] = []
+    locked_projects: list[Project] = []
     with if_possible(), transaction.atomic():
         # A concurrent change is either visible here, or waits for the lock and expires the result.
         rows = Project.objects.select_for_update(no_key=True).filter(pk__in=expired)
-        locked = list(rows.order_by("pk"))
-        _set_statuses(locked)
-        Project.objects.bulk_update(locked, CACHED)
-    for project in locked:
-        for name in CACHED:
-            setattr(expired[project.pk], name, getattr(project, name))
+        locked_projects = list(rows.order_by("pk"))
+        _set_statuses(locked_projects)
+        Project.objects.bulk_update(locked_projects, CACHED_FIELDS)
+    for locked_project in locked_projects:
+        callers_project = expired[locked_project.pk]
+        for name in CACHED_FIELDS:
+            setattr(callers_project, name, getattr(locked_project, name))
     # If the database is not writable, the status is computed without being stored.
     _set_statuses([project for project in expired.values() if project.waiting_on is None])
+
+
+def _has_expired(project: Project, today: datetime.date) -> bool:
+    if project.waiting_on is None:
+        return True
+    return project.status_valid_until is not None and project.status_valid_until < today
 
 
 def refresh_newest_statuses(rows: PlanQuerySet, limit: int = MAX_PER_REQUEST) -> int:

@@ -1,0 +1,380 @@
+"""Derives the stage of a project, and who has to act next, from the records that it has so far."""
+
+import datetime
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import takewhile
+from typing import Any
+
+from django.db.models import F
+from django.utils import timezone
+
+from planner.core.grouping import by_key
+from planner.models import (
+    ClientReply,
+    Offer,
+    Plan as PlanRow,
+    Project,
+    Question,
+    Release,
+    Review,
+    ShareLink,
+    ValidationFile,
+)
+from planner.models.status_sources import StatusSource
+from planner.services.acceptance_answers import to_review
+from planner.services.clients.client_change import of_present_client
+from planner.services.projects.approval_progress import (
+    ApprovalProgress,
+    approval_progress,
+    reviews_by_project,
+)
+from planner.services.projects.status import (
+    DATE_COLUMNS,
+    STAGES,
+    WITH_APPROVAL,
+    ProjectStage,
+    ProjectStatus,
+    WaitingOn,
+)
+from planner.validation.report import ReportedOutcome
+
+Kind = ClientReply.Kind
+StageDates = dict[ProjectStage, datetime.datetime]
+
+FOR_BUILD = (Release.Status.CONSTRUCTION, Release.Status.AS_BUILT)
+DAY = datetime.timedelta(days=1)
+
+
+def compute_statuses(projects: Sequence[Project]) -> Iterator[tuple[Project, ProjectStatus]]:
+    """Yield each project with its status.
+
+    The number of queries does not depend on the number of projects. The progress of the build is
+    taken from the option that the client accepted.
+    """
+    if not projects:
+        return
+    plan_ids = {project.first_plan_id for project in projects if project.first_plan_id}
+    plan_ids |= {project.accepted_id for project in projects if project.accepted_id}
+    releases = _load_by_plan(Release, plan_ids, defer=["plans"])
+    replies = _load_by_plan(ClientReply, plan_ids, defer=["page", "answer"])
+    answers = _load_by_plan(Question, plan_ids)
+    reports = _load_by_plan(ValidationFile, plan_ids, defer=["original", "content"])
+    offers = _load_by_plan(Offer, plan_ids, defer=["document"])
+    all_links = of_present_client(ShareLink.objects.filter(plan__in=plan_ids), "plan").with_maker()
+    links = by_key((link.plan_id, link) for link in all_links)
+    reviews = reviews_by_project([project.pk for project in projects])
+    rows = PlanRow.objects.filter(project__in=projects).in_project_order()
+    plans = by_key((row.project_id, row) for row in rows.only(*PlanRow.status_fields, "version"))
+
+    for project in projects:
+        first_id = plans[project.pk][0].pk
+        accepted_id = project.accepted_id or first_id
+        history = _History(
+            project=project,
+            plans=plans[project.pk],
+            reviews=reviews[project.pk],
+            proposals=[release for release in releases[first_id] if release.has_prices],
+            build_plans=_without_proposals(releases[first_id]),
+            replies=replies[first_id],
+            offers=offers[first_id],
+            links=links.get(first_id, []),
+            option_build_plans=_without_proposals(releases[accepted_id]),
+            answers=answers[accepted_id],
+            reports=reports[accepted_id],
+        )
+        yield project, history.status()
+
+
+def _load_by_plan(
+    model: type[StatusSource], plan_ids: set[int], *, defer: Sequence[str] = ()
+) -> dict[int, list[Any]]:
+    """Return a model's records for the current client of each plan, by plan ID."""
+    lookup = model.plan_lookup
+    records = model._default_manager.filter(**{f"{lookup}__in": plan_ids}).defer(*defer)
+    records_by_plan = defaultdict(list)
+    for record in of_present_client(records, lookup).annotate(of_plan=F(lookup)):
+        records_by_plan[record.of_plan].append(record)
+    return records_by_plan
+
+
+def _without_proposals(releases: Iterable[Release]) -> list[Release]:
+    return [release for release in releases if not release.has_prices]
+
+
+def _unless_withdrawn(newest_first: Sequence[Release]) -> Sequence[Release]:
+    """Return the releases, or none of them if the newest one was withdrawn."""
+    return () if newest_first and newest_first[0].withdrawn_at else newest_first
+
+
+def _is_for_build(release: Release) -> bool:
+    return release.status in FOR_BUILD
+
+
+def _link_shows(link: ShareLink, release: Release) -> bool:
+    """Return whether a link lets the client open a release, or did so before it stopped working."""
+    if link.release_id is not None:
+        leads_to_release = link.release_id == release.pk
+    elif link.shows == ShareLink.Shows.PROPOSAL:
+        leads_to_release = release.has_prices
+    else:
+        leads_to_release = link.follows_releases and not release.has_prices
+    works = link.vouched and not link.ended_at and link.expires_at > release.issued_at
+    was_viewed = link.viewed_at is not None and link.viewed_at >= release.issued_at
+    return leads_to_release and (works or was_viewed)
+
+
+@dataclass(kw_only=True)
+class _History:
+    """The releases, client replies and other records that determine a project's sales status.
+
+    Only records for the plan's current client are included, and they are ordered newest first.
+    """
+
+    project: Project
+    plans: list[PlanRow]  # the first plan, followed by the other options
+    reviews: list[Review]
+
+    # The records of the first plan
+    proposals: list[Release]
+    build_plans: list[Release]
+    replies: list[ClientReply]
+    offers: list[Offer]
+    links: list[ShareLink]
+
+    # The records of the accepted option, or else of the first plan
+    option_build_plans: list[Release]
+    answers: list[Question]
+    reports: list[ValidationFile]
+
+    def __post_init__(self) -> None:
+        self.first_plan = self.plans[0]
+        self.started_at = self.first_plan.client_since_at or self.first_plan.created_at
+        # Build releases come after the release for the client's approval.
+        self.build_releases = list(
+            takewhile(_is_for_build, _unless_withdrawn(self.option_build_plans))
+        )
+        self.client_release = self._find_client_release()
+        self.questions = [reply for reply in self.replies if reply.kind == Kind.QUESTION]
+        self.open_questions = [question for question in self.questions if not question.read_at]
+        self.decision = self._find_decision()
+        self.link_times = self._find_link_times()
+        self.unreviewed_answer_times = [
+            answer.answered_at
+            for answer in self.answers
+            if answer.answered_at and not answer.decided_at
+        ]
+
+    def _find_client_release(self) -> Release | None:
+        """Return what the client decides on: the proposal, or else a build plan for approval."""
+        if self.proposals:
+            return None if self.proposals[0].withdrawn_at else self.proposals[0]
+        for release in _unless_withdrawn(self.build_plans):
+            if not _is_for_build(release):
+                return release if release.status == Release.Status.APPROVAL else None
+        return None
+
+    def _replies_to_release(self) -> list[ClientReply]:
+        if self.client_release is None:
+            return []
+        return [reply for reply in self.replies if reply.release_id == self.client_release.pk]
+
+    def _find_decision(self) -> ClientReply | None:
+        """Return the client's acceptance of the release, or else the latest decline."""
+        decisions = [reply for reply in self._replies_to_release() if reply.kind != Kind.QUESTION]
+        for decision in decisions:
+            if decision.kind == Kind.ACCEPTED:
+                return decision
+        return decisions[0] if decisions else None
+
+    def _find_link_times(self) -> list[datetime.datetime]:
+        """Return when links to the client's release were created or used for a reply."""
+        if self.client_release is None:
+            return []
+        times = [link.made_at for link in self.links if _link_shows(link, self.client_release)]
+        return times + [reply.at for reply in self._replies_to_release()]
+
+    def status(self) -> ProjectStatus:
+        dates = self._stage_dates()
+        stage = self._current_stage(dates)
+        if stage == "sent":
+            dates.pop("asked", None)  # all answered, so the client decides next
+        approval = self._approval(is_sold="accepted" in dates)
+        waiting_on, since = self._waiting_on(stage, dates[stage], approval)
+        release = self.client_release
+        reply = self.open_questions[-1] if self.open_questions else self.decision
+
+        option = self.decision.option_key if self.decision else ""
+        lacks_option = False
+        if "accepted" in dates and self._is_marked_by_hand("accepted", dates["accepted"]):
+            letter_by_id = {plan.pk: plan.letter for plan in self.plans}
+            if self.project.accepted_id in letter_by_id:
+                option = letter_by_id[self.project.accepted_id]
+            else:
+                lacks_option = stage == "accepted" and len(self.plans) > 1
+
+        return ProjectStatus(
+            stage=stage,
+            dates=dates,
+            waiting_on=waiting_on,
+            since=since,
+            release=release.number if release else 0,
+            until=release.valid_until if release else None,
+            reply=reply.pk if reply else 0,
+            who=str(reply or ""),
+            option=option,
+            lacks_option=lacks_option,
+            is_declined=stage == "sent" and self.decision is not None,
+            questions=len(self.open_questions),
+            answers=len(self.unreviewed_answer_times),
+            unconfirmed=len(to_review(self.decision)) if stage in ("accepted", "ordered") else 0,
+            purpose=self.build_releases[0].status if self.build_releases else "",
+            failed=self.reports[0].counts.get(ReportedOutcome.FAILED, 0) if self.reports else None,
+            proposal_id=release.pk if release and self.proposals else 0,
+            draft_id=self.offers[0].pk if self.offers else 0,
+            offer=self._price_cache_key(),
+            can_undo=self._is_marked_by_hand(stage, dates[stage]),
+            has_link=bool(self.link_times),
+            approval=approval,
+        )
+
+    def _current_stage(self, dates: StageDates) -> ProjectStage:
+        """Return the furthest stage reached. "asked" lasts only while a question is open."""
+        reached_stages: list[ProjectStage] = [
+            stage for stage in STAGES if stage in dates and stage != "asked"
+        ]
+        if reached_stages[-1] == "sent" and self.open_questions:
+            return "asked"
+        return reached_stages[-1]
+
+    def _is_marked_by_hand(self, stage: ProjectStage, reached_at: datetime.datetime) -> bool:
+        """Return whether the project reached ``stage`` only because a user said so."""
+        if stage == "sent":
+            return not self.link_times
+        return stage in DATE_COLUMNS and reached_at == getattr(self.project, DATE_COLUMNS[stage])
+
+    def _approval(self, *, is_sold: bool) -> ApprovalProgress | None:
+        """Return the approval of the proposal, or of the build plan once the project is won."""
+        offer = self.offers[0] if self.offers and not is_sold else None
+        last_published_at = self.started_at
+        if self.proposals:
+            last_published_at = max(last_published_at, self.proposals[0].issued_at)
+        if self.option_build_plans and offer is None:
+            last_published_at = max(last_published_at, self.option_build_plans[0].issued_at)
+        reviews = self.reviews
+        if is_sold and self.project.accepted_id and not self.first_plan.cluster:
+            reviews = [review for review in reviews if review.plan_id == self.project.accepted_id]
+        return approval_progress(reviews, plans=self.plans, offer=offer, after=last_published_at)
+
+    def _stage_dates(self) -> StageDates:
+        """Map each sales stage that the project has reached to the time when it was reached."""
+        sent_at = self._sent_at()
+        accepted_at = self._accepted_at()
+        ordered_at = self._marked_at("ordered")
+        dates: dict[ProjectStage, datetime.datetime | None] = {
+            "draft": self.started_at,
+            "sent": sent_at,
+            "asked": self._last_asked_at() if sent_at else None,
+            "accepted": accepted_at,
+            "ordered": ordered_at,
+            "built": self._built_at(sold_at=accepted_at or ordered_at),
+            "operation": self._in_operation_at(),
+        }
+        return {stage: reached_at for stage, reached_at in dates.items() if reached_at}
+
+    @property
+    def _published_at(self) -> datetime.datetime:
+        return self.client_release.issued_at if self.client_release else self.started_at
+
+    def _marked_at(self, stage: ProjectStage) -> datetime.datetime | None:
+        """Return when a user marked a stage as reached, unless that was for a former client."""
+        marked_at: datetime.datetime | None = getattr(self.project, DATE_COLUMNS[stage])
+        return marked_at if marked_at and marked_at >= self.started_at else None
+
+    def _sent_at(self) -> datetime.datetime | None:
+        """Return when a link first showed the release, or a user said that they sent its PDF."""
+        times = list(self.link_times)
+        if self.client_release and self.client_release.sent_at:
+            times.append(self.client_release.sent_at)
+        return max(self._published_at, min(times)) if times else None
+
+    def _last_asked_at(self) -> datetime.datetime | None:
+        times = [question.at for question in self.questions if question.at >= self._published_at]
+        return max(times, default=None)
+
+    def _accepted_at(self) -> datetime.datetime | None:
+        """Return the first sign of acceptance. A new release for the client voids earlier ones."""
+        times = []
+        if self.build_releases:  # building implies acceptance
+            times.append(self.build_releases[-1].issued_at)
+        if self.decision and self.decision.kind == Kind.ACCEPTED:
+            times.append(self.decision.at)
+        marked_at = self._marked_at("accepted")
+        if self.client_release and marked_at:
+            times.append(marked_at)
+        return min((time for time in times if time >= self._published_at), default=None)
+
+    def _built_at(self, *, sold_at: datetime.datetime | None) -> datetime.datetime | None:
+        """Return the time of the first as-built release, or validation report after the sale."""
+        times = [
+            release.issued_at
+            for release in self.build_releases
+            if release.status == Release.Status.AS_BUILT
+        ]
+        if sold_at:
+            times += [
+                report.uploaded_at for report in self.reports if report.uploaded_at >= sold_at
+            ]
+        return min(times, default=None)
+
+    def _in_operation_at(self) -> datetime.datetime | None:
+        marked_at = self._marked_at("operation")
+        if marked_at and any(offer.made_at > marked_at for offer in self.offers):
+            return None  # A proposal for a cluster that is already running starts a new project.
+        return marked_at
+
+    def _waiting_on(
+        self, stage: ProjectStage, reached_at: datetime.datetime, approval: ApprovalProgress | None
+    ) -> tuple[WaitingOn, datetime.datetime]:
+        """Return who has to act next at the project's current stage, and since when."""
+        unread_times = [question.at for question in self.open_questions]
+        unread_times += self.unreviewed_answer_times
+        if unread_times:
+            return WaitingOn.TEAM, min(unread_times)
+        if stage == "ordered" and self.decision and to_review(self.decision):
+            return WaitingOn.TEAM, self.decision.at
+        if approval and stage in WITH_APPROVAL:
+            if approval.state == "pending":
+                return WaitingOn.OTHERS, approval.since
+            # After the sale, an approval that was given does not change the next step.
+            if approval.state == "returned" or stage in ("draft", "sent"):
+                return WaitingOn.TEAM, approval.since
+        if stage == "draft":  # also before a release is sent, and after it was withdrawn
+            newest_releases = self.proposals[:1] + self.build_plans[:1]
+            times = [release.withdrawn_at or release.issued_at for release in newest_releases]
+            return WaitingOn.TEAM, max([reached_at, *times])
+        if stage == "sent" and self.client_release:
+            return self._waiting_on_after_sending(self.client_release, reached_at)
+        party_by_stage = {"ordered": WaitingOn.OTHERS, "operation": WaitingOn.NOBODY}
+        return party_by_stage.get(stage, WaitingOn.TEAM), reached_at
+
+    def _waiting_on_after_sending(
+        self, release: Release, sent_at: datetime.datetime
+    ) -> tuple[WaitingOn, datetime.datetime]:
+        if self.decision:  # The client declined.
+            return WaitingOn.TEAM, self.decision.at
+        if release.valid_until and release.valid_until < timezone.localdate():
+            expired_at = datetime.datetime.combine(release.valid_until + DAY, datetime.time.min)
+            return WaitingOn.TEAM, timezone.make_aware(expired_at)
+        answer_times = [question.read_at for question in self.questions if question.read_at]
+        return WaitingOn.OTHERS, max([sent_at, *answer_times])
+
+    def _price_cache_key(self) -> str:
+        """Return a key that changes whenever the project's price may, or "" without an offer."""
+        if self.proposals and not self.proposals[0].withdrawn_at:
+            return f"release {self.proposals[0].pk}"
+        if not self.offers:
+            return ""
+        versions = " ".join(str(plan.version) for plan in self.plans if not plan.deleted_at)
+        return f"draft {self.offers[0].pk} {self.offers[0].version} {versions}"
