@@ -37,7 +37,8 @@ def accepted_order(row: PlanRow) -> AcceptedOrder | None:
         return None
     status = status_of(row.project)
     key = status.option
-    key = key if key in offer.keys else row.proposal_plan.chosen_option.letter or offer.best
+    if key not in offer.keys:
+        key = row.proposal_plan.chosen_option.letter or offer.best
     if key not in offer.keys:
         return None
     replies = ClientReply.objects.filter(release=status.proposal_id, kind=ClientReply.Kind.ACCEPTED)
@@ -53,14 +54,17 @@ def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
     if order is None:
         return None
     is_first = row.is_first or not row.cluster
-    included, selected, unconfirmed = [], [], []
+    included = []
+    selected = []
+    unconfirmed = []
     for index, price in enumerate(order.offer.prices or ()):
         is_for_cluster = price.piece.cluster in ("", row.cluster) if price.piece else is_first
         is_goods = price.group in ("hardware", "licences")
         if not (is_goods and is_for_cluster and price.quantity.get(order.key)):
             continue
         if not price.optional:
-            included.append(replace(price, piece=price.piece and replace(price.piece, cluster="")))
+            piece = replace(price.piece, cluster="") if price.piece else None
+            included.append(replace(price, piece=piece))
         elif order.reply is None:
             unconfirmed.append(price)
         elif index in order.reply.optional_items:

@@ -26,20 +26,22 @@ def option_prices(row: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, 
         return accepted, {key: total(accepted, key) for key in accepted.keys}
     offer = read_offer(stored)
     current = draft(first, offer, user)
-    return offer, {**current.prepared.proposal.totals, **_sent_without_work(first, current)}
-
-
-def _sent_without_work(first: PlanRow, current: Draft) -> dict[str, int | None]:
-    """Return the unchanged totals that were sent before promised work needed a price."""
-    missing = current.prepared.proposal.open
-    keys = {open_price.key for open_price in missing} - {
-        open_price.key for open_price in missing if open_price.reason != "work"
+    return offer, {
+        **current.prepared.proposal.totals,
+        **_totals_sent_without_services(first, current),
     }
+
+
+def _totals_sent_without_services(first: PlanRow, current: Draft) -> dict[str, int | None]:
+    """Return the published totals of the options in which only services lack a price.
+
+    Earlier versions could publish such a proposal. Its total applies until the draft's differs.
+    """
+    unpriced_items = current.prepared.proposal.open
+    incomplete_keys = {item.key for item in unpriced_items}
+    keys = incomplete_keys - {item.key for item in unpriced_items if item.reason != "work"}
     sent_offer = released_offer(first) if keys else None
     if sent_offer is None:
         return {}
-    return {
-        key: total(sent_offer, key)
-        for key in keys
-        if total(sent_offer, key) == total(current.offer, key)
-    }
+    sent_totals = {key: total(sent_offer, key) for key in keys}
+    return {key: cents for key, cents in sent_totals.items() if cents == total(current.offer, key)}

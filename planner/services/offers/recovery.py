@@ -46,7 +46,9 @@ def recover_renamed_client(*, row: PlanRow, by: User) -> None:
 
 
 def _add_revision(offer: Offer, document: str, summary: str, by: User) -> None:
-    offer.version, offer.changed_at, offer.changed_by = offer.version + 1, timezone.now(), by
+    offer.version = offer.version + 1
+    offer.changed_at = timezone.now()
+    offer.changed_by = by
     offer.save(update_fields=["version", "changed_at", "changed_by"])
     offer.revisions.create(
         number=offer.version,
