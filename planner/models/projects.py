@@ -80,6 +80,8 @@ class Project(StatusSource):
         If the plan comes from another project, it must be the only one there. That project is
         deleted.
         """
-        plan.project, plan.letter, plan.cluster = self, letter, cluster
+        plan.project = self
+        plan.letter = letter
+        plan.cluster = cluster
         plan.save(update_fields=["project", "letter", "cluster"])
         Project.objects.filter(first_plan=plan).exclude(pk=self.pk).delete()

@@ -14,11 +14,11 @@ if TYPE_CHECKING:
     from planner.rules import Report, TeamPolicy
     from planner.rules.stages import Stage
 
-KEPT = 8  # cached reports per process
+MAX_CACHED_REPORTS = 8  # per process
 Terms = tuple["TeamPolicy", str, "Stage"]  # the arguments of ``rules.check`` after the plan
 
 
-@lru_cache(maxsize=KEPT)
+@lru_cache(maxsize=MAX_CACHED_REPORTS)
 def report_on(content: ContentKey, terms: Terms) -> Report:
     """Run the rules on a stored plan, and return the report, which is cached.
 

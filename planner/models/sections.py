@@ -17,7 +17,7 @@ from planner.plan_json import part_from_text
 from planner.schema import Node
 from planner.schema.field_info import STRICT
 
-KEPT = 4  # cached plans per process: those that people are editing
+MAX_CACHED_PLANS = 4  # per process: those that people are editing
 ContentKey = tuple[str, ...]
 
 
@@ -36,7 +36,7 @@ def content_key(digests: Mapping[str, str]) -> ContentKey:
     return tuple(digests[section] for section in sections.TOP_KEYS)
 
 
-@lru_cache(maxsize=KEPT)
+@lru_cache(maxsize=MAX_CACHED_PLANS)
 def plan_of(key: ContentKey) -> Plan:
     """Return the plan that the sections in ``key`` make up, or raise ``Plan.DoesNotExist``."""
     stored = SectionDocument.objects.in_bulk(list(key))
@@ -52,7 +52,7 @@ def plan_of(key: ContentKey) -> Plan:
     )
 
 
-@lru_cache(maxsize=KEPT * len(sections.TOP_KEYS))
+@lru_cache(maxsize=MAX_CACHED_PLANS * len(sections.TOP_KEYS))
 def unpack_section(section: str, packed: bytes) -> dict[str, Any]:
     """Decompress and parse one stored plan section, and cache the result.
 
@@ -67,37 +67,41 @@ def section_from_text(section: str, text: bytes) -> dict[str, Any]:
 
     The dict has the same form as the result of ``section_content``. The JSON must be trusted.
     """
-    content: Any = part_from_text(_shape(section), text)
+    content: Any = part_from_text(_section_class(section), text)
     values = {member.name: getattr(content, member.name) for member in fields(content)}
-    keys = sections.node_keys(section)
-    if keys:
-        nodes = tuple({key: getattr(node, key) for key in keys} for node in values["nodes"])
+    node_keys = sections.node_keys(section)
+    if node_keys:
+        nodes = tuple({key: getattr(node, key) for key in node_keys} for node in values["nodes"])
         values["nodes"] = nodes
     return values
 
 
 @cache_for_process
-def _shape(section: str) -> type:
+def _section_class(section: str) -> type:
     """Build a dataclass that has only the ``Plan`` fields of one plan section.
 
-    A stored section can then be validated in the same way as a whole plan.
+    A stored section can then be validated in the same way as a whole plan. The fields of a node are
+    spread over several sections, each of which gets a node class with only its own fields.
     """
-    members = [_member(Plan, key) for key in sections.TOP_KEYS[section]]
-    keys = sections.node_keys(section)
-    if keys:
-        node = _class(f"NodeOf{section.title()}", [_member(Node, key) for key in keys])
+    members = [_copy_field(Plan, key) for key in sections.TOP_KEYS[section]]
+    node_keys = sections.node_keys(section)
+    if node_keys:
+        node = _make_strict_dataclass(
+            f"NodeOf{section.title()}", [_copy_field(Node, key) for key in node_keys]
+        )
         members.append(("nodes", tuple[node, ...], field()))  # type: ignore[valid-type]  # made here
-    return _class(section.title(), members)
+    return _make_strict_dataclass(section.title(), members)
 
 
-def _class(name: str, members: list[tuple[str, Any, Field[Any]]]) -> type:
+def _make_strict_dataclass(name: str, members: list[tuple[str, Any, Field[Any]]]) -> type:
     new_class: type = make_dataclass(
         name, members, kw_only=True, namespace={"__pydantic_config__": STRICT}
     )
     return new_class
 
 
-def _member(part: type, key: str) -> tuple[str, Any, Field[Any]]:
+def _copy_field(part: type, key: str) -> tuple[str, Any, Field[Any]]:
+    """Return a dataclass field's name, type and default, as ``make_dataclass`` expects them."""
     original = next(member for member in fields(part) if member.name == key)
     if original.default_factory is not MISSING:
         return key, field_annotations(part)[key], field(default_factory=original.default_factory)

@@ -12,7 +12,9 @@ register = template.Library()
 @register.simple_tag(takes_context=True)
 def editor_result(context: Context) -> dict[str, str]:
     """Render the ``board`` and the ``details`` for the plan that the page's findings are about."""
-    plan, page, row = context["judged"], context["section"].page, context["row"]
+    plan = context["judged"]
+    page = context["section"].page
+    row = context["row"]
     tab = context["result_tab"]
     excerpt = excerpt_of(plan, page, tab)
     if excerpt is None:

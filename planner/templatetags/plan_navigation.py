@@ -72,20 +72,25 @@ class Location:
 
     def url_in(self, other: PlanRow) -> str:
         """Return the URL of this page in another option, or else of the nearest page it has."""
-        is_refused = other.is_closed and self.route in EDIT_ONLY
-        is_shared = self.match.kwargs.keys() <= PAGE_ARGUMENTS and self.request.method != "POST"
-        if is_shared and not is_refused:
+        is_unavailable = other.is_closed and self.route in EDIT_ONLY
+        exists_in_every_option = (
+            self.match.kwargs.keys() <= PAGE_ARGUMENTS and self.request.method != "POST"
+        )
+        if exists_in_every_option and not is_unavailable:
             return self.request.path.replace(str(self.row.code), str(other.code))
         return self.page.url(other.code)
 
 
 def _locate(context: Context) -> Location | None:
     """Return the request's location, or None outside a plan. All tags of a page share it."""
-    row, request = context.get("row"), context.get("request")
+    row = context.get("row")
+    request = context.get("request")
     if not (isinstance(row, PlanRow) and isinstance(request, HttpRequest)):
         return None
     match = request.resolver_match
-    if match is None or not f"{match.url_name}-".startswith("plan-"):
+    if match is None or match.url_name is None:
+        return None
+    if match.url_name != "plan" and not match.url_name.startswith("plan-"):
         return None
     location: Location = vars(request).setdefault("plan_location", Location(request, match, row))
     return location
@@ -96,7 +101,8 @@ def plan_nav(context: Context) -> dict[str, object]:
     """Show the plan bar, which is the first row of a plan's navigation."""
     if not (location := _locate(context)):
         return {}
-    row, page = location.row, location.page
+    row = location.row
+    page = location.page
     overview_area, *others = visible_areas(is_guest=location.is_guest)
     return {
         "request": location.request,
@@ -129,46 +135,46 @@ def option_switcher(context: Context) -> dict[str, object]:
 @register.inclusion_tag("_client_decision.html", takes_context=True)
 def client_decision(context: Context) -> dict[str, object]:
     """Warn that the client accepted another option, or an earlier state of this design."""
-    if not (location := _locate(context)):
+    location = _locate(context)
+    if location is None:
         return {}
-    if not location.row.is_closed:
-        # Most pages do not load the project's status, so they first look for an accepted option.
-        project = location.shown.project
-        applies = not location.is_guest and (
-            project.accepted_id or location.route in WITH_OWN_DOWNLOAD
-        )
-        return {"changed": list(changed_designs([project]))} if applies else {}
-    accepted = next(
-        (plan for plan in location.rows if plan.pk == location.row.project.accepted_id), None
-    )
-    return {
-        "row": location.row,
-        "accepted": accepted,
-        "url": accepted and location.url_in(accepted),
-    }
+    if location.row.is_closed:
+        accepted_id = location.row.project.accepted_id
+        accepted = next((option for option in location.rows if option.pk == accepted_id), None)
+        url = location.url_in(accepted) if accepted else None
+        return {"row": location.row, "accepted": accepted, "url": url}
+    if location.is_guest:
+        return {}
+    # Most pages do not load the project's status, so they first look for an accepted option.
+    project = location.shown.project
+    if project.accepted_id or location.route in WITH_OWN_DOWNLOAD:
+        return {"changed": list(changed_designs([project]))}
+    return {}
 
 
 @register.inclusion_tag("_plan_pages.html", takes_context=True)
 def plan_pages(context: Context) -> dict[str, object]:
     """Show the pages of the current section, which are the second row of a plan's navigation."""
     location = _locate(context)
-    if not location or location.route == "plan":  # the other pages of its area lead back to it
+    if location is None or location.route == "plan":  # The overview has no second row.
         return {}
-    row, page = location.row, location.page
-    current, counts = next(area for area in AREAS if page in area.pages), _count_comments(location)
-    pages = [area_page for area_page in current.pages if area_page.word != "plan"]
-    if PAGES["move"] in pages and not has_migration(row):
+    code = location.row.code
+    current_page = location.page
+    current_area = next(area for area in AREAS if current_page in area.pages)
+    pages = [page for page in current_area.pages if page.word != "plan"]
+    if PAGES["move"] in pages and not has_migration(location.row):
         pages.remove(PAGES["move"])
-        if page.word == "move":  # it is then a subpage of the page that links to it
-            page = PAGES["documents"]
+        if current_page.word == "move":  # it is then a subpage of the page that links to it
+            current_page = PAGES["documents"]
+    comment_counts = _count_comments(location)
     return {
-        "current": current,
-        "overview": PAGES["plan"] in current.pages and PAGES["plan"].url(row.code),
+        "current": current_area,
+        "overview": PAGES["plan"].url(code) if PAGES["plan"] in current_area.pages else None,
         "pages": [
-            (area_page, area_page.url(row.code), area_page is page, counts[area_page.word])
-            for area_page in pages
+            (page, page.url(code), page is current_page, comment_counts[page.word])
+            for page in pages
         ],
-        "is_exact": location.route == page.route,
+        "is_exact": location.route == current_page.route,
     }
 
 

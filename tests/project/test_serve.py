@@ -60,7 +60,7 @@ def test_migration_lock_excludes_other_database_connections():
     with other.cursor() as cursor:
 
         def is_free():
-            cursor.execute("SELECT pg_try_advisory_lock(%s)", [serve.PREPARING])
+            cursor.execute("SELECT pg_try_advisory_lock(%s)", [serve.MIGRATION_LOCK_ID])
             return cursor.fetchone()[0]
 
         with serve.migration_lock():

@@ -6,7 +6,7 @@ import pytest
 from django.db import transaction
 
 from planner.models import Plan as PlanRow
-from planner.models.sections import KEPT
+from planner.models.sections import MAX_CACHED_PLANS
 from planner.services.plans import stored_plan
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import load_stored_plan, snapshot
@@ -62,7 +62,7 @@ def test_plans_with_identical_content_share_one_cache_entry(
 def test_plan_cache_evicts_oldest_entry_when_full(row, team, alice, django_assert_num_queries):
     others = [
         create_plan(team=team, plan=a_plan(title=f"Plan {index}"), by=alice)
-        for index in range(KEPT)
+        for index in range(MAX_CACHED_PLANS)
     ]
 
     with django_assert_num_queries(1):

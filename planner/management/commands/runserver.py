@@ -43,7 +43,9 @@ class Command(runserver.Command):
     def on_bind(self, server_port: int) -> None:
         """Start the workers and print the setup link, now that the port is known."""
         super().on_bind(server_port)
-        settings.PORT, os.environ["PORT"] = server_port, str(server_port)  # for links in emails
+        # This process and the workers need the port for links in emails.
+        settings.PORT = server_port
+        os.environ["PORT"] = str(server_port)
         prefix = serve.ends_with_parent()
         for command in serve.workers():
             self.workers.append(subprocess.Popen([*prefix, *command]))  # noqa: S603 - our own

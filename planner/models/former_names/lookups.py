@@ -6,7 +6,8 @@ from typing import Any
 from django.core.exceptions import FieldDoesNotExist
 from django.db.models import Expression, F, Func, Model, Q, QuerySet
 
-# Only a project's first plan has a ``started_project``, so an order is found once.
+# The current lookup for each former field, by model. Most project fields used to be set only on a
+# project's first plan, which is also the only plan that has a ``started_project``.
 FORMER_FIELDS = {
     "Plan": {
         "owner": "project__owner",
@@ -55,7 +56,10 @@ def current_lookup(rows: QuerySet[Any], lookup: str) -> str:
 
 
 def current_attribute_path(rows: QuerySet[Any], lookup: str) -> str:
-    """Return what to load for a former attribute, all of which read from ``plan.project``."""
+    """Translate a lookup for ``select_related``, ``only`` and similar methods.
+
+    The former attributes read from ``plan.project``, so that is the relation to load.
+    """
     current = current_lookup(rows, lookup)
     return lookup if current == lookup else current.replace("started_project", "project")
 

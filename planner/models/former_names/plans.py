@@ -38,7 +38,10 @@ class ProjectValue:
 
 
 class AssignableProjectValue(ProjectValue):
-    """A project value that is saved with the plan. In 1.1.0, only the first plan's counted."""
+    """A project value that can be assigned through a plan, and is written when that is saved.
+
+    If the value applies only to the first plan, assigning it to another plan has no effect.
+    """
 
     def __set__(self, plan: Plan, value: Any) -> None:
         if self.applies_to(plan):
@@ -175,7 +178,8 @@ class CompatiblePlan(StatusSource):
 
 def _split_fields(names: Iterable[str]) -> tuple[list[str], list[str]]:
     """Return the fields that are written to the project, and the plan's own."""
-    moved_fields, plan_fields = [], []
+    moved_fields = []
+    plan_fields = []
     for name in names:
         if isinstance(getattr(CompatiblePlan, name, None), AssignableProjectValue):
             moved_fields.append(name)

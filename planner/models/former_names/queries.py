@@ -135,6 +135,8 @@ def _current_paths(rows: models.QuerySet[Any], lookups: Iterable[Any]) -> list[A
             path = current_attribute_path(rows, lookup.prefetch_through)
             is_current = path == lookup.prefetch_through
             paths.append(lookup if is_current else Prefetch(path, lookup.queryset, lookup.to_attr))
-        else:
-            paths.append(lookup and current_attribute_path(rows, lookup))
+        elif lookup:
+            paths.append(current_attribute_path(rows, lookup))
+        else:  # None tells Django to clear the earlier lookups.
+            paths.append(lookup)
     return paths
