@@ -7,7 +7,8 @@ from planner.offers.clauses import Clause
 from planner.offers.stored_texts import clause_of
 
 # Stored acceptances contain these words, so they must not be reworded.
-NO, UNSURE = "No", "I do not know"
+NO = "No"
+UNSURE = "I do not know"
 ORDERED = "Optional item ordered"
 PURCHASE_ORDER = "Purchase order number"
 
@@ -36,12 +37,14 @@ def order_details(reply: ClientReply) -> list[str]:
 def not_confirmed(reply: ClientReply) -> list[AssumptionAnswer]:
     """Return the assumptions to which the accepting client answered "No" or "I do not know"."""
     details = order_details(reply)
-    lines = (line.rpartition(": ") for line in reply.text.splitlines() if line not in details)
-    return [
-        AssumptionAnswer(text, answer)
-        for text, _, answer in lines
-        if text and answer in (NO, UNSURE)
-    ]
+    answers = []
+    for line in reply.text.splitlines():
+        if line in details:
+            continue
+        assumption, _, answer = line.rpartition(": ")
+        if assumption and answer in (NO, UNSURE):
+            answers.append(AssumptionAnswer(assumption, answer))
+    return answers
 
 
 def to_review(reply: ClientReply | None) -> list[AssumptionAnswer]:

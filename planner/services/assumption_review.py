@@ -31,20 +31,22 @@ def with_answers(plan: Plan, reply: ClientReply) -> Plan:
 def _on_one_circuit(plan: Plan) -> Plan:
     """Return the plan with all devices of a site connected to the same power feed."""
     devices = powered_components(plan)
-    name = next((device.power_feeds[0] for device in devices if device.power_feeds), "A")
-    has_sites = len({device.site for device in devices if device.site}) > 1
+    feed = next((device.power_feeds[0] for device in devices if device.power_feeds), "A")
+    has_several_sites = len({device.site for device in devices if device.site}) > 1
 
-    def connect(parts: tuple[Device, ...]) -> tuple[Device, ...]:
-        return tuple(
-            replace(part, power_feeds=(f"{part.site} {name}" if has_sites and part.site else name,))
-            if part in devices
-            else part
-            for part in parts
-        )
+    def connect(device: Device) -> Device:
+        if device not in devices:
+            return device
+        if has_several_sites and device.site:
+            return replace(device, power_feeds=(f"{device.site} {feed}",))
+        return replace(device, power_feeds=(feed,))
 
-    storage = replace(plan.storage, arrays=connect(plan.storage.arrays))
+    arrays = tuple(connect(array) for array in plan.storage.arrays)
     return replace(
-        plan, nodes=connect(plan.nodes), switches=connect(plan.switches), storage=storage
+        plan,
+        nodes=tuple(connect(node) for node in plan.nodes),
+        switches=tuple(connect(switch) for switch in plan.switches),
+        storage=replace(plan.storage, arrays=arrays),
     )
 
 
@@ -59,9 +61,11 @@ def review_assumptions(*, row: PlanRow, reply: ClientReply, by: User, apply: boo
     reply.refresh_from_db(fields=["read_at"])
     if not to_review(reply):
         return False
-    for target in (clusters_of_project(row).values() or [row]) if apply else ():
-        plan = with_answers(load_stored_plan(target), reply)
+    if apply:
+        targets = list(clusters_of_project(row).values()) or [row]
         summary = "Applied the client's answers to our assumptions"
-        save_plan(row=target, plan=plan, version=target.version, by=by, summary=summary)
+        for target in targets:
+            plan = with_answers(load_stored_plan(target), reply)
+            save_plan(row=target, plan=plan, version=target.version, by=by, summary=summary)
     settle_reply(reply=reply, answer="", by=by)
     return True

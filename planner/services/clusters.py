@@ -23,8 +23,10 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
     not changed.
     """
     overview, stored = move_overview(row, plan)
-    parts, split, pools = overview.parts, overview.split, stored.settings.pools
-    exports = split_export(stored.inventory, parts, overview.existing.counted, split, pools)
+    parts = overview.parts
+    exports = split_export(
+        stored.inventory, parts, overview.existing.counted, overview.split, stored.settings.pools
+    )
     imported = imported_vms(row, plan)
     settings = replace(stored.settings, clusters=ClusterSplit())
     rows = []
@@ -42,5 +44,6 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
         finish_import(row=new, vm_import=None, given=cluster_vms)
         copy_move(new, replace(stored, inventory=export, settings=settings))
         rows.append(new)
-        rows[0].project.add_plan(new, cluster=part.name)
+        shared_project = rows[0].project
+        shared_project.add_plan(new, cluster=part.name)
     return rows

@@ -18,7 +18,8 @@ def change_guest(*, guest: Guest, role: str, by: User) -> None:
         raise ValueError(f"a guest cannot have the {role} role")
     guest.role = role
     if guest.former_client:
-        guest.former_client, guest.since = "", timezone.now()
+        guest.former_client = ""
+        guest.since = timezone.now()
     guest.save(update_fields=["role", "former_client", "since"])
     event_text = f"changed guest {guest.user}'s role to {Role(role).label.lower()}"
     audit.record(
@@ -34,7 +35,8 @@ def change_guest(*, guest: Guest, role: str, by: User) -> None:
 @transaction.atomic
 def remove_guest(*, guest: Guest, by: User) -> None:
     """Remove a guest from a plan, keeping their comments and changes."""
-    plan, user = guest.plan, guest.user
+    plan = guest.plan
+    user = guest.user
     guest.delete()
     is_leaving = user == by
     audit.record(

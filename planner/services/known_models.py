@@ -1,5 +1,6 @@
 """Hardware models to suggest to a team, from its library and from servers in its other plans."""
 
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from django.db.models import Count, Max
@@ -34,7 +35,9 @@ class KnownModel:
 
     @property
     def model(self) -> HardwareModel | None:
-        return self.item.model if self.item else model_of(self.server) if self.server else None
+        if self.item:
+            return self.item.model
+        return model_of(self.server) if self.server else None
 
     @property
     def facts(self) -> str:
@@ -63,12 +66,14 @@ class KnownModel:
         The hardware model comes from the library, or else from another plan. The NIC models come
         from a server of this model in the newest other plan that uses it.
         """
+        model = self.item.model if self.item else None
         nodes = load_stored_plan(self.latest).nodes if self.latest else ()
-        node = next((node for node in nodes if same_name(model_name(node), self.name)), None)
-        nics = [model_of(nic).without_notes() for nic in node.nics if nic.model] if node else []
-        if self.item:
-            return self.item.model, nics
-        return (model_of(node).without_notes() if node else None), nics
+        node = _find_node_of_model(nodes, self.name)
+        if node is None:
+            return model, []
+        if model is None:
+            model = model_of(node).without_notes()
+        return model, [model_of(nic).without_notes() for nic in node.nics if nic.model]
 
 
 def known_models(
@@ -82,27 +87,37 @@ def known_models(
     The size is 0 unless the library is too large to list, so that the user has to search it.
     """
     (items,), size = offer_hardware(row.team, [Wanted(SLUGS[like.kind], name)], search)
+    item_by_name = {item.entry.name: item for item in items}
     models = {item.entry.name: KnownModel(item.entry.name, like.version, item) for item in items}
     if like.kind is Node:
-        others = NodeRow.objects.filter(plan__team=row.team_id, plan__deleted_at=None)
-        others = others.exclude(plan__in=PlanRow.objects.of_project(row)).exclude(model=None)
-        projects = Count("plan__project", distinct=True)
-        servers = others.values("vendor", "model").annotate(plans=projects, latest=Max("plan"))
-        common = servers.order_by("-plans", "vendor", "model")[:MAX_SERVERS]
-        latest = row.team.plans.in_bulk([usage["latest"] for usage in common])
-        nodes = stored_servers(latest.values())
-        for usage in common:
-            found_name = model_name(Node(name="-", vendor=usage["vendor"], model=usage["model"]))
-            known_model = models.get(found_name, KnownModel(found_name, like.version))
-            matching_nodes = (
-                node
-                for node in nodes.get(usage["latest"], ())
-                if same_name(model_name(node), found_name)
-            )
-            models[found_name] = replace(
-                known_model,
-                plans=usage["plans"],
-                latest=latest[usage["latest"]],
-                server=next(matching_nodes, None),
-            )
+        for server in _most_used_servers(row, like.version):
+            models[server.name] = replace(server, item=item_by_name.get(server.name))
     return models, size
+
+
+def _most_used_servers(row: PlanRow, version: Version) -> Iterator[KnownModel]:
+    """Yield the server models that the team uses in the most other projects."""
+    usages = (
+        NodeRow.objects.filter(plan__team=row.team_id, plan__deleted_at=None)
+        .exclude(plan__in=PlanRow.objects.of_project(row))
+        .exclude(model=None)
+        .values("vendor", "model")
+        .annotate(projects=Count("plan__project", distinct=True), latest_plan=Max("plan"))
+        .order_by("-projects", "vendor", "model")[:MAX_SERVERS]
+    )
+    plan_by_id = row.team.plans.in_bulk([usage["latest_plan"] for usage in usages])
+    nodes_by_plan = stored_servers(plan_by_id.values())
+    for usage in usages:
+        name = model_name(Node(name="-", vendor=usage["vendor"], model=usage["model"]))
+        plan_id = usage["latest_plan"]
+        yield KnownModel(
+            name,
+            version,
+            plans=usage["projects"],
+            latest=plan_by_id[plan_id],
+            server=_find_node_of_model(nodes_by_plan.get(plan_id, ()), name),
+        )
+
+
+def _find_node_of_model(nodes: tuple[Node, ...], name: str) -> Node | None:
+    return next((node for node in nodes if same_name(model_name(node), name)), None)

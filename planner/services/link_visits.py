@@ -53,8 +53,12 @@ def previously_viewed_proposal(
         at__lt=release.issued_at,
     )
     viewed_at = visits.order_by("-at").values_list("at", flat=True).first()
-    before = proposal_for_link(link, viewed_at) if viewed_at else None
-    return (before, viewed_at) if before and viewed_at and before != release else None
+    if viewed_at is None:
+        return None
+    viewed_release = proposal_for_link(link, viewed_at)
+    if viewed_release is None or viewed_release == release:
+        return None
+    return viewed_release, viewed_at
 
 
 @transaction.atomic

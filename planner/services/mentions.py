@@ -8,9 +8,11 @@ from planner.models import Comment, Plan as PlanRow, Team, UnseenMention, User
 from planner.services.clients.client_change import of_present_client
 
 
-def update_mentions(comment: Comment, *, now: Iterable[User], before: Iterable[User] = ()) -> None:
-    """Record whom a comment mentions ``now``, given whom it mentioned ``before`` it was edited."""
-    people = set(now) - {comment.by}
+def update_mentions(
+    comment: Comment, *, mentioned: Iterable[User], before: Iterable[User] = ()
+) -> None:
+    """Record whom a comment mentions, given whom it mentioned ``before`` it was edited."""
+    people = set(mentioned) - {comment.by}
     comment.unseen_mentions.exclude(user__in=people).delete()
     added = [UnseenMention(comment=comment, user=user) for user in people.difference(before)]
     UnseenMention.objects.bulk_create(added, ignore_conflicts=True)

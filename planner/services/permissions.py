@@ -36,7 +36,9 @@ def authorize(
     rows = PlanRow.objects.with_roles_of(user)
     related = ("team", "changed_by", "project__first_plan")
     row = rows.visible_to(user).select_related(*related).get(code=code)
-    affected_plans = [row, *rows.filter(pk__in=[plan.pk for plan in others])] if others else [row]
+    affected_plans = [row]
+    if others:
+        affected_plans.extend(rows.filter(pk__in=[plan.pk for plan in others]))
     if not all(action in allowed_actions(plan, for_team=for_team) for plan in affected_plans):
         raise NotAllowedError(is_guest=not is_member(row))
     return row
@@ -44,7 +46,7 @@ def authorize(
 
 def allowed_actions(row: PlanRow, *, for_team: bool = False) -> frozenset[Action]:
     """Return the actions that the user may perform on a plan returned by ``authorize``."""
-    roles = vars(row)
+    roles = vars(row)  # annotated by ``with_roles_of``
     return actions_for_roles(roles["member_role"], None if for_team else roles["guest_role"])
 
 

@@ -26,21 +26,22 @@ def ensure_client_link(*, release: Release, by: User) -> ShareLink:
     as ``create_link`` does.
     """
     rows = PlanRow.objects.select_related("team").select_for_update(of=("self",))
-    row, today = rows.get(pk=release.plan_id), timezone.localdate()
-    valid_for = max((release.valid_until or today) - today, datetime.timedelta())
-    lasts = min(valid_for + EXTENSION, MAX_VALIDITY)
+    row = rows.get(pk=release.plan_id)
+    today = timezone.localdate()
+    proposal_lifetime = max((release.valid_until or today) - today, datetime.timedelta())
+    link_lifetime = min(proposal_lifetime + EXTENSION, MAX_VALIDITY)
     link = client_links(row).first()
     if link is None:
         link, _ = create_link(
             row=row,
             by=by,
             label=(row.client_name or "Client")[:100],
-            days=lasts.days,
+            days=link_lifetime.days,
             shows=ShareLink.Shows.PROPOSAL,
             follows_releases=True,
         )
-    elif timezone.localdate(link.expires_at) <= today + valid_for:
-        link.expires_at = max(link.expires_at, timezone.now() + lasts)
+    elif timezone.localdate(link.expires_at) <= today + proposal_lifetime:
+        link.expires_at = max(link.expires_at, timezone.now() + link_lifetime)
         link.save(update_fields=["expires_at"])
         text = f"extended the link \u201c{link}\u201d until {date_text(link.expires_at)}"
         record_link_event(link, "extended", text, by=by)

@@ -21,7 +21,8 @@ def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[EnteredValues
     the file is not a build workbook.
     """
     sheets = read_workbook(data)
-    before, warning = plan, ""
+    source_plan = plan
+    warning = ""
     if origin := read_origin(sheets):
         source = _source_revision(row, origin)
         if source is None:
@@ -29,9 +30,9 @@ def read_registers(row: PlanRow, plan: Plan, data: bytes) -> tuple[EnteredValues
         elif _is_for_former_client(source, row, plan):
             warning = _warning(origin)
         elif origin.revision is not None:
-            before = revision_plan(source)
+            source_plan = revision_plan(source)
     registers = editable_registers(plan, cable_pattern(row.team))
-    as_generated = editable_registers(before, read_label_pattern(sheets))
+    as_generated = editable_registers(source_plan, read_label_pattern(sheets))
     return read_entered_values(plan, registers, sheets, as_generated), warning
 
 
@@ -62,9 +63,7 @@ def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
 
 def _is_from_other_option(row: PlanRow, plan: Plan, origin: Origin) -> bool:
     """Return whether a workbook was made for another option of the same project and client."""
-    for option in (
-        PlanRow.objects.of_project(row).filter(cluster=None).exclude(pk=row.pk).order_by("pk")
-    ):
+    for option in row.other_plans.filter(cluster=None).order_by("pk"):
         if source := _source_revision(option, origin):
             return not _is_for_former_client(source, option, plan)
     return False

@@ -33,8 +33,10 @@ def _any_case_pattern(text: str) -> str:
     spellings = {text, unicodedata.normalize("NFC", text), unicodedata.normalize("NFD", text)}
     patterns = []
     for spelling in sorted(spellings):
+        # "ss" and "ß" match each other. The text between them is matched letter by letter.
         parts = re.split(SHARP_S, spelling)
-        patterns.append(SHARP_S.join("".join(map(_character_pattern, part)) for part in parts))
+        part_patterns = ["".join(map(_character_pattern, part)) for part in parts]
+        patterns.append(SHARP_S.join(part_patterns))
     return f"(?:{'|'.join(patterns)})"
 
 

@@ -30,14 +30,13 @@ def request_reading(
     *, row: PlanRow, by: User, files: Sequence[bytes], name: str, origin: str = ImportOrigin.VMS
 ) -> VmImportJob:
     """Start reading the uploaded ``files``, and return the job. ``name`` is the name to show."""
-    sizes, content = [*map(len, files)], b"".join(files)
     return _start(
         VmImportJob(
             plan=row,
             requested_by=by,
             file_name=name[:200],
-            sizes=sizes,
-            content=content,
+            sizes=[len(file) for file in files],
+            content=b"".join(files),
             origin=origin,
         )
     )
@@ -63,7 +62,7 @@ def remember_columns(team: Team, columns: ColumnsByList) -> None:
     """Use these columns whenever a member of the team uploads a list with the same headers."""
     for fingerprint, assigned in columns.items():
         if assigned:
-            values = {"columns": [*map(asdict, assigned)]}
+            values = {"columns": [asdict(column) for column in assigned]}
             team.vm_list_columns.update_or_create(fingerprint=fingerprint, defaults=values)
         else:
             team.vm_list_columns.filter(fingerprint=fingerprint).delete()
@@ -79,9 +78,11 @@ def _start(job: VmImportJob) -> VmImportJob:
 
 def read_vms(claim: Claim[VmImportJob]) -> None:
     """Run the job that parses an uploaded VM export."""
-    job, progress = claim.job, Progress(claim)
+    job = claim.job
+    progress = Progress(claim)
     progress(0, STEPS, "Reading the file")
-    files = [*map(io.BytesIO(job.content).read, job.sizes)]
+    concatenated_files = io.BytesIO(job.content)
+    files = [concatenated_files.read(size) for size in job.sizes]
     try:
         inventory = read_inventory(*files, assigned=_assigned_columns(job))
     except MissingColumnsError as error:
@@ -93,7 +94,7 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
     if job.requested_by is None:
         raise JobError("The account that uploaded the file has been deleted.")
     progress(1, STEPS, f"Storing {pluralize(len(inventory.machines), 'row')}")
-    if upload := job.vm_import:
+    if upload := job.vm_import:  # An earlier upload was read again with other columns.
         VmImport.objects.filter(pk=upload.pk).update(content=moves.pack_inventory(inventory))
         claim.finish(content=b"")
         return
@@ -110,10 +111,12 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
 
 def _assigned_columns(job: VmImportJob) -> list[AssignedColumn]:
     """Return the job's own choice of columns, or else the team's, unless the user is a guest."""
-    team_lists = VmListColumns.objects.filter(
-        team=job.plan.team_id, team__memberships__user=job.requested_by_id
-    )
-    columns = job.columns or (column for saved_list in team_lists for column in saved_list.columns)
+    columns = job.columns
+    if not columns:
+        team_lists = VmListColumns.objects.filter(
+            team=job.plan.team_id, team__memberships__user=job.requested_by_id
+        )
+        columns = [column for team_list in team_lists for column in team_list.columns]
     return [AssignedColumn(**column) for column in columns]
 
 
@@ -141,7 +144,7 @@ def hold_inventory(
         file_name=file_name[:200],
         content=moves.pack_inventory(inventory),
         files=b"".join(files),
-        sizes=[*map(len, files)],
+        sizes=[len(file) for file in files],
         origin=origin,
     )
 

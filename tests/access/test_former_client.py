@@ -90,7 +90,7 @@ def test_new_clients_build_log_is_stored_and_removed_separately(
 def test_new_cluster_reports_do_not_evict_former_clients_reports(
     row, change_client, alice, mallory, monkeypatch
 ):
-    monkeypatch.setattr(cluster_reports, "KEPT", 1)
+    monkeypatch.setattr(cluster_reports, "MAX_REPORTS", 1)
 
     def send(month, by):
         data = report_bytes(PLAN, at=f"2026-{month}-01T12:00:00Z")

@@ -281,7 +281,7 @@ def test_outdated_job_is_dropped_if_export_with_new_branding_exists(asked, row, 
 
 def test_pruning_keeps_newest_exports_and_all_released_ones(row, alice, committed):
     issued = made(row, alice, release=release_plan(row=row, by=alice, status="approval"))
-    numbers = range(exports.KEPT + 1)
+    numbers = range(exports.MAX_DRAFTS + 1)
     with committed():
         done = []
         for index in numbers:
@@ -294,7 +294,7 @@ def test_pruning_keeps_newest_exports_and_all_released_ones(row, alice, committe
 
 
 def test_pruning_never_deletes_unfinished_jobs(row, alice, asked):
-    for index in range(exports.KEPT + 1):
+    for index in range(exports.MAX_DRAFTS + 1):
         row = changed(row, alice, f"Title {index}")
         made(row, alice, now=NOW + index * LEASE)
 

@@ -114,7 +114,7 @@ def test_prerendering_does_not_count_against_rate_limit(web, row, settings):
 
 def test_requested_document_is_rendered_before_older_prerender_job(row, alice, monkeypatch):
     monkeypatch.setattr(worker, "close_old_connections", lambda: None)
-    monkeypatch.setattr(worker.Worker, "work_on_others", lambda self: False)
+    monkeypatch.setattr(worker.Worker, "run_idle_task", lambda self: False)
     prepare_build_plan(row, alice)
     exports.request_document(row=row, by=alice, options=ANNEX)
     running = worker.Worker()
@@ -183,7 +183,7 @@ def test_new_prerendered_pdf_replaces_older_prerendered_pdfs_but_keeps_user_requ
     worker.work_once()
 
     with django_capture_on_commit_callbacks(execute=True):
-        for number in range(exports.KEPT + 1):
+        for number in range(exports.MAX_DRAFTS + 1):
             row = save(row, alice, f"Title {number}")
             prepare_build_plan(row, alice)
             print_next()

@@ -50,9 +50,8 @@ def _prepare(documents: Manager[Any], by: User, values: dict[str, Any]) -> None:
         return
     documents.filter(is_requested=False).exclude(key=key).delete()
     for model in MODELS:
-        _unrequested_documents(model).filter(requested_by=by, state=State.WAITING).exclude(
-            key=key
-        ).delete()
+        queued_jobs = _unrequested_documents(model).filter(requested_by=by, state=State.WAITING)
+        queued_jobs.exclude(key=key).delete()
     request = {"is_requested": False, "requested_by": by, "asked_at": timezone.now()}
     documents.get_or_create(key=key, defaults={**values, **request})
 
@@ -71,13 +70,15 @@ def print_next(
             _unrequested_documents(model).filter(state=State.WAITING).order_by("asked_at").first()
         )
         if document and (claim := jobs.claim_job(document)):
-            with production.printer.interruptible(partial(_give_way, claim, is_worker_needed)):
+            with production.printer.interruptible(
+                partial(_interrupt_if_needed, claim, is_worker_needed)
+            ):
                 jobs.run_job(claim, work_by_model[model])
             return True
     return False
 
 
-def _give_way(claim: Claim[Document], is_worker_needed: Callable[[], bool]) -> None:
+def _interrupt_if_needed(claim: Claim[Document], is_worker_needed: Callable[[], bool]) -> None:
     """Raise ``LostClaimError`` to stop pre-rendering a document that is obsolete or can wait.
 
     The job stops if this worker no longer holds it, for example because it was deleted. If nobody

@@ -63,7 +63,7 @@ def test_last_result_is_available_while_the_report_waits_for_another_comparison(
 
 
 def test_report_that_has_no_result_yet_answers_with_its_state(ask, alice, row, send, monkeypatch):
-    monkeypatch.setattr(cluster_reports, "AT_ONCE_BYTES", 0)
+    monkeypatch.setattr(cluster_reports, "MAX_INLINE_BYTES", 0)
     path = f"plans/{row.code}/cluster-reports/{send().json()['code']}/"
 
     waiting = ask(alice, "GET", path)

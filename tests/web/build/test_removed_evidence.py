@@ -71,7 +71,7 @@ def test_removed_cluster_report_is_logged(web, alice, bob, row):
 def test_activity_log_records_old_cluster_report_dropped_when_api_upload_exceeds_limit(
     client, alice, row, monkeypatch
 ):
-    monkeypatch.setattr(cluster_reports, "KEPT", 1)
+    monkeypatch.setattr(cluster_reports, "MAX_REPORTS", 1)
     _, token = create_token(user=alice, name="Scheduled task", scope="write", days=1)
 
     for month in ("01", "02"):
