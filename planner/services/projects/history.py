@@ -200,6 +200,8 @@ class _History:
         stage = self._current_stage(dates)
         if stage == "sent":
             dates.pop("asked", None)  # all answered, so the client decides next
+        elif stage == "asked":
+            dates.setdefault("asked", dates["sent"])  # The question may predate this release.
         approval = self._approval(is_sold="accepted" in dates)
         waiting_on, since = self._waiting_on(stage, dates[stage], approval)
         release = self.client_release

@@ -284,3 +284,22 @@ def test_project_stages_cannot_be_skipped(web, complete):
         )
     assert mark(web, complete, stage="built").status_code == 404
     assert state(web, complete)[1] == "Draft"
+
+
+def test_unanswered_question_keeps_project_in_discussion_after_a_new_version(
+    web, client, complete, alice
+):
+    release_plan(row=complete, by=alice, status="approval")
+    _, token = sharing.create_link(row=complete, by=alice, label="C", days=9, follows_releases=True)
+    client.post(f"/s/{token}/", {"reply": "question", "text": "Can we add a node?", **KAREN})
+
+    second = release_plan(row=complete, by=alice, status="approval")
+
+    assert state(web, complete) == (
+        "Action required",
+        "In discussion",
+        "Reply to Karen Alder (CFO)",
+    )
+    status = current_status(complete)
+    assert status.reached_at == second.issued_at
+    assert status.since == ClientReply.objects.get().at
