@@ -114,20 +114,20 @@ def unambiguous_text(value: float) -> str:
 class AmountReader:
     """A parser for the amounts in one form field or one spreadsheet column.
 
-    ``unit`` is the unit of the result, as in the plan format ("" for a count). ``said`` is the unit
-    given in the column header, which applies to numbers that have none. ``decimal`` is the decimal
-    separator, if known. ``integer`` forbids decimals and ``maximum`` is the upper limit, which
-    together resolve many ambiguous amounts such as ``1,500``. The ``usual`` range only indicates
-    which interpretation is likely. With ``vendor_units``, GB and TB are decimal, as on a data
-    sheet, and ``rounds_down`` makes their result a whole number. ``words`` is a pattern for what
-    may accompany the number, as in "4 nodes".
+    ``unit`` is the unit of the result, as in the plan format ("" for a count). ``header_unit`` is
+    the unit given in the column header, which applies to numbers that have none. ``decimal`` is the
+    decimal separator, if known. ``integer`` forbids decimals and ``maximum`` is the upper limit,
+    which together resolve many ambiguous amounts such as ``1,500``. The ``usual`` range only
+    indicates which interpretation is likely. With ``vendor_units``, GB and TB are decimal, as on a
+    data sheet, and ``rounds_down`` makes their result a whole number. ``words`` is a pattern for
+    what may accompany the number, as in "4 nodes".
 
     The methods raise ``ValueError`` with a message that is meant to follow the field's name, such
     as "must be a number …".
     """
 
     unit: str = ""
-    said: str = ""
+    header_unit: str = ""
     decimal: str = ""
     integer: bool = False
     maximum: float = LARGEST
@@ -137,21 +137,21 @@ class AmountReader:
     words: str = ""
 
     def fit_to_column(
-        self, texts: Iterable[str], said: str = "", *, several: bool = False
+        self, texts: Iterable[str], header_unit: str = "", *, several: bool = False
     ) -> AmountReader:
         """Return a copy of this reader with the decimal separator and unit of a column.
 
         The separator is inferred from the cells in ``texts``, and ``several`` means that a cell may
-        hold more than one amount. ``said`` is the unit in the column header. If there is none and
-        the amounts would be implausibly large, they are assumed to be in a smaller unit.
+        hold more than one amount. ``header_unit`` is the unit in the column header. If there is
+        none and the amounts would be implausibly large, they are assumed to be in a smaller unit.
         """
         cells = [text.translate(_FULL_WIDTH) for text in texts if text.strip()]
         decimal = self.decimal or decimal_separator(cells, several=several)
-        reader = replace(self, said=said or self.said, decimal=decimal)
-        if self.unit not in SMALLER or reader.said:
+        reader = replace(self, header_unit=header_unit or self.header_unit, decimal=decimal)
+        if self.unit not in SMALLER or reader.header_unit:
             return reader
         sizes = _sizes_without_unit(cells, decimal, several=several)
-        return replace(reader, said=self._plausible_unit(sizes)) if sizes else reader
+        return replace(reader, header_unit=self._plausible_unit(sizes)) if sizes else reader
 
     def _plausible_unit(self, sizes: list[float]) -> str:
         """Return the largest unit in which a column's sizes are plausible, or "" if none is."""
@@ -167,7 +167,7 @@ class AmountReader:
     def unit_in(self, text: str) -> str:
         """Return the unit written in ``text``, falling back to the unit of the column."""
         match = self._match(text)
-        return (match and match["unit"]) or self.said or self.unit
+        return (match and match["unit"]) or self.header_unit or self.unit
 
     def one(self, text: str) -> float:
         """Parse a single amount, such as ``8``, ``8 GB`` or ``8,192 MiB``."""
@@ -188,7 +188,7 @@ class AmountReader:
             readings.append(self._readings(amount, several=True))
             unit_match = re.search(rf"[0-9]\s*({_UNIT})", amount)
             factors.add(conversion_factor(unit_match[1], self.unit) if unit_match else None)
-        lacks_unit = None in factors and not self.said
+        lacks_unit = None in factors and not self.header_unit
         has_other_unit = bool(factors - {None, 1})
         if lacks_unit and has_other_unit:
             raise ValueError("includes a unit for only some values. Add a unit to each value")
@@ -235,7 +235,7 @@ class AmountReader:
         if match is None:
             raise self._not_a_number()
         figures = match["figures"]
-        factor = self._factor_from(match["unit"] or self.said or self.unit)
+        factor = self._factor_from(match["unit"] or self.header_unit or self.unit)
 
         numbers = self._single_numbers(figures, factor)
         lists = self._lists(figures) if several else []

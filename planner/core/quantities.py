@@ -56,7 +56,7 @@ class Quantity:
         """Return the limits in the unit that people type, such as "0.1 to 800 Gbit/s"."""
         typed_unit_size = self.amounts.one("1")
         minimum, maximum = (number(limit / typed_unit_size) for limit in self.limits)
-        unit = self.amounts.said or self.amounts.unit
+        unit = self.amounts.header_unit or self.amounts.unit
         suffix = unit if unit in ("", "%") else f" {unit}"
         return f"{minimum} to {maximum}{suffix}"
 
@@ -157,7 +157,7 @@ def _count(words: str) -> AmountReader:
 
 def in_terabytes(size: Quantity) -> Quantity:
     """Return the reader of a size for a field that is labeled in TB. The result is still in GiB."""
-    return replace(size, amounts=replace(size.amounts, said="TB", rounds_down=False))
+    return replace(size, amounts=replace(size.amounts, header_unit="TB", rounds_down=False))
 
 
 VM_COUNT = Quantity(_count("vms?|virtual machines?"), (1, MAX_VMS), 10)

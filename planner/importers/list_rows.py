@@ -130,8 +130,8 @@ def estimate_note(text: str, header: str, values: Iterable[float], unit: str) ->
 
 def unit_notes(header: ColumnHeader, reader: AmountReader) -> Iterator[str]:
     """Yield a note if the ``reader`` that was fitted to a column had to guess an unusual unit."""
-    if not header.unit and reader.said not in ("", reader.unit):
+    if not header.unit and reader.header_unit not in ("", reader.unit):
         yield (
             f"The “{header.text}” column does not specify a unit, so its values were interpreted "
-            f"as {reader.said}."
+            f"as {reader.header_unit}."
         )

@@ -107,11 +107,11 @@ def test_conflicting_column_values_give_no_decimal_separator():
         (AmountReader("W", integer=True), "1.4 kW", 1400),
         (AmountReader(integer=True, maximum=2048), "4.000", 4),
         (AmountReader(), "4 vCPU", 4),
-        (AmountReader("GiB", said="MB"), "8,192", 8),
-        (AmountReader("Gbit/s", said="Mbit/s"), "10.000", 10),
+        (AmountReader("GiB", header_unit="MB"), "8,192", 8),
+        (AmountReader("Gbit/s", header_unit="Mbit/s"), "10.000", 10),
         (AmountReader("Gbit/s"), "25 GbE", 25),
-        (AmountReader("GiB", said="bytes"), "8589934592", 8),
-        (AmountReader("GiB", said="bytes"), "8,589934592E+09", 8),
+        (AmountReader("GiB", header_unit="bytes"), "8589934592", 8),
+        (AmountReader("GiB", header_unit="bytes"), "8,589934592E+09", 8),
     ],
 )
 def test_amount_parser_converts_units_and_uses_field_limits_to_resolve_ambiguity(

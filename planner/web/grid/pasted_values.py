@@ -74,9 +74,11 @@ class ColumnConverter:
     def _convert_amounts(self, cells: list[str], field_reader: AmountReader) -> list[str]:
         """Convert amounts from the unit that the header names, or the cells suggest."""
         header = self.header
-        reader = field_reader.fit_to_column(cells, said=header.unit, several=header.key == SIZES)
-        column_unit = reader.said
-        if column_unit != field_reader.said:
+        reader = field_reader.fit_to_column(
+            cells, header_unit=header.unit, several=header.key == SIZES
+        )
+        column_unit = reader.header_unit
+        if column_unit != field_reader.header_unit:
             self.remarks.extend(unit_notes(header, reader))
 
         texts = []
