@@ -22,9 +22,8 @@ def height_mm(blocks: Iterable[Text | Callout | Table]) -> float:
                     _text_mm(cell.text, heading.width - 1) for cell, heading in cells
                 )
         else:
-            total += _text_mm("".join(block.text)) + (
-                BOX_MM if isinstance(block, Callout) else LINE_MM
-            )
+            spacing = BOX_MM if isinstance(block, Callout) else LINE_MM
+            total += _text_mm("".join(block.text)) + spacing
     return total
 
 
@@ -39,11 +38,14 @@ def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
     """
     short_tables = [table for table, _ in tables]
     while height_mm(short_tables) > room_mm:
-        long = [index for index, table in enumerate(short_tables) if len(table.rows) > MIN_ROWS]
-        if not long:
+        candidates = [
+            index for index, table in enumerate(short_tables) if len(table.rows) > MIN_ROWS
+        ]
+        if not candidates:
             break
-        index = max(long, key=lambda index: len(short_tables[index].rows))
-        (whole, place), rows = tables[index], short_tables[index].rows[:-1]
-        note = f"See {place} for {len(whole.rows) - len(rows)} more. {whole.note}"
-        short_tables[index] = replace(whole, rows=rows, note=note.strip())
+        index = max(candidates, key=lambda index: len(short_tables[index].rows))
+        full_table, place = tables[index]
+        rows = short_tables[index].rows[:-1]
+        note = f"See {place} for {len(full_table.rows) - len(rows)} more. {full_table.note}"
+        short_tables[index] = replace(full_table, rows=rows, note=note.strip())
     return short_tables

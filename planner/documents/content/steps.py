@@ -8,6 +8,7 @@ from typing import ClassVar
 
 MAX_UNBROKEN_LINES = 20  # a longer step may continue on the next page
 BOX_CHARACTERS, ROW_CHARACTERS = 3, 22  # the width of a checkbox, and the room beside a check
+# Splits code into ordinary text and <blanks> to fill in. Angle brackets in quotes are ordinary.
 QUOTED_OR_BLANK = re.compile(r"""('[^']*'|"[^"]*"|[^<'"]+)+|(?P<blank><[^<>]*>)|.""")
 
 
@@ -56,11 +57,11 @@ Instructions = Instruction | Iterable[Instruction]
 def instructions(given: Instructions) -> tuple[Instruction, ...]:
     """Return one instruction or several as a tuple, without those that are empty."""
     body = (given,) if isinstance(given, str | Caution | Commands) else given
-    return tuple(
-        instruction
-        for instruction in body
-        if (instruction.lines if isinstance(instruction, Commands) else instruction)
-    )
+    return tuple(filter(_has_content, body))
+
+
+def _has_content(instruction: Instruction) -> bool:
+    return bool(instruction.lines if isinstance(instruction, Commands) else instruction)
 
 
 def prose(body: Iterable[Instruction]) -> str:
@@ -73,16 +74,12 @@ def plain_lines(body: Iterable[Instruction]) -> Iterator[str]:
     """Yield the instructions in order, for a place that has no formatting."""
     for instruction in body:
         if isinstance(instruction, Commands):
-            yield from filter(
-                None,
-                (
-                    instruction.lead,
-                    instruction.label and f"{instruction.label}:",
-                    *instruction.lines,
-                ),
-            )
+            label = f"{instruction.label}:" if instruction.label else ""
+            yield from filter(None, (instruction.lead, label, *instruction.lines))
+        elif isinstance(instruction, Caution):
+            yield f"Warning: {instruction.text}"
         else:
-            yield instruction if isinstance(instruction, str) else f"Warning: {instruction.text}"
+            yield instruction
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,24 +119,25 @@ class StepBlock:
     @property
     def parts(self) -> list[Actions | Caution | Commands]:
         """Return the body with its actions numbered, across any warnings and commands."""
-        body = instructions(
-            part
-            for instruction in self.body
-            for part in (
-                (instruction.lead, instruction)
-                if isinstance(instruction, Commands)
-                else (instruction,)
-            )
-        )
-        number = int(sum(isinstance(part, str) for part in body) > 1)
+        body = instructions(self._body_with_leads())
+        action_count = sum(isinstance(part, str) for part in body)
+        number = 1 if action_count > 1 else 0
         parts: list[Actions | Caution | Commands] = []
         for is_action, group in groupby(body, lambda part: isinstance(part, str)):
             if is_action:
-                parts.append(actions := Actions(tuple(map(str, group)), number))
-                number += len(actions.texts)
+                texts = tuple(map(str, group))
+                parts.append(Actions(texts, number))
+                number += len(texts)
             else:
                 parts += (part for part in group if not isinstance(part, str))
         return parts
+
+    def _body_with_leads(self) -> Iterator[Instruction]:
+        """Yield the body, with the action that introduces each group of commands before it."""
+        for instruction in self.body:
+            if isinstance(instruction, Commands):
+                yield instruction.lead
+            yield instruction
 
 
 @dataclass(frozen=True, slots=True)

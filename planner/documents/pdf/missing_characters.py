@@ -29,9 +29,8 @@ def describe_missing(characters: str, *, on_server: bool = False) -> str:
         f"{character_list}. A PDF with missing characters does not conform to the PDF/UA "
         "accessibility standard."
     )
-    packages = " and ".join(
-        sorted({font for character in characters if (font := _package(character))})
-    )
+    package_names = {_package(character) for character in characters} - {""}
+    packages = " and ".join(sorted(package_names))
     if not packages:
         return f"{problem} Replace these characters."
     install = f"install a suitable font ({packages} on Debian and Ubuntu)"

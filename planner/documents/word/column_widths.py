@@ -18,11 +18,12 @@ CAPITAL, OTHER, CODE = 0.68, 0.54, 0.55
 
 def word_width(word: str, points: float, *, is_code: bool = False) -> float:
     """Estimate the width of a word in millimeters."""
-    shares = (
-        CODE if is_code else WIDTHS.get(character, CAPITAL if character.isupper() else OTHER)
-        for character in word
-    )
+    shares = (CODE if is_code else _character_width(character) for character in word)
     return sum(shares) * points * POINT_MM
+
+
+def _character_width(character: str) -> float:
+    return WIDTHS.get(character, CAPITAL if character.isupper() else OTHER)
 
 
 def _texts(block: Table, column: int) -> Iterator[tuple[str, bool]]:

@@ -1,6 +1,7 @@
 """Helpers that add paragraphs and column layouts to a Word document or a table cell."""
 
 from collections.abc import Iterator, Sequence
+from math import ceil
 from typing import TypeVar
 
 from docx.document import Document as WordDocument
@@ -27,7 +28,8 @@ class Lines:
     """
 
     def __init__(self, word: WordDocument, accent: str) -> None:
-        self.accent, self.tint = accent, tint(accent, TINT)
+        self.accent = accent
+        self.tint = tint(accent, TINT)
         # Setting a style by name is about a hundred times slower in python-docx.
         self._style_ids = {style.name: style.style_id for style in word.styles}
         self.cell_points = word.styles["Cell"].font.size.pt
@@ -83,8 +85,8 @@ class Lines:
         ``width`` is the total width in millimeters. ``per_row`` limits the number of cells in a
         row. By default, all items share one row.
         """
-        number = per_row or len(items)
-        return self._add_columns(container, items, [width / number] * number, gap)
+        column_count = per_row or len(items)
+        return self._add_columns(container, items, [width / column_count] * column_count, gap)
 
     def fit_columns(
         self, container: BlockContainer, items: Sequence[tuple[str, str]], width: float
@@ -102,7 +104,7 @@ class Lines:
         self, container: BlockContainer, items: Sequence[T], widths: list[float], gap: float
     ) -> Iterator[tuple[_Cell, T]]:
         """Add a layout table with the given column widths, and return (cell, item) pairs."""
-        table = self.grid(container, -(-len(items) // len(widths)), len(widths))
+        table = self.grid(container, ceil(len(items) / len(widths)), len(widths))
         set_widths(table, widths, gap if len(widths) > 1 else 0)
         for row in table.rows:
             keep_whole(row)

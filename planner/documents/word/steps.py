@@ -32,14 +32,12 @@ def write_step(lines: Lines, container: BlockContainer, block: StepBlock, _width
     for part in block.parts:
         if isinstance(part, Actions):
             for number, text in enumerate(part.texts, part.start):
-                paragraphs.append(
-                    line := lines.add(container, "Step", f"{number}.\t{text}" if number else text)
-                )
-                _hang(line, NUMBER_MM if number else 0)
+                line = lines.add(container, "Step", f"{number}.\t{text}" if number else text)
+                paragraphs.append(line)
+                _set_hanging_indent(line, NUMBER_MM if number else 0)
         elif isinstance(part, Caution):
-            paragraphs.append(
-                line := lines.add(container, "Step", (Strong("Warning: "), part.text))
-            )
+            line = lines.add(container, "Step", (Strong("Warning: "), part.text))
+            paragraphs.append(line)
             shade(line, tint(f"#{WARNING}", TINT), WARNING)
         else:
             paragraphs.append(_commands(lines, container, part))
@@ -49,14 +47,16 @@ def write_step(lines: Lines, container: BlockContainer, block: StepBlock, _width
         line.paragraph_format.keep_with_next = True
 
 
-def _hang(line: Paragraph, millimeters: int) -> None:
+def _set_hanging_indent(line: Paragraph, millimeters: int) -> None:
     line.paragraph_format.left_indent = Mm(millimeters)
     line.paragraph_format.first_line_indent = Mm(-millimeters)
 
 
-def _code(line: Paragraph, text: str, *, is_blank: bool = False) -> None:
+def _add_code(line: Paragraph, text: str, *, is_blank: bool = False) -> None:
     font = line.add_run(text).font
-    font.name, font.size, font.no_proof = CODE_FONT, Pt(CODE_POINTS), True
+    font.name = CODE_FONT
+    font.size = Pt(CODE_POINTS)
+    font.no_proof = True
     if is_blank:
         font.highlight_color = WD_COLOR_INDEX.YELLOW
 
@@ -64,9 +64,9 @@ def _code(line: Paragraph, text: str, *, is_blank: bool = False) -> None:
 def _commands(lines: Lines, container: BlockContainer, commands: Commands) -> Paragraph:
     line = lines.add(container, "Command", commands.label and f"{commands.label}\t", strong=True)
     for text, is_blank in commands.runs:
-        _code(line, text, is_blank=is_blank)
+        _add_code(line, text, is_blank=is_blank)
     shade(line, CODE_FILL, HAIR)
-    _hang(line, LABEL_MM if commands.label else 0)
+    _set_hanging_indent(line, LABEL_MM if commands.label else 0)
     line.paragraph_format.keep_together = True
     return line
 
@@ -74,7 +74,7 @@ def _commands(lines: Lines, container: BlockContainer, commands: Commands) -> Pa
 def _check(lines: Lines, container: BlockContainer, block: StepBlock) -> list[Paragraph]:
     check = lines.add(container, "Step", "Check: ", strong=True)
     if block.verify:
-        _code(check, f"{block.verify} ")
+        _add_code(check, f"{block.verify} ")
     check.add_run(block.result)
     boxes = check if block.has_few_boxes else lines.line(container, "Step")
     for box in block.boxes:

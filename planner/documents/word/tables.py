@@ -26,16 +26,18 @@ def write_table(lines: Lines, container: BlockContainer, block: Table, width: fl
         return
     if block.caption:
         lines.add(container, "Table Title", block.caption)
-    _Rows(lines, block, width).write(container)
+    _TableWriter(lines, block, width).write(container)
     if block.note:
         lines.add(container, "Table Note", block.note)
     else:
         lines.gap(container)
 
 
-class _Rows:
+class _TableWriter:
     def __init__(self, lines: Lines, block: Table, width: float) -> None:
-        self.lines, self.block, self.width = lines, block, width
+        self.lines = lines
+        self.block = block
+        self.width = width
         self.style = "Dense Cell" if block.dense else "Cell"
 
     def write(self, container: BlockContainer) -> None:
@@ -49,7 +51,7 @@ class _Rows:
         if has_header:
             self.write_header(next(rows))
         for index, row in enumerate(rows):
-            self.row(row, index)
+            self.write_row(row, index)
 
     def write_header(self, row: _Row) -> None:
         """Write the column headers, which are repeated on every page."""
@@ -68,10 +70,11 @@ class _Rows:
             if is_chosen:
                 self.lines.mark(line, "Accent")
 
-    def row(self, row: _Row, index: int) -> None:
+    def write_row(self, row: _Row, index: int) -> None:
         """Write one table row, merging its cells if it is a group heading."""
         keep_whole(row)
-        block, cells = self.block, self.block.rows[index]
+        block = self.block
+        cells = self.block.rows[index]
         if index in block.groups:
             merged = row.cells[0].merge(row.cells[-1])
             paint(merged, bottom=(HAIR, 4))
@@ -80,7 +83,12 @@ class _Rows:
         last = len(block.rows) - 1
         is_total = index in block.totals
         is_result = is_total and index == last and not block.is_shortfall
-        edge = (self.lines.accent, 10) if is_result else (INK, 6) if is_total else (HAIR, 4)
+        if is_result:
+            edge = (self.lines.accent, 10)
+        elif is_total:
+            edge = (INK, 6)
+        else:
+            edge = (HAIR, 4)
         for column, (cell, source) in enumerate(zip(row.cells, cells, strict=True)):
             heading = block.headings[column]
             is_chosen = heading.kind == "chosen"
@@ -90,28 +98,31 @@ class _Rows:
                 right_mm=self.gap_after(column),
                 bottom=edge,
             )
-            line = self.cell(cell, source, is_strong=is_total)
+            line = self.write_cell(cell, source, is_strong=is_total)
             for paragraph in cell.paragraphs:
-                paragraph.paragraph_format.keep_with_next = self.is_kept(index) or None
+                paragraph.paragraph_format.keep_with_next = self.stays_with_next(index) or None
             if is_result:
                 self.lines.mark(line, "Accent")
 
-    def is_kept(self, index: int) -> bool:
+    def stays_with_next(self, index: int) -> bool:
         """Return whether a row must stay on the same page as the content that follows it.
 
         This prevents a single table row from being stranded at the top or bottom of a page.
         """
-        block, last = self.block, len(self.block.rows) - 1
+        block = self.block
+        last = len(self.block.rows) - 1
         if index == last and block.note:
             return True
-        return index < last and (block.is_short or index == last - 1 or self.starts(index))
+        return index < last and (
+            block.is_short or index == last - 1 or self.is_first_of_several(index)
+        )
 
-    def starts(self, index: int) -> bool:
+    def is_first_of_several(self, index: int) -> bool:
         """Return whether a row is the first of several in its table or group."""
         groups = self.block.groups
         return (index == 0 or index - 1 in groups) and index + 1 not in groups
 
-    def checkbox(self, cell: _Cell, label: str) -> Paragraph:
+    def write_checkbox(self, cell: _Cell, label: str) -> Paragraph:
         line = self.lines.line(cell, "Box" if label else self.style)
         line.add_run(BOX)
         self.lines.mark(line, "Tick Box")
@@ -120,12 +131,12 @@ class _Rows:
             line.add_run(f" {label}")
         return line
 
-    def cell(self, cell: _Cell, source: TableCell, *, is_strong: bool) -> Paragraph:
+    def write_cell(self, cell: _Cell, source: TableCell, *, is_strong: bool) -> Paragraph:
         """Write a cell's content, and return its main paragraph."""
         strong = is_strong or source.kind in ("strong", "is")
         if source.kind == "check":
-            return self.checkbox(cell, source.text)
-        text: Line = source.text + BLANK * (source.kind == "blank")
+            return self.write_checkbox(cell, source.text)
+        text: Line = source.text + BLANK if source.kind == "blank" else source.text
         if source.lead:
             text = (Strong(source.lead), f"\n{source.text}".rstrip())
         line = self.lines.add(cell, self.style, text, strong=strong)
@@ -146,16 +157,20 @@ class _Rows:
 
         A final number column has no padding, so that it is flush with the table's edge.
         """
-        kind, *others = (heading.kind for heading in self.block.headings[column:])
-        if kind == "number" and not others:
+        headings = self.block.headings
+        if headings[column].kind != "number":
+            return None
+        if column == len(headings) - 1:
             return 0
-        return NUMBER_GAP_MM if kind == "number" and others[0] != "number" else None
+        return None if headings[column + 1].kind == "number" else NUMBER_GAP_MM
 
     def padding(self, column: int) -> float:
         """Return the millimeters of a column's width that text cannot use."""
         gap = self.gap_after(column)
         is_indented = self.block.headings[column].kind in ("option", "chosen")
-        return (CELL_GAP_MM if gap is None else gap) + OPTION_MM * is_indented
+        if gap is None:
+            gap = CELL_GAP_MM
+        return gap + OPTION_MM if is_indented else gap
 
     def align(self, line: Paragraph, kind: str) -> None:
         """Align the paragraph ``line`` in a table cell according to the cell's type, ``kind``.

@@ -19,16 +19,16 @@ def use_theme(word: WordDocument, accent: str) -> None:
 
     All text, borders and backgrounds in that color are changed to refer to the theme.
     """
-    colour, pale = accent.lstrip("#").upper(), tint(accent, TINT).lstrip("#").upper()
+    colour = accent.lstrip("#").upper()
+    pale = tint(accent, TINT).lstrip("#").upper()
     if colour == INK.upper():  # body text would be recolored too
         return
     _set_accent(word, colour.encode())
     for root in (word.element, word.styles.element, word.part.numbering_part.element):
         for element in root.iter():
-            element_color = element.get(
-                qn("w:val") if element.tag == qn("w:color") else qn("w:color"), ""
-            )
-            if element_color.upper() == colour:
+            # Text has a color element, whereas a border has a color attribute.
+            attribute = "w:val" if element.tag == qn("w:color") else "w:color"
+            if element.get(qn(attribute), "").upper() == colour:
                 element.set(qn("w:themeColor"), ACCENT)
             if element.get(qn("w:fill"), "").upper() == pale:
                 element.set(qn("w:themeFill"), ACCENT)
@@ -36,13 +36,12 @@ def use_theme(word: WordDocument, accent: str) -> None:
 
 
 def _set_accent(word: WordDocument, colour: bytes) -> None:
+    """Replace the theme with a recolored copy, because python-docx cannot edit it."""
     relations = word.part.rels
-    ((name, old),) = (
-        (name, relation.target_part)
-        for name, relation in relations.items()
-        if relation.reltype == RELATIONSHIP_TYPE.THEME
+    relation_id = next(
+        key for key in relations if relations[key].reltype == RELATIONSHIP_TYPE.THEME
     )
-    theme = FIRST_ACCENT.sub(rb"\g<1>" + colour, old.blob)
-    del relations[name]
-    new = Part(old.partname, old.content_type, theme, word.part.package)
-    word.part.relate_to(new, RELATIONSHIP_TYPE.THEME)
+    old_theme = relations.pop(relation_id).target_part
+    xml = FIRST_ACCENT.sub(rb"\g<1>" + colour, old_theme.blob)
+    new_theme = Part(old_theme.partname, old_theme.content_type, xml, word.part.package)
+    word.part.relate_to(new_theme, RELATIONSHIP_TYPE.THEME)
