@@ -49,7 +49,7 @@ class Task:
         return all(self._result(place) == DONE for place in self.places)
 
     @property
-    def is_next(self) -> bool:
+    def is_pending(self) -> bool:
         """Return whether the task is still pending.
 
         A task is pending until it is done or skipped on each of its nodes, or once if it has no
@@ -97,32 +97,26 @@ def step_progress(
 
     ``moves`` are the waves in which VMs migrate from another platform, or None if no VMs do.
     """
-    groups = [
-        (
-            stage_title(stage),
-            [
-                Task(step.number, step.key, step.title, step.script, step.nodes, checks=step.checks)
-                for step in stage.steps
-            ],
+    groups = []
+    for stage in steps(plan, moves=moves):
+        tasks = tuple(
+            Task(step.number, step.key, step.title, step.script, step.nodes, checks=step.checks)
+            for step in stage.steps
         )
-        for stage in steps(plan, moves=moves)
-    ]
+        groups.append(TaskGroup(stage_title(stage), tasks))
     return _with_attempts(groups, attempts)
 
 
 def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGroup, ...]:
     """Return the acceptance tests by group, each with its latest attempts."""
-    names = tuple(node.name for node in plan.nodes)
-    groups = [
-        (
-            title,
-            [
-                Task(test.number, test.key, test.title, "", names if test.each_node else ())
-                for test in tests
-            ],
+    node_names = tuple(node.name for node in plan.nodes)
+    groups = []
+    for title, tests in numbered_tests(plan):
+        tasks = tuple(
+            Task(test.number, test.key, test.title, "", node_names if test.each_node else ())
+            for test in tests
         )
-        for title, tests in numbered_tests(plan)
-    ]
+        groups.append(TaskGroup(title, tasks))
     return _with_attempts(groups, attempts)
 
 
@@ -166,35 +160,40 @@ class BuildState:
 
 def build_state(stages: Iterable[TaskGroup]) -> BuildState:
     tasks = [task for stage in stages for task in stage.tasks]
-    pending_tasks = (task for task in tasks if task.is_next)
+    pending_tasks = (task for task in tasks if task.is_pending)
     return BuildState(sum(task.is_done for task in tasks), len(tasks), next(pending_tasks, None))
 
 
-def _with_attempts(
-    groups: Iterable[tuple[str, list[Task]]], attempts: Iterable[Attempt]
-) -> tuple[TaskGroup, ...]:
-    all_groups = tuple(groups)
-    tasks = [task for _, group in all_groups for task in group]
-    last: dict[str, dict[str, Attempt]] = {task.number: {} for task in tasks}
-    ordered = sorted(attempts, key=lambda attempt: attempt.started)
-    task_index = TaskIndex(tasks, ordered)
-    for attempt in ordered:
+def _with_attempts(groups: list[TaskGroup], attempts: Iterable[Attempt]) -> tuple[TaskGroup, ...]:
+    latest = _latest_attempts([task for group in groups for task in group.tasks], attempts)
+
+    def with_progress(task: Task) -> Task:
+        return replace(task, last=_attempts_to_show(task, latest[task.number]))
+
+    return tuple(TaskGroup(title, tuple(map(with_progress, tasks))) for title, tasks in groups)
+
+
+def _latest_attempts(
+    tasks: list[Task], attempts: Iterable[Attempt]
+) -> dict[str, dict[str, Attempt]]:
+    """Return the latest attempts by task number and then by node name."""
+    by_number: dict[str, dict[str, Attempt]] = {task.number: {} for task in tasks}
+    oldest_first = sorted(attempts, key=lambda attempt: attempt.started)
+    task_index = TaskIndex(tasks, oldest_first)
+    for attempt in oldest_first:
         if match := task_index.place_of(attempt):
-            task, place = match
-            last[task.number][place] = attempt
-    by_key = {task.key: last[task.number] for task in tasks}
-    for key, whole in SPLIT_FROM.items():
-        if by_key.get(key) == {}:
-            by_key[key].update(by_key.get(whole, {}))
-    return tuple(
-        TaskGroup(
-            title, tuple(replace(task, last=_last(task, last[task.number])) for task in group)
-        )
-        for title, group in all_groups
-    )
+            task, node = match
+            by_number[task.number][node] = attempt
+
+    # A step that was split off from another inherits that step's attempts until it has its own.
+    by_key = {task.key: by_number[task.number] for task in tasks}
+    for key, original_key in SPLIT_FROM.items():
+        if key in by_key and not by_key[key]:
+            by_key[key].update(by_key.get(original_key, {}))
+    return by_number
 
 
-def _last(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[str, Attempt]:
+def _attempts_to_show(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[str, Attempt]:
     """Return the attempts to show for a task, given the latest attempt on each node.
 
     For a per-node task, ``attempts`` is returned unchanged. A task that is done only once gets a
@@ -219,12 +218,14 @@ class TaskIndex:
     """
 
     def __init__(self, tasks: Iterable[Task], attempts: Iterable[Attempt] = ()) -> None:
+        # Keyed by (is a test, name), where the name is a task's key, title or script.
         self._tasks: dict[tuple[bool, str], list[Task]] = {}
         for task in tasks:
-            for name in {plain_title(task.key), plain_title(task.title), _script(task.script)} - {
-                ""
-            }:
+            names = {plain_title(task.key), plain_title(task.title), _script_name(task.script)}
+            for name in filter(None, names):
                 self._tasks.setdefault((_is_test(task.number), name), []).append(task)
+
+        # The start time of the first attempt, keyed by (task key, node).
         self._first_starts: dict[tuple[str, str], str] = {}
         for attempt in sorted(attempts, key=lambda attempt: attempt.started):
             for task in self._candidates(attempt.step, attempt.title, attempt.script, attempt.key):
@@ -236,16 +237,22 @@ class TaskIndex:
 
     def _candidates(self, step: str, title: str, script: str, key: str) -> list[Task]:
         """Return the tasks that match equally well, starting with the closest step number."""
-        is_test, former_key = _is_test(step), key or key_of_released_title(title)
+        is_test = _is_test(step)
+        key_from_title = key_of_released_title(title)
         # Failure tests of different components share a title, so only their keys identify them.
-        texts = (key,) if key and is_test else (key, title, key_of_released_title(title))
-        names = [(is_test, name) for name in (*map(plain_title, texts), _script(script))]
-        if successor := SUCCESSORS.get(former_key):
-            names.append((successor.is_test, successor.key))
-        lists = (self._tasks.get(name, []) for name in names)
-        position = _position(script) or _position(step)
-        best_matches = next(filter(None, lists), [])
-        return sorted(best_matches, key=lambda task: _distance(_position(task.number), position))
+        names = (key,) if key and is_test else (key, title, key_from_title)
+        lookups = [(is_test, plain_title(name)) for name in names]
+        lookups.append((is_test, _script_name(script)))
+        if successor := SUCCESSORS.get(key or key_from_title):
+            lookups.append((successor.is_test, successor.key))
+
+        number = _step_number(script) or _step_number(step)
+        for lookup in lookups:
+            if matches := self._tasks.get(lookup):
+                return sorted(
+                    matches, key=lambda task: _distance(_step_number(task.number), number)
+                )
+        return []
 
     def _is_too_early(self, attempt: Attempt, task: Task) -> bool:
         """Return whether an attempt precedes the work that the task checks."""
@@ -279,12 +286,12 @@ def plain_title(title: str) -> str:
     return " ".join(title.split()).casefold()[:200]
 
 
-def _script(name: str) -> str:
+def _script_name(name: str) -> str:
     """Return a script's case-folded file name without its leading step number."""
     return name.partition("-")[2].casefold()
 
 
-def _position(text: str) -> tuple[int, ...]:
+def _step_number(text: str) -> tuple[int, ...]:
     """Parse a leading step number such as 5.2 in a cell or script name into a tuple of integers."""
     match = re.match(r"\D?(\d{1,4})(?:\.(\d{1,4}))?", text)
     return tuple(int(group or 0) for group in match.groups()) if match else ()

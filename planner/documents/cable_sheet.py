@@ -62,23 +62,23 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> SheetLayout:
     cable, and for unused array ports, so the import still accepts those rows.
     """
     ports_by_device = by_key((id(port.device), port) for port in cabled_ports(plan))
-    ports = [
-        port for _, device in in_rack_order(plan) for port in ports_by_device.get(id(device), ())
-    ]
-    cable_by_port, hidden_ports = (
-        cables_by_port(plan, pattern),
-        second_ends(plan) | spare_array_ports(plan),
-    )
-    rows = [
-        (port.subject in hidden_ports, _row(plan, port, cable_by_port[port.subject]))
-        for port in ports
-    ]
+    cable_by_port = cables_by_port(plan, pattern)
+    unlisted_ports = second_ends(plan) | spare_array_ports(plan)
+    rows = []
+    unlisted_rows = []
+    for _, device in in_rack_order(plan):
+        for port in ports_by_device.get(id(device), ()):
+            row = _row(plan, port, cable_by_port[port.subject])
+            if port.subject in unlisted_ports:
+                unlisted_rows.append(row)
+            else:
+                rows.append(row)
     return SheetLayout(
         name="Cables",
         headers=(*PORT_HEADS, *CABLE_HEADS),
         keys=2,
-        rows=tuple(row for is_hidden, row in rows if not is_hidden),
-        unlisted=tuple(row for is_hidden, row in rows if is_hidden),
+        rows=tuple(rows),
+        unlisted=tuple(unlisted_rows),
         reworded=frozenset({"Rack and unit", "Card", "Networks"}),
         lists={
             "Switch": tuple(switch.name for switch in plan.switches),
@@ -107,7 +107,8 @@ def _rack_route(plan: Plan, port: CabledPort) -> str:
     An unknown far end is omitted. An unknown near end is marked, so that the rack of the far end
     is not mistaken for it.
     """
-    near_end, far_end = map(_location, (port.device, device_at_other_end(plan, port)))
+    near_end = _location(port.device)
+    far_end = _location(device_at_other_end(plan, port))
     return f"{near_end or UNDECIDED} > {far_end}" if far_end else near_end
 
 
@@ -125,14 +126,14 @@ def _other_end(plan: Plan, port: CabledPort) -> Row:
     part = part_at(plan, port.place)
     if isinstance(part, Switch):
         return Cell(port.switch or CLIENT_NETWORK), Cell(noted=True)
-    switch, end = cells_to_fill(part, port.place, *_names(part, "switch", "switch_port"))
+    switch, end = cells_to_fill(part, port.place, *_field_names(part, "switch", "switch_port"))
     partner = direct_partners(plan).get(port.subject)
     if partner and not end.value:
         end = end._replace(value=f"{partner.device.name} {partner.name}", proposed=True)
     return switch, end
 
 
-def _names(part: object, *names: str) -> tuple[str, ...]:
+def _field_names(part: object, *names: str) -> tuple[str, ...]:
     """Return the field ``names``, prefixed with ``management_`` if ``part`` is a node.
 
     A node stores the cabling of its BMC port in fields with that prefix.
@@ -141,7 +142,8 @@ def _names(part: object, *names: str) -> tuple[str, ...]:
 
 
 def _facts(plan: Plan, port: CabledPort) -> _Facts:
-    device, part = port.device, part_at(plan, port.place)
+    device = port.device
+    part = part_at(plan, port.place)
     if isinstance(part, Nic | Hba):
         if is_direct(part):
             networks: str | None = "direct cable"
@@ -166,9 +168,9 @@ def _cable(plan: Plan, port: CabledPort, cable: Cable) -> Row:
     A value that no user has entered is marked as a suggestion.
     """
     part = part_at(plan, port.place)
-    place = (*port.place, *_names(part, "cable"))
+    place = (*port.place, *_field_names(part, "cable"))
     is_link = isinstance(part, Switch)
-    earlier: dict[str, str] = {}
+    earlier: dict[str, str] = {}  # the labels that older workbooks suggested for a direct cable
     if port.subject in direct_partners(plan):
         ends = f"{port.device.name} {port.name}", port.switch_port or ""
         earlier = {"label": " > ".join(ends), "far_label": " > ".join(reversed(ends))}

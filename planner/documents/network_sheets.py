@@ -1,13 +1,16 @@
 """Workbook sheets for network and storage teams: subnets, RoCE, iSCSI sessions and firewall."""
 
+from typing import NamedTuple
+
 from planner.analysis.connections.storage_paths import paths
 from planner.analysis.connections.subnets import subnet_uses
 from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import link_networks
 from planner.core.formatting import and_list
+from planner.core.grouping import by_key
 from planner.core.name_ranges import name_ranges, natural_sorted
 from planner.core.plan import Plan
-from planner.core.traffic_classes import roce_nics, traffic_classes
+from planner.core.traffic_classes import TrafficClasses, roce_nics, traffic_classes
 from planner.documents.prerequisites.network import ROCE_SHEET
 from planner.documents.prerequisites.openings import openings
 from planner.documents.prerequisites.switch_links import carries_roce
@@ -26,11 +29,10 @@ def subnets(plan: Plan) -> SheetLayout:
     """Return the sheet that lists each subnet with its free IP addresses."""
     rows = []
     for use in subnet_uses(plan):
-        network, ranges = use.network, [str(address_range) for address_range in use.free]
-        omitted_count = len(ranges) - MAX_RANGES
-        free_lines = ranges[:MAX_RANGES] + (
-            [f"and {omitted_count} more ranges"] if omitted_count > 0 else []
-        )
+        network = use.network
+        free_lines = [str(address_range) for address_range in use.free[:MAX_RANGES]]
+        if len(use.free) > MAX_RANGES:
+            free_lines.append(f"and {len(use.free) - MAX_RANGES} more ranges")
         rows.append(
             (
                 Cell(network.name),
@@ -47,44 +49,59 @@ def subnets(plan: Plan) -> SheetLayout:
     return SheetLayout(name="Subnets", headers=headers, rows=tuple(rows))
 
 
+class _RocePort(NamedTuple):
+    switch: str
+    name: str | None
+    connected_to: str
+    classes: TrafficClasses
+
+
 def roce_ports(plan: Plan) -> SheetLayout:
     """Return the sheet of RoCE switch ports with the DCB settings that must match the hosts."""
-    ports = [
-        (nic.switch, nic.switch_port, f"{node.name} {nic.name}", traffic_classes(plan, node))
-        for node in plan.nodes
-        for nic in roce_nics(node)
-        if nic.switch
-    ]
-    ports += [
-        (port.switch, port.switch_port, f"{array.name} {port.name}", ports[0][-1])
-        for array, port in roce_file_server_ports(plan)
-        if port.switch and ports
-    ]
-    ports += [
-        (switch, None, f"{other} (all link ports)", ports[0][-1])
-        for link in switch_links(plan)
-        if ports and not link.stacked and carries_roce(plan, link_networks(plan, link))
-        for switch, other in ((link.a, link.b), (link.b, link.a))
-    ]
+    ports_by_switch = by_key((port.switch, port) for port in _find_roce_ports(plan))
     rows = tuple(
         (
             Cell(switch),
-            Cell(port),
-            Cell(end),
-            Cell(classes.smb.priority),
-            Cell(classes.smb.percent),
-            Cell(classes.heartbeat.priority),
-            Cell(classes.heartbeat.percent),
-            Cell(classes.others_percent),
+            Cell(port.name),
+            Cell(port.connected_to),
+            Cell(port.classes.smb.priority),
+            Cell(port.classes.smb.percent),
+            Cell(port.classes.heartbeat.priority),
+            Cell(port.classes.heartbeat.percent),
+            Cell(port.classes.others_percent),
         )
-        for switch_name in natural_sorted(switch for switch, *_ in ports)
-        for switch, port, end, classes in ports
-        if switch == switch_name
+        for switch in natural_sorted(ports_by_switch)
+        for port in ports_by_switch[switch]
     )
     smb = ("SMB priority, with PFC", "SMB bandwidth %")
     others = ("Heartbeat priority", "Heartbeat bandwidth %", "Other bandwidth %")
     headers = ("Switch", "Port", "Connected to", *smb, *others)
     return SheetLayout(name=ROCE_SHEET, headers=headers, keys=2, rows=rows)
+
+
+def _find_roce_ports(plan: Plan) -> list[_RocePort]:
+    ports = [
+        _RocePort(
+            nic.switch, nic.switch_port, f"{node.name} {nic.name}", traffic_classes(plan, node)
+        )
+        for node in plan.nodes
+        for nic in roce_nics(node)
+        if nic.switch
+    ]
+    if not ports:
+        return []
+    # File servers and links between switches use the same settings as the first node.
+    classes = ports[0].classes
+    for array, port in roce_file_server_ports(plan):
+        if port.switch:
+            ports.append(
+                _RocePort(port.switch, port.switch_port, f"{array.name} {port.name}", classes)
+            )
+    for link in switch_links(plan):
+        if not link.stacked and carries_roce(plan, link_networks(plan, link)):
+            ports.append(_RocePort(link.a, None, f"{link.b} (all link ports)", classes))
+            ports.append(_RocePort(link.b, None, f"{link.a} (all link ports)", classes))
+    return ports
 
 
 def iscsi_sessions(plan: Plan) -> SheetLayout:

@@ -35,11 +35,12 @@ def vms(plan: Plan) -> SheetLayout:
 
 
 def _row(plan: Plan, vm: Vm) -> tuple[Cell, ...]:
-    nics = (
-        f"{nic.name}: {nic.virtual_switch or 'no switch'}{f', VLAN {nic.vlan}' if nic.vlan else ''}"
-        for nic in vm.nics
-    )
-    sizes, total = [disk.size_gib for disk in vm.disks], _disk_gib(vm)
+    nics = []
+    for nic in vm.nics:
+        vlan = f", VLAN {nic.vlan}" if nic.vlan else ""
+        nics.append(f"{nic.name}: {nic.virtual_switch or 'no switch'}{vlan}")
+    sizes = [disk.size_gib for disk in vm.disks]
+    total = _disk_gib(vm)
     return (
         Cell(vm.name),
         Cell(vm.count),
@@ -65,6 +66,7 @@ def _disk_gib(vm: Vm) -> float | None:
 def vms_by_name(plan: Plan) -> SheetLayout:
     """Return the sheet that lists each VM by name. It is empty if the VMs sheet does that."""
     has_groups = any(vm.count > 1 for vm in plan.vms)
+    listed_vms = plan.vms if has_groups else ()
     rows = tuple(
         (
             Cell(name),
@@ -74,7 +76,7 @@ def vms_by_name(plan: Plan) -> SheetLayout:
             Cell(_disk_gib(vm)),
             Cell(", ".join(volumes_of(part))),
         )
-        for vm in (plan.vms if has_groups else ())
+        for vm in listed_vms
         for name, part in zip(vm_names(vm), cycle(split_by_volume(vm)))
     )
     headers = ("VM", "Group", "vCPUs", "Memory GiB", "Disk GiB", "Volumes")
