@@ -88,7 +88,7 @@ def test_sources_table_lists_every_cited_fact():
 
     named = {fact for row in rows for fact in row[2].split(", ")}
     assert named == set(sources.facts_used(plan))
-    assert rows[-1][0] == sources.UNWRITTEN[0]
+    assert rows[-1][0] == sources.NO_PUBLIC_SOURCE[0]
     assert "NET-20" in rows[-1][2]
 
 

@@ -26,17 +26,18 @@ INTERRUPTS_DEVICES = (
 
 
 def approval(plan: Plan, report: Report) -> Section:
-    assumed = key_assumptions(plan, "client", "vendor")
-    to_confirm: tuple[Block, ...] = (
-        *map(Text, _reuse_warnings(plan)),
-        *([Bullets("Confirm or correct these assumptions:", assumed, "box")] if assumed else []),
-        *open_questions(plan, report, ("client", "vendor", "consultant"), ("proposal", "order")),
+    blocks: list[Block] = [Text(warning) for warning in _reuse_warnings(plan)]
+    if assumptions := key_assumptions(plan, "client", "vendor"):
+        blocks.append(Bullets("Confirm or correct these assumptions:", assumptions, "box"))
+    blocks += open_questions(
+        plan, report, ("client", "vendor", "consultant"), ("proposal", "order")
     )
     if plan.environment == "lab" or report.verdict == "not_buildable":
-        return Section("", "Points to confirm", to_confirm)
-    scope = Text(SCOPE + FINDINGS * any(not finding.missing for finding in report.findings))
-    lines = rows_table("", ("Approved by", "Date", "Signature"), [(BLANK,) * 3])
-    return Section("", "Approval", (*to_confirm, scope, *lines), is_whole=True)
+        return Section("", "Points to confirm", tuple(blocks))
+    has_findings = any(not finding.missing for finding in report.findings)
+    blocks.append(Text(SCOPE + FINDINGS if has_findings else SCOPE))
+    blocks += rows_table("", ("Approved by", "Date", "Signature"), [(BLANK, BLANK, BLANK)])
+    return Section("", "Approval", tuple(blocks), is_whole=True)
 
 
 def _reuse_warnings(plan: Plan) -> Iterator[str]:

@@ -34,27 +34,32 @@ def unread_warning(plan: Plan, *, with_failures: bool = False) -> tuple[Callout,
     if not names:
         return ()
     possessive, pronoun = ("its", "it") if len(names) == 1 else ("their", "them")
-    has_pool = plan.has_storage("storage_spaces_direct")
-    repaired = " and all volumes are Healthy" if has_pool else ""
-    failures = "Without this data, the impact of a node failure cannot be determined. "
-    updating = (
-        "Suspend any scheduled updating runs with Disable-CauClusterRole until then, and resume "
-        "them with Enable-CauClusterRole. "
-    )
     text = (
         f"No data was collected from {and_list(names)}, so {possessive} hardware and settings "
-        f"are not covered, and VMs on {pronoun} may be missing. {failures * with_failures}"
-        f"If {'one of these nodes' if names[1:] else names[0]} is down, restore it urgently, "
-        f"because another node failure may take the {'volumes' if has_pool else 'VMs'} offline. "
-        f"Do not update or restart a working node until every node is up{repaired}. "
-        f"{updating * (plan.operations.updating == 'cluster_aware')}"
-        "Finally, run Get-ClusterReport.ps1 again to collect the missing data."
+        f"are not covered, and VMs on {pronoun} may be missing. "
     )
+    if with_failures:
+        text += "Without this data, the impact of a node failure cannot be determined. "
+    node = names[0] if len(names) == 1 else "one of these nodes"
+    has_pool = plan.has_storage("storage_spaces_direct")
+    at_risk = "volumes" if has_pool else "VMs"
+    pool_condition = " and all volumes are Healthy" if has_pool else ""
+    text += (
+        f"If {node} is down, restore it urgently, "
+        f"because another node failure may take the {at_risk} offline. "
+        f"Do not update or restart a working node until every node is up{pool_condition}. "
+    )
+    if plan.operations.updating == "cluster_aware":
+        text += (
+            "Suspend any scheduled updating runs with Disable-CauClusterRole until then, and "
+            "resume them with Enable-CauClusterRole. "
+        )
+    text += "Finally, run Get-ClusterReport.ps1 again to collect the missing data."
     return (Callout("Incomplete data", text, is_warning=True),)
 
 
 def with_unknown_values(block: Block) -> Block:
-    """Call a table's open values unknown, because a running cluster does have them."""
+    """Print "unknown" for a table's missing values, because a running cluster does have them."""
     if not isinstance(block, Table):
         return block
     rows = (

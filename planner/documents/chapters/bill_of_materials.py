@@ -44,29 +44,31 @@ def materials(plan: Plan) -> tuple[Block, ...]:
     groups = by_key((line.group, _row(plan, line)) for line in bill_of_materials(plan))
     return (
         replace(join_groups(HEADINGS, groups.items()), dense=True),
-        Text(CHECK_OWNED * (OWNED in groups) + CAPACITY_ONLY),
+        Text(CHECK_OWNED + CAPACITY_ONLY if OWNED in groups else CAPACITY_ONLY),
         Text((Strong("Not included: "), "; ".join(map(lower_first, not_included(plan))) + ".")),
     )
 
 
 def purchases(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Table, ...]:
     """Return the summary's short list of what to buy, which leaves out the cables."""
-    lines = () if plan.is_existing or plan.environment == "lab" else bill_of_materials(plan)
-    items = by_key(
-        (_short_name(material), material.quantity or 0)
-        for material in lines
-        if material.group not in (OWNED, "Cables")
-    )
-    rows = ((str(sum(counts)) if all(counts) else "TBD", item) for item, counts in items.items())
-    change_rows = (
+    rows = [
         (str(purchase.quantity), f"{purchase.item} (only for change {number})")
         for number, change in enumerate(changes, start=1)
         for purchase in change.purchases
-    )
-    note = "The bill of materials has the details"
-    note += ", but not the changes or their cables." if changes else "."
-    purchase_table = table("What to buy", (*change_rows, *rows), TO_BUY, note=note if lines else "")
-    return (replace(purchase_table, dense=True),) if purchase_table.rows else ()
+    ]
+    lines = () if plan.is_existing or plan.environment == "lab" else bill_of_materials(plan)
+    lines_to_buy = [line for line in lines if line.group not in (OWNED, "Cables")]
+    quantities_by_name = by_key((_short_name(line), line.quantity or 0) for line in lines_to_buy)
+    for name, quantities in quantities_by_name.items():
+        total = str(sum(quantities)) if all(quantities) else "TBD"
+        rows.append((total, name))
+    if not rows:
+        return ()
+    note = ""
+    if lines:
+        note = "The bill of materials has the details"
+        note += ", but not the changes or their cables." if changes else "."
+    return (replace(table("What to buy", rows, TO_BUY, note=note), dense=True),)
 
 
 def _short_name(line: Material) -> str:

@@ -16,11 +16,11 @@ RESULTS = {
     "restart": "Restarted (incomplete)",
     "skipped": "Skipped",
 }
-ABOUT = (
+INTRODUCTION = (
     "This log shows when each step was performed, who performed it and what the result was. It "
     "includes failed attempts."
 )
-EARLIER = (
+EARLIER_STEPS_NOTE = (
     " Entries marked “Earlier step” were recorded for steps or tests that this document no longer "
     "contains, and show the number that they had at the time."
 )
@@ -63,7 +63,7 @@ def build_record(plan: Plan, info: DocumentInfo) -> tuple[Block, ...]:
     if not groups:
         return ()
     has_earlier = any(task_index.place_of(attempt) is None for attempt in info.attempts)
-    introduction = Text(ABOUT + (EARLIER if has_earlier else ""))
+    introduction = Text(INTRODUCTION + (EARLIER_STEPS_NOTE if has_earlier else ""))
     return (introduction, replace(make_grouped_table("", groups, columns), dense=True))
 
 
@@ -75,10 +75,16 @@ def _step(task_index: TaskIndex, attempt: Attempt) -> str:
 
 
 def _time(line: _Line) -> str:
-    start, end = line.first.started, line.last
-    if start[:10] != end[:10]:
-        return f"{start[11:16]}\u2013{end[11:16]}, {day(end[:10])}"
-    return start[11:16] if start[:16] == end[:16] else f"{start[11:16]}\u2013{end[11:16]}"
+    start_date, start_time = _date_and_time(line.first.started)
+    end_date, end_time = _date_and_time(line.last)
+    if start_date != end_date:
+        return f"{start_time}\u2013{end_time}, {day(end_date)}"
+    return start_time if start_time == end_time else f"{start_time}\u2013{end_time}"
+
+
+def _date_and_time(timestamp: str) -> tuple[str, str]:
+    """Split an ISO timestamp into its date and its hours and minutes."""
+    return timestamp[:10], timestamp[11:16]
 
 
 def _nodes(plan: Plan, counts: Counter[str]) -> str:

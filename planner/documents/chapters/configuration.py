@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from math import ceil
+from operator import itemgetter
 from typing import Any, TypeVar
 
 from planner.core.caching import once_per_plan
@@ -54,7 +55,10 @@ def size_text(plan: Plan, size_gib: float | None) -> str | None:
 
 def even_parts(columns: Sequence[T], most: int) -> list[Sequence[T]]:
     """Split columns evenly into as few tables as possible, each with ``most`` columns or fewer."""
-    size = ceil(len(columns) / ceil(len(columns) / most)) if columns else 1
+    if not columns:
+        return []
+    table_count = ceil(len(columns) / most)
+    size = ceil(len(columns) / table_count)
     return [columns[start : start + size] for start in range(0, len(columns), size)]
 
 
@@ -78,11 +82,7 @@ def rows_table(
 ) -> tuple[Table, ...]:
     """Return a table of ``rows`` without its empty columns, or () if it would say nothing."""
     first, *others = headers
-    kinds: list[tuple[str, Kind]] = [
-        (first, "strong") if isinstance(first, str) else first,
-        *((header, "text") if isinstance(header, str) else header for header in others),
-    ]
-    headings = tuple(Heading(label, 1, kind) for label, kind in kinds)
+    headings = (_heading(first, "strong"), *(_heading(header, "text") for header in others))
     cells = tuple(
         tuple(make_cell(text, heading.kind) for text, heading in zip(row, headings, strict=True))
         for row in rows
@@ -90,15 +90,19 @@ def rows_table(
     return tidy(Table(caption, headings, cells, note=note, dense=True), sentences)
 
 
-def with_key(table: Table, column: int, networks: Iterable[Sequence[Network]]) -> Table:
+def _heading(header: Header, default_kind: Kind) -> Heading:
+    label, kind = (header, default_kind) if isinstance(header, str) else header
+    return Heading(label, 1, kind)
+
+
+def with_swatches(table: Table, column: int, networks_by_row: Iterable[Sequence[Network]]) -> Table:
     """Mark a column with the color that the first of each row's networks has in the drawings."""
-    families = (
-        network_family(row_networks[0]) if row_networks else "other" for row_networks in networks
-    )
-    rows = (
-        (*row[:column], replace(row[column], swatch=family), *row[column + 1 :])
-        for row, family in zip(table.rows, families, strict=True)
-    )
+    rows = []
+    for row, networks in zip(table.rows, networks_by_row, strict=True):
+        family = network_family(networks[0]) if networks else "other"
+        cells = list(row)
+        cells[column] = replace(row[column], swatch=family)
+        rows.append(tuple(cells))
     return fit_columns(replace(table, rows=tuple(rows)))
 
 
@@ -135,13 +139,18 @@ def node_rows_table(
 
 def node_settings(plan: Plan, settings_of: Callable[[Node], Iterable[Setting]]) -> list[Setting]:
     """Merge the settings of all nodes. A value that differs between them names its nodes."""
-    pairs = ((label, (text, node.name)) for node in plan.nodes for label, text in settings_of(node))
+    values_by_label: dict[str, dict[str, list[str]]] = {}
+    for node in plan.nodes:
+        for label, value in settings_of(node):
+            nodes_by_value = values_by_label.setdefault(label, {})
+            if value:
+                nodes_by_value.setdefault(value, []).append(node.name)
+
     merged: list[Setting] = []
-    for label, values in by_key(pairs).items():
-        nodes = by_key((text, name) for text, name in values if text)
+    for label, nodes_by_value in values_by_label.items():
         lines = (
-            text if len(names) == len(plan.nodes) else f"{names_text(names)}: {text}"
-            for text, names in nodes.items()
+            value if len(names) == len(plan.nodes) else f"{names_text(names)}: {value}"
+            for value, names in nodes_by_value.items()
         )
         merged.append((label, "\n".join(lines)))
     return merged
@@ -151,14 +160,15 @@ def settings_table(
     caption: str, groups: Iterable[tuple[str, Iterable[Setting]]]
 ) -> tuple[Table, ...]:
     """Return a table of settings under group titles, or () if no setting has a value."""
-    groups_with_values = [
-        (title, [setting for setting in settings if setting[1]]) for title, settings in groups
-    ]
-    columns: tuple[Column[Setting], ...] = (
-        Column("Setting", 38, lambda setting: setting[0]),
-        Column("Value", 62, lambda setting: _capitalized(setting[1] or "")),
+    row_groups = []
+    for title, settings in groups:
+        rows = [(label, _capitalized(value)) for label, value in settings if value]
+        if rows:
+            row_groups.append((title, rows))
+    if not row_groups:
+        return ()
+    columns: tuple[Column[tuple[str, str]], ...] = (
+        Column("Setting", 38, itemgetter(0)),
+        Column("Value", 62, itemgetter(1)),
     )
-    table = make_grouped_table(
-        caption, [group for group in groups_with_values if group[1]], columns
-    )
-    return (replace(table, dense=True),) if table.rows else ()
+    return (replace(make_grouped_table(caption, row_groups, columns), dense=True),)

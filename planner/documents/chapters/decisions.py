@@ -12,7 +12,7 @@ from planner.analysis.placement.site_loss import site_losses
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.preferred_site import TIE, preferred_site
 from planner.analysis.quorum.votes import vote_table
-from planner.analysis.resiliency import RESILIENCY_WORDS
+from planner.analysis.resiliency import RACK_LEVEL
 from planner.core.formatting import and_list, choice, date, gib, pluralize, whole_gib
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import hosted_arrays, physical_arrays
@@ -35,7 +35,7 @@ from planner.documents.chapters.resilience import (
 from planner.documents.content.blocks import DASH, Block, Column, table
 from planner.schema import Node
 
-RESILIENCY = {
+RESILIENCY_REASONS = {
     "two_way_mirror": "The data is stored twice. A second failure during a repair "
     "can take the volumes offline.",
     "three_way_mirror": "The data is stored three times. "
@@ -66,7 +66,7 @@ SITE_LOSS = {
 
 
 def decisions(plan: Plan, today: str) -> tuple[Block, ...]:
-    """Return the decisions as of an ISO date. Nobody gave reasons for an existing cluster."""
+    """Return the decisions as of an ISO date. An existing cluster has none on record."""
     if plan.is_existing or not plan.nodes:
         return ()
     rows = (
@@ -75,6 +75,7 @@ def decisions(plan: Plan, today: str) -> tuple[Block, ...]:
         *_edition(plan),
         *_storage(plan),
         *_volumes(plan),
+        *_resiliency(plan),
         *network_decisions(plan),
         *_quorum(plan),
         *_sites(plan),
@@ -97,12 +98,15 @@ def _size(node: Node) -> str:
 
 
 def _nodes(plan: Plan) -> Decision:
-    count, sizes = len(plan.nodes), {_size(node) for node in plan.nodes}
+    count = len(plan.nodes)
+    sizes = {_size(node) for node in plan.nodes}
     decision = capitalize(in_words(count, "node"))
-    if len(sizes) > 1:
-        decision += " of different sizes" if "" not in sizes else ""
-    elif size := sizes.pop():
-        decision += f"{', each' if count > 1 else ''} with {size}"
+    are_sizes_known = "" not in sizes
+    if are_sizes_known and len(sizes) > 1:
+        decision += " of different sizes"
+    elif are_sizes_known:
+        size = sizes.pop()
+        decision += f", each with {size}" if count > 1 else f" with {size}"
     if spares := proven_spares(plan):
         growth = " and still cover the planned growth" if any(plan.capacity.growth) else ""
         remaining_nodes = capitalize(in_words(count - spares, "node"))
@@ -187,12 +191,14 @@ def describe_replication(plan: Plan) -> Iterator[str]:
     takeover = {True: ", and failover is automatic", False: ", and failover is manual", None: ""}
     seen: set[frozenset[str]] = set()
     for array in physical_arrays(plan):
-        pair = frozenset((array.name.casefold(), (array.replicates_to or array.name).casefold()))
+        if not array.replicates_to:
+            continue
+        pair = frozenset((array.name.casefold(), array.replicates_to.casefold()))
         if len(pair) == 2 and pair not in seen:
             seen.add(pair)
             how = takeover[array.automatic_failover]
             tool = " with Storage Replica" if array.replicated_by == "storage_replica" else ""
-            partner = plan.array_by_name.get((array.replicates_to or "").casefold())
+            partner = plan.array_by_name.get(array.replicates_to.casefold())
             if partner and (partner.replicates_to or "").casefold() == array.name.casefold():
                 yield f"{array.name} and {partner.name} replicate to each other{tool}{how}."
             else:
@@ -200,7 +206,8 @@ def describe_replication(plan: Plan) -> Iterator[str]:
 
 
 def _storage_phrase(plan: Plan, kind: str) -> str:
-    name, arrays = choice(kind, "Storage.type"), plan.arrays_of(kind)
+    name = choice(kind, "Storage.type")
+    arrays = plan.arrays_of(kind)
     if kind == "storage_spaces_direct":
         return "Storage Spaces Direct on the nodes' local drives"
     if physical := [array for array in arrays if array in physical_arrays(plan)]:
@@ -238,58 +245,51 @@ def _volumes(plan: Plan) -> Iterator[Decision]:
         for volume in plan.storage.volumes
         if volume.purpose == "csv" and plan.storage_of(volume) != "smb"
     ]
-    if csvs:
-        decision = capitalize(in_words(len(csvs), "Cluster Shared Volume"))
-        sizes = {volume.size_gib for volume in csvs}
-        if len(sizes) == 1 and (size := sizes.pop()):
-            decision += f" of {whole_gib(size)}{' each' if len(csvs) > 1 else ''}"
-        if uses_storage_replica(plan):
-            reason = (
-                "A replicated volume is owned by a node at its source site. VMs at the other site "
-                "access it over the site link."
-            )
-        elif len(csvs) >= len(plan.nodes):
-            reason = "Each node can own a volume."
-        else:
-            reason = "All nodes can access a CSV at the same time, so VMs fail over individually."
-        yield Decision("Volumes", decision, [reason if len(plan.nodes) > 1 else ""])
-    if plan.has_storage("storage_spaces_direct"):
-        kinds = by_key(
-            (volume.resiliency, volume.name) for volume in pool_volumes(plan) if volume.resiliency
+    if not csvs:
+        return
+    decision = capitalize(in_words(len(csvs), "Cluster Shared Volume"))
+    size = csvs[0].size_gib
+    if size and all(volume.size_gib == size for volume in csvs):
+        decision += f" of {whole_gib(size)}{' each' if len(csvs) > 1 else ''}"
+    if uses_storage_replica(plan):
+        reason = (
+            "A replicated volume is owned by a node at its source site. VMs at the other site "
+            "access it over the site link."
         )
-        for kind, names in kinds.items():
-            decision = capitalize(RESILIENCY_WORDS[kind].removeprefix("a "))
-            decision += f" for {names_text(names)}" if len(kinds) > 1 else ""
-            reasons = [RESILIENCY[kind]]
-            if kind == "three_way_mirror" and keeps_running(plan, 2):
-                reasons.append("They also stay online if two nodes fail.")
-            yield Decision("Resiliency", decision, reasons)
+    elif len(csvs) >= len(plan.nodes):
+        reason = "Each node can own a volume."
+    else:
+        reason = "All nodes can access a CSV at the same time, so VMs fail over individually."
+    yield Decision("Volumes", decision, [reason if len(plan.nodes) > 1 else ""])
+
+
+def _resiliency(plan: Plan) -> Iterator[Decision]:
+    if not plan.has_storage("storage_spaces_direct"):
+        return
+    names_by_kind = by_key(
+        (volume.resiliency, volume.name) for volume in pool_volumes(plan) if volume.resiliency
+    )
+    for kind, names in names_by_kind.items():
+        decision = choice(kind, "Volume.resiliency")
+        if kind == RACK_LEVEL:  # its label adds the number of copies, which the reason states
+            decision = "Rack-level nested mirror"
+        if len(names_by_kind) > 1:
+            decision += f" for {names_text(names)}"
+        reasons = [RESILIENCY_REASONS[kind]]
+        if kind == "three_way_mirror" and keeps_running(plan, 2):
+            reasons.append("They also stay online if two nodes fail.")
+        yield Decision("Resiliency", decision, reasons)
 
 
 def _quorum(plan: Plan) -> Iterator[Decision]:
-    kind, votes = plan.quorum.witness.type, vote_table(plan)
+    kind = plan.quorum.witness.type
     if kind is None:
         return
-    losses = [row.loss for row in single_failures(plan, "node")]
-    if kind == "disk_only":
-        reasons = ["The cluster stops if this disk fails."]
-    elif not all(loss.keeps_quorum for loss in losses):
-        is_sure = any(not loss.keeps_quorum and not loss.is_undecided for loss in losses)
-        reasons = ["The cluster can lose quorum when a single node fails." if is_sure else ""]
-    else:
-        reasons = [f"The cluster needs {votes.needed} of {votes.total} votes to keep running."]
-        first_two_nodes = [Component("node", (node.name,)) for node in plan.nodes[:2]]
-        if kind != "none" and votes.witness_counts and votes.node_votes % 2 == 0:
-            reasons.append("The witness provides the deciding vote if the nodes split evenly.")
-        elif (
-            kind != "none"
-            and not votes.witness_counts
-            and simulate_failure(plan, first_two_nodes, in_order=True).keeps_quorum
-        ):
-            reasons.append("If a node fails, the witness gains a vote to keep the total odd.")
+    reasons = list(_describe_votes(plan))
     site = plan.quorum.witness.site
     node_sites = {node.site.casefold() for node in plan.nodes if node.site}
-    if kind == "file_share" and site and len(node_sites) > 1 and site.casefold() not in node_sites:
+    is_at_separate_site = site and len(node_sites) > 1 and site.casefold() not in node_sites
+    if kind == "file_share" and is_at_separate_site:
         reasons.append(
             f"The witness is at a separate site ({site}), so it stays available if one of the "
             "cluster's sites fails."
@@ -297,6 +297,27 @@ def _quorum(plan: Plan) -> Iterator[Decision]:
     if kind == "cloud":
         reasons.append("A cloud witness needs no hardware, but the nodes need internet access.")
     yield Decision("Quorum", WITNESSES[kind], reasons)
+
+
+def _describe_votes(plan: Plan) -> Iterator[str]:
+    if plan.quorum.witness.type == "disk_only":
+        yield "The cluster stops if this disk fails."
+        return
+    quorum_losses = [row.loss for row in single_failures(plan, "node") if not row.loss.keeps_quorum]
+    if quorum_losses:
+        if any(not loss.is_undecided for loss in quorum_losses):
+            yield "The cluster can lose quorum when a single node fails."
+        return
+    votes = vote_table(plan)
+    yield f"The cluster needs {votes.needed} of {votes.total} votes to keep running."
+    if plan.quorum.witness.type == "none":
+        return
+    if not votes.witness_counts:
+        first_two_nodes = [Component("node", (node.name,)) for node in plan.nodes[:2]]
+        if simulate_failure(plan, first_two_nodes, in_order=True).keeps_quorum:
+            yield "If a node fails, the witness gains a vote to keep the total odd."
+    elif votes.node_votes % 2 == 0:
+        yield "The witness provides the deciding vote if the nodes split evenly."
 
 
 def _sites(plan: Plan) -> Iterator[Decision]:
@@ -319,11 +340,8 @@ def _sites(plan: Plan) -> Iterator[Decision]:
     elif any(not loss.fits for loss in site_losses(plan)):
         reasons.append("The growth reserve does not fit after the loss of a site (see Sizing).")
     has_pool = plan.has_storage("storage_spaces_direct")
-    if (
-        at_least(plan.oldest_version, "2016")
-        and not has_pool
-        and (preferred := preferred_site(plan))
-    ):
+    can_prefer_site = at_least(plan.oldest_version, "2016") and not has_pool
+    if can_prefer_site and (preferred := preferred_site(plan)):
         why = "" if preferred.reason == TIE else f" because {preferred.reason}"
         reasons.append(f"{preferred.name} is the preferred site{why}.")
     yield Decision("Sites", capitalize(decision), reasons)

@@ -7,6 +7,7 @@ from planner.analysis.failures.components import with_kind
 from planner.analysis.failures.effects import OUTAGE, UNKNOWN
 from planner.analysis.recovery import recovery_groups
 from planner.core.formatting import and_list
+from planner.core.grouping import by_key
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.plan import Plan
 from planner.documents.acceptance.conditions import (
@@ -54,25 +55,30 @@ def quorum_loss(plan: Plan) -> Duty:
             *start,
             run("Stop-Service -Name ClusSvc", f"Start-ClusterNode -{force}"),
             f"Later, start {other_nodes(plan)} with Start-ClusterNode -PreventQuorum.",
-            pool * (has_pool(plan) and len(plan.nodes) > 2),
+            pool if has_pool(plan) and len(plan.nodes) > 2 else "",
         ),
         ("QRM-33",),
     )
 
 
 def disasters(plan: Plan) -> Iterator[Duty]:
+    yield from _array_loss(plan)
+    yield from _site_losses(plan)
+    yield from _disaster_recovery(plan)
+
+
+def _array_loss(plan: Plan) -> Iterator[Duty]:
     arrays = copying_arrays(plan)
     if not all(array.automatic_failover for array in arrays):
-        is_open = any(array.automatic_failover is not False for array in arrays)
+        may_take_over = any(array.automatic_failover is not False for array in arrays)
+        condition = " and the other array has not taken over" if may_take_over else ""
         yield Duty(
             "Loss of an array",
             (
                 Caution(
                     "Promote a replica only if the array that serves its volumes has failed"
-                    f"{' and the other array has not taken over' if is_open else ''}. First, "
-                    "confirm that "
-                    "the failed array is really down and not just unreachable, and keep it "
-                    "offline, "
+                    f"{condition}. First, confirm that the failed array is really down and not "
+                    "just unreachable, and keep it offline, "
                     "because two writable copies would diverge."
                 ),
                 "Check that the replica is current, and "
@@ -89,13 +95,17 @@ def disasters(plan: Plan) -> Iterator[Duty]:
                 "maintenance.",
             ),
         )
-    yield from _site_losses(plan)
+
+
+def _disaster_recovery(plan: Plan) -> Iterator[Duty]:
     methods = {group.key for group in recovery_groups(plan)} - {None, "stretched_cluster"}
     if not methods:
         return
-    disaster, test = "Disaster recovery", "Testing disaster recovery"
+    disaster = "Disaster recovery"
+    test = "Testing disaster recovery"
     yield Duty(disaster, Caution("Make sure that the failed site will remain offline."))
-    if has_replica := "hyper_v_replica" in methods and runs_at_least(plan, "2012"):
+    has_replica = "hyper_v_replica" in methods and runs_at_least(plan, "2012")
+    if has_replica:
         yield Duty(
             disaster,
             "For VMs that use Hyper-V Replica, run Start-VMFailover on each replica, and connect "
@@ -136,39 +146,38 @@ def _site_losses(plan: Plan) -> Iterator[Duty]:
     """Yield what to expect and do after the loss of each site of a stretched cluster."""
     node_sites = {(node.site or "").casefold() for node in plan.nodes}
     sites = [site.name for site in plan.sites if site.name.casefold() in node_sites]
-    if not sites[1:]:
+    if len(sites) < 2:
         return
-    sites_by_procedure: dict[str, list[str]] = {}
-    for site in sites:
-        result = simulate_failure(plan, [Component("site", (site,))])
-        if result.label == UNKNOWN:
-            procedure = (
-                "The VMs might not restart automatically. Verify that the cluster has quorum and "
-                "that the volumes are online, and then start any VMs that have stopped."
-            ) + _manual_takeover(plan, site)
-        elif not result.keeps_quorum:
-            procedure = (
-                "The cluster can lose quorum and stop. If it does, make sure that the failed site "
-                "stays offline before you force quorum on a remaining node."
-            )
-        elif result.volumes_lost:
-            procedure = "VMs stay offline until their volumes are available again."
-            procedure += _manual_takeover(plan, site)
-        elif result.effect == OUTAGE or result.vms_not_placed:
-            procedure = "Not all VMs can run on the remaining nodes, so decide which ones to start."
-        else:
-            procedure = "The highly available VMs restart on the remaining nodes automatically."
-            if runs_at_least(plan, "2016"):
-                procedure += " The cluster can wait up to four minutes before it restarts them."
-            procedure = f"{procedure} {manual_start_sentence(plan)}".rstrip()
-        sites_by_procedure.setdefault(procedure, []).append(site)
+    sites_by_procedure = by_key((_site_loss_procedure(plan, site), site) for site in sites)
     facts = ("REC-22",) if runs_at_least(plan, "2016") else ()
     for procedure, names in sites_by_procedure.items():
-        site_text = (
-            "a site" if names == sites else " or ".join(with_kind("site", name) for name in names)
-        )
-        yield Duty(f"Loss of {site_text}", procedure, facts)
+        site_names = " or ".join(with_kind("site", name) for name in names)
+        occasion = "Loss of a site" if names == sites else f"Loss of {site_names}"
+        yield Duty(occasion, procedure, facts)
     yield _site_return(plan)
+
+
+def _site_loss_procedure(plan: Plan, site: str) -> str:
+    loss = simulate_failure(plan, [Component("site", (site,))])
+    if loss.label == UNKNOWN:
+        return (
+            "The VMs might not restart automatically. Verify that the cluster has quorum and "
+            "that the volumes are online, and then start any VMs that have stopped."
+        ) + _manual_takeover(plan, site)
+    if not loss.keeps_quorum:
+        return (
+            "The cluster can lose quorum and stop. If it does, make sure that the failed site "
+            "stays offline before you force quorum on a remaining node."
+        )
+    if loss.volumes_lost:
+        takeover = _manual_takeover(plan, site)
+        return f"VMs stay offline until their volumes are available again.{takeover}"
+    if loss.effect == OUTAGE or loss.vms_not_placed:
+        return "Not all VMs can run on the remaining nodes, so decide which ones to start."
+    text = "The highly available VMs restart on the remaining nodes automatically."
+    if runs_at_least(plan, "2016"):
+        text += " The cluster can wait up to four minutes before it restarts them."
+    return f"{text} {manual_start_sentence(plan)}".rstrip()
 
 
 def _manual_takeover(plan: Plan, site: str) -> str:
@@ -189,19 +198,17 @@ def _manual_takeover(plan: Plan, site: str) -> str:
 def _site_return(plan: Plan) -> Duty:
     devices = "switches, then its storage" if physical_arrays(plan) else "switches"
     signs = ["all nodes are Up", *storage_is_repaired(plan)]
-    isolation = direction = ""
+    warning = ""
     if not all(array.automatic_failover for array in copying_arrays(plan)):
-        isolation = (
+        warning = (
             "If the surviving array took over any volumes, first block all nodes from accessing "
-            "the failed array, which could come back with outdated, writable copies."
-        )
-        direction = (
-            " Restore access to the array only after those volumes have become replicas on it. "
+            "the failed array, which could come back with outdated, writable copies. "
+            "Restore access to the array only after those volumes have become replicas on it. "
             "Do not reverse the replication of any other volume."
         )
     elif copying_arrays(plan):
-        direction = (
-            " If the surviving array took over any volumes, verify that they replicate to the "
+        warning = (
+            "If the surviving array took over any volumes, verify that they replicate to the "
             "recovered site before you start the nodes. Do not reverse the replication of any "
             "other volume."
         )
@@ -216,7 +223,7 @@ def _site_return(plan: Plan) -> Duty:
     return Duty(
         "Recovering a failed site",
         (
-            Caution(warning) if (warning := (isolation + direction).strip()) else "",
+            Caution(warning) if warning else "",
             f"Power on the site's {devices} and then its nodes.",
             f"Wait until {and_list(signs)} before you move VMs back.{failback}",
         ),

@@ -1,4 +1,4 @@
-"""The unit of which the operating procedures consist."""
+"""A part of an operating procedure. Duties with the same occasion are printed together."""
 
 from typing import NamedTuple
 

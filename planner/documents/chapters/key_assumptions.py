@@ -19,25 +19,34 @@ Statement = tuple[str, Who]
 
 def key_assumptions(plan: Plan, *owners: Who) -> tuple[str, ...]:
     """Return the assumptions that ``owners`` must confirm, and that no prerequisite covers."""
-    fields = {assumption.field for assumption in assumed_places(plan).values()}
-    statements = [*_workload(plan, fields), *_hardware(plan, fields)]
-    if plan.directory.mode != "workgroup" and "directory/domain" in fields:
+    assumed_fields = {assumption.field for assumption in assumed_places(plan).values()}
+    statements = [
+        *_workload(plan, assumed_fields),
+        *_guests(plan, assumed_fields),
+        *_hardware(plan, assumed_fields),
+    ]
+    if plan.directory.mode != "workgroup" and "directory/domain" in assumed_fields:
         statements.append((f"The Active Directory domain is {plan.directory.domain}.", "directory"))
     return tuple(text for text, owner in statements if owner in owners)
 
 
-def _workload(plan: Plan, fields: set[str]) -> Iterator[Statement]:
-    if fields & {"vms/*/vcpus", "vms/*/memory_gib"}:
+def _workload(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
+    if assumed_fields & {"vms/*/vcpus", "vms/*/memory_gib"}:
         load = total_load(plan)
         size = f"{pluralize(load.vcpus, 'vCPU')} and {whole_gib(load.memory_gib)} of memory"
         yield f"The workload is {pluralize(load.vms, 'VM')} with a total of {size}.", "client"
     if count := plan.powered_off_vms:
         subject = "powered-off VM is" if count == 1 else f"{in_words(count, 'powered-off VM')} are"
         yield f"The {subject} not needed on the new cluster.", "client"
-    if "capacity/growth_percent_per_year" in fields and any(plan.capacity.growth):
+    if "capacity/growth_percent_per_year" in assumed_fields and any(plan.capacity.growth):
         yield f"A growth reserve of {describe_growth(plan)} is sufficient.", "client"
-    if "capacity/vcpus_per_core_limit" in fields and (ratio := plan.capacity.vcpus_per_core_limit):
+    if "capacity/vcpus_per_core_limit" in assumed_fields and (
+        ratio := plan.capacity.vcpus_per_core_limit
+    ):
         yield f"A ratio of {ratio:g}:1 (vCPUs to physical cores) suits the workload.", "client"
+
+
+def _guests(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
     places = assumed_places(plan)
     guests = [vm for vm in plan.vms if path("vms", vm.name, "guest_os") in places]
     if guests:
@@ -55,17 +64,17 @@ def _workload(plan: Plan, fields: set[str]) -> Iterator[Statement]:
         yield f"All VMs connect to VLAN {vlan}.", "network"
     if plan.is_vmware_migration:
         yield "Any guest OS that Hyper-V does not support will be upgraded or replaced.", "client"
-        if "vms/*/generation" in fields and at_least(plan.windows_server, "2012r2"):
+        if "vms/*/generation" in assumed_fields and at_least(plan.windows_server, "2012r2"):
             yield "Each VM's generation matches its firmware (1 for BIOS, 2 for UEFI).", "client"
 
 
-def _hardware(plan: Plan, fields: set[str]) -> Iterator[Statement]:
+def _hardware(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
     # A plan has no certification status for pool drives.
     if plan.has_storage("storage_spaces_direct"):
         version = version_name(plan.windows_server)
         yield f"The pool drives are certified for {version}.", "vendor"
     yield from _arrays(plan)
-    if "storage/type" in fields:
+    if "storage/type" in assumed_fields:
         yield f"{choice(plan.storage.type, 'Storage.type')} is the right storage type.", "client"
     if len(plan.networks_for("smb")) > 1 and (servers := uncabled_file_servers(plan)):
         yield f"Every storage network has its own connection to {names_text(servers)}.", "storage"
@@ -80,7 +89,8 @@ def _arrays(plan: Plan) -> Iterator[Statement]:
             for port in array.ports
             if path("storage", "arrays", array.name, "ports", port.name, "controller") in places
         ]
-        if len(controllers := {port.controller for port in assumed}) > 1:
+        controllers = {port.controller for port in assumed}
+        if len(controllers) > 1:
             count = in_words(len(controllers), "controller")
             ports = in_words(len(assumed), "host port")
             yield f"{array.name} has {count} and at least {ports}.", "storage"

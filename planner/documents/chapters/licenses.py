@@ -1,6 +1,7 @@
 """Tables that compare the number of Standard and Datacenter licenses needed, without prices."""
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from planner.analysis.capacity.license_versions import oldest_license_version, upgraded_license
 from planner.analysis.capacity.licenses import (
@@ -18,10 +19,13 @@ from planner.core.name_ranges import group_by_key
 from planner.core.plan import Plan, at_least
 from planner.documents.content.blocks import Column, Table, table
 
-ONE_BY_ONE = 3  # with more nodes, identical ones share a row
+MAX_LISTED_NODES = 3  # with more nodes, identical ones share a row
 MAX_DOWN = 2
 
-Row = tuple[str, NodeLicenses, int]
+
+class Row(NamedTuple):
+    node_names: str
+    licenses: NodeLicenses
 
 
 def smaller_edition(plan: Plan) -> str:
@@ -36,8 +40,8 @@ def smaller_edition(plan: Plan) -> str:
 def by_failures(plan: Plan) -> Table:
     """Return a table of the licenses that the cluster needs for each number of failed nodes."""
     tolerated = plan.capacity.node_failures_to_tolerate
-    downs = sorted({*range(MAX_DOWN + 1), tolerated})
-    needed = [licenses(plan, down) for down in downs if down < max(1, len(plan.nodes))]
+    failure_counts = sorted({*range(MAX_DOWN + 1), tolerated})
+    needed = [licenses(plan, down) for down in failure_counts if down < max(1, len(plan.nodes))]
     columns: tuple[Column[Licenses], ...] = (
         Column("Licensed for", 40, lambda row: _policy(row.failures, tolerated)),
         Column("Windows VMs per node", 18, _most_guests, "number"),
@@ -81,9 +85,10 @@ def _datacenter(needed: Licenses) -> str | None:
 
 def _notes(plan: Plan, needed: list[Licenses]) -> Iterator[str]:
     growth = plan.capacity.growth_percent
+    with_growth = f", including {format_rounded(growth)}% growth" if growth else ""
     yield (
         "Each node is licensed for the highest number of Windows VMs placed on it or on an "
-        f"identical node{f', including {format_rounded(growth)}% growth' if growth else ''}. "
+        f"identical node{with_growth}. "
         "Microsoft's Product Terms apply. Software Assurance and per-VM licensing are not "
         "included."
     )
@@ -106,18 +111,19 @@ def by_node(plan: Plan) -> Table:
     needed = licenses(plan, plan.capacity.node_failures_to_tolerate)
     name = smaller_edition(plan)
     columns: tuple[Column[Row], ...] = (
-        Column("Node", 22, lambda row: row[0]),
-        Column("Licenses per set", 15, lambda row: number(row[1].in_a_set), "number"),
-        Column("Windows VMs", 15, lambda row: number(row[1].guests), "number"),
-        Column(f"{name} sets", 20, lambda row: number(row[1].sets), "number"),
-        Column(name, 14, lambda row: number(row[1].smaller), "number"),
-        Column("Datacenter", 14, lambda row: number(row[1].datacenter), "number"),
+        Column("Node", 22, lambda row: row.node_names),
+        Column("Licenses per set", 15, lambda row: number(row.licenses.in_a_set), "number"),
+        Column("Windows VMs", 15, lambda row: number(row.licenses.guests), "number"),
+        Column(f"{name} sets", 20, lambda row: number(row.licenses.sets), "number"),
+        Column(name, 14, lambda row: number(row.licenses.smaller), "number"),
+        Column("Datacenter", 14, lambda row: number(row.licenses.datacenter), "number"),
     )
-    rows = group_by_key(needed.nodes, license_key, ONE_BY_ONE)
-    return table("Licenses per node", rows, columns, note=_workings(plan, needed.unknown))
+    groups = group_by_key(needed.nodes, license_key, MAX_LISTED_NODES)
+    rows = [Row(names, node_licenses) for names, node_licenses, _ in groups]
+    return table("Licenses per node", rows, columns, note=_licensing_rules(plan, needed.unknown))
 
 
-def _workings(plan: Plan, unknown: int) -> str:
+def _licensing_rules(plan: Plan, unknown: int) -> str:
     version = oldest_license_version(plan)
     allowed = guests_per_license_set("enterprise" if version == "2008r2" else "standard", version)
     if at_least(version, "2016"):

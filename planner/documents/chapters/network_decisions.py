@@ -75,16 +75,27 @@ def _port_uses(plan: Plan, node: Node) -> dict[str, set[str]]:
         for nic in connection.nics:
             uses.setdefault(nic.name, set()).update(set(connection.network.purposes) - {"vm"})
     for switch in vm_switches(plan):
-        for nic in plan.nics_below(node, switch.name)[0]:
+        nics, _, _ = plan.nics_below(node, switch.name)
+        for nic in nics:
             uses.setdefault(nic.name, set()).add("vm")
     return {name: purposes for name, purposes in uses.items() if purposes}
 
 
 def _networking(plan: Plan, node: Node, uses: dict[str, set[str]]) -> Decision:
-    groups = by_key(
+    nics_by_team_and_traffic = by_key(
         ((nic.team, frozenset(uses[nic.name])), nic) for nic in node.nics if nic.name in uses
     )
-    *others, last = (_describe_ports(plan, nics, traffic) for (_, traffic), nics in groups.items())
+    *others, last = (
+        _describe_ports(plan, nics, traffic)
+        for (_, traffic), nics in nics_by_team_and_traffic.items()
+    )
+    ports = ", ".join((*others, f"and {last}")) if others else last
+    are_nodes_alike = all(_port_uses(plan, other_node) == uses for other_node in plan.nodes)
+    subject = "Each node" if are_nodes_alike else node.name
+    return Decision("Networking", f"{subject} uses {ports}.", _port_reasons(plan, node, uses))
+
+
+def _port_reasons(plan: Plan, node: Node, uses: dict[str, set[str]]) -> list[str]:
     reasons = []
     storage = [traffic for traffic in uses.values() if traffic & {"iscsi", "smb"}]
     if any("vm" in traffic for traffic in storage):
@@ -99,18 +110,15 @@ def _networking(plan: Plan, node: Node, uses: dict[str, set[str]]) -> Decision:
             if is_exclusive
             else "Separate ports are reserved for storage traffic."
         )
-    smb = [nic for nic in node.nics if "smb" in uses.get(nic.name, ())]
-    if smb and all(has_rdma(nic) and _team_kind(plan, nic) in ("", "set") for nic in smb):
+    smb_nics = [nic for nic in node.nics if "smb" in uses.get(nic.name, ())]
+    if smb_nics and all(has_rdma(nic) and _team_kind(plan, nic) in ("", "set") for nic in smb_nics):
         reasons.append("RDMA reduces the latency and processor load of SMB storage traffic.")
-        if any("roce" in (nic.rdma or "") and not is_direct(nic) for nic in smb):
+        if any("roce" in (nic.rdma or "") and not is_direct(nic) for nic in smb_nics):
             reasons.append("The NICs use RoCE, so the switches need Data Center Bridging (DCB).")
     reasons.append(_impact(plan, "nic", "NIC"))
     if worst_impact(plan, "card") != worst_impact(plan, "nic"):
         reasons.append(_impact(plan, "card", "card"))
-    is_alike = all(_port_uses(plan, other_node) == uses for other_node in plan.nodes)
-    ports = ", ".join((*others, f"and {last}")) if others else last
-    subject = "Each node" if is_alike else node.name
-    return Decision("Networking", f"{subject} uses {ports}.", reasons)
+    return reasons
 
 
 def _team_kind(plan: Plan, nic: Nic) -> str | None:
@@ -131,18 +139,14 @@ def _describe_ports(plan: Plan, nics: list[Nic], traffic: frozenset[str]) -> str
 
 
 def _switches(plan: Plan) -> Iterator[Decision]:
-    kinds = (("ethernet", "Ethernet"), ("fibre_channel", "Fibre Channel"))
-    names = {
-        kind: {switch.name for switch in plan.switches if switch.kind == kind} for kind, _ in kinds
-    }
-    parts = [
-        in_words(len(names[kind]), f"{word} switch", f"{word} switches")
-        for kind, word in kinds
-        if names[kind]
-    ]
-    if not parts:
+    phrases = []
+    for kind, label in (("ethernet", "Ethernet"), ("fibre_channel", "Fibre Channel")):
+        names = {switch.name for switch in plan.switches if switch.kind == kind}
+        if names:
+            phrases.append(in_words(len(names), f"{label} switch", f"{label} switches"))
+    if not phrases:
         return
     reasons = [_impact(plan, "switch", "switch")]
     if len(plan.switches) == 1 and plan.environment == "lab":
         reasons.insert(0, "A single switch keeps the cost of a lab low.")
-    yield Decision("Switches", capitalize(and_list(parts)), reasons)
+    yield Decision("Switches", capitalize(and_list(phrases)), reasons)

@@ -100,17 +100,17 @@ MOVE_CORE_GROUP = (
 
 def procedures(plan: Plan) -> Iterator[Duty]:
     """Yield the procedures, from the routine to the rare. Several can share an occasion."""
-    production = () if plan.environment == "lab" else (_faults, _backup, _everyday_changes)
-    for part in (
-        _maintenance,
-        _shutdown,
-        _lost_hardware,
-        *production,
-        disasters,
-        _rare_changes,
-        _upgrade,
-    ):
-        yield from part(plan)
+    yield from _maintenance(plan)
+    yield from _shutdown(plan)
+    yield from _startup(plan)
+    yield from _lost_hardware(plan)
+    if plan.environment != "lab":
+        yield from _faults(plan)
+        yield from _backup(plan)
+        yield from _everyday_changes(plan)
+    yield from disasters(plan)
+    yield from _rare_changes(plan)
+    yield from _upgrade(plan)
 
 
 def _limit_with_witness(plan: Plan) -> MaintenanceLimit | None:
@@ -132,8 +132,11 @@ def _pool_needs_all_other_nodes(plan: Plan) -> bool:
 
 def _maintenance(plan: Plan) -> Iterator[Duty]:
     limit = maintenance_limit(plan)
-    if limit == "outage" and (limit := _limit_with_witness(plan)) != "outage":
-        yield Duty(MAINTENANCE, Caution(NO_WITNESS))
+    if limit == "outage":
+        # If a witness would prevent the outage, ask for one and describe the procedure with it.
+        limit = _limit_with_witness(plan)
+        if limit != "outage":
+            yield Duty(MAINTENANCE, Caution(NO_WITNESS))
     lacks_node = limit == "unknown" and unread_nodes(plan)
     text = ALL_NODES_UP if lacks_node else LIMITS[limit].format(others=other_nodes(plan))
     yield Duty(MAINTENANCE, Caution(text), ("OPS-11",))
@@ -180,10 +183,12 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
             ("OPS-10",),
         )
     else:
-        empty = "Live migrate the running VMs off the node." * (limit != "quick_migration")
+        move_vms = (
+            "" if limit == "quick_migration" else "Live migrate the running VMs off the node."
+        )
         yield step(
             (
-                empty,
+                move_vms,
                 "Pause the node from its own console.",
                 run(IMPORT, f"Suspend-ClusterNode {node}"),
             )
@@ -209,47 +214,46 @@ def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[D
     yield step(
         run(f"{resume} -Failback Immediate") if runs_at_least(plan, "2012") else run(IMPORT, resume)
     )
-    if repaired := storage_is_repaired(plan):
-        conditions = and_list([*repaired, *(["the volumes are Healthy again"] * has_pool(plan))])
-        yield step(f"Before you start on the next node, wait until {conditions}.")
+    if conditions := list(storage_is_repaired(plan)):
+        if has_pool(plan):
+            conditions.append("the volumes are Healthy again")
+        yield step(f"Before you start on the next node, wait until {and_list(conditions)}.")
 
 
 def _shutdown(plan: Plan) -> Iterator[Duty]:
-    """Yield how to shut down the whole cluster, and how to start it again."""
-    stop, start = SHUTDOWN, "Starting the cluster"
-    pool = "Take the pool's virtual disks offline, and then the pool itself." * has_pool(plan)
-    shared = "the storage and the switches" if physical_arrays(plan) else "the switches"
     if hosted_arrays(plan):
-        yield Duty(stop, "First, check the vendor's procedure for stopping the storage software.")
-    yield Duty(
-        stop,
-        (
-            "Shut down the VMs.",
-            pool,
-            "Run Stop-Cluster, and shut down the nodes.",
-            f"Power off {shared} last.",
-        ),
-    )
-    dependencies = ["the switches", *(["the storage"] if physical_arrays(plan) else [])]
+        yield Duty(
+            SHUTDOWN, "First, check the vendor's procedure for stopping the storage software."
+        )
+    actions = ["Shut down the VMs."]
+    if has_pool(plan):
+        actions.append("Take the pool's virtual disks offline, and then the pool itself.")
+    devices = "the storage and the switches" if physical_arrays(plan) else "the switches"
+    actions += ["Run Stop-Cluster, and shut down the nodes.", f"Power off {devices} last."]
+    yield Duty(SHUTDOWN, tuple(actions))
+
+
+def _startup(plan: Plan) -> Iterator[Duty]:
+    occasion = "Starting the cluster"
+    dependencies = ["the switches"]
+    if physical_arrays(plan):
+        dependencies.append("the storage")
     if has_cno(plan):
         dependencies.append("any external domain controllers")
     if plan.quorum.witness.type in ("file_share", "usb"):
         dependencies.append("the device that hosts the witness share")
-    yield Duty(start, f"Power on {and_list(dependencies)} before the nodes.")
+    yield Duty(occasion, f"Power on {and_list(dependencies)} before the nodes.")
     if len(plan.nodes) != 1 and plan.quorum.witness.type in ("file_share", "cloud", "usb"):
         yield Duty(
-            start,
+            occasion,
             "After an unplanned outage, begin with the node that was the last to go down, because "
             "it has the latest copy of the cluster database.",
             ("QRM-36", "QRM-13"),
         )
     online = "Verify that the storage is online"
-    if pool:
+    if has_pool(plan):
         online = "Bring the pool and all of its virtual disks online"
-    yield Duty(
-        start,
-        ("If necessary, run Start-Cluster.", f"{online}, and then start the VMs."),
-    )
+    yield Duty(occasion, ("If necessary, run Start-Cluster.", f"{online}, and then start the VMs."))
 
 
 def _backup(plan: Plan) -> Iterator[Duty]:
@@ -354,7 +358,7 @@ def _grow_pooled_volume(plan: Plan) -> str:
     kinds = {
         resiliency_to_build(plan, volume) for volume in plan.volumes_on("storage_spaces_direct")
     }
-    tiered = kinds - RESILIENCY.keys()
+    tiered = kinds - RESILIENCY.keys()  # the kinds that have no resiliency setting of their own
     if plan.is_existing or (tiered and tiered != kinds):
         return (
             "If Get-StorageTier lists tiers for the volume, run Resize-StorageTier on each of "
@@ -391,7 +395,8 @@ def _dead_node(plan: Plan) -> Iterator[Instruction]:
         "Give its replacement the same Windows, network and storage connection settings. "
         "Validate, and add it."
     )
-    yield run("Add-ClusterNode -Name <node>" + " -NoStorage" * runs_at_least(plan, "2012"))
+    option = " -NoStorage" if runs_at_least(plan, "2012") else ""
+    yield run(f"Add-ClusterNode -Name <node>{option}")
 
 
 def _failed_path(plan: Plan) -> Iterator[Instruction]:

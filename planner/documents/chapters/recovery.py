@@ -19,9 +19,9 @@ from planner.core.plan import Plan
 from planner.documents.content.blocks import Column, Table, table
 from planner.rules.queries.nodes import node_sites
 
-OPEN = "Not set"
+NOT_SET = "Not set"
 NOT_COPIED = "Not estimated"  # the application replicates its own data
-BY_VOLUME = ("storage_replica", "array")
+VOLUME_LEVEL_METHODS = ("storage_replica", "array")
 
 
 def recovery_table(plan: Plan) -> Table:
@@ -31,9 +31,9 @@ def recovery_table(plan: Plan) -> Table:
         Column("Method", 17, _method),
         Column("Objectives", 16, _objectives, "lines"),
         Column("Expected data loss", 12, _format_data_loss),
-        Column("Estimated recovery time", 15, _running),
-        Column("Required bandwidth", 12, _line),
-        Column("Initial replication", 13, _first_copy),
+        Column("Estimated recovery time", 15, _recovery_time),
+        Column("Required bandwidth", 12, _required_bandwidth),
+        Column("Initial replication", 13, _initial_replication),
     )
     return table(
         "Disaster recovery",
@@ -55,7 +55,7 @@ def recovery_lines(plan: Plan, failure: FailureResult) -> Iterator[str]:
         down = any(name in stopped for vm in recovery.vms for name in instance_names(vm))
         if down and recovery.key != "stretched_cluster":
             data_loss = f"data loss: {lower_first(_format_data_loss(recovery))}"
-            running = f"recovery time: {lower_first(_running(recovery))}"
+            running = f"recovery time: {lower_first(_recovery_time(recovery))}"
             yield f"{_group(recovery)}: {_method(recovery)}; {data_loss}; {running}"
 
 
@@ -64,7 +64,8 @@ def _notes(plan: Plan) -> Iterator[str]:
     if ungrouped_vms := vms_without_group(plan):
         # A replicated volume also protects the other VMs that are stored on it.
         by_volume = (
-            any(recovery.key in BY_VOLUME for recovery in groups) or len(node_sites(plan)) > 1
+            any(recovery.key in VOLUME_LEVEL_METHODS for recovery in groups)
+            or len(node_sites(plan)) > 1
         )
         backup = "" if by_volume else " and can be recovered only from a backup"
         names = join_names(vm.name for vm in ungrouped_vms)
@@ -91,34 +92,35 @@ def _may_miss_rto(recovery: GroupRecovery) -> bool:
     hours = recovery.group.down_hours
     if hours is None or recovery.method is None:
         return False
-    return hours < recovery.method.hours[1]
+    _, max_hours = recovery.method.hours
+    return hours < max_hours
 
 
 def _shared_links(groups: tuple[GroupRecovery, ...]) -> Iterator[str]:
-    """Yield the totals of groups with the same target, whose rows each assume an idle link."""
-    links = by_key(
+    """Yield the totals of groups that may share a link, because each row assumes an idle one."""
+    groups_by_link = by_key(
         ((recovery.group.target, recovery.line_mbps), recovery)
         for recovery in groups
         if recovery.copy_hours
     )
-    for (_, speed), members in links.items():
-        if len(members) > 1 and speed:
-            time = duration(sum(recovery.copy_hours or 0 for recovery in members) * 60)
-            needs = [
-                recovery.needed_mbps for recovery in members if recovery.needed_mbps is not None
-            ]
-            total = f". After that, they need {mbps(round(sum(needs)))} in total"
-            yield (
-                f"If the groups share one {mbps(speed)} link, "
-                f"their initial replication takes about {time}"
-                f"{total if len(needs) == len(members) else ''}."
-            )
+    for (_, speed), members in groups_by_link.items():
+        if len(members) == 1 or not speed:
+            continue
+        hours = sum(member.copy_hours or 0 for member in members)
+        text = (
+            f"If the groups share one {mbps(speed)} link, "
+            f"their initial replication takes about {duration(hours * 60)}."
+        )
+        needs = [member.needed_mbps for member in members if member.needed_mbps is not None]
+        if len(needs) == len(members):
+            text += f" After that, they need {mbps(round(sum(needs)))} in total."
+        yield text
 
 
 def _objectives(recovery: GroupRecovery) -> str:
     limits = (("RPO", recovery.group.lost_minutes, "min"), ("RTO", recovery.group.down_hours, "h"))
     lines = (f"{name}: {number(value)} {unit}" for name, value, unit in limits if value is not None)
-    return "\n".join(lines) or OPEN
+    return "\n".join(lines) or NOT_SET
 
 
 def _group(recovery: GroupRecovery) -> str:
@@ -127,37 +129,38 @@ def _group(recovery: GroupRecovery) -> str:
 
 def _method(recovery: GroupRecovery) -> str:
     if recovery.key is None:
-        return OPEN
+        return NOT_SET
     title = choices("RecoveryGroup", "method")[recovery.key]
     suggested = " (suggested)" if recovery.is_suggested else ""
-    return f"{title}{f' to {recovery.group.target}' if recovery.group.target else ''}{suggested}"
+    target = f" to {recovery.group.target}" if recovery.group.target else ""
+    return f"{title}{target}{suggested}"
 
 
 def _format_data_loss(recovery: GroupRecovery) -> str:
     if recovery.minutes is None:
-        return OPEN
+        return NOT_SET
     if recovery.key == "application":
         return "A few seconds at most"
     return f"Up to {duration(recovery.minutes)}" if recovery.minutes else "None"
 
 
-def _running(recovery: GroupRecovery) -> str:
+def _recovery_time(recovery: GroupRecovery) -> str:
     if recovery.method is None:
-        return OPEN
+        return NOT_SET
     min_hours, max_hours = recovery.method.hours
     after = f"{min_hours} to {max_hours} hours" if min_hours else "Minutes"
     return f"{after} ({'automatic' if recovery.method.by_itself else 'manual'} failover)"
 
 
-def _line(recovery: GroupRecovery) -> str:
+def _required_bandwidth(recovery: GroupRecovery) -> str:
     if recovery.method is None or recovery.method.copies_disks:
-        return OPEN if recovery.needed_mbps is None else mbps(round(recovery.needed_mbps))
+        return NOT_SET if recovery.needed_mbps is None else mbps(round(recovery.needed_mbps))
     return NOT_COPIED
 
 
-def _first_copy(recovery: GroupRecovery) -> str:
+def _initial_replication(recovery: GroupRecovery) -> str:
     if recovery.gib is None:
-        return OPEN if recovery.method is None or recovery.method.copies_disks else NOT_COPIED
+        return NOT_SET if recovery.method is None or recovery.method.copies_disks else NOT_COPIED
     size = whole_gib(recovery.gib)
     if not recovery.copy_hours or not recovery.line_mbps:
         return size

@@ -27,15 +27,17 @@ def capitalize(text: str) -> str:
 
 def describe_growth(plan: Plan) -> str:
     """Return the growth reserve, with its rate and period if they amount to that reserve."""
-    growth, rate = plan.capacity.growth, plan.capacity.growth_percent_per_year
+    growth = plan.capacity.growth
+    rate = plan.capacity.growth_percent_per_year
     text = growth_text(growth)
-    if not rate or len({*growth}) > 1:
+    differs_by_resource = len(set(growth)) > 1
+    if not rate or differs_by_resource:
         return text
     years = round(math.log1p(growth.memory / 100) / math.log1p(rate / 100))
-    if (
-        not 1 <= years <= MAX_YEARS
-        or abs(((1 + rate / 100) ** years - 1) * 100 - growth.memory) > 1
-    ):
+    if not 1 <= years <= MAX_YEARS:
+        return text
+    compound_percent = ((1 + rate / 100) ** years - 1) * 100
+    if abs(compound_percent - growth.memory) > 1:
         return text
     return f"{text} ({percent(round(rate, 1))} a year for {in_words(years, 'year')})"
 
@@ -69,7 +71,7 @@ def keeps_running(plan: Plan, down: int) -> bool | None:
     if down >= len(plan.nodes) or loses_pool_volumes(plan, down):
         return False
     losses = [row.loss for row in single_failures(plan, "node")]
-    if down > 1:
+    if down > 1:  # the worst case for quorum is that the failed nodes all had a vote
         without_vote = {name.casefold() for name in plan.quorum.no_vote}
         voters_first = sorted(plan.nodes, key=lambda node: node.name.casefold() in without_vote)
         parts = [Component("node", (node.name,)) for node in voters_first[:down]]

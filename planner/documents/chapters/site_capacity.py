@@ -1,5 +1,7 @@
 """Text and table on the capacity that remains when a stretched cluster loses a site."""
 
+from typing import NamedTuple
+
 from planner.analysis.placement.site_loss import (
     SiteLoad,
     SiteLoss,
@@ -11,7 +13,11 @@ from planner.core.formatting import gib, number, pluralize
 from planner.core.plan import Plan
 from planner.documents.content.blocks import Column, Table, table
 
-Row = tuple[str, SiteLoss, SiteLoad]
+
+class Row(NamedTuple):
+    scenario: str
+    loss: SiteLoss
+    load: SiteLoad
 
 
 def site_answer(plan: Plan) -> str:
@@ -39,16 +45,16 @@ def site_table(plan: Plan) -> Table:
     """Return a table of the capacity without each site. It has no rows for a single site."""
     rows: list[Row] = []
     for loss in site_losses(plan):
-        rows.append((f"Site {loss.site} down, today", loss, loss.today))
+        rows.append(Row(f"Site {loss.site} down, today", loss, loss.today))
         if any(plan.capacity.growth):
-            rows.append((f"Site {loss.site} down, with growth", loss, loss.grown))
+            rows.append(Row(f"Site {loss.site} down, with growth", loss, loss.grown))
     columns: tuple[Column[Row], ...] = (
-        Column("Scenario", 29, lambda row: row[0]),
-        Column("Memory available", 15, lambda row: gib(row[1].available_gib), "number"),
-        Column("Memory required", 15, lambda row: gib(row[2].memory_gib), "number"),
-        Column("Memory free", 15, lambda row: gib(row[1].spare_gib(row[2])), "number"),
-        Column("vCPUs per core", 12, lambda row: _per_core(row[1], row[2]), "number"),
-        Column("VMs that do not fit", 14, lambda row: number(len(row[2].left_out)), "number"),
+        Column("Scenario", 29, lambda row: row.scenario),
+        Column("Memory available", 15, lambda row: gib(row.loss.available_gib), "number"),
+        Column("Memory required", 15, lambda row: gib(row.load.memory_gib), "number"),
+        Column("Memory free", 15, lambda row: gib(row.loss.spare_gib(row.load)), "number"),
+        Column("vCPUs per core", 12, lambda row: _per_core(row.loss, row.load), "number"),
+        Column("VMs that do not fit", 14, lambda row: number(len(row.load.left_out)), "number"),
     )
     note = (
         "This table covers memory and CPU only. The failure analysis shows whether the cluster "

@@ -73,31 +73,33 @@ def sizing(plan: Plan) -> tuple[Block, ...]:
     )
 
 
-def _when(down: int) -> str:
+def _scenario(down: int) -> str:
     return f"with {in_words(down, 'node')} down" if down else "with all nodes running"
 
 
-def _describe(plan: Plan, state: NodesDown, result: SizingLine) -> Iterator[str]:
-    planned, when = plan.capacity.node_failures_to_tolerate, _when(state.down)
+def _describe(plan: Plan, state: NodesDown, headroom: SizingLine) -> Iterator[str]:
+    planned = plan.capacity.node_failures_to_tolerate
+    when = _scenario(state.down)
     has_growth = any(plan.capacity.growth)
     reserve = f"a growth reserve of {describe_growth(plan)}" if has_growth else "no growth reserve"
     if state.down < planned:
-        target = f"The target is to tolerate {in_words(planned, 'node failure')}, but the"
-        yield (
-            f"{'The' if plan.is_existing else target} cluster can "
-            f"{_risk(plan, state.down + 1)} {_when(state.down + 1)}."
-        )
+        risk = f"{_risk(plan, state.down + 1)} {_scenario(state.down + 1)}"
+        if plan.is_existing:
+            yield f"The cluster can {risk}."
+        else:
+            target = in_words(planned, "node failure")
+            yield f"The target is to tolerate {target}, but the cluster can {risk}."
         yield f"Capacity is therefore calculated {when}. The figures include {reserve}."
     else:
         yield f"Capacity is calculated {when} and includes {reserve}."
-    yield _verdict(plan, state, result)
+    yield _verdict(plan, state, headroom)
     if state.down < planned < len(plan.nodes):
         yield from _failover_headroom(plan, planned)
     if keeps_running(plan, state.down) is None and not unread_nodes(plan):
         yield f"Whether the cluster keeps running {when} depends on an open question."
 
 
-def _verdict(plan: Plan, state: NodesDown, result: SizingLine) -> str:
+def _verdict(plan: Plan, state: NodesDown, headroom: SizingLine) -> str:
     tolerance = sized_placement(plan)
     if state.fits is False:
         if _fits_today(plan, state):
@@ -107,7 +109,7 @@ def _verdict(plan: Plan, state: NodesDown, result: SizingLine) -> str:
         limit = LIMITS.get(tolerance.limiting or "", "capacity")
         vms = pluralize(len(not_placed), "VM")
         return f"Regardless of the totals, {vms} cannot be placed because of insufficient {limit}."
-    if result.is_negative:
+    if headroom.is_negative:
         return "The highly available VMs fit, but the other VMs may not."
     if state.fits and tolerance.fits:
         return "Memory and CPU are both sufficient."
@@ -117,7 +119,7 @@ def _verdict(plan: Plan, state: NodesDown, result: SizingLine) -> str:
         )
     if unread_nodes(plan):
         unread = abbreviate_names(unread_nodes(plan), MAX_NAMES)
-        if isinstance(result.memory, str):  # a lower bound
+        if isinstance(headroom.memory, str):  # a lower bound
             return f"Even without {unread}, the nodes have enough total memory for all VMs."
         return f"The calculation cannot be completed without data from {unread}."
     return "The calculation cannot be completed until the open questions are answered."
@@ -127,7 +129,8 @@ def _fits_today(plan: Plan, state: NodesDown) -> bool:
     """Return whether the VMs can be placed without the growth reserve."""
     lost_nodes = {name.casefold() for name in sized_placement(plan).lost}
     placement = place_after_failure(plan, plan.node_by_name.keys() - lost_nodes)
-    vcpus, max_vcpus = state.processors.vcpus or 0, state.processors.room
+    vcpus = state.processors.vcpus or 0
+    max_vcpus = state.processors.room
     return (
         (state.memory.vms_gib or 0) <= (state.memory.supply_left_gib or 0)
         and (max_vcpus is None or vcpus <= max_vcpus)
@@ -153,16 +156,17 @@ def _failover_headroom(plan: Plan, down: int) -> Iterator[str]:
         return
     if available >= required:
         headroom = gib(available - required)
-        yield f"{capitalize(_when(down))}, the memory headroom would drop to {headroom}."
+        yield f"{capitalize(_scenario(down))}, the memory headroom would drop to {headroom}."
     else:
-        yield f"{capitalize(_when(down))}, memory would be {gib(required - available)} short."
+        yield f"{capitalize(_scenario(down))}, memory would be {gib(required - available)} short."
 
 
 def _rounded(
     required: float | None, available: float | None, digits: int = 0
 ) -> tuple[float | None, float | None]:
     """Round demand and supply, without rounding a shortfall away."""
-    demand, supply = (figure and round(figure, digits) for figure in (required, available))
+    demand = None if required is None else round(required, digits)
+    supply = None if available is None else round(available, digits)
     if required and available and required > available + 1e-6 and demand == supply:
         scale = 10**digits
         return math.ceil(required * scale) / scale, math.floor(available * scale) / scale
@@ -191,53 +195,84 @@ def _unclustered_load(plan: Plan, field: Literal["memory_gib", "vcpus"]) -> int 
     )
 
 
-def _result(memory: float | None, vcpus: float | None) -> SizingLine:
-    signs = {figure < 0 for figure in (memory, vcpus) if figure is not None}
-    label = "Shortfall" if True in signs else "Headroom"
-    return SizingLine("Headroom or shortfall" if len(signs) > 1 else label, memory, vcpus, True)
+def _headroom_line(memory: float | None, vcpus: float | None) -> SizingLine:
+    figures = [figure for figure in (memory, vcpus) if figure is not None]
+    if all(figure >= 0 for figure in figures):
+        label = "Headroom"
+    elif all(figure < 0 for figure in figures):
+        label = "Shortfall"
+    else:
+        label = "Headroom or shortfall"
+    return SizingLine(label, memory, vcpus, is_total=True)
+
+
+class _Totals(NamedTuple):
+    """The rounded demand and supply. Other lines are derived from them, so the table adds up."""
+
+    gib_needed: float | None
+    gib_left: float | None
+    vcpus_needed: float | None
+    vcpus_left: float | None
 
 
 def _lines(plan: Plan, state: NodesDown) -> Iterator[SizingLine]:
-    memory, processors = state.memory, state.processors
-    other_gib, other_vcpus = (
-        _unclustered_load(plan, "memory_gib"),
-        _unclustered_load(plan, "vcpus"),
-    )
-    gib_needed, gib_left = _rounded(_plus(memory.demand_gib, other_gib), memory.supply_left_gib, 1)
-    vcpus_needed, vcpus_left = _rounded(_plus(processors.needed, other_vcpus), processors.room)
-    others = sum(vm.count for vm in _unclustered(plan))
-    vms = pluralize(memory.vm_count, "highly available VM" if others else "VM")
-    today = None if memory.vms_gib is None else round(memory.vms_gib, 1)
-    if any(plan.capacity.growth):
-        yield SizingLine(f"{vms} today", today, processors.vcpus)
+    """Yield the calculation: the VMs' demand, the nodes' capacity and finally the headroom."""
+    memory_demand = _plus(state.memory.demand_gib, _unclustered_load(plan, "memory_gib"))
+    vcpu_demand = _plus(state.processors.needed, _unclustered_load(plan, "vcpus"))
+    gib_needed, gib_left = _rounded(memory_demand, state.memory.supply_left_gib, digits=1)
+    vcpus_needed, vcpus_left = _rounded(vcpu_demand, state.processors.room)
+    totals = _Totals(gib_needed, gib_left, vcpus_needed, vcpus_left)
+    yield from _demand_lines(plan, state, totals)
+    for line in (*_node_lines(plan), *_available_and_headroom(plan, state.down, totals)):
+        yield line._replace(vcpus=DASH) if state.processors.limit is None else line
+
+
+def _demand_lines(plan: Plan, state: NodesDown, totals: _Totals) -> Iterator[SizingLine]:
+    unclustered_count = sum(vm.count for vm in _unclustered(plan))
+    unclustered_gib = _unclustered_load(plan, "memory_gib")
+    unclustered_vcpus = _unclustered_load(plan, "vcpus")
+    vms = pluralize(state.memory.vm_count, "highly available VM" if unclustered_count else "VM")
+    vcpus_today = state.processors.vcpus
+    has_growth = any(plan.capacity.growth)
+    if has_growth:
+        gib_today = None if state.memory.vms_gib is None else round(state.memory.vms_gib, 1)
+        yield SizingLine(f"{vms} today", gib_today, vcpus_today)
         yield SizingLine(
             "Growth reserve",
-            _minus(gib_needed, _plus(today, other_gib)),
-            _minus(vcpus_needed, _plus(processors.vcpus, other_vcpus)),
+            _minus(totals.gib_needed, _plus(gib_today, unclustered_gib)),
+            _minus(totals.vcpus_needed, _plus(vcpus_today, unclustered_vcpus)),
         )
-    elif others:
-        yield SizingLine(vms, _minus(gib_needed, other_gib), processors.vcpus)
-    if others:
-        label = f"{pluralize(others, 'VM')} without high availability"
-        yield SizingLine(label, other_gib, other_vcpus)
-    label = "Required" if others or any(plan.capacity.growth) else f"Required by {vms}"
-    yield SizingLine(label, gib_needed, vcpus_needed, True)
-    remaining_nodes = in_words(len(plan.nodes) - state.down, "node")
-    label = f"Available {_when(state.down)}" + (f" ({remaining_nodes} left)" if state.down else "")
-    result = _result(_minus(gib_left, gib_needed), _minus(vcpus_left, vcpus_needed))
-    if state.down < plan.capacity.node_failures_to_tolerate:
-        result = result._replace(label=f"{result.label} {_when(state.down)}")
-    available = SizingLine(label, gib_left, vcpus_left, True)
-    least = _min_memory_gib(plan, state.down)
-    if least and gib_needed and least >= gib_needed:
+    elif unclustered_count:
+        yield SizingLine(vms, _minus(totals.gib_needed, unclustered_gib), vcpus_today)
+    if unclustered_count:
+        label = f"{pluralize(unclustered_count, 'VM')} without high availability"
+        yield SizingLine(label, unclustered_gib, unclustered_vcpus)
+    label = "Required" if unclustered_count or has_growth else f"Required by {vms}"
+    yield SizingLine(label, totals.gib_needed, totals.vcpus_needed, is_total=True)
+
+
+def _available_and_headroom(
+    plan: Plan, down: int, totals: _Totals
+) -> tuple[SizingLine, SizingLine]:
+    gib_needed, gib_left, vcpus_needed, vcpus_left = totals
+    label = f"Available {_scenario(down)}"
+    if down:
+        label += f" ({in_words(len(plan.nodes) - down, 'node')} left)"
+    available = SizingLine(label, gib_left, vcpus_left, is_total=True)
+    headroom = _headroom_line(_minus(gib_left, gib_needed), _minus(vcpus_left, vcpus_needed))
+    if down < plan.capacity.node_failures_to_tolerate:
+        headroom = headroom._replace(label=f"{headroom.label} {_scenario(down)}")
+
+    # If some nodes were not read but the others have enough memory, show a lower bound.
+    min_gib = _min_memory_gib(plan, down)
+    if min_gib and gib_needed and min_gib >= gib_needed:
         unread = unread_nodes(plan)
-        counted_nodes = in_words(len(plan.nodes) - len(unread) - state.down, "node")
-        without = f"not counting {abbreviate_names(unread, MAX_NAMES)} ({counted_nodes} left)"
-        label = f"Available {_when(state.down)}, {without}"
-        available = available._replace(label=label, memory=f"at least {number(least)}")
-        result = result._replace(memory=f"at least {number(_minus(least, gib_needed))}")
-    for line in (*_node_lines(plan), available, result):
-        yield line._replace(vcpus=DASH) if processors.limit is None else line
+        counted_nodes = in_words(len(plan.nodes) - len(unread) - down, "node")
+        exclusion = f"not counting {abbreviate_names(unread, MAX_NAMES)} ({counted_nodes} left)"
+        label = f"Available {_scenario(down)}, {exclusion}"
+        available = available._replace(label=label, memory=f"at least {number(min_gib)}")
+        headroom = headroom._replace(memory=f"at least {number(_minus(min_gib, gib_needed))}")
+    return available, headroom
 
 
 def _min_memory_gib(plan: Plan, down: int) -> float | None:
@@ -257,9 +292,7 @@ def _node_lines(plan: Plan) -> Iterator[SizingLine]:
         if node.name not in unread_nodes(plan)
     )
     for (memory, cores), names in kinds.items():
-        is_all = len(names) == len(plan.nodes)
-        named_scope = f"{'per node ' * bool(names[1:])}on {abbreviate_names(names, MAX_NAMES)}"
-        scope = "per node" if is_all else named_scope
+        scope = _node_scope(plan, names)
         vcpus = None if cores is None or limit is None else round(cores * limit, 1)
         ratio = "" if vcpus is None else f" ({cores} cores, vCPU ratio {number(limit)}:1)"
         usable_gib = None if memory.memory_gib is None else round(memory.memory_gib, 1)
@@ -276,6 +309,13 @@ def _node_lines(plan: Plan) -> Iterator[SizingLine]:
         yield SizingLine(f"Usable {scope}", usable_gib and max(0, usable_gib), vcpus)
 
 
+def _node_scope(plan: Plan, names: list[str]) -> str:
+    if len(names) == len(plan.nodes):
+        return "per node"
+    nodes = abbreviate_names(names, MAX_NAMES)
+    return f"on {nodes}" if len(names) == 1 else f"per node on {nodes}"
+
+
 def _notes(plan: Plan, state: NodesDown) -> Iterator[str]:
     if plan.capacity.host_reserve_gib is None:
         yield (
@@ -290,7 +330,7 @@ def _notes(plan: Plan, state: NodesDown) -> Iterator[str]:
         yield f"The calculation assumes that the largest {failure}."
     if state.processors.limit is None and (ratio := state.processors.per_core):
         scope = " of the highly available VMs" if _unclustered(plan) else ""
-        yield f"The vCPU-to-core ratio{scope} is {round(ratio, 2):g}:1 {_when(state.down)}."
+        yield f"The vCPU-to-core ratio{scope} is {round(ratio, 2):g}:1 {_scenario(state.down)}."
 
 
 def _table(caption: str, lines: list[SizingLine], note: str = "") -> Table:
@@ -308,31 +348,33 @@ def _table(caption: str, lines: list[SizingLine], note: str = "") -> Table:
 
 
 def _sites(plan: Plan) -> Iterator[Block]:
-    """Yield the calculation for the loss of each site, unless that loss is an outage anyway."""
+    """Yield the calculation for the loss of each site, unless that loss is an outage anyway.
+
+    Sites with the same verdict share a sentence, and sites with the same figures share their lines.
+    """
     sentences: list[str] = []
-    results: dict[str, list[str]] = {}
-    figures: dict[tuple[SizingLine, ...], list[str]] = {}
+    sites_by_verdict: dict[str, list[str]] = {}
+    sites_by_lines: dict[tuple[SizingLine, ...], list[str]] = {}
     for loss in site_losses(plan):
         failure = simulate_failure(plan, [Component("site", (loss.site,))])
-        if failure.label == OUTAGE:
+        is_certain_outage = failure.label == OUTAGE
+        if is_certain_outage:
             sentences.append(f"The loss of {loss.site} causes an outage.")
-            if loss.fits:
-                continue
-        else:
-            figures.setdefault(_site_lines(loss), []).append(loss.site)
-            if failure.effect == OUTAGE:
-                start = f"Whether the cluster survives the loss of {loss.site}"
-                sentences.append(f"{start} depends on an open question.")
-        results.setdefault(_describe_site(loss), []).append(loss.site)
-    sentences += (f"If {' or '.join(sites)} fails, {text}" for text, sites in results.items())
-    lines = [
-        line
-        for (available, *other_lines), sites in figures.items()
-        for line in (
-            available._replace(label=f"Available if {' or '.join(sites)} fails"),
-            *other_lines,
-        )
-    ]
+        elif failure.effect == OUTAGE:
+            sentences.append(
+                f"Whether the cluster survives the loss of {loss.site} depends on an open question."
+            )
+        if not is_certain_outage:
+            sites_by_lines.setdefault(_site_lines(loss), []).append(loss.site)
+        if not is_certain_outage or not loss.fits:
+            sites_by_verdict.setdefault(_describe_site(loss), []).append(loss.site)
+
+    for verdict, sites in sites_by_verdict.items():
+        sentences.append(f"If {' or '.join(sites)} fails, {verdict}")
+    lines = []
+    for (available, required, headroom), sites in sites_by_lines.items():
+        label = f"Available if {' or '.join(sites)} fails"
+        lines += [available._replace(label=label), required, headroom]
     if sentences:
         yield Text("Loss of a site", "heading")
         yield Text(" ".join(sentences))
@@ -359,5 +401,5 @@ def _site_lines(loss: SiteLoss) -> tuple[SizingLine, ...]:
     return (
         SizingLine("Available", gib_left, vcpus_left),
         SizingLine(label, gib_needed, vcpus_needed),
-        _result(_minus(gib_left, gib_needed), _minus(vcpus_left, vcpus_needed)),
+        _headroom_line(_minus(gib_left, gib_needed), _minus(vcpus_left, vcpus_needed)),
     )

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import ceil
+from typing import NamedTuple
 
 from planner.analysis.capacity.array_space import (
     ArraySpace,
@@ -26,45 +27,56 @@ from planner.core.plan import Plan, at_least
 from planner.core.unread_nodes import unread_nodes
 from planner.documents.content.blocks import Block, Column, Table, Text, table
 
-Row = tuple[str, list[int | None]]
 MAX_NAMES = 4
 MAX_VOLUME_ROWS = 24
 VOLUME_HEADERS = ("Virtual disks", "Saved-state files", "Growth reserve", "Free space reserve")
 
 
+class Row(NamedTuple):
+    name: str
+    figures: list[int | None]
+
+
 def storage_sizing(plan: Plan) -> tuple[Block, ...]:
-    used_names = {
-        space.volume.name for space in volume_spaces(plan) if space.taken_gib or space.undecided
-    }
-    listed_spaces = [
-        space
-        for space in volume_spaces(plan)
-        if space.volume.name in used_names or space.volume.purpose == "csv"
-    ]
-    spaces = listed_spaces if used_names else list(unplaced_spaces(plan)[1:])
     blocks: list[Block] = []
-    if spaces:
+    if spaces := _listed_spaces(plan):
         text = " ".join((_describe_volumes(plan, spaces), *_describe_needs(plan, spaces)))
         blocks += [Text(text), _volumes(plan, spaces)]
     if arrays := [space for space in array_spaces(plan) if space.array.usable_gib is not None]:
         blocks.append(_arrays(plan, arrays))
     if plan.has_storage("storage_spaces_direct"):
-        pool = pool_space(plan)
-        open_pool = (
-            "The pool's capacity cannot be calculated until the open questions are answered."
-        )
-        if unread := unread_nodes(plan):
-            open_pool = (
-                "The pool's capacity is not broken down here because the drives in "
-                f"{names_text(unread)} are unknown. Get-StoragePool shows its size and how much "
-                "is allocated."
-            )
-        blocks.append(Text(open_pool) if pool is None or pool.undecided else pool_table(pool))
+        blocks.append(_pool(plan))
     return (Text("Storage", "heading"), *blocks) if blocks else ()
 
 
+def _listed_spaces(plan: Plan) -> list[VolumeSpace]:
+    """Return the CSVs and other volumes in use, or only their total if no disk has a volume."""
+    spaces = volume_spaces(plan)
+    used_names = {space.volume.name for space in spaces if space.taken_gib or space.undecided}
+    if not used_names:
+        return list(unplaced_spaces(plan)[1:])  # the unplaced disks come first, then the total
+    return [
+        space
+        for space in spaces
+        if space.volume.name in used_names or space.volume.purpose == "csv"
+    ]
+
+
+def _pool(plan: Plan) -> Block:
+    pool = pool_space(plan)
+    if pool is not None and not pool.undecided:
+        return pool_table(pool)
+    if unread := unread_nodes(plan):
+        return Text(
+            "The pool's capacity is not broken down here because the drives in "
+            f"{names_text(unread)} are unknown. Get-StoragePool shows its size and how much "
+            "is allocated."
+        )
+    return Text("The pool's capacity cannot be calculated until the open questions are answered.")
+
+
 def _balance(supply: float | None, uses: Sequence[float | None]) -> list[int | None]:
-    """Return the supply, its uses and the rest in whole GiB. The rest is their difference.
+    """Return the supply, each of its uses and the headroom, in whole GiB that add up.
 
     If rounding would turn a tight fit into a shortfall, or the reverse, the largest use absorbs it.
     """
@@ -75,24 +87,24 @@ def _balance(supply: float | None, uses: Sequence[float | None]) -> list[int | N
     difference = round(supply) - sum(rounded_uses)
     is_short = sum(use or 0 for use in uses) > supply + 1e-6
     headroom = min(difference, -1) if is_short else max(difference, 0)
-    rounded_uses[rounded_uses.index(max(rounded_uses))] += difference - headroom
+    largest = rounded_uses.index(max(rounded_uses))
+    rounded_uses[largest] += difference - headroom
     return [round(supply), *rounded_uses, headroom]
 
 
 def _figures_table(caption: str, headers: Sequence[str], rows: list[Row], note: str = "") -> Table:
-    """Build a table of named rows of figures, leaving out the uses that are zero throughout."""
+    """Build a table of results of ``_balance``, leaving out the uses that are zero throughout."""
+    name_header, *figure_headers = headers
+    columns: list[Column[Row]] = [Column(name_header, 20, lambda row: row.name)]
+    for index, header in enumerate(figure_headers):
+        is_supply_or_headroom = index in (0, len(figure_headers) - 1)
+        if is_supply_or_headroom or any(row.figures[index] != 0 for row in rows):
+            columns.append(_figure_column(header, index))
+    return table(caption, rows, tuple(columns), note=note)
 
-    def column(index: int) -> Column[Row]:
-        return Column(headers[index + 1], 13, lambda row: number(row[1][index]), "number")
 
-    last = len(headers) - 2
-    indexes = [
-        index
-        for index in range(last + 1)
-        if index in (0, last) or any(row[1][index] != 0 for row in rows)
-    ]
-    name: Column[Row] = Column(headers[0], 20, lambda row: row[0])
-    return table(caption, rows, (name, *map(column, indexes)), note=note)
+def _figure_column(header: str, index: int) -> Column[Row]:
+    return Column(header, 13, lambda row: number(row.figures[index]), "number")
 
 
 def _describe_volumes(plan: Plan, spaces: list[VolumeSpace]) -> str:
@@ -175,7 +187,7 @@ def _volume_figures(space: VolumeSpace) -> tuple[int | None, ...]:
 def _volumes(plan: Plan, spaces: list[VolumeSpace]) -> Table:
     names_by_figures = by_key((_volume_figures(space), space.volume.name) for space in spaces)
     rows: list[Row] = [
-        (abbreviate_names(names, MAX_NAMES) + (" (each)" if len(names) > 1 else ""), [*figures])
+        Row(abbreviate_names(names, MAX_NAMES) + (" (each)" if len(names) > 1 else ""), [*figures])
         for figures, names in names_by_figures.items()
     ]
     note = (
@@ -194,7 +206,7 @@ def _volumes(plan: Plan, spaces: list[VolumeSpace]) -> Table:
             "its memory."
         )
     if len(rows) > MAX_VOLUME_ROWS:
-        rows = sorted(rows, key=lambda row: row[1][-1] or 0)[:MAX_VOLUME_ROWS]
+        rows = sorted(rows, key=lambda row: row.figures[-1] or 0)[:MAX_VOLUME_ROWS]
         note += " Only the volumes with the least headroom are shown."
     return _figures_table(
         "Volumes (GiB)", ("Volume", "Size", *VOLUME_HEADERS, "Headroom"), rows, note
@@ -203,7 +215,7 @@ def _volumes(plan: Plan, spaces: list[VolumeSpace]) -> Table:
 
 def _arrays(plan: Plan, spaces: list[ArraySpace]) -> Table:
     rows: list[Row] = [
-        (
+        Row(
             space.array.name,
             _balance(
                 space.array.usable_gib, (space.volumes_gib, space.copies_gib, space.snapshots_gib)
@@ -243,13 +255,15 @@ def _pool_uses(pool: PoolSpace) -> Iterator[tuple[str, float]]:
 def pool_table(pool: PoolSpace) -> Table:
     uses = list(_pool_uses(pool))
     raw, *amounts, headroom = _balance(pool.raw_gib, [amount for _, amount in uses])
-    rows: list[Row] = [("Raw capacity of the pool", [raw])]
-    rows += [(label, [-(amount or 0)]) for (label, _), amount in zip(uses, amounts, strict=True)]
-    rows.append(("Shortfall" if (headroom or 0) < 0 else "Unallocated", [headroom]))
+    is_shortfall = (headroom or 0) < 0
+    rows = [Row("Raw capacity of the pool", [raw])]
+    for (label, _), amount in zip(uses, amounts, strict=True):
+        rows.append(Row(label, [-(amount or 0)]))
+    rows.append(Row("Shortfall" if is_shortfall else "Unallocated", [headroom]))
     columns: tuple[Column[Row], ...] = (
-        Column("Item", 80, lambda row: row[0]),
-        Column("GiB", 20, lambda row: number(row[1][0]), "number"),
+        Column("Item", 80, lambda row: row.name),
+        Column("GiB", 20, lambda row: number(row.figures[0]), "number"),
     )
     note = "The unallocated capacity is available for new or larger volumes and their data copies."
-    printed = table("Storage pool", rows, columns, note=note if (headroom or 0) > 0 else "")
-    return replace(printed, totals=frozenset({len(rows) - 1}), is_shortfall=(headroom or 0) < 0)
+    block = table("Storage pool", rows, columns, note=note if (headroom or 0) > 0 else "")
+    return replace(block, totals=frozenset({len(rows) - 1}), is_shortfall=is_shortfall)

@@ -16,20 +16,19 @@ from planner.rules import Report
 
 def values(plan: Plan, report: Report, left_out: Collection[str] = ()) -> tuple[Block, ...]:
     """Return the tables, except those that belong to the chapters in ``left_out``."""
-    tables = {
-        "settings": settings_table("", [("", _cluster(plan))]),
-        "nodes": (*address_tables(plan), *_found_on_site(plan)),
-        "storage": (*storage.lun_table(plan), *tidy(storage.share_table(plan))),
-    }
-    return (
-        *(
-            table
-            for key, chapter_tables in tables.items()
-            if key not in left_out
-            for table in chapter_tables
-        ),
-        *open_questions(plan, report, ("client", "vendor", "consultant"), ("build", "handover")),
+    tables: list[Table] = []
+    if "settings" not in left_out:
+        tables += settings_table("", [("", _cluster(plan))])
+    if "nodes" not in left_out:
+        tables += address_tables(plan)
+        tables += _found_on_site(plan)
+    if "storage" not in left_out:
+        tables += storage.lun_table(plan)
+        tables += tidy(storage.share_table(plan))
+    tables += open_questions(
+        plan, report, ("client", "vendor", "consultant"), ("build", "handover")
     )
+    return tuple(tables)
 
 
 def _cluster(plan: Plan) -> Iterator[Setting]:
