@@ -5,11 +5,12 @@ from dataclasses import replace
 import pytest
 
 from planner.core.plan import VERSIONS
+from planner.documents.acceptance.vms import MAINTENANCE
 from planner.documents.chapters import (
     operation,
     sources,
 )
-from planner.documents.chapters.procedures import MAINTENANCE, procedures
+from planner.documents.chapters.procedures import procedures
 from planner.documents.content.blocks import Signatures
 from planner.documents.content.steps import prose
 from planner.rules import check

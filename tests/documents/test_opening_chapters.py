@@ -14,8 +14,9 @@ from planner.analysis.placement.drain import drain_node
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.open_points import open_questions, remediations
+from planner.documents.chapters.open_points import open_questions
 from planner.documents.chapters.overview import overview
+from planner.documents.chapters.remediations import remediations
 from planner.documents.chapters.resilience import sized_failures
 from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.summary import describe_design

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.chapters.procedures import MAINTENANCE, procedures
+from planner.documents.acceptance.vms import MAINTENANCE
+from planner.documents.chapters.procedures import procedures
 from planner.documents.chapters.settings import settings
 from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.vms import vms

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from planner.documents.acceptance.vms import MAINTENANCE
 from planner.documents.chapters.acceptance import untested_failures
-from planner.documents.chapters.procedures import MAINTENANCE
 from planner.schema import Quorum, Witness
 from planner.sizing import quick_start
 from tests.documents.corpus import plan_named

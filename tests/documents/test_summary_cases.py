@@ -12,7 +12,8 @@ from planner.documents.build_plan import build_plan
 from planner.documents.chapters.assumptions import tables_to_confirm
 from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.open_points import open_questions, remediations
+from planner.documents.chapters.open_points import open_questions
+from planner.documents.chapters.remediations import remediations
 from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.content.blocks import DASH, Table

@@ -12,7 +12,7 @@ from planner.diagrams.cluster import draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.as_built import unread_warning
 from planner.documents.chapters.nodes import nodes
-from planner.documents.chapters.open_points import remediations
+from planner.documents.chapters.remediations import remediations
 from planner.documents.chapters.sizing import sizing
 from planner.importers.cluster_report import new_plan, read_cluster_report
 from planner.rules import check
