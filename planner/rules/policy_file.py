@@ -57,7 +57,7 @@ def _faults(content: dict[str, Any]) -> Iterator[FieldFault]:
     listed_rules: list[str] = []
     for key, value in content.items():
         if key in LIMITS:
-            yield from _figure_faults(key, value)
+            yield from _number_faults(key, value)
         elif key not in RULE_LISTS:
             allowed = and_list((*RULE_LISTS, *LIMITS))
             yield FieldFault(key, f"is not a team policy setting. The valid settings are {allowed}")
@@ -70,15 +70,15 @@ def _faults(content: dict[str, Any]) -> Iterator[FieldFault]:
                 listed_rules.append(str(rule_id))
 
 
-def _figure_faults(key: str, value: Any) -> Iterator[FieldFault]:
-    minimum, maximum, is_integer = LIMITS[key]
-    kinds = int if is_integer else int | float
+def _number_faults(key: str, value: Any) -> Iterator[FieldFault]:
     if value is None:
         return
-    if isinstance(value, bool) or not isinstance(value, kinds) or not minimum <= value <= maximum:
-        yield FieldFault(
-            key, f"must be a {'whole ' * is_integer}number from {minimum} to {maximum}"
-        )
+    minimum, maximum, is_integer = LIMITS[key]
+    number_type = int if is_integer else int | float
+    is_number = isinstance(value, number_type) and not isinstance(value, bool)
+    if not is_number or not minimum <= value <= maximum:
+        noun = "whole number" if is_integer else "number"
+        yield FieldFault(key, f"must be a {noun} from {minimum} to {maximum}")
 
 
 def rule_fault(rule_id: str, choice: str, chosen: Collection[str]) -> str:

@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import Any, Literal
 
 from planner.core.faults import check_choice
+from planner.core.paths import names_in
 from planner.core.plan import Plan
 from planner.core.subject_labels import question_key, subject_label
 from planner.rules.base import Level, Rule
@@ -68,8 +69,15 @@ class Finding:
 
     def as_json(self, plan: Plan) -> dict[str, Any]:
         """Serialize this finding about ``plan`` in the ``cluster-plan-findings/1`` format."""
-        accepted = self.accepted
-        return {
+        acceptance = None
+        if self.accepted:
+            acceptance = {
+                "reason": self.accepted.reason,
+                "by": self.accepted.by,
+                "on": self.accepted.on,
+                "until": self.accepted.until,
+            }
+        document: dict[str, Any] = {
             "rule": self.rule.id,
             "facts": list(self.rule.facts),
             "level": str(self.level),
@@ -81,15 +89,11 @@ class Finding:
             "fixes": [
                 fix.name for fix in fixes_for(plan, self.rule.id, self.subject, self.missing)
             ],
-            "accepted": accepted
-            and {
-                "reason": accepted.reason,
-                "by": accepted.by,
-                "on": accepted.on,
-                "until": accepted.until,
-            },
-            **({"policy": self.policy} if self.policy else {}),
+            "accepted": acceptance,
         }
+        if self.policy:
+            document["policy"] = self.policy
+        return document
 
 
 @dataclass(frozen=True)
@@ -218,17 +222,15 @@ class Report:
 
         Rules whose findings must be fixed under the team policy are included too.
         """
-        worst = _DECIDING_LEVEL.get(self.verdict)
-        ids = {
-            finding.rule.id
-            for finding in self.findings
-            if finding.policy == "refused"
-            or (
-                finding.level is worst
-                and (worst is not Level.UNKNOWN or finding.rule.worst in GRAVE)
-            )
-        }
-        return tuple(sorted(ids))
+        deciding_level = _DECIDING_LEVEL.get(self.verdict)
+        rule_ids = set()
+        for finding in self.findings:
+            decides = finding.level is deciding_level
+            if decides and deciding_level is Level.UNKNOWN:
+                decides = finding.rule.worst in GRAVE
+            if decides or finding.policy == "refused":
+                rule_ids.add(finding.rule.id)
+        return tuple(sorted(rule_ids))
 
     @property
     def has_faults(self) -> bool:
@@ -258,8 +260,10 @@ class Report:
         due: list[Finding] = []
         later: list[Finding] = []
         for finding in self.all_findings:
-            waits = finding.missing is not None and is_later(finding.missing, stage)
-            (later if waits else due).append(finding)
+            if finding.missing is not None and is_later(finding.missing, stage):
+                later.append(finding)
+            else:
+                due.append(finding)
         return replace(self, findings=tuple(due), later=tuple(later), stage=stage)
 
     def about(self, *patterns: str) -> tuple[Finding, ...]:
@@ -271,7 +275,7 @@ class Report:
         return tuple(
             finding
             for finding in self.findings
-            if any(_is_within(finding.subject, pattern) for pattern in patterns)
+            if any(_matches_pattern(finding.subject, pattern) for pattern in patterns)
         )
 
     def at(self, level: Level | str) -> tuple[Finding, ...]:
@@ -294,10 +298,10 @@ class Report:
 
     def as_json(self) -> dict[str, Any]:
         """Serialize the report in the ``cluster-plan-findings/1`` format."""
-        waiting = {"stage": self.stage, "later": self.later_count} if self.stage else {}
+        stage_fields = {"stage": self.stage, "later": self.later_count} if self.stage else {}
         return {
             "format": FORMAT,
-            **waiting,
+            **stage_fields,
             "verdict": self.verdict,
             "acceptable": self.acceptable,
             "counts": self.counts,
@@ -309,16 +313,14 @@ class Report:
 
 
 def _asks_for_certification(finding: Finding) -> bool:
-    return "certification" in (finding.missing or "").split("/")
+    return "certification" in names_in(finding.missing or "")
 
 
 def count_findings(findings: Iterable[Finding]) -> dict[str, int]:
     """Count findings by level, where all locations that one rule reports are one finding."""
     reported = {(finding.level, finding.rule.id) for finding in findings}
-    return {
-        str(level): sum(reported_level is level for reported_level, _ in reported)
-        for level in Level
-    }
+    levels = [level for level, _rule_id in reported]
+    return {str(level): levels.count(level) for level in Level}
 
 
 def _count_questions(findings: Iterable[Finding]) -> int:
@@ -331,7 +333,7 @@ def _count_questions(findings: Iterable[Finding]) -> int:
     )
 
 
-def _is_within(subject: str, pattern: str) -> bool:
+def _matches_pattern(subject: str, pattern: str) -> bool:
     parts = subject.split("/")
     pattern_parts = pattern.split("/")
     return len(parts) >= len(pattern_parts) and all(map(fnmatchcase, parts, pattern_parts))

@@ -30,14 +30,14 @@ class TeamPolicy:
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> TeamPolicy:
         """Build a policy from the output of ``as_json``, dropping IDs of unknown rules."""
-        values: dict[str, Any] = {key: stored.get(key) for key in _FIGURES}
-        values |= {key: frozenset(stored.get(key, ())).intersection(RULES) for key in _SETS}
+        values: dict[str, Any] = {key: stored.get(key) for key in _CAPACITY_FIELDS}
+        values |= {key: frozenset(stored.get(key, ())).intersection(RULES) for key in _RULE_FIELDS}
         return cls(**values)
 
     def as_json(self) -> dict[str, Any]:
         """Return the policy as a JSON object, omitting values that are not set."""
-        values = {key: sorted(getattr(self, key)) for key in _SETS}
-        values |= {key: getattr(self, key) for key in _FIGURES}
+        values = {key: sorted(getattr(self, key)) for key in _RULE_FIELDS}
+        values |= {key: getattr(self, key) for key in _CAPACITY_FIELDS}
         return {key: value for key, value in values.items() if value not in (None, [])}
 
     def apply_to(self, plan: Plan) -> Plan:
@@ -70,8 +70,8 @@ class TeamPolicy:
         )
 
 
-_SETS = ("raised", "refused", "silenced")
-_FIGURES = ("node_failures_to_tolerate", "vcpus_per_core_limit", "volume_free_percent")
+_RULE_FIELDS = ("raised", "refused", "silenced")
+_CAPACITY_FIELDS = ("node_failures_to_tolerate", "vcpus_per_core_limit", "volume_free_percent")
 NO_POLICY = TeamPolicy()
 
 
