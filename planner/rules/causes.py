@@ -18,7 +18,7 @@ from planner.core.plan import Plan
 from planner.core.standby import active_ports
 from planner.rules.base import array_subject
 from planner.rules.checks.failures.survival import teams_on_one_switch
-from planner.rules.queries.storage import ON_SWITCHES
+from planner.rules.queries.storage import SWITCHED_TYPES
 from planner.schema import Node
 
 if TYPE_CHECKING:
@@ -26,7 +26,11 @@ if TYPE_CHECKING:
 
 
 class Cause(NamedTuple):
-    """What lies behind findings. It has texts only if those of its worst rule are too narrow."""
+    """The shared cause of several findings.
+
+    If the findings come from different rules, ``title`` and ``remedy`` replace the texts of the
+    most severe rule. They are empty if that rule's texts describe the whole cause.
+    """
 
     key: str
     title: str = ""
@@ -74,18 +78,15 @@ SECOND_SWITCH = "Move one of each pair of connections to a second, independent s
 
 def group_by_cause(plan: Plan, findings: Iterable[Finding]) -> dict[Cause, list[Finding]]:
     """Group the findings other than open questions, with the most severe first in each group."""
-    ordered = sorted(
-        (finding for finding in findings if finding.missing is None),
-        key=lambda finding: finding.level.rank,
-    )
-    return by_key((_cause(plan, finding), finding) for finding in ordered)
+    problems = [finding for finding in findings if finding.missing is None]
+    problems.sort(key=lambda finding: finding.level.rank)
+    return by_key((_cause(plan, finding), finding) for finding in problems)
 
 
 def nodes_of(plan: Plan, finding: Finding) -> list[Node]:
     """Return the node that is a finding's subject, or else all nodes."""
-    return [node for node in plan.nodes if path("nodes", node.name) == finding.subject] or [
-        *plan.nodes
-    ]
+    nodes = [node for node in plan.nodes if path("nodes", node.name) == finding.subject]
+    return nodes or list(plan.nodes)
 
 
 def _cause(plan: Plan, finding: Finding) -> Cause:
@@ -100,27 +101,34 @@ def _cause(plan: Plan, finding: Finding) -> Cause:
     return CAUSES.get(rule_id) or Cause(rule_id)
 
 
-def _single_switches(plan: Plan, finding: Finding) -> Iterator[str | None]:
-    """Yield the switches that a finding reports as the only route for some traffic."""
+def _single_switches(plan: Plan, finding: Finding) -> Iterable[str | None]:
+    """Return the switches that a finding reports as the only route for some traffic."""
     subject = finding.subject
     match finding.rule.id:
         case "survival.team-on-one-switch":
-            yield from (stack for _, stack in teams_on_one_switch(plan))
-        case "redundancy.shared-switch" | "single_points.single-switch" if subject == "switches":
-            names = (
-                point.part.last for point in single_points(plan) if point.part.kind == "switch"
-            )
-            yield from (name for name in names if len(stack_members(plan, name)) > 1)
+            return [stack for _team, stack in teams_on_one_switch(plan)]
         case "redundancy.shared-switch" | "single_points.single-switch":
-            yield from (
-                switch.name for switch in plan.switches if path("switches", switch.name) == subject
-            )
+            return _switches_at(plan, subject)
         case "reach.array-on-one-switch":
-            arrays = (array for array in plan.storage.arrays if array_subject(array) == subject)
-            yield from (port.switch for array in arrays for port in active_ports(array))
+            arrays = [array for array in plan.storage.arrays if array_subject(array) == subject]
+            return [port.switch for array in arrays for port in active_ports(array)]
         case "paths.one-switch":
-            for node in nodes_of(plan, finding):
-                for kind in ON_SWITCHES:
-                    switches = {port.switch for port in storage_ports(plan, node, kind)}
-                    if len({fabric_of(plan, switch) for switch in switches}) == 1:
-                        yield from switches
+            return _only_storage_switches(plan, nodes_of(plan, finding))
+    return ()
+
+
+def _switches_at(plan: Plan, subject: str) -> list[str]:
+    """Return the switches that a subject stands for. Findings about stacks use ``switches``."""
+    if subject == "switches":
+        names = [point.part.last for point in single_points(plan) if point.part.kind == "switch"]
+        return [name for name in names if len(stack_members(plan, name)) > 1]
+    return [switch.name for switch in plan.switches if path("switches", switch.name) == subject]
+
+
+def _only_storage_switches(plan: Plan, nodes: list[Node]) -> Iterator[str | None]:
+    """Yield the storage switches of each node whose paths all go through one fabric."""
+    for node in nodes:
+        for kind in SWITCHED_TYPES:
+            switches = {port.switch for port in storage_ports(plan, node, kind)}
+            if len({fabric_of(plan, switch) for switch in switches}) == 1:
+                yield from switches

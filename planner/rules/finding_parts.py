@@ -7,6 +7,7 @@ from planner.analysis.failures.single_points import single_points, storage_netwo
 from planner.core.host_ports import ports
 from planner.core.paths import names_in, path
 from planner.core.plan import Plan
+from planner.rules.queries.network import carrying
 from planner.rules.report import Finding
 from planner.schema import Hba, Nic, Node
 
@@ -19,7 +20,7 @@ smb.unequal-links subnets.two-nics-in-one-subnet single_points.single-nic
 single_points.storage-network
 """
 ABOUT_PORTS = frozenset(_ABOUT_PORTS.split())  # modules and rules
-POINTS = {
+SINGLE_POINT_FINDERS = {
     "single_points.single-nic": single_points,
     "single_points.storage-network": storage_network_points,
 }
@@ -27,48 +28,62 @@ MEMORY_RULES = ("capacity.too-little-memory", "capacity.too-little-memory-after-
 
 
 def parts_of(finding: Finding, plan: Plan) -> Iterator[str]:
-    """Yield paths in the plan. A finding's subject is often wider, such as all of the storage."""
-    rule_id = finding.rule.id
-    section, name, part = (*names_in(finding.subject), "", "", "")[:3]
-    nodes = [node for node in plan.nodes if section != "nodes" or name in ("", node.name)]
-    if section == "switches" or part in ("nics", "hbas") or name in ("arrays", "volumes"):
+    """Yield the paths of the hardware to mark for a finding.
+
+    This is often narrower than the finding's subject, which can be all of the storage.
+    """
+    # For example, "nodes", "HV01" and "nics". Shorter paths are padded.
+    section, name, field, *_ = [*names_in(finding.subject), "", ""]
+    nodes = list(plan.nodes)
+    if section == "nodes" and name:
+        nodes = [node for node in nodes if node.name == name]
+
+    is_drawn = section == "switches" or field in ("nics", "hbas") or name in ("arrays", "volumes")
+    if is_drawn:
         yield finding.subject
-    elif section == "networks" or not ABOUT_PORTS.isdisjoint((rule_id, rule_id.partition(".")[0])):
+    elif section == "networks" or _is_about_ports(finding.rule.id):
         for node in nodes:
             for port in ports_of(finding, plan, node):
                 yield path("nodes", node.name, "nics" if port in node.nics else "hbas", port.name)
-    elif rule_id in MEMORY_RULES:
-        least = min((node.memory_gib or 0 for node in nodes), default=0)
-        yield from (path("nodes", node.name) for node in nodes if node.memory_gib == least)
+    elif finding.rule.id in MEMORY_RULES:
+        smallest_gib = min((node.memory_gib or 0 for node in nodes), default=0)
+        yield from (path("nodes", node.name) for node in nodes if node.memory_gib == smallest_gib)
     elif section in ("cluster", "directory"):
         yield CLIENT_NETWORK
     elif section == "quorum":
         yield "nodes" if plan.quorum.witness.type in (None, "none") else "quorum/witness"
+    elif section in ("capacity", "host", "vms"):
+        yield "nodes"
     else:
-        yield "nodes" if section in ("capacity", "host", "vms") else finding.subject
+        yield finding.subject
+
+
+def _is_about_ports(rule_id: str) -> bool:
+    module, _, _ = rule_id.partition(".")
+    return rule_id in ABOUT_PORTS or module in ABOUT_PORTS
 
 
 def ports_of(finding: Finding, plan: Plan, node: Node) -> Iterable[Nic | Hba]:
     """Return the ports of a node that a finding about its connections concerns."""
-    rule_id, subject = finding.rule.id, finding.subject
+    rule_id = finding.rule.id
     if rule_id.startswith(("paths.", "reach.")):
         names = {port.name for port in storage_ports(plan, node, plan.storage.type)}
         return [port for port in ports(node) if port.name in names] or node.nics
-    if rule_id in POINTS:
-        names = {point.part.last for point in POINTS[rule_id](plan) if node.name in point.nodes}
-        return [nic for nic in node.nics if names & {nic.name, nic.card}]
+    if rule_id in SINGLE_POINT_FINDERS:
+        points = SINGLE_POINT_FINDERS[rule_id](plan)
+        names = {point.part.last for point in points if node.name in point.nodes}
+        return [nic for nic in node.nics if nic.name in names or nic.card in names]
     connections = plan.connections_by_node[node.name.casefold()]
     if rule_id == "redundancy.shared-card":
-        return [
-            nic
-            for connection in connections
-            if "management" in connection.network.purposes
-            for nic in connection.nics
-        ]
-    in_team = [nic for nic in node.nics if nic.team and path("teams", nic.team) == subject]
-    on_network = (
-        connection.nics
-        for connection in connections
-        if path("networks", connection.network.name) == subject
-    )
-    return in_team or [nic for nics in on_network for nic in nics] or node.nics
+        management = carrying("management", connections)
+        return [nic for connection in management for nic in connection.nics]
+    team_nics = [
+        nic for nic in node.nics if nic.team and path("teams", nic.team) == finding.subject
+    ]
+    if team_nics:
+        return team_nics
+    network_nics: list[Nic] = []
+    for connection in connections:
+        if path("networks", connection.network.name) == finding.subject:
+            network_nics += connection.nics
+    return network_nics or node.nics

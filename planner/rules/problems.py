@@ -13,7 +13,7 @@ from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.rules.base import Level
 from planner.rules.causes import CARDS, PORTS, Cause, group_by_cause, nodes_of
-from planner.rules.checks.failures.survival import one_unit
+from planner.rules.checks.failures.survival import switch_label
 from planner.rules.finding_parts import parts_of, ports_of
 from planner.rules.report import FAULTS, Finding, Report
 
@@ -95,24 +95,36 @@ def problems(plan: Plan, report: Report) -> tuple[Problem, ...]:
 
 def as_problems(plan: Plan, findings: Iterable[Finding]) -> tuple[Problem, ...]:
     """Group findings by cause, and sort the groups by level and then by the harm they can do."""
-    unsorted = (_problem(plan, *group) for group in group_by_cause(plan, findings).items())
+    groups = group_by_cause(plan, findings)
+    unsorted = [_problem(plan, cause, group) for cause, group in groups.items()]
     return tuple(sorted(unsorted, key=_urgency))
 
 
 def _urgency(problem: Problem) -> tuple[int, int]:
-    """Leave blockers in the report's order, because a cluster that cannot be built cannot fail."""
-    return problem.level.rank, 0 if problem.level is Level.BLOCKER else problem.harm
+    """Return a sort key that orders problems by level and then by harm.
+
+    Blockers keep the report's order, because failures do not matter until the cluster can be built.
+    """
+    if problem.level is Level.BLOCKER:
+        return problem.level.rank, 0
+    return problem.level.rank, problem.harm
 
 
 def _problem(plan: Plan, cause: Cause, findings: Sequence[Finding]) -> Problem:
-    rule = findings[0].rule
-    title, remedy, harm = rule.title, rule.remedy, _usual_harm(plan, cause)
-    if any(finding.rule.id != rule.id for finding in findings):
-        title, remedy = cause.title or title, cause.remedy or remedy
-    if len({stack_of(plan, name) for name in cause.switches}) == 1:
-        title = f"No redundancy for {one_unit(plan, cause.switches[0])}"
-    for part, name in dict(_suspects(plan, cause, findings)).items():
-        if outage := _outage(plan, part):
+    """Describe a cause and its findings, with the most specific title that is available."""
+    worst_rule = findings[0].rule
+    title = worst_rule.title
+    remedy = worst_rule.remedy
+    if any(finding.rule.id != worst_rule.id for finding in findings):
+        title = cause.title or title
+        remedy = cause.remedy or remedy
+    stacks = {stack_of(plan, name) for name in cause.switches}
+    if len(stacks) == 1:
+        title = f"No redundancy for {switch_label(plan, cause.switches[0])}"
+    harm = _usual_harm(plan, cause)
+    name_by_component = dict(_components_to_simulate(plan, cause, findings))
+    for component, name in name_by_component.items():
+        if outage := _outage(plan, component):
             harm, consequence = outage
             title = f"If {name} fails, {consequence}"
             break
@@ -125,12 +137,12 @@ def _usual_harm(plan: Plan, cause: Cause) -> Harm:
     return Harm.CONNECTION_LOST if cause.switches else HARMS.get(cause.key, Harm.OTHER)
 
 
-def _suspects(
+def _components_to_simulate(
     plan: Plan, cause: Cause, findings: Sequence[Finding]
 ) -> Iterator[tuple[Component, str]]:
     """Yield the components whose failure shows what a cause can do, with their names."""
     for switch in cause.switches:
-        yield Component("switch", (switch,)), one_unit(plan, switch)
+        yield Component("switch", (switch,)), switch_label(plan, switch)
     if cause is CARDS and findings[0].level in FAULTS:
         node = nodes_of(plan, findings[0])[0]
         for port in ports_of(findings[0], plan, node):

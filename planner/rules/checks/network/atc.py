@@ -1,7 +1,6 @@
 """Rules that report where Network ATC cannot set up the planned network, or suggest using it."""
 
-from collections.abc import Iterator
-from itertools import chain
+from collections.abc import Iterable, Iterator
 
 from planner.analysis.network_atc import (
     Intent,
@@ -123,28 +122,40 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
     The NIC team rules report an open question if a NIC model is not set.
     """
     typical = typical_node(plan)
+    typical_nics = typical.nics if typical else ()
     for intent in intents(plan):
-        typical_nics = (nic for nic in (typical.nics if typical else ()) if nic.name in intent.nics)
-        expected_type = next(filter(None, map(_describe_nic, typical_nics)), "")
+        typical_types = _nic_types(nic for nic in typical_nics if nic.name in intent.nics)
+        expected_type = typical_types[0] if typical_types else ""
         for node in plan.nodes:
-            nics = {nic.name.casefold(): nic for nic in node.nics}
-            missing = [name for name in intent.nics if name.casefold() not in nics]
-            intent_nics = (nics[name.casefold()] for name in intent.nics if name not in missing)
-            kinds = tuple(dict.fromkeys(filter(None, map(_describe_nic, intent_nics))))
-            subject = path("nodes", node.name)
-            if missing:
-                yield Problem(
-                    subject,
-                    f"{node.name} is missing {and_list(missing)}, which Network ATC requires on "
-                    "every node.",
-                )
-            elif kinds and kinds != (expected_type,):
-                nic_type = "different NIC types" if len(kinds) > 1 else kinds[0]
-                message = f"{node.name} uses {nic_type} for {and_list(intent.nics)}"
-                if len(kinds) > 1:
-                    message += f": {and_list(kinds)}"
-                others = "" if expected_type in kinds else f", but other nodes use {expected_type}"
-                yield Problem(subject, f"{message}{others}.")
+            if message := _describe_mismatch(node, intent, expected_type):
+                yield Problem(path("nodes", node.name), message)
+
+
+def _describe_mismatch(node: Node, intent: Intent, expected_type: str) -> str:
+    """Return how the node's NICs for an intent differ from the expected ones, or "" if not."""
+    nic_by_name = {nic.name.casefold(): nic for nic in node.nics}
+    missing = [name for name in intent.nics if name.casefold() not in nic_by_name]
+    if missing:
+        return (
+            f"{node.name} is missing {and_list(missing)}, which Network ATC requires on every node."
+        )
+    types = _nic_types(nic_by_name[name.casefold()] for name in intent.nics)
+    if not types or types == [expected_type]:
+        return ""
+    nic_names = and_list(intent.nics)
+    if len(types) > 1:
+        message = f"{node.name} uses different NIC types for {nic_names}: {and_list(types)}"
+    else:
+        message = f"{node.name} uses {types[0]} for {nic_names}"
+    if expected_type not in types:
+        message += f", but other nodes use {expected_type}"
+    return f"{message}."
+
+
+def _nic_types(nics: Iterable[Nic]) -> list[str]:
+    """Return the distinct descriptions of the NICs that have a model or a speed."""
+    descriptions = dict.fromkeys(map(_describe_nic, nics))
+    return [description for description in descriptions if description]
 
 
 def _describe_nic(nic: Nic) -> str:
@@ -186,7 +197,8 @@ def host_network(plan: Plan) -> Iterator[Problem | Unknown]:
         missing_networks = len(intent.nics) - len(intent.storage)
         if intent.virtual_switch and intent.storage and missing_networks > 0:
             subject = path("virtual_switches", intent.virtual_switch.name)
-            nics, networks = len(intent.nics), pluralize(len(intent.storage), "storage network")
+            nics = len(intent.nics)
+            networks = pluralize(len(intent.storage), "storage network")
             message = (
                 f"Virtual switch {intent.virtual_switch.name} has {nics} NICs but only {networks}."
             )
@@ -347,9 +359,7 @@ def fits(plan: Plan) -> Iterator[Problem | Unknown]:
         return
     atc_plan = with_network_atc(plan)
     checks = (type_twice, unlike_nics, host_network, virtual_switch, iscsi_nic)
-    if uses_network_atc(atc_plan) and not any(
-        chain.from_iterable(check(atc_plan) for check in checks)
-    ):
+    if uses_network_atc(atc_plan) and not any(any(check(atc_plan)) for check in checks):
         nics = and_list(name for intent in storage for name in intent.nics)
         yield Problem(
             SETUP,
@@ -360,13 +370,17 @@ def fits(plan: Plan) -> Iterator[Problem | Unknown]:
 
 def _can_be_set_up(plan: Plan) -> bool:
     """Return whether the plan is known to need nothing that Network ATC cannot configure."""
-    return (
-        plan.operations.management_tool != "vmm"
-        and all(plan.edition_of(node) == "datacenter" for node in plan.nodes)
-        and not any(_loses_weights(plan, intent) for intent in intents(plan))
-        and all(network.vlan for intent in intents(plan) for network in intent.storage)
-        and all(_has_known_nics(node, intent) for node in plan.nodes for intent in intents(plan))
-    )
+    if plan.operations.management_tool == "vmm":
+        return False
+    if any(plan.edition_of(node) != "datacenter" for node in plan.nodes):
+        return False
+    for intent in intents(plan):
+        is_storage_tagged = all(network.vlan for network in intent.storage)
+        if _loses_weights(plan, intent) or not is_storage_tagged:
+            return False
+        if not all(_has_suitable_nics(node, intent) for node in plan.nodes):
+            return False
+    return True
 
 
 def _loses_weights(plan: Plan, intent: Intent) -> bool:
@@ -378,7 +392,7 @@ def _loses_weights(plan: Plan, intent: Intent) -> bool:
     return switch is not None and uses_weights(switch) and len(host_networks(plan, switch)) > 1
 
 
-def _has_known_nics(node: Node, intent: Intent) -> bool:
+def _has_suitable_nics(node: Node, intent: Intent) -> bool:
     """Return whether the node's NICs for this Network ATC intent are suitable for ATC.
 
     Each NIC must have its model and speed set and must not be cabled directly to another device.

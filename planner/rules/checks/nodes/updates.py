@@ -81,7 +81,7 @@ class UpdateFault:
     concerns: Callable[[Plan, Node], bool]
     first: Update | None = None
 
-    def is_in(self, plan: Plan, node: Node) -> bool:
+    def affects(self, plan: Plan, node: Node) -> bool:
         level = parse_update_level(node.update_level, self.version)
         return (
             plan.version_of(node) == self.version
@@ -105,15 +105,27 @@ MAY_2026 = Update(2605, 5087539, 32860, older_kbs=(5091157,))
 FAULTS = (
     UpdateFault("2016", "KB4462928", Update(1811, 4462928, 2580), STALLS, _has_csv),
     UpdateFault(
-        *("2016", "KB5061010", Update(2506, 5061010, 8148), DAMAGED_DISKS, _always),
+        "2016",
+        "KB5061010",
+        Update(2506, 5061010, 8148),
+        DAMAGED_DISKS,
+        _always,
         first=Update(2505, 5058383, 8066),
     ),
     UpdateFault(
-        *("2019", "KB5060531", Update(2506, 5060531, 7434), DAMAGED_DISKS, _always),
+        "2019",
+        "KB5060531",
+        Update(2506, 5060531, 7434),
+        DAMAGED_DISKS,
+        _always,
         first=Update(2505, 5058392, 7314),
     ),
     UpdateFault(
-        *("2019", "KB5063877", Update(2508, 5063877, 7678), UNSTABLE_POOL, _has_pool),
+        "2019",
+        "KB5063877",
+        Update(2508, 5063877, 7678),
+        UNSTABLE_POOL,
+        _has_pool,
         first=Update(2507, 5062557, 7558),
     ),
     UpdateFault(
@@ -124,21 +136,35 @@ FAULTS = (
         _has_over_256_epyc_threads,
     ),
     UpdateFault(
-        *("2022", "KB5060526", Update(2506, 5060526, 3807), DAMAGED_DISKS, _always),
+        "2022",
+        "KB5060526",
+        Update(2506, 5060526, 3807),
+        DAMAGED_DISKS,
+        _always,
         first=Update(2505, 5058385, 3692),
     ),
     UpdateFault("2022", "KB5070884", Update(2511, 5068787, 4297), SLOW_VMS, _backs_up_from_hosts),
     UpdateFault(
-        *("2025", "KB5044284", Update(2410, 5044284, 2033)),
-        *("a host that crashes might not write a memory dump", _has_epyc),
+        "2025",
+        "KB5044284",
+        Update(2410, 5044284, 2033),
+        "a host that crashes might not write a memory dump",
+        _has_epyc,
     ),
     UpdateFault(
-        *("2025", "KB5060842", Update(2506, 5060842, 4349), DAMAGED_DISKS, _always),
+        "2025",
+        "KB5060842",
+        Update(2506, 5060842, 4349),
+        DAMAGED_DISKS,
+        _always,
         first=Update(2505, 5058411, 4061),
     ),
     UpdateFault(
-        *("2025", "KB5072033", Update(2512, 5072033, 7462)),
-        *("backups of ReFS volumes can stop responding", _has_refs),
+        "2025",
+        "KB5072033",
+        Update(2512, 5072033, 7462),
+        "backups of ReFS volumes can stop responding",
+        _has_refs,
     ),
     UpdateFault("2025", "KB5087539", MAY_2026, SWITCH_DISCONNECTED, _has_set_team),
     UpdateFault("2025", "KB5087539", MAY_2026, QUORUM_LOST, _has_two_nodes),
@@ -177,7 +203,7 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
     Nodes with the same update level are reported together.
     """
     for level, nodes in by_key((node.update_level, node) for node in plan.nodes).items():
-        faults = [fault for fault in FAULTS if any(fault.is_in(plan, node) for node in nodes)]
+        faults = [fault for fault in FAULTS if any(fault.affects(plan, node) for node in nodes)]
         if level and faults:
             effects = " ".join(
                 f"{fault.effect[0].upper()}{fault.effect[1:]} (fixed in {fault.cured_by})."

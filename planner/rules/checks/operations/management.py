@@ -8,14 +8,14 @@ from planner.rules.base import Level, Problem, Unknown, rule
 from planner.rules.facts import source
 
 # The VMs that each tool needs, with their combined resources.
-NEEDED = {
+REQUIRED_VMS = {
     "virtualization_mode": "one VM with 4 vCPUs and 8 GiB of memory",
     "vmm": (
         "VMs for the management server and SQL Server (a total of 32 vCPUs and 32 GiB of memory "
         "is recommended)"
     ),
 }
-NAMES = {
+TOOL_NAMES = {
     "virtualization_mode": "Windows Admin Center virtualization mode",
     "vmm": "Virtual Machine Manager",
 }
@@ -40,7 +40,9 @@ def _in_virtualization_mode(plan: Plan) -> bool:
     facts=("MGT-07", "MGT-08", "MGT-09"),
 )
 def refused(plan: Plan) -> Iterator[Problem | Unknown]:
-    for condition in conditions(plan) if _in_virtualization_mode(plan) else ():
+    if not _in_virtualization_mode(plan):
+        return
+    for condition in conditions(plan):
         if condition.refusal:
             yield Problem(
                 "operations",
@@ -88,13 +90,13 @@ def preview(plan: Plan) -> Iterator[Problem | Unknown]:
         "a VM for the tool."
     ),
     facts=("MGT-05", "MGT-21"),
-    applies=lambda plan: plan.operations.management_tool in NEEDED and bool(plan.vms),
+    applies=lambda plan: plan.operations.management_tool in REQUIRED_VMS and bool(plan.vms),
 )
 def no_vm(plan: Plan) -> Iterator[Problem | Unknown]:
     tool = plan.operations.management_tool or ""
     if not any("management" in vm.roles for vm in plan.vms):
         yield Problem(
             "vms",
-            f"{NAMES[tool]} requires {NEEDED[tool]}, but no VM in the plan has the Management "
-            "role.",
+            f"{TOOL_NAMES[tool]} requires {REQUIRED_VMS[tool]}, but no VM in the plan has the "
+            "Management role.",
         )

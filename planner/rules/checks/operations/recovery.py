@@ -29,11 +29,11 @@ def _subject(recovery: GroupRecovery) -> str:
     return path("recovery", recovery.group.name)
 
 
-def _title(recovery: GroupRecovery) -> str:
+def _method_name(recovery: GroupRecovery) -> str:
     return choices("RecoveryGroup", "method")[recovery.key or "backup"]
 
 
-def _by_method(plan: Plan, *keys: str) -> Iterator[GroupRecovery]:
+def _groups_using(plan: Plan, *keys: str) -> Iterator[GroupRecovery]:
     return (recovery for recovery in recovery_groups(plan) if recovery.key in keys)
 
 
@@ -60,7 +60,7 @@ def method_too_early(plan: Plan) -> Iterator[Problem | Unknown]:
         if recovery.method is not None and not at_least(version, recovery.method.since):
             needs = f"requires {version_name(recovery.method.since)} or later"
             message = (
-                f"The recovery group “{recovery.group.name}” uses {_title(recovery)}, which "
+                f"The recovery group “{recovery.group.name}” uses {_method_name(recovery)}, which "
                 f"{needs}."
             )
             yield Problem(_subject(recovery), message, version)
@@ -92,37 +92,31 @@ def less_than_demanded(plan: Plan) -> Iterator[Problem | Unknown]:
     could lose.
     """
     for recovery in recovery_groups(plan):
-        group, method = recovery.group, recovery.method
-        if method is None or recovery.minutes is None:
+        group = recovery.group
+        if recovery.method is None or recovery.minutes is None:
             yield Unknown(_subject(recovery), "lost_minutes")
             continue
-        rpo_minutes = group.lost_minutes
+        fastest_hours = recovery.method.hours[0]
         if recovery.key == "stretched_cluster" and len(node_sites(plan)) < 2:
             message = (
                 f"The recovery group “{group.name}” allows no data loss, which requires nodes in "
-                "two sites"
+                "two sites with a round-trip time of 5 ms or less."
             )
-            yield Problem(_subject(recovery), f"{message} with a round-trip time of 5 ms or less.")
+        elif group.lost_minutes is not None and recovery.minutes > group.lost_minutes:
+            rpo = duration(group.lost_minutes) if group.lost_minutes else "zero"
+            message = (
+                f"With the “{_method_name(recovery)}” method, up to {duration(recovery.minutes)} "
+                f"of data can be lost, but the recovery group “{group.name}” has an RPO of {rpo}."
+            )
+        elif group.down_hours is not None and group.down_hours < fastest_hours:
+            message = (
+                f"Recovery with the “{_method_name(recovery)}” method takes at least "
+                f"{pluralize(fastest_hours, 'hour')}, but the recovery group “{group.name}” has an "
+                f"RTO of {duration(group.down_hours * 60)}."
+            )
+        else:
             continue
-        if rpo_minutes is not None and recovery.minutes > rpo_minutes:
-            data_loss = (
-                f"With the “{_title(recovery)}” method, up to {duration(recovery.minutes)} of "
-                "data can be lost"
-            )
-            objective = (
-                f"the recovery group “{group.name}” has an RPO of "
-                f"{duration(rpo_minutes) if rpo_minutes else 'zero'}"
-            )
-            yield Problem(_subject(recovery), f"{data_loss}, but {objective}.")
-        elif group.down_hours is not None and group.down_hours < method.hours[0]:
-            time_needed = (
-                f"Recovery with the “{_title(recovery)}” method takes at least "
-                f"{pluralize(method.hours[0], 'hour')}"
-            )
-            objective = (
-                f"the recovery group “{group.name}” has an RTO of {duration(group.down_hours * 60)}"
-            )
-            yield Problem(_subject(recovery), f"{time_needed}, but {objective}.")
+        yield Problem(_subject(recovery), message)
 
 
 @rule(
@@ -152,7 +146,7 @@ def application_forbids_it(plan: Plan) -> Iterator[Problem | Unknown]:
         for name, vms in vms_by_application.items():
             names = join_names(vm.name for vm in vms)
             verb = "runs" if len(vms) == 1 else "run"
-            message = f"{names} {verb} {name}, which does not support {_title(recovery)}."
+            message = f"{names} {verb} {name}, which does not support {_method_name(recovery)}."
             yield Problem(_subject(recovery), message)
 
 
@@ -185,14 +179,16 @@ def _forbids(application: Application, key: str | None) -> bool:
     applies=has_groups,
 )
 def disk_not_copied(plan: Plan) -> Iterator[Problem | Unknown]:
-    for recovery in _by_method(plan, "hyper_v_replica", "azure"):
+    for recovery in _groups_using(plan, "hyper_v_replica", "azure"):
         for vm in recovery.vms:
-            if reason := _not_copied(vm, to_azure=recovery.key == "azure"):
-                message = f"{vm.name} uses {reason}, which {_title(recovery)} cannot replicate."
+            if reason := _describe_unreplicable_storage(vm, to_azure=recovery.key == "azure"):
+                message = (
+                    f"{vm.name} uses {reason}, which {_method_name(recovery)} cannot replicate."
+                )
                 yield Problem(_subject(recovery), message)
 
 
-def _not_copied(vm: Vm, *, to_azure: bool) -> str:
+def _describe_unreplicable_storage(vm: Vm, *, to_azure: bool) -> str:
     if any(disk.format == "pass_through" for disk in vm.disks):
         return "a pass-through disk"
     if vm.has_virtual_hba:
@@ -215,7 +211,9 @@ def _not_copied(vm: Vm, *, to_azure: bool) -> str:
     applies=has_groups,
 )
 def more_than_one_volume(plan: Plan) -> Iterator[Problem | Unknown]:
-    for recovery in _by_method(plan, "storage_replica") if plan.edition == "standard" else ():
+    if plan.edition != "standard":
+        return
+    for recovery in _groups_using(plan, "storage_replica"):
         names = {name for vm in recovery.vms for name in volumes_of(vm)}
         volumes = [plan.volume_by_name[name.casefold()] for name in names]
         gib = sum(volume.size_gib or 0 for volume in volumes)

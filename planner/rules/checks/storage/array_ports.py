@@ -11,7 +11,7 @@ from planner.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.rules.facts import source
 
 
-def _name(cable: ArrayCable) -> str:
+def _cable_label(cable: ArrayCable) -> str:
     return f"{cable.start.port.name} on {cable.start.node.name}"
 
 
@@ -33,14 +33,16 @@ def too_many_cables(plan: Plan) -> Iterator[Problem | Unknown]:
     The SAS rules cover SAS ports that are not marked as cabled, which may be spares.
     """
     cables = list(array_cables(plan).values())
-    for end, port_cables in by_key((cable.named, cable) for cable in cables).items():
+    cables_by_assigned_port = by_key((cable.named, cable) for cable in cables)
+    for end, port_cables in cables_by_assigned_port.items():
         if end is not None and len(port_cables) > 1:
             message = (
                 f"Port {end.port.name} on {end.array.name} is assigned to more than one direct "
-                f"cable: {join_names(map(_name, port_cables))}."
+                f"cable: {join_names(map(_cable_label, port_cables))}."
             )
             yield Problem(array_subject(end.array), message)
-    for storage, storage_cables in by_key((cable.start.storage, cable) for cable in cables).items():
+    cables_by_storage_type = by_key((cable.start.storage, cable) for cable in cables)
+    for storage, storage_cables in cables_by_storage_type.items():
         arrays = plan.arrays_of(storage)
         unconnected = [
             cable
@@ -51,6 +53,6 @@ def too_many_cables(plan: Plan) -> Iterator[Problem | Unknown]:
             message = (
                 f"The nodes have {pluralize(len(storage_cables), 'direct cable')} to "
                 f"{join_names(array.name for array in arrays)}, but no array port is available "
-                f"for {join_names(map(_name, unconnected))}."
+                f"for {join_names(map(_cable_label, unconnected))}."
             )
             yield Problem(array_subject(arrays[0]) if len(arrays) == 1 else "storage", message)

@@ -33,12 +33,11 @@ def not_confirmed(plan: Plan) -> Iterator[Problem | Unknown]:
     mirrors = join_names(network.name for network in mirror_networks(plan))
     for array in hosted_arrays(plan):
         if array.runs_on_nodes is None:
-            hosts = join_names(
-                node.name for port in array.ports if (node := host_of(plan, array, port))
-            )
+            hosts = [host_of(plan, array, port) for port in array.ports]
+            names = join_names(node.name for node in hosts if node)
             mirror = f" and mirrors its data over {mirrors}" if mirrors else ""
             message = (
-                f"{array.name} uses the IP addresses of {hosts}, so it is treated as storage "
+                f"{array.name} uses the IP addresses of {names}, so it is treated as storage "
                 f"software that runs on these nodes{mirror}."
             )
             yield Problem(array_subject(array), message)

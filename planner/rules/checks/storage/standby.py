@@ -51,12 +51,11 @@ def no_ports(plan: Plan) -> Iterator[Problem | Unknown]:
 def no_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
     for array in plan.storage.arrays:
         standby = standby_ports(array)
-        nodes = [
-            node.name
-            for node in plan.nodes
-            if {storage_path.target in standby for storage_path in cabled_paths(plan, node, array)}
-            == {True}
-        ]
+        nodes = []
+        for node in plan.nodes:
+            targets = [storage_path.target for storage_path in cabled_paths(plan, node, array)]
+            if targets and all(target in standby for target in targets):
+                nodes.append(node.name)
         if nodes:
             message = f"{join_names(nodes)} can reach only the standby controller of {array.name}."
             yield Problem(array_subject(array), message)
@@ -77,17 +76,13 @@ def no_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
 def single_active_path(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report nodes that have several storage ports, but only one to the active controller."""
     for array in plan.storage.arrays:
-        standby, nodes = standby_ports(array), []
+        standby = standby_ports(array)
+        nodes = []
         for node in plan.nodes:
-            cabled = cabled_paths(plan, node, array)
-            active = independent_ports(
-                tuple(
-                    storage_path.port
-                    for storage_path in cabled
-                    if storage_path.target not in standby
-                )
-            )
-            if active == 1 < independent_ports(tuple(storage_path.port for storage_path in cabled)):
+            routes = cabled_paths(plan, node, array)
+            all_ports = tuple(route.port for route in routes)
+            active_ports = tuple(route.port for route in routes if route.target not in standby)
+            if independent_ports(active_ports) == 1 and independent_ports(all_ports) > 1:
                 nodes.append(node.name)
         if nodes:
             message = (

@@ -87,16 +87,13 @@ def disk_type(plan: Plan) -> Iterator[Problem | Unknown]:
         if application.growing_disks is not False:
             continue
         for vm in vms:
-            unsupported_disks = {
-                disk.name: kind
-                for part in split_by_volume(vm)
-                for disk in part.disks
-                if (kind := _describe_unsupported_disk(disk, shares))
-            }
-            if unsupported_disks:
-                disks = join_names(
-                    f"its “{name}” disk is {kind}" for name, kind in unsupported_disks.items()
-                )
+            faults = {}
+            for part in split_by_volume(vm):
+                for disk in part.disks:
+                    if kind := _describe_unsupported_disk(disk, shares):
+                        faults[disk.name] = f"its “{disk.name}” disk is {kind}"
+            if faults:
+                disks = join_names(faults.values())
                 yield Problem(vm_subject(vm), f"{vm.name} runs {application.name}, but {disks}.")
 
 
@@ -170,21 +167,24 @@ def too_many_vcpus(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=lambda plan: any(array.replicates_to for array in plan.storage.arrays),
 )
 def copied_storage(plan: Plan) -> Iterator[Problem | Unknown]:
-    array_by_volume = {
-        volume.name.casefold(): array.name
-        for volume in plan.storage.volumes
-        if (array := plan.array_by_name.get(array_of_volume(plan, volume) or ""))
-        and array.replicates_to
-    }
+    """Report each VM on a replicated array whose application does not support replication."""
+    array_by_volume = {}
+    for volume in plan.storage.volumes:
+        array = plan.array_by_name.get(array_of_volume(plan, volume) or "")
+        if array and array.replicates_to:
+            array_by_volume[volume.name.casefold()] = array.name
     for application, vms in applications(plan):
-        for vm in vms if application.copied_storage is False else ():
+        if application.copied_storage is not False:
+            continue
+        for vm in vms:
             volumes = map(str.casefold, volumes_of(vm))
-            arrays = dict.fromkeys(
-                array_by_volume[volume] for volume in volumes if volume in array_by_volume
-            )
+            arrays = [array_by_volume[name] for name in volumes if name in array_by_volume]
             if arrays:
-                message = f"{vm.name} runs {application.name} on {join_names(arrays)}, which"
-                yield Problem(vm_subject(vm), f"{message} replicates to another array.")
+                message = (
+                    f"{vm.name} runs {application.name} on {join_names(arrays)}, which replicates "
+                    "to another array."
+                )
+                yield Problem(vm_subject(vm), message)
 
 
 @rule(
@@ -246,16 +246,21 @@ def shared_disk_backup(plan: Plan) -> Iterator[Problem | Unknown]:
         return
     by_format = disks_by_format(plan)
     disks = [*by_format.get("vhdx", ()), *by_format.get(None, ())]
-    names = set(filter(CLUSTER_DISK.search, {disk.name for _, disk in disks}))
-    members = {vm.name for vm in vms_by_application(plan).get("sql_cluster", ())}
-    for vm, shared in group_by_vm(
+    # Thousands of disks have only a few distinct names, so each name is searched once.
+    distinct_names = {disk.name for _, disk in disks}
+    likely_names = set(filter(CLUSTER_DISK.search, distinct_names))
+    if not likely_names:
+        return
+    cluster_members = {vm.name for vm in vms_by_application(plan).get("sql_cluster", ())}
+    shared_disks = [
         (vm, disk)
-        for vm, disk in (disks if names else ())
-        if disk.name in names and (vm.name in members or VHD_SET.search(disk.name))
-    ):
-        disk_names = join_names(disk.name for disk in shared)
+        for vm, disk in disks
+        if disk.name in likely_names and (vm.name in cluster_members or VHD_SET.search(disk.name))
+    ]
+    for vm, vm_disks in group_by_vm(shared_disks):
+        names = join_names(disk.name for disk in vm_disks)
         message = (
-            f"{vm.name} has {pluralize(len(shared), 'shared virtual disk')} ({disk_names}), but "
-            "the plan does not mention an in-guest backup."
+            f"{vm.name} has {pluralize(len(vm_disks), 'shared virtual disk')} ({names}), but the "
+            "plan does not mention an in-guest backup."
         )
         yield Problem(vm_subject(vm), message)

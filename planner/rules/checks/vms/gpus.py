@@ -11,6 +11,7 @@ from planner.core.paths import path
 from planner.core.plan import Plan, at_least
 from planner.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.rules.facts import source
+from planner.rules.queries.nodes import nodes_left, owner_nodes
 from planner.schema import Node, Vm
 
 # The NVIDIA models on Microsoft's list of partitionable GPUs.
@@ -25,10 +26,6 @@ OLDEST_GUESTS: dict[Family, Numbers] = {
 
 def _clustered_gpu_vms(plan: Plan) -> list[Vm]:
     return [vm for vm in vms_with_gpu(plan) if vm.highly_available]
-
-
-def _owners(plan: Plan, vm: Vm) -> tuple[Node, ...]:
-    return tuple(plan.node_by_name[name.casefold()] for name in vm.owners) or plan.nodes
 
 
 @rule(
@@ -60,8 +57,9 @@ def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
             message = f"{vm.name} uses a GPU partition, which {vm.guest_os} does not support."
             yield Problem(vm_subject(vm), message)
             continue
-        for node in _owners(plan, vm):
-            version, edition = plan.version_of(node), plan.edition_of(node)
+        for node in owner_nodes(plan, vm.owners):
+            version = plan.version_of(node)
+            edition = plan.edition_of(node)
             too_old = not at_least(version, "2025")
             if too_old or (vm.highly_available and edition == "standard"):
                 node_system = f"{node.name} runs {system_name(version, edition)}"
@@ -87,7 +85,7 @@ def partition_not_supported(plan: Plan) -> Iterator[Problem | Unknown]:
 def unlike_gpus(plan: Plan) -> Iterator[Problem | Unknown]:
     """Report each clustered GPU VM whose possible owners differ in GPU model or partition count."""
     for vm in _clustered_gpu_vms(plan):
-        owners = [node for node in _owners(plan, vm) if has_gpu(node)]
+        owners = [node for node in owner_nodes(plan, vm.owners) if has_gpu(node)]
         models = {node.gpu_model.casefold(): node.gpu_model for node in owners if node.gpu_model}
         partition_counts = {node.gpu_partitions for node in owners if node.gpu_partitions}
         if len(models) > 1:
@@ -120,25 +118,40 @@ def too_few_gpus_after_failures(plan: Plan) -> Iterator[Problem | Unknown]:
 
     Nothing is reported if a node's GPU or partition count is not set.
     """
-    failures = plan.capacity.node_failures_to_tolerate
-    for shared, unit in ((False, "GPU"), (True, "GPU partition")):
-        vms = [vm for vm in _clustered_gpu_vms(plan) if uses_gpu_partition(vm) is shared]
-        counts = [_number(node, shared=shared) for node in plan.nodes]
-        if not vms or None in counts or not any(counts):
-            continue
-        remaining = sum(sorted(number or 0 for number in counts)[: max(0, len(counts) - failures)])
-        needed = sum(vm.count for vm in vms)
-        if needed > remaining:
-            down = f"With {pluralize(failures, 'node')} down, {pluralize(remaining, unit)}"
-            verb = "is" if remaining == 1 else "are"
-            yield Problem("vms", f"{down} {verb} left for {pluralize(needed, 'VM')}.")
+    whole_gpu_vms = [vm for vm in _clustered_gpu_vms(plan) if not uses_gpu_partition(vm)]
+    gpu_counts = [node.gpu_count for node in plan.nodes]
+    yield from _check_supply(plan, whole_gpu_vms, gpu_counts, "GPU")
+
+    partition_vms = [vm for vm in _clustered_gpu_vms(plan) if uses_gpu_partition(vm)]
+    partition_counts = [_count_partitions(node) for node in plan.nodes]
+    yield from _check_supply(plan, partition_vms, partition_counts, "GPU partition")
 
 
-def _number(node: Node, *, shared: bool) -> int | None:
+def _check_supply(
+    plan: Plan, vms: list[Vm], counts: list[int | None], unit: str
+) -> Iterator[Problem]:
+    """Report if the VMs need more units than remain when the best-equipped nodes fail.
+
+    ``counts`` holds each node's number of GPUs or partitions.
+    """
+    if not vms or None in counts or not any(counts):
+        return
+    smallest_first = sorted(count or 0 for count in counts)
+    remaining = sum(smallest_first[: nodes_left(plan)])
+    needed = sum(vm.count for vm in vms)
+    if needed > remaining:
+        down = pluralize(plan.capacity.node_failures_to_tolerate, "node")
+        verb = "is" if remaining == 1 else "are"
+        message = (
+            f"With {down} down, {pluralize(remaining, unit)} {verb} left for "
+            f"{pluralize(needed, 'VM')}."
+        )
+        yield Problem("vms", message)
+
+
+def _count_partitions(node: Node) -> int | None:
     if node.gpu_count == 0:
         return 0
-    if not shared:
-        return node.gpu_count
     if node.gpu_count is None or node.gpu_partitions is None:
         return None
     return node.gpu_count * node.gpu_partitions
