@@ -25,7 +25,7 @@ class ChapterChoice:
 
     @property
     def left_out(self) -> list[str]:
-        return [each for each in self.chapters if each in (self.row.left_out or ())]
+        return [chapter for chapter in self.chapters if chapter in (self.row.left_out or ())]
 
     def take(self, sent: QueryDict) -> bool:
         """Save the chapter selection in ``sent``, if it has one, and return whether it changed."""

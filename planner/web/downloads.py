@@ -50,9 +50,9 @@ class Download:
         unavailable.
         """
         if self.document.state == State.DONE and self.checks_file:
-            file = exports.file_state(self.document)
-            if file != "there":
-                return file
+            file_state = exports.file_state(self.document)
+            if file_state != "there":
+                return file_state
         return self.document.state
 
     @cached_property
@@ -60,8 +60,8 @@ class Download:
         """Return the number of documents ahead of this one in the queue."""
         if self.state != State.WAITING:
             return 0
-        before = Q(state=State.WAITING, asked_at__lt=self.document.asked_at)
-        return type(self.document).requested().filter(before | Q(state=State.RUNNING)).count()
+        is_earlier = Q(state=State.WAITING, asked_at__lt=self.document.asked_at)
+        return type(self.document).requested().filter(is_earlier | Q(state=State.RUNNING)).count()
 
     @cached_property
     def has_worker(self) -> bool:
@@ -78,8 +78,8 @@ class Download:
         This also keeps screen readers from announcing an unchanged status.
         """
         progress = self.document.progress_words
-        shown = (self.state, self.ahead, self.has_worker, self.refresh, progress)
-        return str(crc32(" ".join(map(str, shown)).encode()))
+        displayed_values = (self.state, self.ahead, self.has_worker, self.refresh, progress)
+        return str(crc32(" ".join(map(str, displayed_values)).encode()))
 
     @property
     def status_url(self) -> str:
@@ -120,15 +120,17 @@ def visible_documents(opened: OpenedPlan) -> tuple[QuerySet[Export], QuerySet[Of
     created for a former client of the plan.
     """
     row = opened.row
-    of_plan = Export.requested().filter(plan=row)
+    plan_documents = Export.requested().filter(plan=row)
     if opened.is_guest:
-        return since_client_change(of_plan, row), OfferDocument.objects.none()
-    return of_plan, OfferDocument.requested().filter(offer__project__first_plan=row.proposal_plan)
+        return since_client_change(plan_documents, row), OfferDocument.objects.none()
+    return plan_documents, OfferDocument.requested().filter(
+        offer__project__first_plan=row.proposal_plan
+    )
 
 
 def find_document(opened: OpenedPlan, code: UUID) -> Export | OfferDocument | None:
-    of_plan, of_proposal = visible_documents(opened)
-    return of_plan.filter(code=code).first() or of_proposal.filter(code=code).first()
+    plan_documents, proposal_documents = visible_documents(opened)
+    return plan_documents.filter(code=code).first() or proposal_documents.filter(code=code).first()
 
 
 def start_download(

@@ -48,10 +48,15 @@ def invite(
         return None
     link = public_url(request, reverse("join", args=[token]))
     if mailed:
-        to = f"{plan.title} ({team})" if plan else str(team)
-        proof = f"{link}?mail={invitation_mark(token)}"
+        destination = f"{plan.title} ({team})" if plan else str(team)
+        mailed_link = f"{link}?mail={invitation_mark(token)}"
         teams.mail_invitation(
-            email=email, link=proof, role=role, by=request.user, to=to, as_guest=plan is not None
+            email=email,
+            link=mailed_link,
+            role=role,
+            by=request.user,
+            to=destination,
+            as_guest=plan is not None,
         )
     return Invited(email, link, mailed)
 
@@ -75,7 +80,9 @@ class InvitationForm(forms.Form):
     def __init__(self, *args: Any, roles: Mapping[Role, str] = ROLE_WORDS, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         field = cast(forms.ChoiceField, self.fields["role"])
-        field.choices = [(role.value, f"{role.label}: can {can}") for role, can in roles.items()]
+        field.choices = [
+            (role.value, f"{role.label}: can {permissions}") for role, permissions in roles.items()
+        ]
         field.initial = Role.EDITOR
         if not settings.MAIL_LEAVES:
             del self.fields["mailed"]

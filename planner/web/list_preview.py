@@ -50,7 +50,7 @@ def posted_files(request: HttpRequest) -> "MultiValueDict[str, UploadedFile[Any]
     """Return the uploaded files, or those that a preview page has posted again as "file"."""
     if PREVIEWED_FILE not in request.POST:
         return request.FILES
-    parts = (each.partition(" ") for each in request.POST.getlist(PREVIEWED_FILE))
+    parts = (encoded_file.partition(" ") for encoded_file in request.POST.getlist(PREVIEWED_FILE))
     try:
         files: list[UploadedFile[Any]] = [
             SimpleUploadedFile(name, base64.b64decode(data, validate=True))
@@ -66,14 +66,16 @@ def render_preview(
 ) -> HttpResponse:
     """Show a preview of the posted list. ``row`` is the plan that it is imported into, if any."""
     files = posted_files(request).getlist("file")
-    own = ("csrfmiddlewaretoken", PREVIEWED_FILE, CONFIRMED, "rows")
-    fields = [(name, value) for name, value in request.POST.items() if name not in own]
+    special_fields = ("csrfmiddlewaretoken", PREVIEWED_FILE, CONFIRMED, "rows")
+    fields = [(name, value) for name, value in request.POST.items() if name not in special_fields]
     context = {
         "preview": preview,
-        "names": ", ".join(each.name or "" for each in files),
-        "fields": [*fields, *((PREVIEWED_FILE, each) for each in _encode(files))],
+        "names": ", ".join(file.name or "" for file in files),
+        "fields": [*fields, *((PREVIEWED_FILE, encoded_file) for encoded_file in _encode(files))],
         "pasted": "" if files else request.POST.get("rows", ""),
-        "lines": [[*zip(preview.headers, each, strict=True)] for each in preview.rows[:MAX_SHOWN]],
+        "lines": [
+            [*zip(preview.headers, cells, strict=True)] for cells in preview.rows[:MAX_SHOWN]
+        ],
         **({"row": row} if row else {}),
     }
     return render(request, "list_preview.html", context)

@@ -92,11 +92,11 @@ def visible_areas(*, is_guest: bool) -> tuple[NavigationArea, ...]:
     """Return the navigation areas, limited to the pages that a member or guest may open."""
     if not is_guest:
         return AREAS
-    shown = (
+    guest_areas = (
         NavigationArea(area.title, tuple(page for page in area.pages if not page.for_team))
         for area in AREAS
     )
-    return tuple(area for area in shown if area.pages)
+    return tuple(area for area in guest_areas if area.pages)
 
 
 def has_migration(row: PlanRow) -> bool:

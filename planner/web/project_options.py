@@ -36,11 +36,18 @@ def project_options(rows: Sequence[PlanRow], *, is_guest: bool) -> list[ProjectO
     """Name the plans of one project. Guests never see the names from the proposal."""
     names: Mapping[str, str] = {}
     if len(rows) > 1 and not rows[0].cluster:
-        names = _names_by_design(tuple((each.letter, content_key(each.digests)) for each in rows))
+        names = _names_by_design(tuple((row.letter, content_key(row.digests)) for row in rows))
         if not is_guest and (stored := current_offer(rows[0])):
             with suppress(InvalidOfferError):  # one broken proposal must not hide every page
-                names = {**names, **{e.key: e.name for e in read_offer(stored).options if e.name}}
-    return [ProjectOption(each, names.get(each.letter) or describe_design(each)) for each in rows]
+                names = {
+                    **names,
+                    **{
+                        option.key: option.name
+                        for option in read_offer(stored).options
+                        if option.name
+                    },
+                }
+    return [ProjectOption(row, names.get(row.letter) or describe_design(row)) for row in rows]
 
 
 @lru_cache(maxsize=256)  # so that a page need not load the plans of the other options

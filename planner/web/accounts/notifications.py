@@ -22,7 +22,7 @@ def page(request: PageRequest) -> HttpResponse:
         comment_notifications.choose_frequency(
             user=request.user, choice=form.cleaned_data["choice"]
         )
-        chosen = request.user.get_comment_emails_display()
-        messages.success(request, f"Your email notification frequency is now set to “{chosen}”.")
+        frequency = request.user.get_comment_emails_display()
+        messages.success(request, f"Your email notification frequency is now set to “{frequency}”.")
         return redirect("account")
     return render(request, "account/comment_emails.html", {"form": form})

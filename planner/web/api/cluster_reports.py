@@ -56,9 +56,10 @@ def list_cluster_reports(
     """List the cluster reports uploaded for a plan, newest first."""
     row = find_plan(request, code)
     rows = cluster_reports.reports_of(row)
-    seen = rows if is_member(row) else since_client_change(rows, row)
+    visible_reports = rows if is_member(row) else since_client_change(rows, row)
     return [
-        ClusterReportState.of(each) for each in paginate_rows(request, response, seen, paging).rows
+        ClusterReportState.of(report)
+        for report in paginate_rows(request, response, visible_reports, paging).rows
     ]
 
 
@@ -100,15 +101,17 @@ def get_cluster_comparison(
     """
     row = find_plan(request, code)
     rows = ClusterReport.objects.filter(plan=row)
-    found = get_object_or_404(
+    stored_report = get_object_or_404(
         rows if is_member(row) else since_client_change(rows, row), code=report
     )
-    if found.state == found.State.FAILED:
-        raise HttpError(409, f"The report could not be compared with the plan. {found.reason}")
-    if found.compared_with is None:
-        return Status(202, ClusterReportState.of(found))
-    log_api_download(request, found.file_name, row.team, row)
-    return cluster_reports.result_of(found).as_json()
+    if stored_report.state == stored_report.State.FAILED:
+        raise HttpError(
+            409, f"The report could not be compared with the plan. {stored_report.reason}"
+        )
+    if stored_report.compared_with is None:
+        return Status(202, ClusterReportState.of(stored_report))
+    log_api_download(request, stored_report.file_name, row.team, row)
+    return cluster_reports.result_of(stored_report).as_json()
 
 
 @router.post(

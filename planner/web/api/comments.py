@@ -130,8 +130,8 @@ def list_comments(
     rows = comments.threads_on([row], for_guest=not is_member(row)).order_by("-made_at", "-pk")
     if wanted.state:
         rows = rows.filter(resolved_at__isnull=wanted.state == "open")
-    part = paginate_rows(request, response, rows.select_related("by", "resolved_by"), wanted)
-    return CommentPage(items=_serialize_threads(row, part.rows), **part.place)
+    page = paginate_rows(request, response, rows.select_related("by", "resolved_by"), wanted)
+    return CommentPage(items=_serialize_threads(row, page.rows), **page.place)
 
 
 @router.post("plans/{uuid:code}/comments/", response={201: Comment})
@@ -140,12 +140,14 @@ def create_comment(
 ) -> Status[Comment]:
     """Add a comment to a plan or to a specific part of it, and notify the people involved."""
     opened = open_plan(request, code, Action.COMMENT)
-    about = QueryDict(mutable=True)
-    about.update({"on": new.section, "subject": new.subject, "field": new.field, "rule": new.rule})
-    target = parse_comment_target(about, opened.plan, opened.report)
+    location = QueryDict(mutable=True)
+    location.update(
+        {"on": new.section, "subject": new.subject, "field": new.field, "rule": new.rule}
+    )
+    target = parse_comment_target(location, opened.plan, opened.report)
     if target is None:
         raise refuse("subject", "The specified location does not exist in the plan.")
-    made = comments.start_thread(
+    thread = comments.start_thread(
         row=opened.row,
         text=new.text,
         by=user_of(request),
@@ -155,8 +157,8 @@ def create_comment(
         rule=target.rule,
         for_guests=new.for_guests,
     )
-    set_location_header(request, response, "plans", code, "comments", made.pk)
-    return Status(201, _serialize_threads(opened.row, [made])[0])
+    set_location_header(request, response, "plans", code, "comments", thread.pk)
+    return Status(201, _serialize_threads(opened.row, [thread])[0])
 
 
 @router.get("plans/{uuid:code}/comments/{int:comment}/", response=Comment)
@@ -191,21 +193,21 @@ def update_comment(
 ) -> Comment:
     """Resolve or reopen a comment, or edit the text of your own comment or reply."""
     row, user = find_plan(request, code, Action.COMMENT), user_of(request)
-    found = _comment(row, comment)
-    if found.thread_id and change.resolved is not None:
+    stored_comment = _comment(row, comment)
+    if stored_comment.thread_id and change.resolved is not None:
         raise refuse(
             "resolved",
             "Replies cannot be resolved individually. Resolve the parent comment instead.",
         )
     try:
         if change.text is not None:
-            comments.edit_comment(comment=found, text=change.text, by=user)
+            comments.edit_comment(comment=stored_comment, text=change.text, by=user)
     except comments.CommentError as error:
         raise HttpError(409, str(error)) from None
     if change.resolved is not None:
         settle = comments.resolve_thread if change.resolved else comments.reopen_thread
-        settle(thread=found, by=user)
-    return _serialize_threads(row, [_thread(row, found.thread_id or found.pk)])[0]
+        settle(thread=stored_comment, by=user)
+    return _serialize_threads(row, [_thread(row, stored_comment.thread_id or stored_comment.pk)])[0]
 
 
 @router.delete(
@@ -223,8 +225,8 @@ def delete_comment(request: HttpRequest, code: UUID, comment: int) -> Status[Non
 
 def _thread(row: PlanRow, pk: int) -> models.Comment:
     threads = comments.threads_on([row], for_guest=not is_member(row))
-    found: models.Comment = get_object_or_404(threads.select_related("by", "resolved_by"), pk=pk)
-    return found
+    thread: models.Comment = get_object_or_404(threads.select_related("by", "resolved_by"), pk=pk)
+    return thread
 
 
 def _comment(row: PlanRow, pk: int) -> models.Comment:
@@ -233,8 +235,8 @@ def _comment(row: PlanRow, pk: int) -> models.Comment:
     A hidden comment that starts a thread is also returned, as long as the user may see one of its
     replies.
     """
-    found = comments.comments_on([row], for_guest=not is_member(row)).filter(pk=pk).first()
-    return found or _thread(row, pk)
+    comment = comments.comments_on([row], for_guest=not is_member(row)).filter(pk=pk).first()
+    return comment or _thread(row, pk)
 
 
 def _serialize_threads(row: PlanRow, threads: list[models.Comment]) -> list[Comment]:
@@ -252,16 +254,16 @@ def _serialize_threads(row: PlanRow, threads: list[models.Comment]) -> list[Comm
         }
 
     replies: dict[int | None, list[Reply]] = {}
-    answers = comments.comments_on([row], for_guest=is_guest).filter(thread__in=threads)
-    for each in answers.select_related("by"):
-        replies.setdefault(each.thread_id, []).append(Reply(**common_fields(each)))
-    places = ("section", "subject", "field", "rule", "resolved_at")
+    reply_rows = comments.comments_on([row], for_guest=is_guest).filter(thread__in=threads)
+    for reply in reply_rows.select_related("by"):
+        replies.setdefault(reply.thread_id, []).append(Reply(**common_fields(reply)))
+    copied_fields = ("section", "subject", "field", "rule", "resolved_at")
     return [
         Comment(
-            **common_fields(each),
-            **{name: getattr(each, name) for name in places},
-            resolved_by=str(each.resolved_by) if each.resolved_by else None,
-            replies=replies.get(each.pk, []),
+            **common_fields(thread),
+            **{name: getattr(thread, name) for name in copied_fields},
+            resolved_by=str(thread.resolved_by) if thread.resolved_by else None,
+            replies=replies.get(thread.pk, []),
         )
-        for each in threads
+        for thread in threads
     ]

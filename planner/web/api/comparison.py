@@ -86,12 +86,14 @@ def compare_plan_revisions(
                 "This revision is not available because the plan belonged to a different client "
                 "at the time.",
             )
-    found = compare_revisions(row, earlier, later)
-    was, now = found.finding_changes.before, found.finding_changes.after
+    comparison = compare_revisions(row, earlier, later)
+    old_report, new_report = comparison.finding_changes.before, comparison.finding_changes.after
     log_api_download(request, f"revision-{earlier}-to-{later}.json", row.team, row)
     return RevisionComparison(
         before=earlier,
         after=later,
-        patch=patch_between(complete_document(Plan, was.plan), complete_document(Plan, now.plan)),
-        **found.as_json(),
+        patch=patch_between(
+            complete_document(Plan, old_report.plan), complete_document(Plan, new_report.plan)
+        ),
+        **comparison.as_json(),
     )

@@ -42,9 +42,9 @@ def recommend_changes(request: HttpRequest, change: Keys = None) -> dict[str, An
     return _response(clusterwright.recommend(plan_json.loads(request.body)), change)
 
 
-def _response(found: Recommendation, keys: list[str] | None) -> dict[str, Any]:
+def _response(recommendation: Recommendation, keys: list[str] | None) -> dict[str, Any]:
     try:
-        found = found.select(keys) if keys else found
+        recommendation = recommendation.select(keys) if keys else recommendation
     except ArgumentError as error:
         raise ValidationError([{"loc": ("query", "change"), "msg": str(error)}]) from None
-    return {**found.as_json(), "plan": json.loads(plan_json.dumps(found.plan))}
+    return {**recommendation.as_json(), "plan": json.loads(plan_json.dumps(recommendation.plan))}

@@ -94,13 +94,13 @@ def import_registers(
     if (file.size or 0) > MAX_BYTES:
         raise refuse("file", TOO_LARGE)
     try:
-        filled, warning = read_registers(opened.row, opened.plan, file.read())
+        workbook, warning = read_registers(opened.row, opened.plan, file.read())
     except NotABuildWorkbookError as error:
         raise refuse("file", str(error)) from None
     if warning and not (preview or confirmed):
         raise refuse("confirmed", f"{warning} To import it anyway, add ?confirmed=true.")
-    row, plan = opened.row, put_values(opened.plan, filled.values)
-    if not preview and filled.values:
+    row, plan = opened.row, put_values(opened.plan, workbook.values)
+    if not preview and workbook.values:
         summary = f"Build workbook imported from {file.name}"
         try:
             row = save_plan(
@@ -117,10 +117,10 @@ def import_registers(
         saved=not preview,
         version=row.version,
         warning=warning,
-        report=filled.report,
-        changes=[ValueChange.of(each) for each in changed_values(opened.plan, plan)],
+        report=workbook.report,
+        changes=[ValueChange.of(value) for value in changed_values(opened.plan, plan)],
         notes=[
-            CellNote(sheet=each.sheet, cell=each.cell, message=each.message)
-            for each in filled.notes
+            CellNote(sheet=note.sheet, cell=note.cell, message=note.message)
+            for note in workbook.notes
         ],
     )

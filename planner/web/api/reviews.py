@@ -36,9 +36,9 @@ class Review(Schema):
     @classmethod
     def of(cls, row: models.Review) -> "Review":
         """Build the response schema from a ``Review`` row."""
-        same = cls.model_fields.keys() - {"reviewer", "revision"}
+        copied_fields = cls.model_fields.keys() - {"reviewer", "revision"}
         return cls(
-            **{name: getattr(row, name) for name in same},
+            **{name: getattr(row, name) for name in copied_fields},
             reviewer=str(row.reviewer) if row.reviewer else None,
             revision=row.revision.number if row.revision else None,
         )
@@ -67,7 +67,7 @@ def list_reviews(request: HttpRequest, code: UUID) -> list[Review]:
     guest = user_of(request) if opened.is_guest else None
     answered = approval.all_reviews(opened.row, guest=guest)
     rows = [*pending.select_related("reviewer", "revision"), *answered]
-    return [Review.of(each) for each in rows]
+    return [Review.of(review) for review in rows]
 
 
 @router.post("plans/{uuid:code}/reviews/", response={201: list[Review]})
@@ -76,17 +76,19 @@ def request_reviews(
 ) -> Status[list[Review]]:
     """Email colleagues or guests to request approval of the latest revision."""
     row, user = open_plan(request, code, Action.EDIT).row, user_of(request)
-    able = approval.possible_reviewers(row, user)
-    known = {each.email.casefold(): each.pk for each in able}
-    for each in wanted.reviewers:
-        if each.strip().casefold() not in known:
-            raise refuse("reviewers", f"{each} does not have permission to approve this plan.")
-    asked = [known[each.strip().casefold()] for each in wanted.reviewers]
-    form = ReviewRequestForm({**wanted.dict(), "reviewers": asked}, reviewers=able)
+    possible_reviewers = approval.possible_reviewers(row, user)
+    id_by_email = {reviewer.email.casefold(): reviewer.pk for reviewer in possible_reviewers}
+    for email in wanted.reviewers:
+        if email.strip().casefold() not in id_by_email:
+            raise refuse("reviewers", f"{email} does not have permission to approve this plan.")
+    reviewer_ids = [id_by_email[email.strip().casefold()] for email in wanted.reviewers]
+    form = ReviewRequestForm(
+        {**wanted.dict(), "reviewers": reviewer_ids}, reviewers=possible_reviewers
+    )
     check_form(form)
     address = approval_page(request, code)
     try:
-        made = approval.request_review(row=row, by=user, address=address, **form.cleaned_data)
+        reviews = approval.request_review(row=row, by=user, address=address, **form.cleaned_data)
     except approval.HiddenRequestError as error:
         raise refuse("reviewers", str(error)) from None
-    return Status(201, [Review.of(each) for each in made])
+    return Status(201, [Review.of(review) for review in reviews])

@@ -53,8 +53,8 @@ def gives(what: str, content: dict[str, Any]) -> dict[str, Any]:
         "description": "Not modified. The ETag in `If-None-Match` matches the current revision.",
         "headers": TAG,
     }
-    sent = {"description": what, "content": content, "headers": TAG}
-    return {"responses": {200: sent, 304: unchanged}}
+    success = {"description": what, "content": content, "headers": TAG}
+    return {"responses": {200: success, 304: unchanged}}
 
 
 def takes(content: dict[str, Any], stored: int) -> dict[str, Any]:
@@ -73,9 +73,9 @@ def takes_patch(stored: int, **examples: dict[str, Any]) -> dict[str, Any]:
     ``stored`` is the status code of the success response, and ``examples`` are example patches by
     name.
     """
-    shown = {name: {"value": value} for name, value in examples.items()}
+    example_objects = {name: {"value": value} for name, value in examples.items()}
     schema = {"$ref": "#/components/schemas/MergePatch"}
-    return takes({PATCH_TYPE: {"schema": schema, "examples": shown}}, stored)
+    return takes({PATCH_TYPE: {"schema": schema, "examples": example_objects}}, stored)
 
 
 def parse_if_match(tag: str | None) -> int:
@@ -83,14 +83,14 @@ def parse_if_match(tag: str | None) -> int:
 
     Raise a 428 error if the header is missing or is not such an ETag.
     """
-    sent = ETAG.fullmatch((tag or "").strip())
-    if sent is None:
+    match = ETAG.fullmatch((tag or "").strip())
+    if match is None:
         raise HttpError(
             428,
             "Set the If-Match header to the ETag of the revision that you last retrieved, such "
             'as "14".',
         )
-    return int(sent[1])
+    return int(match[1])
 
 
 def complete_document(kind: type, part: object) -> dict[str, Any]:
@@ -131,6 +131,6 @@ def document_response(known: str | None, version: int, read: Callable[[], str]) 
     compression turns them into weak tags.
     """
     tag = f'"{version}"'
-    if tag in (each.removeprefix("W/") for each in parse_etags(known or "")):
+    if tag in (etag.removeprefix("W/") for etag in parse_etags(known or "")):
         return HttpResponse(status=304, headers={"ETag": tag})
     return HttpResponse(read(), content_type="application/json", headers={"ETag": tag})

@@ -44,29 +44,29 @@ PROBLEM = {kind: {"schema": {"$ref": f"{REF}Problem"}} for kind in PROBLEM_TYPES
 
 def describe_refusals(method: str, operation: dict[str, Any]) -> None:
     """Add the standard error responses that an operation can return to its OpenAPI entry."""
-    answers = operation["responses"]
+    responses = operation["responses"]
     for status in _refusals(method, operation):
-        answers[status] = {"description": REFUSALS[status]}
-    for status, answer in answers.items():
+        responses[status] = {"description": REFUSALS[status]}
+    for status, response in responses.items():
         if int(status) >= 400:
-            answers[status] = {**answer, "content": PROBLEM}
-    if 429 in answers:
-        answers[429]["headers"] = WAIT
-    operation["responses"] = dict(sorted(answers.items()))
+            responses[status] = {**response, "content": PROBLEM}
+    if 429 in responses:
+        responses[429]["headers"] = WAIT
+    operation["responses"] = dict(sorted(responses.items()))
 
 
 def _refusals(method: str, operation: dict[str, Any]) -> set[int]:
-    parameters = {each["name"] for each in operation["parameters"]}
-    possible = {401, 403, 503}
+    parameters = {parameter["name"] for parameter in operation["parameters"]}
+    statuses = {401, 403, 503}
     if parameters:
-        possible |= {404, 422}
+        statuses |= {404, 422}
     if method != "get":
-        possible |= {413, 422, 429}
+        statuses |= {413, 422, 429}
     if "requestBody" in operation:
-        possible.add(400)
+        statuses.add(400)
     if "If-Match" in parameters:
-        possible |= {412, 428}
-    return possible
+        statuses |= {412, 428}
+    return statuses
 
 
 def describe_defaults(operation: dict[str, Any], components: dict[str, Any]) -> None:
@@ -94,9 +94,9 @@ def require_if_match(method: str, operation: dict[str, Any]) -> None:
 
     The header stays optional for PUT, because a PUT may create a document that has no ETag yet.
     """
-    for each in operation["parameters"]:
-        if each["name"] == "If-Match" and method != "put":
-            each.update(required=True, schema={"type": "string"})
+    for parameter in operation["parameters"]:
+        if parameter["name"] == "If-Match" and method != "put":
+            parameter.update(required=True, schema={"type": "string"})
 
 
 def document_components() -> dict[str, Any]:
@@ -104,7 +104,7 @@ def document_components() -> dict[str, Any]:
     plan, offer = plan_json.schema(), plan_json.adapter(Offer).json_schema()
     for key in ("$schema", "$id"):
         del plan[key]
-    named = {
+    schemas = {
         "Plan": {**plan, "title": "Plan"},
         "Offer": offer,
         "Problem": Problem.model_json_schema(),
@@ -112,8 +112,10 @@ def document_components() -> dict[str, Any]:
         "MergePatch": PATCH,
         "ClusterReport": CLUSTER_REPORT,
     }
-    parts = {name: part for each in named.values() for name, part in each.pop("$defs", {}).items()}
-    components: dict[str, Any] = _rewrite_refs({**named, **parts})
+    parts = {
+        name: part for schema in schemas.values() for name, part in schema.pop("$defs", {}).items()
+    }
+    components: dict[str, Any] = _rewrite_refs({**schemas, **parts})
     return components
 
 
@@ -123,7 +125,7 @@ def _rewrite_refs(part: Any) -> Any:
             key: value.replace("#/$defs/", REF) if key == "$ref" else _rewrite_refs(value)
             for key, value in part.items()
         }
-    return [_rewrite_refs(each) for each in part] if isinstance(part, list) else part
+    return [_rewrite_refs(child) for child in part] if isinstance(part, list) else part
 
 
 def name_choices(part: Any) -> None:
@@ -133,11 +135,11 @@ def name_choices(part: Any) -> None:
     position in the schema.
     """
     if isinstance(part, dict):
-        for each in part.get("anyOf", ()):
-            if "enum" in each and "title" in part:
-                each.setdefault("title", part["title"])
-        for each in part.values():
-            name_choices(each)
+        for child in part.get("anyOf", ()):
+            if "enum" in child and "title" in part:
+                child.setdefault("title", part["title"])
+        for child in part.values():
+            name_choices(child)
     elif isinstance(part, list):
-        for each in part:
-            name_choices(each)
+        for child in part:
+            name_choices(child)

@@ -114,16 +114,24 @@ class PlanSummary(Schema):
         the user may read those plans.
         """
         rows = list(rows)
-        related = PlanRow.objects.visible_to(user).filter(project__in={e.project_id for e in rows})
+        related = PlanRow.objects.visible_to(user).filter(
+            project__in={plan.project_id for plan in rows}
+        )
         visible = list(related.select_related("project"))
-        codes: dict[int | None, uuid.UUID] = {each.pk: each.code for each in visible}
-        option_of = {e.pk: e.project.first_plan_id for e in visible if not e.is_first}
-        accepted = {each.pk: each.project.accepted_id for each in visible if each.is_first}
-        closed = {each.pk for each in visible if each.is_closed}
-        same = cls.model_fields.keys() - {"client", "team", "option_of", "accepted", "is_closed"}
+        codes: dict[int | None, uuid.UUID] = {plan.pk: plan.code for plan in visible}
+        option_of = {plan.pk: plan.project.first_plan_id for plan in visible if not plan.is_first}
+        accepted = {plan.pk: plan.project.accepted_id for plan in visible if plan.is_first}
+        closed = {plan.pk for plan in visible if plan.is_closed}
+        copied_fields = cls.model_fields.keys() - {
+            "client",
+            "team",
+            "option_of",
+            "accepted",
+            "is_closed",
+        }
         return [
             cls(
-                **{name: getattr(row, name) for name in same},
+                **{name: getattr(row, name) for name in copied_fields},
                 client=row.client_name,
                 team=row.team.name,
                 option_of=codes.get(option_of.get(row.pk)),
@@ -238,8 +246,8 @@ class HardwareItem(Schema):
     @classmethod
     def of(cls, hardware: Hardware) -> HardwareItem:
         """Build the response schema from a hardware search result."""
-        same = {name: getattr(hardware, name) for name in cls.model_fields if name != "plan"}
-        return cls(plan=hardware.plan.code, **same)
+        values = {name: getattr(hardware, name) for name in cls.model_fields if name != "plan"}
+        return cls(plan=hardware.plan.code, **values)
 
 
 class ListedPriceItem(Schema):

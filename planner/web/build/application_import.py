@@ -13,17 +13,23 @@ from planner.vmware.move_overview import MoveOverview
 from planner.web.list_preview import ListPreview
 
 
-def application_preview(row: PlanRow, overview: MoveOverview, read: ApplicationList) -> ListPreview:
+def application_preview(
+    row: PlanRow, overview: MoveOverview, application_list: ApplicationList
+) -> ListPreview:
     """Return a list's applications, with a remark about VMs that are not being migrated."""
-    known = {vm.name.casefold() for vm in overview.existing.counted}
-    others = [e.vm for e in read.vms if "*" not in e.vm and e.vm.casefold() not in known]
-    report = read.report
-    if others:
-        names = join_names(others, MAX_NAMED)
+    migrated_names = {vm.name.casefold() for vm in overview.existing.counted}
+    unknown_names = [
+        vm.vm
+        for vm in application_list.vms
+        if "*" not in vm.vm and vm.vm.casefold() not in migrated_names
+    ]
+    report = application_list.report
+    if unknown_names:
+        names = join_names(unknown_names, MAX_NAMED)
         remark = ImportRemark(f"The list includes VMs that are not part of the migration: {names}.")
         report = replace(report, remarks=(remark, *report.remarks))
-    applications = by_key((each.application.casefold(), each) for each in read.vms).values()
-    vms = pluralize(len({each.vm.casefold() for each in read.vms}), "VM")
+    applications = by_key((vm.application.casefold(), vm) for vm in application_list.vms).values()
+    vms = pluralize(len({vm.vm.casefold() for vm in application_list.vms}), "VM")
     return ListPreview(
         title="Import applications",
         summary=f"The list assigns {vms} to {pluralize(len(applications), 'application')}.",
@@ -33,10 +39,10 @@ def application_preview(row: PlanRow, overview: MoveOverview, read: ApplicationL
         headers=("Application", "VMs", "Criticality"),
         rows=[
             (
-                own[0].application,
-                join_names((each.vm for each in own), MAX_NAMED),
-                next((each.criticality.capitalize() for each in own if each.criticality), ""),
+                members[0].application,
+                join_names((vm.vm for vm in members), MAX_NAMED),
+                next((vm.criticality.capitalize() for vm in members if vm.criticality), ""),
             )
-            for own in applications
+            for members in applications
         ],
     )

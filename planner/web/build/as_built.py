@@ -66,29 +66,29 @@ def page(request: PageRequest, code: UUID, cluster_report: UUID | None = None) -
     if isinstance(form, HttpResponse):
         return form
     files = list(opened.filter_visible(cluster_reports.reports_of(opened.row)))
-    shown = next((each for each in files if cluster_report in (None, each.code)), None)
-    if cluster_report and shown is None:
+    report = next((file for file in files if cluster_report in (None, file.code)), None)
+    if cluster_report and report is None:
         raise Http404("The report was not found.")
-    if shown and shown == files[0] and cluster_reports.is_outdated(shown, opened.row):
-        cluster_reports.compare_again(shown)
+    if report and report == files[0] and cluster_reports.is_outdated(report, opened.row):
+        cluster_reports.compare_again(report)
     context = {
         **plan_page_context(opened, opened.report),
         "form": form,
         "files": files,
-        "shown": shown,
+        "shown": report,
         "script": report_script(),
-        "worker": not (shown and shown.is_open) or live_workers().exists(),
+        "worker": not (report and report.is_open) or live_workers().exists(),
     }
-    if shown and shown.state == shown.State.DONE:
-        context |= _comparison(opened, shown)
+    if report and report.state == report.State.DONE:
+        context |= _comparison(opened, report)
     name = f"build/{'_' if wants_fragment(request) else ''}as_built.html"
     return render(request, name, context)
 
 
-def _comparison(opened: OpenedPlan, shown: ClusterReport) -> dict[str, Any]:
-    result, row = cluster_reports.result_of(shown), opened.row
+def _comparison(opened: OpenedPlan, report: ClusterReport) -> dict[str, Any]:
+    result, row = cluster_reports.result_of(report), opened.row
     release = cluster_reports.latest_build_release(row)
-    number = shown.compared_with or row.version
+    number = report.compared_with or row.version
     built = plan_as_of(row, number, opened.plan)
     read_at = datetime.datetime.fromisoformat(result.read_at)
     return {
@@ -97,8 +97,8 @@ def _comparison(opened: OpenedPlan, shown: ClusterReport) -> dict[str, Any]:
         "is_old": datetime.datetime.now(datetime.UTC) - read_at > OLD,
         "summary": summary(result),
         "groups": list(_groups(opened, result, built)),
-        "urgent": sum(each.needs_action for each in result.deviations),
-        "harmless": sum(not each.needs_action for each in result.deviations),
+        "urgent": sum(deviation.needs_action for deviation in result.deviations),
+        "harmless": sum(not deviation.needs_action for deviation in result.deviations),
         "more": max(0, len(result.deviations) - MAX_SHOWN),
         "new": sum(map(result.is_new, result.deviations)),
         "release": release if release and release.revision.number == number else None,
@@ -116,24 +116,25 @@ def _groups(opened: OpenedPlan, result: AsBuilt, built: Plan) -> Iterator[Deviat
     An empty group is skipped.
     """
     scripts = _scripts(opened, result.deviations)
-    shown = [
+    rows = [
         ShownDeviation(
             number,
-            each,
-            result.is_new(each),
-            scripts.get(each.script, ""),
-            bool(each.values) and all(differs(built, opened.plan, value) for value in each.values),
+            deviation,
+            result.is_new(deviation),
+            scripts.get(deviation.script, ""),
+            bool(deviation.values)
+            and all(differs(built, opened.plan, value) for value in deviation.values),
         )
-        for number, each in enumerate(result.deviations[:MAX_SHOWN])
+        for number, deviation in enumerate(result.deviations[:MAX_SHOWN])
     ]
     for key, title, meaning in (
         ("action", "Action required", ""),
         ("differs", "Differs from the plan", "Copy these values to the plan to keep it accurate."),
     ):
         needs_action = key == "action"
-        found = tuple(each for each in shown if each.deviation.needs_action == needs_action)
-        if found:
-            yield DeviationGroup(key, title, meaning, found)
+        group_rows = tuple(row for row in rows if row.deviation.needs_action == needs_action)
+        if group_rows:
+            yield DeviationGroup(key, title, meaning, group_rows)
 
 
 def _scripts(opened: OpenedPlan, deviations: Sequence[Deviation]) -> dict[str, str]:
@@ -141,7 +142,7 @@ def _scripts(opened: OpenedPlan, deviations: Sequence[Deviation]) -> dict[str, s
 
     Return an empty dict if none of the deviations refers to a script.
     """
-    if not any(each.script for each in deviations):
+    if not any(deviation.script for deviation in deviations):
         return {}
     phases = steps(opened.plan, moves=migration_waves(opened.row, opened.plan))
     names = (step.script for phase in phases for step in phase.steps if step.script)
@@ -160,27 +161,27 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
     if not opened.editable:
         raise Http404
     compared = opened.row.cluster_reports.exclude(compared_with=None)
-    shown = get_object_or_404(opened.filter_visible(compared), code=cluster_report)
-    result = cluster_reports.result_of(shown)
-    chosen = request.POST.get("deviation", "")
-    number = read_integer(chosen, -1)
-    if not (chosen == "all" or 0 <= number < len(result.deviations)):
+    report = get_object_or_404(opened.filter_visible(compared), code=cluster_report)
+    result = cluster_reports.result_of(report)
+    selection = request.POST.get("deviation", "")
+    number = read_integer(selection, -1)
+    if not (selection == "all" or 0 <= number < len(result.deviations)):
         messages.error(
             request,
             "The plan was not updated because the selected difference is not in the report.",
         )
-        return redirect(shown)
-    values = None if chosen == "all" else result.deviations[number].values
+        return redirect(report)
+    values = None if selection == "all" else result.deviations[number].values
     try:
-        plan = cluster_reports.plan_after(opened.plan, shown, values)
+        plan = cluster_reports.plan_after(opened.plan, report, values)
     except RefusedReportError as error:
         messages.error(request, f"The plan was not updated. {error}")
-        return redirect(shown)
-    what = "all values" if values is None else "1 difference"
-    description = f"Updated the plan with {what} from cluster {result.cluster}"
+        return redirect(report)
+    scope = "all values" if values is None else "1 difference"
+    description = f"Updated the plan with {scope} from cluster {result.cluster}"
     row = save_from_button(request, opened, plan, summary=description, save=save_plan)
     if row is not None:
         message_done(request, row, f"{description}.")
-        if cluster_reports.is_outdated(shown, row):
-            cluster_reports.compare_again(shown, at_once=True)
-    return redirect(shown)
+        if cluster_reports.is_outdated(report, row):
+            cluster_reports.compare_again(report, at_once=True)
+    return redirect(report)

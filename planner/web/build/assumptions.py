@@ -39,9 +39,9 @@ def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
         "design": "For you to confirm",
     }
     topics: dict[Sort, list[dict[str, Any]]] = {sort: [] for sort in titles}
-    for each in assumed_topics(plan):
-        stage, url = STAGE_TITLES[each.topic.needed_for], links.url_of(each.field, None)
-        topics[each.topic.sort].append({"assumed": each, "needed_for": stage, "url": url})
+    for assumed in assumed_topics(plan):
+        stage, url = STAGE_TITLES[assumed.topic.needed_for], links.url_of(assumed.field, None)
+        topics[assumed.topic.sort].append({"assumed": assumed, "needed_for": stage, "url": url})
     return [
         {"sort": sort, "title": title, "topics": topics[sort]}
         for sort, title in titles.items()
@@ -59,27 +59,30 @@ def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
     """
     opened = open_plan(request, code)
     version = read_version(request, opened.row)
-    pressed = request.POST.get("confirm", "")
-    chosen = [
-        each
-        for each in assumed_topics(opened.plan)
-        if pressed in (ALL, each.topic.sort, each.topic.slug)
+    button = request.POST.get("confirm", "")
+    selected_topics = [
+        assumed
+        for assumed in assumed_topics(opened.plan)
+        if button in (ALL, assumed.topic.sort, assumed.topic.slug)
     ]
     try:
-        if chosen:
+        if selected_topics:
             row = save_plan(
                 row=opened.row,
-                plan=confirm(opened.plan, {place for each in chosen for place in each.places}),
+                plan=confirm(
+                    opened.plan, {place for assumed in selected_topics for place in assumed.places}
+                ),
                 version=version,
                 by=request.user,
-                summary=f"Assumptions confirmed: {join_names(each.topic.title for each in chosen)}",
+                summary="Assumptions confirmed: "
+                f"{join_names(assumed.topic.title for assumed in selected_topics)}",
             )
     except StaleSaveError as error:
-        who = error.by or "a colleague"
+        colleague = error.by or "a colleague"
         messages.warning(
             request,
-            f"The assumptions were not confirmed because {who} has changed them since you opened "
-            "this page. Review them again.",
+            f"The assumptions were not confirmed because {colleague} has changed them since you "
+            "opened this page. Review them again.",
         )
     except InvalidPlanError:
         messages.warning(
@@ -88,9 +91,9 @@ def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
             "this page. Try again.",
         )
     else:
-        done = "These values are no longer marked as assumptions."
-        if chosen:
-            done = f"{pluralize(len(chosen), 'assumption')} confirmed."
-            done = with_changed_options(request, row, done)
-        messages.success(request, done)
+        message = "These values are no longer marked as assumptions."
+        if selected_topics:
+            message = f"{pluralize(len(selected_topics), 'assumption')} confirmed."
+            message = with_changed_options(request, row, message)
+        messages.success(request, message)
     return redirect(f"{reverse('plan-questions', args=[code])}#assumptions")

@@ -45,9 +45,10 @@ class HardwareForm(QuestionForm):
         self.models = models
         field: forms.ChoiceField = self.fields["known"]  # type: ignore[assignment]
         field.choices = [(name, name) for name in (*models, OTHER)]
-        now = self._certification(hardware.first)
+        certification = self._certification(hardware.first)
         self.fields |= {
-            name: wizard_field(Certification, name, getattr(now, name), plan) for name in CATALOG
+            name: wizard_field(Certification, name, getattr(certification, name), plan)
+            for name in CATALOG
         }
 
     @property
@@ -63,21 +64,24 @@ class HardwareForm(QuestionForm):
     @property
     def listed_models(self) -> list[tuple[str, KnownModel, str]]:
         """Return (name, model, warning) for each known model, with the undersized ones last."""
-        listed = [(name, each, self._shortfall(each)) for name, each in self.models.items()]
-        return sorted(listed, key=lambda each: bool(each[2]))
+        rows = [
+            (name, known_model, self._shortfall(known_model))
+            for name, known_model in self.models.items()
+        ]
+        return sorted(rows, key=lambda row: bool(row[2]))
 
     def _shortfall(self, known: KnownModel) -> str:
         """Return a warning if choosing a model would make the planned hardware smaller, or ""."""
         if (model := known.model) is None:
             return ""
         planned = self.hardware.first
-        chosen = with_model(planned, model, self.hardware.version)
-        lacking = [
+        replacement = with_model(planned, model, self.hardware.version)
+        shortfalls = [
             f"{new:,g} instead of {old:,g} {unit}"
-            for (old, unit), (new, _) in zip(_sizes(planned), _sizes(chosen), strict=True)
+            for (old, unit), (new, _) in zip(_sizes(planned), _sizes(replacement), strict=True)
             if old and new and new < old
         ]
-        return f"Smaller than the design: {and_list(lacking)}." if lacking else ""
+        return f"Smaller than the design: {and_list(shortfalls)}." if shortfalls else ""
 
     @property
     def is_looked_up(self) -> bool:
@@ -89,9 +93,12 @@ class HardwareForm(QuestionForm):
 
         Return an empty ``Certification`` if the device has none, or has one for another version.
         """
-        known: Certification | None = part.certification
-        is_relevant = known and known.windows_server in (None, self.hardware.version)
-        return known if known and is_relevant else Certification()
+        certification: Certification | None = part.certification
+        is_relevant = certification and certification.windows_server in (
+            None,
+            self.hardware.version,
+        )
+        return certification if certification and is_relevant else Certification()
 
     def clean(self) -> dict[str, Any]:
         """Validate the entered result of looking up the model in the Windows Server Catalog.
@@ -106,21 +113,25 @@ class HardwareForm(QuestionForm):
             self.add_error("checked_on", "Enter today's date or an earlier date.")
         if not values.get("status") and (day or values.get("catalog_url")):
             self.add_error("status", "Select a certification result, or clear the date and URL.")
-        model = next(key for key, each in self.values.items() if each.field == "model")
-        if values.get("status") and values.get(model, "") is None:
-            self.add_error(model, "Enter the model that you looked up.")
+        model_key = next(key for key, question in self.values.items() if question.field == "model")
+        if values.get("status") and values.get(model_key, "") is None:
+            self.add_error(model_key, "Enter the model that you looked up.")
         return values
 
     def apply_to_plan(self, plan: Plan) -> Plan:
         """Return the plan with the chosen model applied, overridden by the entered values."""
-        known = self.models.get(self.cleaned_data["known"])
-        model, nics = known.read() if known else (None, [])
+        known_model = self.models.get(self.cleaned_data["known"])
+        model, nics = known_model.read() if known_model else (None, [])
         parts, version = self.hardware.parts, self.hardware.version
 
         def update_part(place: HardwareKey, part: Any) -> Any:
             if isinstance(part, Nic) and not part.model and (Node, place[1], "") in parts:
-                same = (each for each in nics if each.part.speed_gbps == part.speed_gbps)
-                nic = next(same, None)
+                matching_nics = (
+                    hardware_model
+                    for hardware_model in nics
+                    if hardware_model.part.speed_gbps == part.speed_gbps
+                )
+                nic = next(matching_nics, None)
                 return with_model(part, nic, version) if nic else part
             if place not in parts:
                 return part

@@ -56,7 +56,7 @@ class WaveForm(forms.Form):
         self.usual = None if settings.rules.most_vms else rules.most_vms
         self.fields |= {
             "method": forms.ChoiceField(
-                choices=[(key, each.title) for key, each in methods.items()],
+                choices=[(key, move_method.title) for key, move_method in methods.items()],
                 initial=settings.method,
             ),
             "start_hour": integer_field(
@@ -128,7 +128,7 @@ class ApplicationForm(forms.Form):
         An existing application with the same name is replaced.
         """
         values = self.cleaned_data
-        vms = tuple(filter(None, (each.strip() for each in values["vms"].split(","))))
+        vms = tuple(filter(None, (name.strip() for name in values["vms"].split(","))))
         applications = (
             *without_application(now, values["name"]),
             Application(**{**values, "vms": vms}),
@@ -180,4 +180,8 @@ class ListForm(UploadForm):
 
 
 def without_application(settings: WaveSettings, name: str) -> tuple[Application, ...]:
-    return tuple(each for each in settings.applications if each.name.casefold() != name.casefold())
+    return tuple(
+        application
+        for application in settings.applications
+        if application.name.casefold() != name.casefold()
+    )

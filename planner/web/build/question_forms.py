@@ -65,7 +65,7 @@ class QuestionForm(forms.Form):
     ) -> None:
         super().__init__(data)
         self.question = question
-        self.values = {value_key(each): each for each in question.values}
+        self.values = {value_key(value): value for value in question.values}
         self.fields |= {key: _field(value, plan) for key, value in self.values.items()}
         self.free_addresses = dict(self._free_addresses(plan, others)) if plan else {}
         for key, address in self.free_addresses.items():
@@ -73,12 +73,14 @@ class QuestionForm(forms.Form):
 
     def _free_addresses(self, plan: Plan, others: Sequence[Plan]) -> Iterator[tuple[str, str]]:
         """Yield the field key and a suggested free IP address for each address field."""
-        asked = {
-            k: e.places[0] for k, e in self.values.items() if e.field in ADDRESSES and e.places
+        subject_by_key = {
+            key: value.places[0]
+            for key, value in self.values.items()
+            if value.field in ADDRESSES and value.places
         }
-        free = proposed_addresses(plan, others) if asked else {}
+        free = proposed_addresses(plan, others) if subject_by_key else {}
         by_part = {id(part_at(plan, place[:-1])): text for place, text in free.items()}
-        for key, subject in asked.items():
+        for key, subject in subject_by_key.items():
             if address := by_part.get(id(find_part(plan, subject))):
                 yield key, address
 
@@ -102,14 +104,20 @@ class QuestionForm(forms.Form):
         """Return the plan with the entered values applied. Call ``is_valid()`` first."""
         guessed, entered = guessed_places(plan), set()
         for key, value in self.values.items():
-            given = self.cleaned_data[key]
-            free = self.free_addresses.get(key) if FILL in self.data and given is None else None
+            entered_value = self.cleaned_data[key]
+            free = (
+                self.free_addresses.get(key)
+                if FILL in self.data and entered_value is None
+                else None
+            )
             if not value.places:
-                notes = filter(None, (plan.notes, given and note_text(value, given)))
+                notes = filter(
+                    None, (plan.notes, entered_value and note_text(value, entered_value))
+                )
                 plan = replace(plan, notes="\n\n".join(notes) or None)
             elif value.pk or key in self.changed_data or free:
                 for place in value.places:
-                    plan = change_part(plan, place, **{value.field: free or given}) or plan
+                    plan = change_part(plan, place, **{value.field: free or entered_value}) or plan
                     entered.add(f"{place}/{value.field}")
         # An answer settles a guess even if it leaves the value as it is.
         return confirm(plan, entered & guessed) if entered & guessed else plan
@@ -134,7 +142,7 @@ class AnswerForm(QuestionForm):
 
     def __init__(self, data: Any, *, question: OpenQuestion, who: str) -> None:
         super().__init__(data, question=question)
-        noted = [each for each in question.values if each.note]
+        noted = [value for value in question.values if value.note]
         self.noted = (noted or question.values)[0]  # the value that holds the note
         self.initial = {"note": self.noted.note, "who": who}
         for key in self.values:  # track only this person's edits, as others may also answer
@@ -150,16 +158,16 @@ class AnswerForm(QuestionForm):
         Invalid input is ignored. If ``unsure`` is true, unanswered values are marked as not known
         to the person who answers. Call ``is_valid()`` first.
         """
-        found = {}
+        answers = {}
         for key, value in self.values.items():
             answer, note = value.value, value.note
             if key in self.changed_data and key in self.cleaned_data:
-                given = self.cleaned_data[key]
-                answer = None if given in (None, ()) else plan_json.document(given)
+                entered_value = self.cleaned_data[key]
+                answer = None if entered_value in (None, ()) else plan_json.document(entered_value)
             if value is self.noted and "note" in self.changed_data and "note" in self.cleaned_data:
                 note = self.cleaned_data["note"]
-            found[value.pk] = Answer(answer, answer is None and (unsure or value.unsure), note)
-        return found
+            answers[value.pk] = Answer(answer, answer is None and (unsure or value.unsure), note)
+        return answers
 
 
 def _field(value: Question, plan: Plan | None) -> forms.Field:
@@ -184,10 +192,17 @@ def _field(value: Question, plan: Plan | None) -> forms.Field:
         original = plan_json.part_from_document(annotation, value.value)
     if plan:  # a value already in the plan takes precedence over the answer, unless it is a guess
         guessed = guessed_places(plan)
-        parts = [find_part(plan, e) for e in value.places if f"{e}/{value.field}" not in guessed]
-        known = {getattr(each, value.field) for each in parts if each} - {None, ()}
-        if known:
-            original = known.pop() if len(known) == 1 else None
+        parts = [
+            find_part(plan, place)
+            for place in value.places
+            if f"{place}/{value.field}" not in guessed
+        ]
+        plan_values = {getattr(plan_part, value.field) for plan_part in parts if plan_part} - {
+            None,
+            (),
+        }
+        if plan_values:
+            original = plan_values.pop() if len(plan_values) == 1 else None
     return wizard_field(part, value.field, original, plan)
 
 
@@ -197,12 +212,12 @@ def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> for
     It edits the field ``name`` of the plan dataclass ``part``, and ``original`` is the current
     value.
     """
-    leaf = next(each for each in leaves(part) if each.path == (name,))
-    several = get_origin(leaf.bare) is tuple
-    if leaf.ref and (plan is None or several):
+    leaf = next(leaf for leaf in leaves(part) if leaf.path == (name,))
+    is_list = get_origin(leaf.bare) is tuple
+    if leaf.ref and (plan is None or is_list):
         field: forms.Field = ParsedField(
-            read=read_list(None, commas=True) if several else str,
-            show=", ".join if several else str,
+            read=read_list(None, commas=True) if is_list else str,
+            show=", ".join if is_list else str,
             original=original,
             label=field_info(leaf.part, name).label,
             max_length=200,
@@ -265,11 +280,16 @@ class QuestionLinkForm(PublicLinkForm):
         recipient, who is named next to the choice.
         """
         super().__init__(data, initial={"label": recipient, "picked": picked})
-        self.questions = {each.slug: each for each in questions if each.values}
+        self.questions = {question.slug: question for question in questions if question.values}
         choices: forms.MultipleChoiceField = self.fields["picked"]  # type: ignore[assignment]
         choices.choices = [
-            (slug, f"{each.title} (sent to {sent_to[slug]})" if slug in sent_to else each.title)
-            for slug, each in self.questions.items()
+            (
+                slug,
+                f"{open_question.title} (sent to {sent_to[slug]})"
+                if slug in sent_to
+                else open_question.title,
+            )
+            for slug, open_question in self.questions.items()
         ]
         if not self.questions:
             choices.widget = forms.MultipleHiddenInput()
@@ -277,11 +297,13 @@ class QuestionLinkForm(PublicLinkForm):
     def clean_own(self) -> list[str]:
         lines = [" ".join(line.split()) for line in self.cleaned_data["own"].splitlines()]
         questions = list(dict.fromkeys(filter(None, lines)))
-        long = next((each for each in questions if len(each) > LONGEST_QUESTION), None)
-        if long:
+        too_long = next(
+            (question for question in questions if len(question) > LONGEST_QUESTION), None
+        )
+        if too_long:
             raise forms.ValidationError(
-                f"The question “{long[:60]}…” is {len(long)} characters long. Shorten it to "
-                f"{LONGEST_QUESTION} characters or fewer."
+                f"The question “{too_long[:60]}…” is {len(too_long)} characters long. Shorten it "
+                f"to {LONGEST_QUESTION} characters or fewer."
             )
         return questions
 
@@ -305,6 +327,11 @@ class QuestionLinkForm(PublicLinkForm):
     def chosen(self) -> list[Question]:
         """Return the missing values of the selected questions, then the free-text questions."""
         picked = [self.questions[slug] for slug in self.cleaned_data["picked"]]
-        own = [Question(words=each) for each in self.cleaned_data["own"]]
-        values = (value for each in picked for value in each.values if value.value is None)
-        return [*values, *own]
+        custom_questions = [Question(words=text) for text in self.cleaned_data["own"]]
+        values = (
+            value
+            for open_question in picked
+            for value in open_question.values
+            if value.value is None
+        )
+        return [*values, *custom_questions]

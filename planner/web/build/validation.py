@@ -58,7 +58,10 @@ GROUPS: dict[str, tuple[str, str]] = {
     ),
     ForecastMatch.KNOWN: ("Passed (no forecast)", ""),
     ForecastMatch.FORESEEN: ("As expected", ""),
-    **{each: (words.capitalize(), "") for each, words in OUTCOME_WORDS.items()},
+    **{
+        expected_outcome: (words.capitalize(), "")
+        for expected_outcome, words in OUTCOME_WORDS.items()
+    },
 }
 FOLDED = (
     *(ForecastMatch.KNOWN, ForecastMatch.FORESEEN),
@@ -100,13 +103,13 @@ class ShownTest:
     def notes(self) -> list[str]:
         """Return the test's informational messages, without warnings and errors."""
         messages = self.test.result.messages if self.test.result else ()
-        return [each.text for each in messages if each.weight is MessageLevel.INFO]
+        return [message.text for message in messages if message.weight is MessageLevel.INFO]
 
     @property
     def findings(self) -> list[LinkedFinding]:
         """Return the plan's findings that the test is expected to report."""
         line = self.test.line
-        return [LinkedFinding(each, self.links) for each in line.findings] if line else []
+        return [LinkedFinding(finding, self.links) for finding in line.findings] if line else []
 
     @property
     def not_set(self) -> list[tuple[str, str]]:
@@ -116,12 +119,12 @@ class ShownTest:
         objects.
         """
         places: defaultdict[str, list[Unknown]] = defaultdict(list)
-        for each in self.test.line.missing if self.test.line else ():
-            places[label(*field_at(each.subject, each.field))].append(each)
+        for unknown in self.test.line.missing if self.test.line else ():
+            places[label(*field_at(unknown.subject, unknown.field))].append(unknown)
         return [
             (
                 self.links.url_of(missing[0].subject, missing[0].field),
-                f"{name} for {subjects_label(each.subject for each in missing)}"
+                f"{name} for {subjects_label(unknown.subject for unknown in missing)}"
                 if "/" in missing[0].subject
                 else name,
             )
@@ -153,20 +156,20 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
     if isinstance(form, HttpResponse):
         return form
     files = list(opened.filter_visible(validation.files_of(opened.row)))
-    shown = next((each for each in files if report in (None, each.code)), None)
-    if report and shown is None:
+    selected_file = next((file for file in files if report in (None, file.code)), None)
+    if report and selected_file is None:
         raise Http404("The report was not found.")
-    results = validation.load_validation_report(shown) if shown else None
+    results = validation.load_validation_report(selected_file) if selected_file else None
     expected = forecast(opened.plan, opened.report)
     groups = _groups(opened, expected, results)
     context = {
         **plan_page_context(opened, opened.report),
         "form": form,
-        "files": [(each, report_summary(each.counts)) for each in files],
-        "summary": report_summary(shown.counts) if shown else "",
-        "shown": shown,
+        "files": [(file, report_summary(file.counts)) for file in files],
+        "summary": report_summary(selected_file.counts) if selected_file else "",
+        "shown": selected_file,
         "results": results,
-        "doubts": _doubts(opened, shown, results) if shown and results else (),
+        "doubts": _doubts(opened, selected_file, results) if selected_file and results else (),
         "forecast": expected,
         "cluster_report": opened.filter_visible(reports_of(opened.row))
         .filter(state="done")
@@ -188,9 +191,9 @@ def _groups(
     """
     links = PlanLinks(opened.plan, opened.row.code)
     tests: defaultdict[str | None, list[ShownTest]] = defaultdict(list)
-    for each in compare_with_forecast(expected, results or NO_RESULTS):
-        shown = ShownTest(each, links)
-        tests[each.match if results else shown.forecast].append(shown)
+    for compared_test in compare_with_forecast(expected, results or NO_RESULTS):
+        shown_test = ShownTest(compared_test, links)
+        tests[compared_test.match if results else shown_test.forecast].append(shown_test)
     return [
         TestGroup(key, title, meaning, tests[key])
         for key, (title, meaning) in GROUPS.items()
@@ -200,8 +203,8 @@ def _groups(
 
 def _figures(groups: list[TestGroup], *, has_results: bool) -> list[tuple[str, str, int]]:
     """Return the outcome, label and number of the tests that fail, warn and pass."""
-    tests = (each for group in groups for each in group.tests)
-    counts = Counter(each.sign if has_results else each.forecast for each in tests)
+    tests = (test for group in groups for test in group.tests)
+    counts = Counter(test.sign if has_results else test.forecast for test in tests)
     return [
         (outcome, reported if has_results else predicted, counts[outcome])
         for outcome, predicted, reported in (

@@ -74,10 +74,10 @@ class SizingForm(forms.Form):
         self.fields |= {
             "growth": _growth_field("Growth reserve (%)", policy.growth_percent),
             **{
-                f"growth_{what.lower()}": _growth_field(
-                    f"Growth reserve for {what} (%)", getattr(policy, field), required=False
+                f"growth_{resource.lower()}": _growth_field(
+                    f"Growth reserve for {resource} (%)", getattr(policy, field), required=False
                 )
-                for what, field in OWN_GROWTH.items()
+                for resource, field in OWN_GROWTH.items()
             },
             "failures": integer_field(
                 "Node failures to tolerate", policy.node_failures_to_tolerate, maximum=MAX_FAILURES
@@ -109,14 +109,17 @@ class SizingForm(forms.Form):
                 label="CPU sizing basis",
                 choices=[
                     ("allocated", BASES["allocated"]),
-                    *((each.basis, each.title) for each in uses),
+                    *((use.basis, use.title) for use in uses),
                 ],
                 initial=pools.basis if is_current else "allocated",
             )
         if not plan.nodes and not plan.storage.volumes:
             self.fields["storage"] = forms.ChoiceField(
                 label="Storage",
-                choices=[(each, choices("Storage", "type")[each]) for each in STORAGE],
+                choices=[
+                    (storage_type, choices("Storage", "type")[storage_type])
+                    for storage_type in STORAGE
+                ],
                 initial=plan.storage.type or STORAGE[0],
             )
         for field in self.fields.values():
@@ -128,7 +131,7 @@ class SizingForm(forms.Form):
 
         A group is open if one of its fields has a value or an error.
         """
-        growth = [self[f"growth_{what.lower()}"] for what in OWN_GROWTH]
+        growth = [self[f"growth_{resource.lower()}"] for resource in OWN_GROWTH]
         for title, fields in (
             ("Growth by resource", growth),
             ("vCPU ratio overrides", [self["database"], self["test"]]),
@@ -147,12 +150,12 @@ class SizingForm(forms.Form):
         They are the vCPUs per core for general VMs, the name patterns of database and test VMs, and
         whether to size by allocation or by measured usage. Call ``is_valid()`` first.
         """
-        given = self.cleaned_data
+        values = self.cleaned_data
         return Pools(
-            general=given["ratio"],
-            database=_names(given["database"]),
-            test=_names(given["test"]),
-            basis=given.get("basis", "allocated"),
+            general=values["ratio"],
+            database=_names(values["database"]),
+            test=_names(values["test"]),
+            basis=values.get("basis", "allocated"),
         )
 
     def _ratio(self, plan: Plan, pools: Pools) -> float:
@@ -163,21 +166,24 @@ class SizingForm(forms.Form):
         used.
         """
         allocated = pools.ratio(plan.vms)
-        uses = {each.basis: each for each in measured_uses(self.vms, allocated)}
+        uses = {use.basis: use for use in measured_uses(self.vms, allocated)}
         return uses[pools.basis].vcpus_per_core if pools.basis in uses else allocated
 
     def plan(self, plan: Plan) -> Plan:
         """Return the plan with the entered values applied. Call ``is_valid()`` first."""
-        given = self.cleaned_data
+        values = self.cleaned_data
         capacity: CapacityPolicy = replace(
             plan.capacity,
-            growth_percent=given["growth"],
-            **{field: given[f"growth_{what.lower()}"] for what, field in OWN_GROWTH.items()},
-            node_failures_to_tolerate=given["failures"],
+            growth_percent=values["growth"],
+            **{
+                field: values[f"growth_{resource.lower()}"]
+                for resource, field in OWN_GROWTH.items()
+            },
+            node_failures_to_tolerate=values["failures"],
             vcpus_per_core_limit=self._ratio(plan, self.pools()),
         )
-        if "storage" in given:
-            plan = replace(plan, storage=replace(plan.storage, type=given["storage"]))
+        if "storage" in values:
+            plan = replace(plan, storage=replace(plan.storage, type=values["storage"]))
         return replace(plan, capacity=capacity)
 
 
@@ -189,7 +195,7 @@ def _growth_field(label: str, original: float | None, *, required: bool = True) 
 
 
 def _names(text: str) -> tuple[str, ...]:
-    return tuple(filter(None, (each.strip() for each in text.split(","))))
+    return tuple(filter(None, (name.strip() for name in text.split(","))))
 
 
 class ServersForm(UploadForm):
@@ -271,14 +277,14 @@ class ServersForm(UploadForm):
 
     def clean(self) -> dict[str, Any]:
         """Parse all servers and attach each error to the field that caused it."""
-        given = self.cleaned_data
-        listed, typed = self._read_price_list(), self._read_typed_servers()
-        self.servers = (*listed, *typed.values())
+        values = self.cleaned_data
+        listed_servers, typed_servers = self._read_price_list(), self._read_typed_servers()
+        self.servers = (*listed_servers, *typed_servers.values())
         if not (self.servers or self.errors or self.is_optional):
             self.add_error("file", WHERE)
-        names = {each.name.casefold() for each in listed}
-        self.currency = next((each.currency for each in self.servers if each.currency), "")
-        for number, server in typed.items():
+        names = {server_offer.name.casefold() for server_offer in listed_servers}
+        self.currency = next((server.currency for server in self.servers if server.currency), "")
+        for number, server in typed_servers.items():
             if server.name.casefold() in names:
                 self.add_error(
                     f"name_{number}", "The price list already contains a server with this name."
@@ -288,8 +294,8 @@ class ServersForm(UploadForm):
                     f"price_{number}",
                     f"Enter this price in {self.currency} to match the other prices.",
                 )
-        self._check_license_prices(given.get("standard"), given.get("datacenter"))
-        return given
+        self._check_license_prices(values.get("standard"), values.get("datacenter"))
+        return values
 
     def settings(self, now: MoveSettings, today: datetime.date) -> MoveSettings:
         """Return the current migration settings ``now`` with the entered servers and prices.
@@ -336,8 +342,10 @@ class ServersForm(UploadForm):
         except FaultyListError as error:
             for fault in error.faults[:MAX_FAULTS]:
                 self.add_error(field, str(fault))
-            if (more := len(error.faults) - MAX_FAULTS) > 0:
-                self.add_error(field, f"{pluralize(more, 'more cell')} must also be corrected.")
+            if (hidden_count := len(error.faults) - MAX_FAULTS) > 0:
+                self.add_error(
+                    field, f"{pluralize(hidden_count, 'more cell')} must also be corrected."
+                )
             return ()
 
     def _read_typed_servers(self) -> dict[int, ServerOffer]:
@@ -346,17 +354,17 @@ class ServersForm(UploadForm):
             number: [self.cleaned_data.get(f"{name}_{number}", "") for name in TYPED]
             for number in TYPED_SERVERS
         }
-        filled = [number for number in TYPED_SERVERS if any(texts[number])]
-        if not filled:
+        filled_rows = [number for number in TYPED_SERVERS if any(texts[number])]
+        if not filled_rows:
             return {}
-        table = csv_text([COLUMNS, *(texts[number] for number in filled)])
+        table = csv_text([COLUMNS, *(texts[number] for number in filled_rows)])
         try:
             servers = read_servers(table.encode(), every=True).servers
-            return dict(zip(filled, servers, strict=True))
+            return dict(zip(filled_rows, servers, strict=True))
         except FaultyListError as error:
             fields = {header: name for name, header in TYPED.items()}
             for fault in error.faults:
-                number = filled[min(max(fault.row - 2, 0), len(filled) - 1)]
+                number = filled_rows[min(max(fault.row - 2, 0), len(filled_rows) - 1)]
                 name = fields.get(fault.column, "name")
                 self.add_error(f"{name}_{number}", f"{LABELS[name]} {fault.message}")
             return {}
@@ -378,12 +386,12 @@ def _as_rows(servers: Sequence[ServerOffer]) -> str:
             COLUMNS,
             *(
                 [
-                    each.name,
-                    str(each.cores),
-                    show_number(each.memory_gib),
-                    f"{show_number(each.price)} {each.currency}".strip(),
+                    server.name,
+                    str(server.cores),
+                    show_number(server.memory_gib),
+                    f"{show_number(server.price)} {server.currency}".strip(),
                 ]
-                for each in servers
+                for server in servers
             ),
         ]
     )

@@ -130,7 +130,7 @@ def add_physical(request: PageRequest, code: UUID) -> HttpResponse:
     if not is_confirmed(request):
         return render_preview(request, physical_preview(opened.row, form.listed), opened.row)
     plan = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
-    number = sum(each.count for each in form.listed.servers)
+    number = sum(source_vm.count for source_vm in form.listed.servers)
     summary = f"{pluralize(number, 'physical server')} added as {'a VM' if number == 1 else 'VMs'}"
     save = partial(add_physical_servers, servers=form.listed.servers)
     row = save_from_button(request, opened, plan, summary=summary, save=save)
@@ -150,11 +150,11 @@ def _render_page(
     standings = Counter[str]()
     for vm in existing.counted:
         standings[_standing(vm)] += vm.count
-    off = [vm for vm in existing.counted if vm.power == "off"] or existing.off
+    powered_off = [vm for vm in existing.counted if vm.power == "off"] or existing.off
     others = len(existing.left_out) - len(existing.off)
-    own = stored.settings.count.appliances_of(stored.inventory)
+    appliances = stored.settings.count.appliances_of(stored.inventory)
     ready_kind = READY if stored.inventory.machines else "unchecked"
-    kinds = [(ready_kind, standings[READY]), *((e, standings[e]) for e in (WORK, BLOCKED))]
+    kinds = [(ready_kind, standings[READY]), *((kind, standings[kind]) for kind in (WORK, BLOCKED))]
     context = {
         **page_context(opened, overview),
         "tabs": tab_links(opened.plan, opened.row.code, "requirements"),
@@ -168,11 +168,15 @@ def _render_page(
         "standings": standings,
         "ready_kind": ready_kind,
         "squares": squares([*kinds, ("off", len(existing.off)), ("other", others)]),
-        "off": off,
-        "off_gib": sum(vm.memory_gib or 0 for vm in off),
-        "others": Counter(e.why for e in existing.left_out if e.why != POWERED_OFF).most_common(),
-        "own": own,
-        "own_gib": sum(vm.memory_gib or 0 for vm in own),
+        "off": powered_off,
+        "off_gib": sum(vm.memory_gib or 0 for vm in powered_off),
+        "others": Counter(
+            left_out_row.why
+            for left_out_row in existing.left_out
+            if left_out_row.why != POWERED_OFF
+        ).most_common(),
+        "own": appliances,
+        "own_gib": sum(vm.memory_gib or 0 for vm in appliances),
         "used_gib": sum(vm.count * used_gib(vm) for vm in existing.counted),
         "obstacles": [*_obstacles(overview, stored.settings)],
         "not_checked": not_checked(stored.inventory),
@@ -192,8 +196,10 @@ def _standing(vm: SourceVm) -> str:
 
 
 def _obstacles(overview: MoveOverview, settings: MoveSettings) -> Iterator[ShownObstacle]:
-    for each in summarize_obstacles(overview.existing.counted):
-        yield ShownObstacle(each, LEVELS[each.obstacle.level], settings.owners.get(each.slug, ""))
+    for obstacle in summarize_obstacles(overview.existing.counted):
+        yield ShownObstacle(
+            obstacle, LEVELS[obstacle.obstacle.level], settings.owners.get(obstacle.slug, "")
+        )
 
 
 def _clusters(hosts: Iterable[SourceHost]) -> list[OldCluster]:
@@ -201,8 +207,8 @@ def _clusters(hosts: Iterable[SourceHost]) -> list[OldCluster]:
     by_name: defaultdict[str, list[SourceHost]] = defaultdict(list)
     for host in hosts:
         by_name[host.cluster].append(host)
-    clusters = [_cluster(name or "No cluster", theirs) for name, theirs in by_name.items()]
-    return sorted(clusters, key=lambda each: -each.hosts)
+    clusters = [_cluster(name or "No cluster", members) for name, members in by_name.items()]
+    return sorted(clusters, key=lambda old_cluster: -old_cluster.hosts)
 
 
 def _is_usage_a_snapshot(hosts: Iterable[SourceHost]) -> bool:
@@ -212,7 +218,7 @@ def _is_usage_a_snapshot(hosts: Iterable[SourceHost]) -> bool:
 
 
 def _cluster(name: str, hosts: Sequence[SourceHost]) -> OldCluster:
-    models = dict.fromkeys(" ".join(filter(None, (h.vendor, h.model))) for h in hosts)
+    models = dict.fromkeys(" ".join(filter(None, (host.vendor, host.model))) for host in hosts)
     return OldCluster(
         name=name,
         models=and_list(filter(None, models)) if name != ALL else "",
@@ -237,9 +243,9 @@ def _share(parts: Iterable[tuple[float, float | None]]) -> float | None:
     ``parts`` holds a (capacity, utilization) pair for each host. Pairs with an unknown utilization
     or no capacity are ignored. Return None if no pair is left.
     """
-    known = [(size, percent) for size, percent in parts if percent is not None and size]
-    total = sum(size for size, _ in known)
-    return sum(size * percent for size, percent in known) / total if total else None
+    measurements = [(size, percent) for size, percent in parts if percent is not None and size]
+    total = sum(size for size, _ in measurements)
+    return sum(size * percent for size, percent in measurements) / total if total else None
 
 
 def _save_changes(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
@@ -250,7 +256,7 @@ def _save_changes(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
         if slug.partition("-")[0] in OBSTACLES:
             change_settings(
                 opened.row,
-                lambda now: replace(now, owners=_with_owner(now, slug, owner)),
+                lambda settings: replace(settings, owners=_with_owner(settings, slug, owner)),
             )
         return redirect(f"{request.path}#obstacles")
     rules = replace(

@@ -47,12 +47,15 @@ class ColumnsForm(forms.Form):
         super().__init__({})
         self.is_unread = not inventory.machines
         self.is_submitted = bool(sent)
-        self.tables = [(e, [*self._ask(number, e)]) for number, e in enumerate(inventory.lists)]
+        self.tables = [
+            (preview, [*self._ask(number, preview)])
+            for number, preview in enumerate(inventory.lists)
+        ]
         self.data = {name: sent.get(name, field.initial) for name, field in self.fields.items()}
 
     def _ask(self, number: int, preview: ListPreview) -> Iterator[ColumnFields]:
         for column in preview.columns:
-            meaning, unit = (f"{each}_{number}_{column.index}" for each in ("meaning", "unit"))
+            meaning, unit = (f"{prefix}_{number}_{column.index}" for prefix in ("meaning", "unit"))
             units = UNIT_CHOICES | ({column.unit: column.unit} if column.unit else {})
             self.fields[meaning] = _select(
                 f"Meaning of {column.header}", MEANING_CHOICES, column.key
@@ -78,7 +81,7 @@ class ColumnsForm(forms.Form):
         """Require the columns that a VM list needs, and only one column for a single value."""
         for _, rows in self.tables if self.needs_reading and not self.errors else ():
             headers: dict[str, str] = {}
-            for row in sorted(rows, key=lambda each: each.is_changed):
+            for row in sorted(rows, key=lambda row: row.is_changed):
                 key = row.meaning.data
                 if key and key in headers and key not in SEVERAL_COLUMNS:
                     message = f"“{headers[key]}” has the same meaning. Ignore one of the two."

@@ -61,11 +61,11 @@ class ImportForm(UploadForm):
             return self.cleaned_data
         if not files and not rows:
             self.add_error("file", "Select a file, or paste rows below.")
-        elif sum(each.size or 0 for each in files) > MAX_BYTES:
+        elif sum(file.size or 0 for file in files) > MAX_BYTES:
             self.add_error("file", size_error())
         else:
-            self.contents = tuple(each.read() for each in files) or (rows.encode(),)
-            self.name = ", ".join(each.name or "" for each in files)
+            self.contents = tuple(file.read() for file in files) or (rows.encode(),)
+            self.name = ", ".join(file.name or "" for file in files)
         return self.cleaned_data
 
 
@@ -176,7 +176,7 @@ class ImportChoicesForm(forms.Form):
             field = cast(forms.MultipleChoiceField, self.fields[name])
             field.choices = [(str(index), label) for index, label in enumerate(names.values())]
             field.widget = forms.CheckboxSelectMultiple(choices=field.choices)
-        volumes = [each.name for each in plan.storage.volumes if each.purpose == "csv"]
+        volumes = [volume.name for volume in plan.storage.volumes if volume.purpose == "csv"]
         self._ask_for_volumes(volumes, "Automatic" if plan.assumed else "Not set")
         vms = inventory.machines
         counts = {
@@ -208,8 +208,8 @@ class ImportChoicesForm(forms.Form):
 
     def _ask_for_volumes(self, volumes: Sequence[str], unset: str) -> None:
         """Set the volume choices, and add a volume field per datastore if there are only a few."""
-        listed = [("", unset), *((name, name) for name in volumes)]
-        cast(forms.ChoiceField, self.fields["volume"]).choices = listed
+        volume_choices = [("", unset), *((name, name) for name in volumes)]
+        cast(forms.ChoiceField, self.fields["volume"]).choices = volume_choices
         sizes: Counter[str] = Counter()
         for vm in self.inventory.machines:
             for disk in vm.disks:
@@ -221,15 +221,15 @@ class ImportChoicesForm(forms.Form):
         for index, name in enumerate(self.datastores):
             self.fields[f"on_{index}"] = forms.ChoiceField(
                 label=f"Volume for disks on {name} ({sizes[name]:,} GiB)",
-                choices=[("", "Same as other disks"), *listed[1:]],
+                choices=[("", "Same as other disks"), *volume_choices[1:]],
                 required=False,
             )
 
     def clean(self) -> dict[str, Any]:
         """Refuse too many VMs here, because merging them into the plan would take long."""
         if not self.errors:
-            why_out = exclusion_check(self.choices())
-            count = sum(vm.count for vm in self.inventory.machines if not why_out(vm))
+            exclusion_reason = exclusion_check(self.choices())
+            count = sum(vm.count for vm in self.inventory.machines if not exclusion_reason(vm))
             if count > max(MAX_VMS, sum(vm.count for vm in self.plan.vms)):
                 raise forms.ValidationError(
                     f"The selection has {count:,} VMs, but the limit for one plan is {MAX_VMS:,}. "
@@ -239,29 +239,29 @@ class ImportChoicesForm(forms.Form):
 
     def choices(self) -> ImportChoices:
         """Return the selected import options. Call ``is_valid()`` first."""
-        given = self.cleaned_data
-        patterns = (each.strip() for each in given["leave_out"].split(","))
+        values = self.cleaned_data
+        patterns = (pattern.strip() for pattern in values["leave_out"].split(","))
         return ImportChoices(
             clusters=self._get_selected("clusters"),
             power=self._get_selected("power"),
             leave_out=tuple(filter(None, patterns)),
             apart=self._get_selected("apart") or frozenset(),
-            volume=given.get("volume") or None,
-            format=given.get("format") or None,
+            volume=values.get("volume") or None,
+            format=values.get("format") or None,
             volumes={
-                name: given[f"on_{index}"]
+                name: values[f"on_{index}"]
                 for index, name in enumerate(self.datastores)
-                if given[f"on_{index}"]
+                if values[f"on_{index}"]
             },
-            **{name: given.get(name, False) for name in TICKS},
+            **{name: values.get(name, False) for name in TICKS},
         )
 
     def _get_selected(self, name: str) -> frozenset[str] | None:
         """Return the selected values of a checkbox list, or None if the list is hidden."""
         if name not in self.cleaned_data:
             return None
-        listed = list(self.lists[name])
-        return frozenset(listed[int(index)] for index in self.cleaned_data[name])
+        options = list(self.lists[name])
+        return frozenset(options[int(index)] for index in self.cleaned_data[name])
 
     @property
     def leading(self) -> list[forms.BoundField]:
@@ -274,7 +274,9 @@ class ImportChoicesForm(forms.Form):
     def as_query(self) -> dict[str, list[str]]:
         """Return the submitted options as the parameters of a URL."""
         data = cast(QueryDict, self.data)
-        return {e: data.getlist(e, [] if e in self.lists else [""]) for e in self.fields}
+        return {
+            field: data.getlist(field, [] if field in self.lists else [""]) for field in self.fields
+        }
 
 
 Lists = dict[str, dict[str, str]]
@@ -288,17 +290,24 @@ def _lists(inventory: Inventory) -> Lists:
     index, to keep the client's cluster names out of logs.
     """
     clusters, power = Counter[str](), Counter[str]()
-    for vm in (each for each in inventory.machines if not each.left_out):
+    for vm in (source_vm for source_vm in inventory.machines if not source_vm.left_out):
         count = 0 if vm.template or vm.placeholder else vm.count
         clusters[vm.cluster] += count
         power[vm.power] += count
-    tied = Counter(rule for vm in inventory.machines for rule in vm.rules)
+    vms_per_rule = Counter(rule for vm in inventory.machines for rule in vm.rules)
     return {
         "clusters": {
-            each: f"{each or 'No cluster'} ({n:,})" for each, n in sorted(clusters.items())
+            cluster: f"{cluster or 'No cluster'} ({count:,})"
+            for cluster, count in sorted(clusters.items())
         },
-        "power": {e: f"{POWER[e].capitalize()} ({power[e]:,})" for e in POWER if e in power},
-        "apart": {each.name: f"{each.name} ({tied[each.name]:,})" for each in _rules(inventory)},
+        "power": {
+            state: f"{POWER[state].capitalize()} ({power[state]:,})"
+            for state in POWER
+            if state in power
+        },
+        "apart": {
+            rule.name: f"{rule.name} ({vms_per_rule[rule.name]:,})" for rule in _rules(inventory)
+        },
     }
 
 
@@ -315,19 +324,19 @@ def _default_form_data(
 
     ``lists`` holds the choices of the checkbox lists, as returned by ``_lists``.
     """
-    usual = QueryDict(mutable=True)
-    usual["leave_out"] = ", ".join(LEFT_OUT)
-    usual["one_disk"] = "on"
-    usual.setlist("clusters", [str(index) for index in range(len(lists["clusters"]))])
+    defaults = QueryDict(mutable=True)
+    defaults["leave_out"] = ", ".join(LEFT_OUT)
+    defaults["one_disk"] = "on"
+    defaults.setlist("clusters", [str(index) for index in range(len(lists["clusters"]))])
     states = enumerate(lists["power"])
-    usual.setlist("power", [str(index) for index, each in states if with_off or each != "off"])
+    defaults.setlist("power", [str(index) for index, state in states if with_off or state != "off"])
     rules = enumerate(_rules(inventory))
-    usual.setlist("apart", [str(index) for index, rule in rules if rule.apart])
+    defaults.setlist("apart", [str(index) for index, rule in rules if rule.apart])
     if plan.oldest_version != ONLY_VHD:
-        usual["format"] = "vhdx"
+        defaults["format"] = "vhdx"
     if inventory.by_hand:
-        usual["prefer_source"] = "on"
-    return usual
+        defaults["prefer_source"] = "on"
+    return defaults
 
 
 def may_import(request: HttpRequest, form: forms.Form) -> bool:

@@ -44,44 +44,50 @@ class ShownRow:
 
 
 def build_preview_context(
-    before: Plan, joined: MergeResult, only: str, page: str | None
+    before: Plan, merge: MergeResult, only: str, page: str | None
 ) -> dict[str, Any]:
     """Return the template context for one page of the VM import preview.
 
-    ``before`` is the current plan, and ``joined`` is the result of merging the imported VMs into
+    ``before`` is the current plan, and ``merge`` is the result of merging the imported VMs into
     it. The context counts the rows for each outcome, such as new or changed. ``only`` limits the
     rows to one outcome, and an empty string shows all rows.
     """
-    selected = [line for line in joined.lines if line.name]
+    selected = [line for line in merge.lines if line.name]
     by_filter: dict[str, list[ImportRow]] = {
-        **{each: [line for line in joined.lines if line.outcome is each] for each in RowOutcome},
+        **{
+            row_outcome: [line for line in merge.lines if line.outcome is row_outcome]
+            for row_outcome in RowOutcome
+        },
         TOLD: [*filter(_has_remarks, selected)],
         INCOMPLETE: [line for line in selected if _is_incomplete(line)],
     }
     rows = by_filter.get(only, [*selected, *by_filter[RowOutcome.OUT]])
-    shown = Paginator(rows, LINES_PER_PAGE).get_page(page)
+    current_page = Paginator(rows, LINES_PER_PAGE).get_page(page)
     disk_rows = sum(len(line.machine.disk_rows) for line in selected)
-    matched, left = {line.was for line in selected}, {vm.name for vm in joined.plan.vms}
-    others = [vm for vm in before.vms if vm.name not in matched]
+    matched_names, remaining_names = (
+        {line.was for line in selected},
+        {vm.name for vm in merge.plan.vms},
+    )
+    unmatched_vms = [vm for vm in before.vms if vm.name not in matched_names]
     reasons = Counter[str]()
     for line in by_filter[RowOutcome.OUT]:
         reasons[line.reason] += 1 + len(line.machine.disk_rows)
     return {
-        "page": shown,
-        "lines": list(_present_rows(before, joined.plan, list(shown))),
-        "counts": [(key, WORDS[key], len(each)) for key, each in by_filter.items() if each],
+        "page": current_page,
+        "lines": list(_present_rows(before, merge.plan, list(current_page))),
+        "counts": [(key, WORDS[key], len(lines)) for key, lines in by_filter.items() if lines],
         "only": only,
-        "total": len(joined.lines),
-        "coming": count_vms(joined, RowOutcome.NEW, RowOutcome.CHANGED),
+        "total": len(merge.lines),
+        "coming": count_vms(merge, RowOutcome.NEW, RowOutcome.CHANGED),
         "figures": _figures([line.machine for line in selected]),
         "vm_rows": len(selected),
         "disk_rows": disk_rows,
         "skipped_rows": reasons.total(),
         "incomplete": sum(line.machine.count for line in by_filter[INCOMPLETE]),
-        "kept": sum(vm.count for vm in others if vm.name in left),
-        "removed": sum(vm.count for vm in others if vm.name not in left),
+        "kept": sum(vm.count for vm in unmatched_vms if vm.name in remaining_names),
+        "removed": sum(vm.count for vm in unmatched_vms if vm.name not in remaining_names),
         "reasons": reasons.most_common(MAX_REASONS),
-        "absent": joined.absent,
+        "absent": merge.absent,
     }
 
 
@@ -93,9 +99,9 @@ def _has_remarks(line: ImportRow) -> bool:
     return bool(line.name and (line.held or line.remarks or line.machine.remarks))
 
 
-def count_vms(joined: MergeResult, *outcomes: RowOutcome) -> int:
+def count_vms(merge: MergeResult, *outcomes: RowOutcome) -> int:
     """Return the number of VMs in the rows with these outcomes. A row can have a quantity."""
-    return sum(line.machine.count for line in joined.lines if line.outcome in outcomes)
+    return sum(line.machine.count for line in merge.lines if line.outcome in outcomes)
 
 
 def _is_incomplete(line: ImportRow) -> bool:
@@ -115,14 +121,14 @@ def _figures(vms: Sequence[SourceVm]) -> dict[str, str]:
 
 def _present_rows(before: Plan, after: Plan, lines: Sequence[ImportRow]) -> Iterator[ShownRow]:
     changed = [line for line in lines if line.outcome is RowOutcome.CHANGED]
-    was = _index_vms_by_name(before, {line.was for line in changed})
-    now = _index_vms_by_name(after, {line.name for line in changed})
+    old_vms = _index_vms_by_name(before, {line.was for line in changed})
+    new_vms = _index_vms_by_name(after, {line.name for line in changed})
     for line in lines:
         remarks = [line.reason] if line.reason else []
         if line.outcome is RowOutcome.NEW and line.name != line.machine.name:
             remarks.append(f"Renamed to {line.name} because another VM has the same name")
         if line.outcome is RowOutcome.CHANGED:
-            remarks += _changes(before, was[line.was], now[line.name])
+            remarks += _changes(before, old_vms[line.was], new_vms[line.name])
         remarks += map(_describe_kept_value, line.held)
         if line.outcome is not RowOutcome.OUT:
             remarks += [*line.remarks, *line.machine.remarks]
@@ -140,27 +146,27 @@ def _index_vms_by_name(plan: Plan, names: set[str]) -> dict[str, Vm]:
     return {vm.name: vm for vm in plan.vms if vm.name in names}
 
 
-def _changes(plan: Plan, was: Vm, now: Vm) -> Iterator[str]:
-    for each in changed_values(replace(plan, vms=(was,)), replace(plan, vms=(now,))):
-        if each.before == NOTHING:
-            yield each.after
-        elif each.after == REMOVED:
-            yield f"{REMOVED}: {each.before}"
+def _changes(plan: Plan, old_vm: Vm, new_vm: Vm) -> Iterator[str]:
+    for change in changed_values(replace(plan, vms=(old_vm,)), replace(plan, vms=(new_vm,))):
+        if change.before == NOTHING:
+            yield change.after
+        elif change.after == REMOVED:
+            yield f"{REMOVED}: {change.before}"
         else:
-            part = each.places[0].partition(" / ")[2]
-            where = f" ({part})" if part else ""
-            yield f"{each.label}{where} changed from {each.before} to {each.after}"
+            part = change.places[0].partition(" / ")[2]
+            suffix = f" ({part})" if part else ""
+            yield f"{change.label}{suffix} changed from {change.before} to {change.after}"
 
 
 def _describe_kept_value(value: KeptValue) -> str:
     """Return a remark that a value in the plan is kept although the imported file differs."""
     plan, source = (
-        value_text(value.part, value.field, each) for each in (value.plan, value.source)
+        value_text(value.part, value.field, raw_value) for raw_value in (value.plan, value.source)
     )
-    where = f" ({value.name})" if value.name else ""
+    suffix = f" ({value.name})" if value.name else ""
     name = label(value.part.__name__, value.field)
     return (
-        f"{name}{where}: the plan's value ({plan}) is kept instead of the value in the file "
+        f"{name}{suffix}: the plan's value ({plan}) is kept instead of the value in the file "
         f"({source})"
     )
 

@@ -14,30 +14,35 @@ from planner.web.list_preview import ListPreview
 HEADERS = ("Server", "vCPUs", "Memory (GiB)", "Disks (GiB)", "Operating system")
 
 
-def physical_preview(row: PlanRow, read: PhysicalList) -> ListPreview:
+def physical_preview(row: PlanRow, server_list: PhysicalList) -> ListPreview:
     """Return the VMs that a list's servers become, and say which ones replace earlier servers."""
-    earlier = {each.name.casefold() for each in physical_servers(stored_move(row).inventory)}
+    earlier_names = {
+        server.name.casefold() for server in physical_servers(stored_move(row).inventory)
+    }
     replaced = (
-        ImportRemark(f"{each.name} replaces the physical server of the same name.", each.row)
-        for each in read.servers
-        if each.name.casefold() in earlier
+        ImportRemark(f"{server.name} replaces the physical server of the same name.", server.row)
+        for server in server_list.servers
+        if server.name.casefold() in earlier_names
     )
-    count = sum(each.count for each in read.servers)
-    become = "a VM" if count == 1 else "VMs"
+    count = sum(server.count for server in server_list.servers)
+    noun = "a VM" if count == 1 else "VMs"
     return ListPreview(
         title="Add physical servers",
-        summary=f"{pluralize(count, 'physical server')} will be added to the plan as {become}.",
+        summary=f"{pluralize(count, 'physical server')} will be added to the plan as {noun}.",
         button="Add servers",
         back=("Current environment", reverse("plan-requirements-existing", args=[row.code])),
-        report=replace(read.report, remarks=(*read.report.remarks, *replaced)),
+        report=replace(server_list.report, remarks=(*server_list.report.remarks, *replaced)),
         headers=HEADERS,
         figures=HEADERS[1:-1],
         rows=[
             (
-                each.name if each.count == 1 else f"{each.name} ({each.count:,} servers)",
-                *(number(n) if n else "" for n in (each.vcpus, each.memory_gib, each.disk_gib)),
-                each.guest_os,
+                server.name if server.count == 1 else f"{server.name} ({server.count:,} servers)",
+                *(
+                    number(size) if size else ""
+                    for size in (server.vcpus, server.memory_gib, server.disk_gib)
+                ),
+                server.guest_os,
             )
-            for each in read.servers
+            for server in server_list.servers
         ],
     )

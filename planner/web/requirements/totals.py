@@ -56,26 +56,26 @@ class TotalsForm(forms.Form):
 
     def clean(self) -> dict[str, Any]:
         """Reject inconsistent totals, such as a largest VM that exceeds the total memory."""
-        given = self.cleaned_data
+        values = self.cleaned_data
         if self.errors:
-            return given
+            return values
         for part, total in (
             ("windows_vms", "vms"),
             ("largest_memory_gib", "memory_gib"),
             ("largest_vcpus", "vcpus"),
         ):
-            if given[part] > given[total]:
+            if values[part] > values[total]:
                 self.add_error(
-                    part, f"This value cannot exceed the total for all VMs ({given[total]:,})."
+                    part, f"This value cannot exceed the total for all VMs ({values[total]:,})."
                 )
-        others = given["vms"] - bool(given["largest_memory_gib"])
-        if given["vcpus"] - given["largest_vcpus"] < others:
+        other_vm_count = values["vms"] - bool(values["largest_memory_gib"])
+        if values["vcpus"] - values["largest_vcpus"] < other_vm_count:
             self.add_error("vcpus", "Increase the total so that each VM has at least one vCPU.")
-        return given
+        return values
 
     def totals(self) -> Totals:
         """Return the entered totals. Call ``is_valid()`` first."""
-        given = dict(self.cleaned_data)
+        values = dict(self.cleaned_data)
         if self["windows_vms"].value() in (None, ""):
-            given["windows_vms"] = given["vms"]
-        return Totals(**given)
+            values["windows_vms"] = values["vms"]
+        return Totals(**values)

@@ -36,20 +36,22 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
     values = client_questions.open_questions(link)
     questions = group_into_questions(values)
     slug = (request.POST or request.GET).get("q", "")
-    question = next((each for each in questions if each.slug == slug), None)
+    question = next((question for question in questions if question.slug == slug), None)
     if question is None and "saved" not in request.GET:
-        question = next((each for each in questions if not each.is_answered), None)
+        question = next((question for question in questions if not question.is_answered), None)
     index = questions.index(question) if question else len(questions)
-    last = max(values, key=lambda each: str(each.answered_at or ""), default=None)
+    last = max(values, key=lambda value: str(value.answered_at or ""), default=None)
     form = None
     if question:
-        who = last.answered_by if last else ""
-        form = AnswerForm(request.POST or None, question=question, who=who)
+        respondent = last.answered_by if last else ""
+        form = AnswerForm(request.POST or None, question=question, who=respondent)
     if request.method == "POST":
         try:
             if form is None or _save(request, link, form):
-                is_settled = bool(_read_posted_ids(request) - {each.pk for each in values})
-                following = (each.slug for each in questions[index + 1 :] if not each.is_answered)
+                is_settled = bool(_read_posted_ids(request) - {value.pk for value in values})
+                following = (
+                    question.slug for question in questions[index + 1 :] if not question.is_answered
+                )
                 query = {"saved": "settled" if is_settled else "", "q": next(following, "")}
                 return HttpResponseRedirect(f"{PAGE}?{urlencode(query)}")
         except client_questions.GoneLinkError:
@@ -63,7 +65,7 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
         "form": form,
         "saved": request.GET.get("saved"),
         "last": last,
-        "entered": sum(each.answered_at is not None for each in values),
+        "entered": sum(value.answered_at is not None for value in values),
         "count": len(values),
     }
     html = render_to_string("sharing/answer_page.html", context, request)
@@ -77,9 +79,9 @@ def _save(request: PublicRequest, link: QuestionLink, form: AnswerForm) -> bool:
     is_valid = form.is_valid()
     address = public_url(request, reverse("plan-questions", args=[link.plan.code]))
     answers = form.answers(unsure="unsure" in request.POST)
-    who = form.cleaned_data.get("who", "")
+    respondent = form.cleaned_data.get("who", "")
     try:
-        client_questions.save_answers(link=link, answers=answers, who=who, page=address)
+        client_questions.save_answers(link=link, answers=answers, who=respondent, page=address)
     except client_questions.TooManySavesError:
         form.add_error(None, TOO_OFTEN)
         return False

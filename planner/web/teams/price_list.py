@@ -75,24 +75,25 @@ class PriceForm(RowForm):
 
     def clean(self) -> dict[str, Any]:
         """Require amounts in the row's currency, and allow cores and memory only for servers."""
-        given = self.cleaned_data
+        values = self.cleaned_data
         for name in ("cents", "cost_cents"):
-            named = currency_in(self[name].value() or "")
-            if named and name not in self.errors and "currency" not in self.errors:
-                given["currency"] = given.get("currency") or named
-                if named != given["currency"]:
+            currency = currency_in(self[name].value() or "")
+            if currency and name not in self.errors and "currency" not in self.errors:
+                values["currency"] = values.get("currency") or currency
+                if currency != values["currency"]:
                     message = (
-                        f"This amount is in {named}, but the row's currency is {given['currency']}."
+                        f"This amount is in {currency}, "
+                        f"but the row's currency is {values['currency']}."
                     )
                     self.add_error(name, f"{message} Use the same currency for the whole row.")
         for name in ("cores", "memory_gib"):
-            if given.get(name) and given.get("kind") not in (None, "server"):
+            if values.get(name) and values.get("kind") not in (None, "server"):
                 self.add_error(
                     name,
                     "This value applies only to servers. Set “Type” to “Server”, or clear the "
                     "value.",
                 )
-        return given
+        return values
 
 
 def _texts(price: ListedPrice) -> dict[str, str]:
@@ -131,7 +132,10 @@ def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
     """
     team = get_object_or_404(Team.objects.of(request.user), pk=pk)
     headers = [str(field.label) for field in PriceForm().fields.values()]
-    rows = ([_cell(each, name) for name in PriceForm().fields] for each in prices.price_list(team))
+    rows = (
+        [_cell(listed_price, name) for name in PriceForm().fields]
+        for listed_price in prices.price_list(team)
+    )
     name = f"{slugify(team.name) or 'team'}-prices.{form}"
     return HttpResponse(
         write_table(ExportTable("Prices", headers, rows), form),
@@ -155,51 +159,53 @@ def _cell(price: ListedPrice, name: str) -> Any:
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, pk: int) -> HttpResponse:
     """Show the price list, and replace the entire list on POST."""
-    posted = request.method == "POST"
-    editable = Team.objects.editable_by(request.user)
-    team = get_object_or_404(editable if posted else Team.objects.of(request.user), pk=pk)
+    is_post = request.method == "POST"
+    editable_teams = Team.objects.editable_by(request.user)
+    team = get_object_or_404(editable_teams if is_post else Team.objects.of(request.user), pk=pk)
     stored = prices.price_list(team)
-    sent = request.POST if posted else take_input(request)
-    seen = prices.list_digest(stored) if sent is None else sent.get("seen", "")
+    form_data = request.POST if is_post else take_input(request)
+    digest_seen = prices.list_digest(stored) if form_data is None else form_data.get("seen", "")
     grid = _grid(
-        sent,
+        form_data,
         stored,
-        editable=editable.filter(pk=pk).exists(),
+        editable=editable_teams.filter(pk=pk).exists(),
         file=request.FILES.get("prices-file"),
     )
     fault = ""
-    if posted and grid.is_valid():
-        listed = [ListedPrice(**values) for values in grid.values()]
+    if is_post and grid.is_valid():
+        new_prices = [ListedPrice(**values) for values in grid.values()]
         try:
-            prices.save_price_list(team=team, prices=listed, seen=seen, by=request.user)
+            prices.save_price_list(team=team, prices=new_prices, seen=digest_seen, by=request.user)
         except prices.PriceListError as error:
-            fault, seen = str(error), prices.list_digest(prices.price_list(team))
+            fault, digest_seen = str(error), prices.list_digest(prices.price_list(team))
         else:
-            messages.success(request, f"{pluralize(len(listed), 'price')} saved.")
+            messages.success(request, f"{pluralize(len(new_prices), 'price')} saved.")
             return redirect("team-prices", pk)
     context = {
         "team": team,
         "grid": grid,
         "fault": fault,
-        "seen": seen,
-        "restored": not posted and sent is not None,
-        "old": sum(each.is_old(timezone.localdate()) for each in stored),
+        "seen": digest_seen,
+        "restored": not is_post and form_data is not None,
+        "old": sum(listed_price.is_old(timezone.localdate()) for listed_price in stored),
         "can_export": bool(stored),
         "name_lists": _name_lists(team, stored),
     }
     return render(request, "teams/price_list.html", context)
 
 
-def _grid(sent: Any, stored: Iterable[ListedPrice], *, editable: bool, file: Any = None) -> RowGrid:
+def _grid(
+    form_data: Any, stored: Iterable[ListedPrice], *, editable: bool, file: Any = None
+) -> RowGrid:
     today = timezone.localdate()
     return RowGrid(
-        sent,
+        form_data,
         name="prices",
         title="Prices",
         one="price",
         form=PriceForm,
-        rows=[_texts(each) for each in stored],
-        marks=[_marks(each, today) for each in stored],
+        rows=[_texts(listed_price) for listed_price in stored],
+        marks=[_marks(listed_price, today) for listed_price in stored],
         editable=editable,
         file=file,
         takes_files=True,
@@ -212,6 +218,13 @@ def _name_lists(team: Team, stored: Iterable[ListedPrice]) -> Mapping[str, list[
     The item names are the models in the team's hardware library and the licenses.
     """
     priced = [*prices.names_to_price(team)]
-    units = {"piece", "pack", "day", "year", "lump sum", *(each.unit for each in stored)}
-    units |= {each.unit for each in ITEMS.values()}
+    units = {
+        "piece",
+        "pack",
+        "day",
+        "year",
+        "lump sum",
+        *(listed_price.unit for listed_price in stored),
+    }
+    units |= {item.unit for item in ITEMS.values()}
     return {"priced": priced, "units": sorted(filter(None, units))}

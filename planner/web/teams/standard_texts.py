@@ -72,7 +72,9 @@ class OwnTermsForm(forms.Form):
     """Edits the terms that have no sample text, because only the team can decide on them."""
 
     def __init__(self, data: QueryDict | None, stored: list[StandardText], *, editable: bool):
-        super().__init__(data, initial={each.kind: each.text for each in stored})
+        super().__init__(
+            data, initial={standard_text.kind: standard_text.text for standard_text in stored}
+        )
         for kind in OWN_TERM_KINDS.values():
             self.fields[kind] = forms.CharField(
                 label=kind.label,
@@ -91,7 +93,9 @@ class OwnTermsForm(forms.Form):
 
     def texts(self) -> list[StandardText]:
         """Return the terms that were entered. Call ``is_valid()`` first."""
-        return [StandardText(kind=k, text=text) for k, text in self.cleaned_data.items() if text]
+        return [
+            StandardText(kind=kind, text=text) for kind, text in self.cleaned_data.items() if text
+        ]
 
 
 GRIDS: tuple[tuple[str, str, str, type[TextForm]], ...] = (
@@ -108,62 +112,72 @@ GRIDS: tuple[tuple[str, str, str, type[TextForm]], ...] = (
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, pk: int) -> HttpResponse:
     """Show the standard texts, and replace all of them on POST."""
-    posted = request.method == "POST"
-    editable = Team.objects.editable_by(request.user)
-    team = get_object_or_404(editable if posted else Team.objects.of(request.user), pk=pk)
-    stored, are_own = standard_texts.texts_of(team)
-    sent = request.POST if posted else take_input(request)
-    seen = standard_texts.texts_digest(stored) if sent is None else sent.get("seen", "")
-    grids = _grids(sent, stored, editable=editable.filter(pk=pk).exists())
-    form = OwnTermsForm(sent, stored, editable=grids[0].editable)
+    is_post = request.method == "POST"
+    editable_teams = Team.objects.editable_by(request.user)
+    team = get_object_or_404(editable_teams if is_post else Team.objects.of(request.user), pk=pk)
+    stored, has_team_texts = standard_texts.texts_of(team)
+    form_data = request.POST if is_post else take_input(request)
+    digest_seen = (
+        standard_texts.texts_digest(stored) if form_data is None else form_data.get("seen", "")
+    )
+    grids = _grids(form_data, stored, editable=editable_teams.filter(pk=pk).exists())
+    form = OwnTermsForm(form_data, stored, editable=grids[0].editable)
     fault = ""
-    if posted and form.is_valid() and all(grid.is_valid() for grid in grids):
+    if is_post and form.is_valid() and all(grid.is_valid() for grid in grids):
         texts = [
             StandardText(kind=grid.name, **values) for grid in grids for values in grid.values()
         ] + form.texts()
         try:
-            standard_texts.save_texts(team=team, texts=texts, seen=seen, by=request.user)
+            standard_texts.save_texts(team=team, texts=texts, seen=digest_seen, by=request.user)
         except standard_texts.StaleTextsError:
             fault = (
                 "Your changes were not saved because a colleague changed the standard texts while "
                 "you were editing. Your entries are still in the form. Save again to overwrite "
                 "your colleague's changes."
             )
-            seen = standard_texts.texts_digest(stored)
+            digest_seen = standard_texts.texts_digest(stored)
         else:
             messages.success(request, f"{pluralize(len(texts), 'standard text')} saved.")
             return redirect("team-texts", pk)
-    fields = [(e.id_for_label, f"{e.label}: {error}") for e in form for error in e.errors]
+    field_errors = [
+        (field.id_for_label, f"{field.label}: {error}") for field in form for error in field.errors
+    ]
     context = {
         "form": form,
         "team": team,
         "grids": grids,
-        "errors": [error for grid in grids for error in grid.errors] + fields,
+        "errors": [error for grid in grids for error in grid.errors] + field_errors,
         "fault": fault,
-        "seen": seen,
-        "are_own": are_own,
+        "seen": digest_seen,
+        "are_own": has_team_texts,
         "editable": grids[0].editable,
-        "restored": not posted and sent is not None,
+        "restored": not is_post and form_data is not None,
         "asked": grids[0].asked,
         "placeholders": [f"{{{name}}}" for name in PLACEHOLDERS],
     }
     return render(request, "teams/standard_texts.html", context)
 
 
-def _grids(sent: QueryDict | None, stored: list[StandardText], *, editable: bool) -> list[RowGrid]:
+def _grids(
+    form_data: QueryDict | None, stored: list[StandardText], *, editable: bool
+) -> list[RowGrid]:
     return [
         RowGrid(
-            sent,
+            form_data,
             name=kind,
             title=title,
-            one=one,
+            one=noun,
             form=form,
             rows=[
-                {"title": each.title, "text": each.text, "chosen": each.chosen}
-                for each in stored
-                if each.kind == kind
+                {
+                    "title": standard_text.title,
+                    "text": standard_text.text,
+                    "chosen": standard_text.chosen,
+                }
+                for standard_text in stored
+                if standard_text.kind == kind
             ],
             editable=editable,
         )
-        for kind, title, one, form in GRIDS
+        for kind, title, noun, form in GRIDS
     ]
