@@ -18,7 +18,7 @@ from planner.models import Plan as PlanRow, SectionDocument
 from planner.services import outages
 from planner.services.plans.saving import create_plan
 from planner.services.worker import Worker
-from planner.web.accounts.session_limits import STEP_S, TIMES
+from planner.web.accounts.session_limits import SAVE_INTERVAL_S, TIMES_KEY
 from tests.conftest import PASSWORD
 from tests.support import world
 from tests.support.builders import a_plan
@@ -107,7 +107,7 @@ def test_idle_session_can_read_pages_with_read_only_database(web, alice, team, s
     """
     row = create_plan(team=team, plan=a_plan(), by=alice)
     session = web.session
-    session[TIMES] = [time.time() - 2 * STEP_S] * 2
+    session[TIMES_KEY] = [time.time() - 2 * SAVE_INTERVAL_S] * 2
     session.save()
     cache.set(f"in-plan-{row.code}", {}, timeout=-1)
 
