@@ -3,6 +3,7 @@
 from typing import Annotated, cast
 from uuid import UUID
 
+from django.core.exceptions import NON_FIELD_ERRORS
 from django.forms import BaseForm
 from django.http import Http404, HttpRequest
 from django.urls import reverse
@@ -127,11 +128,10 @@ def refuse(place: str, message: str) -> ValidationError:
 
 def check_form(form: BaseForm) -> None:
     """Raise ``ValidationError`` with all field errors if the Django form is invalid."""
-    if not form.is_valid():
-        raise ValidationError(
-            [
-                {"loc": ("" if name == "__all__" else name,), "msg": message}
-                for name, messages in form.errors.items()
-                for message in messages
-            ]
-        )
+    if form.is_valid():
+        return
+    errors = []
+    for name, messages in form.errors.items():
+        place = "" if name == NON_FIELD_ERRORS else name
+        errors += [{"loc": (place,), "msg": message} for message in messages]
+    raise ValidationError(errors)

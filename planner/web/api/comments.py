@@ -26,7 +26,7 @@ Text = Annotated[
 ForGuests = Annotated[
     bool, Field(description="Whether the comment is visible to the plan's guests.")
 ]
-NOT_NOW: dict[str, Any] = {
+CONFLICT: dict[str, Any] = {
     "responses": {
         409: {
             "description": (
@@ -131,7 +131,7 @@ def list_comments(
     if wanted.state:
         rows = rows.filter(resolved_at__isnull=wanted.state == "open")
     page = paginate_rows(request, response, rows.select_related("by", "resolved_by"), wanted)
-    return CommentPage(items=_serialize_threads(row, page.rows), **page.place)
+    return CommentPage(items=_serialize_threads(row, page.rows), count=page.count, next=page.next)
 
 
 @router.post("plans/{uuid:code}/comments/", response={201: Comment})
@@ -165,20 +165,20 @@ def create_comment(
 def get_comment(request: HttpRequest, code: UUID, comment: int) -> Comment:
     """Get a comment and its replies."""
     row = find_plan(request, code)
-    return _serialize_threads(row, [_thread(row, comment)])[0]
+    return _serialize_threads(row, [_thread_or_404(row, comment)])[0]
 
 
 @router.post(
     "plans/{uuid:code}/comments/{int:comment}/replies/",
     response={201: Comment},
-    openapi_extra=NOT_NOW,
+    openapi_extra=CONFLICT,
 )
 def reply_to_comment(
     request: HttpRequest, response: HttpResponse, code: UUID, comment: int, new: NewReply
 ) -> Status[Comment]:
     """Reply to a comment and notify everyone who has posted in the thread."""
     row = find_plan(request, code, Action.COMMENT)
-    thread = _thread(row, comment)
+    thread = _thread_or_404(row, comment)
     try:
         comments.reply(thread=thread, text=new.text, by=user_of(request), for_guests=new.for_guests)
     except comments.CommentError as error:
@@ -187,13 +187,14 @@ def reply_to_comment(
     return Status(201, _serialize_threads(row, [thread])[0])
 
 
-@router.patch("plans/{uuid:code}/comments/{int:comment}/", response=Comment, openapi_extra=NOT_NOW)
+@router.patch("plans/{uuid:code}/comments/{int:comment}/", response=Comment, openapi_extra=CONFLICT)
 def update_comment(
     request: HttpRequest, code: UUID, comment: int, change: CommentChange
 ) -> Comment:
     """Resolve or reopen a comment, or edit the text of your own comment or reply."""
-    row, user = find_plan(request, code, Action.COMMENT), user_of(request)
-    stored_comment = _comment(row, comment)
+    row = find_plan(request, code, Action.COMMENT)
+    user = user_of(request)
+    stored_comment = _comment_or_404(row, comment)
     if stored_comment.thread_id and change.resolved is not None:
         raise refuse(
             "resolved",
@@ -204,39 +205,41 @@ def update_comment(
             comments.edit_comment(comment=stored_comment, text=change.text, by=user)
     except comments.CommentError as error:
         raise HttpError(409, str(error)) from None
-    if change.resolved is not None:
-        settle = comments.resolve_thread if change.resolved else comments.reopen_thread
-        settle(thread=stored_comment, by=user)
-    return _serialize_threads(row, [_thread(row, stored_comment.thread_id or stored_comment.pk)])[0]
+    if change.resolved is True:
+        comments.resolve_thread(thread=stored_comment, by=user)
+    elif change.resolved is False:
+        comments.reopen_thread(thread=stored_comment, by=user)
+    thread = _thread_or_404(row, stored_comment.thread_id or stored_comment.pk)
+    return _serialize_threads(row, [thread])[0]
 
 
 @router.delete(
-    "plans/{uuid:code}/comments/{int:comment}/", response={204: None}, openapi_extra=NOT_NOW
+    "plans/{uuid:code}/comments/{int:comment}/", response={204: None}, openapi_extra=CONFLICT
 )
 def delete_comment(request: HttpRequest, code: UUID, comment: int) -> Status[None]:
     """Delete your own comment or reply."""
     row = find_plan(request, code, Action.COMMENT)
     try:
-        comments.delete_comment(comment=_comment(row, comment), by=user_of(request))
+        comments.delete_comment(comment=_comment_or_404(row, comment), by=user_of(request))
     except comments.CommentError as error:
         raise HttpError(409, str(error)) from None
     return Status(204, None)
 
 
-def _thread(row: PlanRow, pk: int) -> models.Comment:
+def _thread_or_404(row: PlanRow, pk: int) -> models.Comment:
     threads = comments.threads_on([row], for_guest=not is_member(row))
     thread: models.Comment = get_object_or_404(threads.select_related("by", "resolved_by"), pk=pk)
     return thread
 
 
-def _comment(row: PlanRow, pk: int) -> models.Comment:
+def _comment_or_404(row: PlanRow, pk: int) -> models.Comment:
     """Return the comment or reply ``pk`` on a plan if the user may see it, or raise 404.
 
     A hidden comment that starts a thread is also returned, as long as the user may see one of its
     replies.
     """
     comment = comments.comments_on([row], for_guest=not is_member(row)).filter(pk=pk).first()
-    return comment or _thread(row, pk)
+    return comment or _thread_or_404(row, pk)
 
 
 def _serialize_threads(row: PlanRow, threads: list[models.Comment]) -> list[Comment]:

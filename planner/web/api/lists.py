@@ -13,7 +13,7 @@ from pydantic import Field
 from planner.web.http import public_url
 
 MAX_PAGE_SIZE = 100  # rows per response
-UNKNOWN = "This filter is not recognized. Remove it or correct its name."
+UNKNOWN_FILTER = "This filter is not recognized. Remove it or correct its name."
 
 
 class Paging(Schema):
@@ -51,17 +51,12 @@ class Page(Schema):
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class RowPage:
     """The rows of one page of results, with the total count and the next page's URL."""
 
     rows: list[Any]
     count: int
     next: str | None
-
-    @property
-    def place(self) -> dict[str, Any]:
-        """Return the total row count and the next page's URL as arguments for a ``Page``."""
-        return {"count": self.count, "next": self.next}
 
 
 def paginate_rows(
@@ -69,25 +64,27 @@ def paginate_rows(
     response: HttpResponse,
     rows: QuerySet[Any] | Sequence[Any],
     paging: Paging | OptionalPaging,
-) -> Part:
+) -> RowPage:
     """Return the requested page of ``rows``, and set a ``Link`` header to the next page.
 
     The header (RFC 8288) also serves endpoints that return a plain list. With ``Paging``, unknown
     query parameters raise ``ValidationError``.
     """
-    if isinstance(paging, Paging) and (
-        unknown := sorted(request.GET.keys() - type(paging).model_fields.keys())
-    ):
-        raise ValidationError([{"loc": (name,), "msg": UNKNOWN} for name in unknown])
+    if isinstance(paging, Paging):
+        unknown_names = sorted(request.GET.keys() - type(paging).model_fields.keys())
+        if unknown_names:
+            raise ValidationError(
+                [{"loc": (name,), "msg": UNKNOWN_FILTER} for name in unknown_names]
+            )
     count = rows.count() if isinstance(rows, QuerySet) else len(rows)
     end = paging.offset + (paging.limit or count)
-    address = None
+    next_url = None
     if end < count:
         query = request.GET.copy()
         query["offset"] = str(end)
-        address = public_url(request, f"{request.path}?{query.urlencode()}")
-        response["Link"] = f'<{address}>; rel="next"'
-    return Part(list(rows[paging.offset : end]), count, address)
+        next_url = public_url(request, f"{request.path}?{query.urlencode()}")
+        response["Link"] = f'<{next_url}>; rel="next"'
+    return RowPage(list(rows[paging.offset : end]), count, next_url)
 
 
 def set_location_header(request: HttpRequest, response: HttpResponse, *path: object) -> None:

@@ -32,7 +32,7 @@ from planner.web.build.registers import MAX_BYTES, TOO_LARGE, register_response
 
 router = Router(tags=["Registers"])
 GIVES_EXCEL = gives_file(CONTENT_TYPES["xlsx"])
-NOT_NOW: dict[str, Any] = {
+CONFLICT: dict[str, Any] = {
     "responses": {409: {"description": "Someone else saved the plan during the import."}}
 }
 
@@ -71,7 +71,7 @@ def download_registers(request: HttpRequest, code: UUID) -> HttpResponse:
     return register_response(opened.row, opened.plan)
 
 
-@router.post("plans/{uuid:code}/registers/", response=ImportedRegisters, openapi_extra=NOT_NOW)
+@router.post("plans/{uuid:code}/registers/", response=ImportedRegisters, openapi_extra=CONFLICT)
 def import_registers(
     request: HttpRequest,
     code: UUID,
@@ -99,7 +99,8 @@ def import_registers(
         raise refuse("file", str(error)) from None
     if warning and not (preview or confirmed):
         raise refuse("confirmed", f"{warning} To import it anyway, add ?confirmed=true.")
-    row, plan = opened.row, put_values(opened.plan, workbook.values)
+    row = opened.row
+    plan = put_values(opened.plan, workbook.values)
     if not preview and workbook.values:
         summary = f"Build workbook imported from {file.name}"
         try:

@@ -75,7 +75,8 @@ def request_reviews(
     request: HttpRequest, code: UUID, wanted: ReviewRequest
 ) -> Status[list[Review]]:
     """Email colleagues or guests to request approval of the latest revision."""
-    row, user = open_plan(request, code, Action.EDIT).row, user_of(request)
+    row = open_plan(request, code, Action.EDIT).row
+    user = user_of(request)
     possible_reviewers = approval.possible_reviewers(row, user)
     id_by_email = {reviewer.email.casefold(): reviewer.pk for reviewer in possible_reviewers}
     for email in wanted.reviewers:

@@ -43,39 +43,39 @@ IfNoneMatch = Annotated[
 ]
 
 
-def gives(what: str, content: dict[str, Any]) -> dict[str, Any]:
+def gives(description: str, content: dict[str, Any]) -> dict[str, Any]:
     """Return the OpenAPI description of the 200 and 304 responses of ``document_response``.
 
-    ``what`` is the description text of the 200 response, and ``content`` maps its media types to
+    ``description`` belongs to the 200 response, and ``content`` maps its media types to
     schemas.
     """
     unchanged = {
         "description": "Not modified. The ETag in `If-None-Match` matches the current revision.",
         "headers": TAG,
     }
-    success = {"description": what, "content": content, "headers": TAG}
+    success = {"description": description, "content": content, "headers": TAG}
     return {"responses": {200: success, 304: unchanged}}
 
 
-def takes(content: dict[str, Any], stored: int) -> dict[str, Any]:
+def takes(content: dict[str, Any], status: int) -> dict[str, Any]:
     """Return the OpenAPI description of an endpoint that stores a plan or offer sent to it.
 
-    ``content`` maps the request body's media types to schemas. ``stored`` is the status code of the
+    ``content`` maps the request body's media types to schemas. ``status`` is the status code of the
     success response, which carries the new ETag.
     """
     body = {"required": True, "content": content}
-    return {"requestBody": body, "responses": {stored: {"headers": TAG}}}
+    return {"requestBody": body, "responses": {status: {"headers": TAG}}}
 
 
-def takes_patch(stored: int, **examples: dict[str, Any]) -> dict[str, Any]:
+def takes_patch(status: int, **examples: dict[str, Any]) -> dict[str, Any]:
     """Return the OpenAPI description of an endpoint that accepts a JSON Merge Patch.
 
-    ``stored`` is the status code of the success response, and ``examples`` are example patches by
+    ``status`` is the status code of the success response, and ``examples`` are example patches by
     name.
     """
     example_objects = {name: {"value": value} for name, value in examples.items()}
     schema = {"$ref": "#/components/schemas/MergePatch"}
-    return takes({PATCH_TYPE: {"schema": schema, "examples": example_objects}}, stored)
+    return takes({PATCH_TYPE: {"schema": schema, "examples": example_objects}}, status)
 
 
 def parse_if_match(tag: str | None) -> int:
@@ -123,14 +123,16 @@ def apply_merge_patch_body(
         raise refuse(error.place, error.message) from None
 
 
-def document_response(known: str | None, version: int, read: Callable[[], str]) -> HttpResponse:
+def document_response(
+    if_none_match: str | None, version: int, read: Callable[[], str]
+) -> HttpResponse:
     """Return a plan or offer as a JSON response with an ETag, or 304 if the client has it.
 
-    ``known`` is the ``If-None-Match`` header, ``version`` is the revision number that serves as the
-    ETag, and ``read`` returns the JSON text. ETags are compared weakly (RFC 9110, 13.1.2), because
-    compression turns them into weak tags.
+    ``if_none_match`` is the ``If-None-Match`` header, ``version`` is the revision number that
+    serves as the ETag, and ``read`` returns the JSON text. ETags are compared weakly (RFC 9110,
+    13.1.2), because compression turns them into weak tags.
     """
     tag = f'"{version}"'
-    if tag in (etag.removeprefix("W/") for etag in parse_etags(known or "")):
+    if tag in (etag.removeprefix("W/") for etag in parse_etags(if_none_match or "")):
         return HttpResponse(status=304, headers={"ETag": tag})
     return HttpResponse(read(), content_type="application/json", headers={"ETag": tag})

@@ -33,7 +33,7 @@ PATCH = {
     ),
 }
 CLUSTER_REPORT = {**ANYTHING, "description": "The JSON report created by Get-ClusterReport.ps1."}
-WAIT = {
+RETRY_HEADERS = {
     "Retry-After": {
         "description": "The number of seconds to wait before retrying.",
         "schema": {"type": "integer"},
@@ -45,17 +45,17 @@ PROBLEM = {kind: {"schema": {"$ref": f"{REF}Problem"}} for kind in PROBLEM_TYPES
 def describe_refusals(method: str, operation: dict[str, Any]) -> None:
     """Add the standard error responses that an operation can return to its OpenAPI entry."""
     responses = operation["responses"]
-    for status in _refusals(method, operation):
+    for status in _error_statuses(method, operation):
         responses[status] = {"description": REFUSALS[status]}
     for status, response in responses.items():
         if int(status) >= 400:
             responses[status] = {**response, "content": PROBLEM}
     if 429 in responses:
-        responses[429]["headers"] = WAIT
+        responses[429]["headers"] = RETRY_HEADERS
     operation["responses"] = dict(sorted(responses.items()))
 
 
-def _refusals(method: str, operation: dict[str, Any]) -> set[int]:
+def _error_statuses(method: str, operation: dict[str, Any]) -> set[int]:
     parameters = {parameter["name"] for parameter in operation["parameters"]}
     statuses = {401, 403, 503}
     if parameters:
@@ -84,9 +84,8 @@ def describe_defaults(operation: dict[str, Any], components: dict[str, Any]) -> 
             default = field.pop("default", None)
             if default:
                 description = field.get("description", "").removesuffix(".")
-                field["description"] = f"{description}. Defaults to {json.dumps(default)}.".lstrip(
-                    ". "
-                )
+                remark = f"Defaults to {json.dumps(default)}."
+                field["description"] = f"{description}. {remark}" if description else remark
 
 
 def require_if_match(method: str, operation: dict[str, Any]) -> None:
@@ -101,7 +100,8 @@ def require_if_match(method: str, operation: dict[str, Any]) -> None:
 
 def document_components() -> dict[str, Any]:
     """Return the OpenAPI components that Ninja does not generate, such as plans and offers."""
-    plan, offer = plan_json.schema(), plan_json.adapter(Offer).json_schema()
+    plan = plan_json.schema()
+    offer = plan_json.adapter(Offer).json_schema()
     for key in ("$schema", "$id"):
         del plan[key]
     schemas = {
@@ -112,14 +112,15 @@ def document_components() -> dict[str, Any]:
         "MergePatch": PATCH,
         "ClusterReport": CLUSTER_REPORT,
     }
-    parts = {
-        name: part for schema in schemas.values() for name, part in schema.pop("$defs", {}).items()
-    }
-    components: dict[str, Any] = _rewrite_refs({**schemas, **parts})
+    definitions = {}
+    for schema in schemas.values():
+        definitions.update(schema.pop("$defs", {}))
+    components: dict[str, Any] = _rewrite_refs({**schemas, **definitions})
     return components
 
 
 def _rewrite_refs(part: Any) -> Any:
+    """Return a copy of a schema whose references lead to OpenAPI components, not to ``$defs``."""
     if isinstance(part, dict):
         return {
             key: value.replace("#/$defs/", REF) if key == "$ref" else _rewrite_refs(value)

@@ -167,7 +167,8 @@ class RevisionSummary(Schema):
 
         ``first`` is the number of the plan's oldest revision that the user may see.
         """
-        author, summary = str(row.author) if row.author else None, change_text(row, first)
+        author = str(row.author) if row.author else None
+        summary = change_text(row, first)
         return cls(number=row.number, author=author, made_at=row.made_at, summary=summary)
 
 
