@@ -6,7 +6,7 @@ from django.urls import reverse
 
 from planner.core.formatting import join_names, pluralize
 from planner.core.grouping import by_key
-from planner.importers.application_list import MAX_NAMED, ApplicationList
+from planner.importers.application_list import MAX_NAMED, ApplicationList, ListedVm
 from planner.importers.import_report import ImportRemark
 from planner.models import Plan as PlanRow
 from planner.vmware.move_overview import MoveOverview
@@ -17,32 +17,31 @@ def application_preview(
     row: PlanRow, overview: MoveOverview, application_list: ApplicationList
 ) -> ListPreview:
     """Return a list's applications, with a remark about VMs that are not being migrated."""
+    listed_vms = application_list.vms
+    listed_names = [listed_vm.vm for listed_vm in listed_vms]
     migrated_names = {vm.name.casefold() for vm in overview.existing.counted}
     unknown_names = [
-        vm.vm
-        for vm in application_list.vms
-        if "*" not in vm.vm and vm.vm.casefold() not in migrated_names
+        name for name in listed_names if "*" not in name and name.casefold() not in migrated_names
     ]
     report = application_list.report
     if unknown_names:
         names = join_names(unknown_names, MAX_NAMED)
         remark = ImportRemark(f"The list includes VMs that are not part of the migration: {names}.")
         report = replace(report, remarks=(remark, *report.remarks))
-    applications = by_key((vm.application.casefold(), vm) for vm in application_list.vms).values()
-    vms = pluralize(len({vm.vm.casefold() for vm in application_list.vms}), "VM")
+    vms_by_application = by_key((vm.application.casefold(), vm) for vm in listed_vms)
+    vms = pluralize(len({name.casefold() for name in listed_names}), "VM")
     return ListPreview(
         title="Import applications",
-        summary=f"The list assigns {vms} to {pluralize(len(applications), 'application')}.",
+        summary=f"The list assigns {vms} to {pluralize(len(vms_by_application), 'application')}.",
         button="Import applications",
         back=("Migration", reverse("plan-move", args=[row.code])),
         report=report,
         headers=("Application", "VMs", "Criticality"),
-        rows=[
-            (
-                members[0].application,
-                join_names((vm.vm for vm in members), MAX_NAMED),
-                next((vm.criticality.capitalize() for vm in members if vm.criticality), ""),
-            )
-            for members in applications
-        ],
+        rows=[_application_cells(members) for members in vms_by_application.values()],
     )
+
+
+def _application_cells(members: list[ListedVm]) -> tuple[str, str, str]:
+    vm_names = join_names((member.vm for member in members), MAX_NAMED)
+    criticality = next((member.criticality for member in members if member.criticality), "")
+    return members[0].application, vm_names, criticality.capitalize()

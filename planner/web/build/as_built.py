@@ -23,6 +23,7 @@ from planner.services.move_overview import migration_waves
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_plan
 from planner.web.build.report_upload import take_report
+from planner.web.build.uploaded_reports import select_report
 from planner.web.findings.plan_pages import plan_page_context
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
@@ -30,7 +31,9 @@ from planner.web.http import PageRequest, read_integer, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
 MAX_SHOWN = 200  # deviations listed on the page; the rest are only counted
-OLD = datetime.timedelta(days=45)  # beyond this age, the page points out that a report is old
+OLD_REPORT_AGE = datetime.timedelta(
+    days=45
+)  # beyond this age, the page points out that a report is old
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,37 +69,37 @@ def page(request: PageRequest, code: UUID, cluster_report: UUID | None = None) -
     if isinstance(form, HttpResponse):
         return form
     files = list(opened.filter_visible(cluster_reports.reports_of(opened.row)))
-    report = next((file for file in files if cluster_report in (None, file.code)), None)
-    if cluster_report and report is None:
-        raise Http404("The report was not found.")
+    report = select_report(files, cluster_report)
     if report and report == files[0] and cluster_reports.is_outdated(report, opened.row):
         cluster_reports.compare_again(report)
+    needs_worker = report is not None and report.is_open
     context = {
         **plan_page_context(opened, opened.report),
         "form": form,
         "files": files,
         "shown": report,
         "script": report_script(),
-        "worker": not (report and report.is_open) or live_workers().exists(),
+        "worker": not needs_worker or live_workers().exists(),
     }
     if report and report.state == report.State.DONE:
-        context |= _comparison(opened, report)
-    name = f"build/{'_' if wants_fragment(request) else ''}as_built.html"
-    return render(request, name, context)
+        context |= _comparison_context(opened, report)
+    template = "build/_as_built.html" if wants_fragment(request) else "build/as_built.html"
+    return render(request, template, context)
 
 
-def _comparison(opened: OpenedPlan, report: ClusterReport) -> dict[str, Any]:
-    result, row = cluster_reports.result_of(report), opened.row
+def _comparison_context(opened: OpenedPlan, report: ClusterReport) -> dict[str, Any]:
+    row = opened.row
+    result = cluster_reports.result_of(report)
     release = cluster_reports.latest_build_release(row)
     number = report.compared_with or row.version
-    built = plan_as_of(row, number, opened.plan)
+    released_plan = plan_as_of(row, number, opened.plan)
     read_at = datetime.datetime.fromisoformat(result.read_at)
     return {
         "result": result,
         "read_at": read_at,
-        "is_old": datetime.datetime.now(datetime.UTC) - read_at > OLD,
+        "is_old": datetime.datetime.now(datetime.UTC) - read_at > OLD_REPORT_AGE,
         "summary": summary(result),
-        "groups": list(_groups(opened, result, built)),
+        "groups": list(_groups(opened, result, released_plan)),
         "urgent": sum(deviation.needs_action for deviation in result.deviations),
         "harmless": sum(not deviation.needs_action for deviation in result.deviations),
         "more": max(0, len(result.deviations) - MAX_SHOWN),
@@ -109,32 +112,29 @@ def _comparison(opened: OpenedPlan, report: ClusterReport) -> dict[str, Any]:
     }
 
 
-def _groups(opened: OpenedPlan, result: AsBuilt, built: Plan) -> Iterator[DeviationGroup]:
+def _groups(opened: OpenedPlan, result: AsBuilt, released_plan: Plan) -> Iterator[DeviationGroup]:
     """Yield the deviations from the plan in two groups: those that need action, then the rest.
 
-    ``result`` is the comparison of the running cluster with ``built``, the plan as it was released.
-    An empty group is skipped.
+    ``result`` compares the running cluster with ``released_plan``. An empty group is skipped.
     """
     scripts = _scripts(opened, result.deviations)
-    rows = [
-        ShownDeviation(
-            number,
-            deviation,
-            result.is_new(deviation),
-            scripts.get(deviation.script, ""),
-            bool(deviation.values)
-            and all(differs(built, opened.plan, value) for value in deviation.values),
+    urgent_rows = []
+    harmless_rows = []
+    for number, deviation in enumerate(result.deviations[:MAX_SHOWN]):
+        is_taken = bool(deviation.values) and all(
+            differs(released_plan, opened.plan, value) for value in deviation.values
         )
-        for number, deviation in enumerate(result.deviations[:MAX_SHOWN])
-    ]
-    for key, title, meaning in (
-        ("action", "Action required", ""),
-        ("differs", "Differs from the plan", "Copy these values to the plan to keep it accurate."),
-    ):
-        needs_action = key == "action"
-        group_rows = tuple(row for row in rows if row.deviation.needs_action == needs_action)
-        if group_rows:
-            yield DeviationGroup(key, title, meaning, group_rows)
+        script = scripts.get(deviation.script, "")
+        row = ShownDeviation(number, deviation, result.is_new(deviation), script, is_taken)
+        if deviation.needs_action:
+            urgent_rows.append(row)
+        else:
+            harmless_rows.append(row)
+    if urgent_rows:
+        yield DeviationGroup("action", "Action required", "", tuple(urgent_rows))
+    if harmless_rows:
+        meaning = "Copy these values to the plan to keep it accurate."
+        yield DeviationGroup("differs", "Differs from the plan", meaning, tuple(harmless_rows))
 
 
 def _scripts(opened: OpenedPlan, deviations: Sequence[Deviation]) -> dict[str, str]:

@@ -40,7 +40,8 @@ def topic_groups(plan: Plan, links: PlanLinks) -> list[dict[str, Any]]:
     }
     topics: dict[Sort, list[dict[str, Any]]] = {sort: [] for sort in titles}
     for assumed in assumed_topics(plan):
-        stage, url = STAGE_TITLES[assumed.topic.needed_for], links.url_of(assumed.field, None)
+        stage = STAGE_TITLES[assumed.topic.needed_for]
+        url = links.url_of(assumed.field, None)
         topics[assumed.topic.sort].append({"assumed": assumed, "needed_for": stage, "url": url})
     return [
         {"sort": sort, "title": title, "topics": topics[sort]}
@@ -65,18 +66,21 @@ def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
         for assumed in assumed_topics(opened.plan)
         if button in (ALL, assumed.topic.sort, assumed.topic.slug)
     ]
+    page_url = reverse("plan-questions", args=[code], fragment="assumptions")
+    if not selected_topics:
+        messages.success(request, "These values are no longer marked as assumptions.")
+        return redirect(page_url)
+
+    places = {place for assumed in selected_topics for place in assumed.places}
+    titles = join_names(assumed.topic.title for assumed in selected_topics)
     try:
-        if selected_topics:
-            row = save_plan(
-                row=opened.row,
-                plan=confirm(
-                    opened.plan, {place for assumed in selected_topics for place in assumed.places}
-                ),
-                version=version,
-                by=request.user,
-                summary="Assumptions confirmed: "
-                f"{join_names(assumed.topic.title for assumed in selected_topics)}",
-            )
+        row = save_plan(
+            row=opened.row,
+            plan=confirm(opened.plan, places),
+            version=version,
+            by=request.user,
+            summary=f"Assumptions confirmed: {titles}",
+        )
     except StaleSaveError as error:
         colleague = error.by or "a colleague"
         messages.warning(
@@ -91,9 +95,6 @@ def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
             "this page. Try again.",
         )
     else:
-        message = "These values are no longer marked as assumptions."
-        if selected_topics:
-            message = f"{pluralize(len(selected_topics), 'assumption')} confirmed."
-            message = with_changed_options(request, row, message)
-        messages.success(request, message)
-    return redirect(f"{reverse('plan-questions', args=[code])}#assumptions")
+        message = f"{pluralize(len(selected_topics), 'assumption')} confirmed."
+        messages.success(request, with_changed_options(request, row, message))
+    return redirect(page_url)

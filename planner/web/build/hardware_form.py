@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from django import forms
 from django.utils import timezone
@@ -18,7 +18,13 @@ from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_fi
 from planner.web.findings.question_list import OpenQuestion
 
 OTHER = "other"  # choice for a model that is not listed
-CATALOG = ("status", "checked_on", "catalog_url")
+CATALOG_FIELDS = ("status", "checked_on", "catalog_url")
+
+
+class ModelChoice(NamedTuple):
+    name: str
+    model: KnownModel
+    warning: str
 
 
 class HardwareForm(QuestionForm):
@@ -48,7 +54,7 @@ class HardwareForm(QuestionForm):
         certification = self._certification(hardware.first)
         self.fields |= {
             name: wizard_field(Certification, name, getattr(certification, name), plan)
-            for name in CATALOG
+            for name in CATALOG_FIELDS
         }
 
     @property
@@ -57,18 +63,17 @@ class HardwareForm(QuestionForm):
 
         There is one pair per hardware field, and a last pair for the certification inputs.
         """
-        inputs = [ValueInput(str(self.fields[name].label), self[name]) for name in CATALOG]
+        inputs = [ValueInput(str(self.fields[name].label), self[name]) for name in CATALOG_FIELDS]
         version = version_name(self.hardware.version)
         return [*super().asked, (FieldInfo(f"Certification for {version}"), inputs)]
 
     @property
-    def listed_models(self) -> list[tuple[str, KnownModel, str]]:
-        """Return (name, model, warning) for each known model, with the undersized ones last."""
-        rows = [
-            (name, known_model, self._shortfall(known_model))
-            for name, known_model in self.models.items()
+    def listed_models(self) -> list[ModelChoice]:
+        """Return the known models to choose from, with the undersized ones last."""
+        choices = [
+            ModelChoice(name, model, self._shortfall(model)) for name, model in self.models.items()
         ]
-        return sorted(rows, key=lambda row: bool(row[2]))
+        return sorted(choices, key=lambda choice: bool(choice.warning))
 
     def _shortfall(self, known: KnownModel) -> str:
         """Return a warning if choosing a model would make the planned hardware smaller, or ""."""
@@ -86,7 +91,7 @@ class HardwareForm(QuestionForm):
     @property
     def is_looked_up(self) -> bool:
         """Return whether the user changed any of the catalog certification fields."""
-        return not {*CATALOG}.isdisjoint(self.changed_data)
+        return any(name in self.changed_data for name in CATALOG_FIELDS)
 
     def _certification(self, part: Any) -> Certification:
         """Return the certification of device ``part`` for the plan's Windows Server version.
@@ -94,11 +99,9 @@ class HardwareForm(QuestionForm):
         Return an empty ``Certification`` if the device has none, or has one for another version.
         """
         certification: Certification | None = part.certification
-        is_relevant = certification and certification.windows_server in (
-            None,
-            self.hardware.version,
-        )
-        return certification if certification and is_relevant else Certification()
+        if certification and certification.windows_server in (None, self.hardware.version):
+            return certification
+        return Certification()
 
     def clean(self) -> dict[str, Any]:
         """Validate the entered result of looking up the model in the Windows Server Catalog.
@@ -109,44 +112,48 @@ class HardwareForm(QuestionForm):
         values = self.cleaned_data
         if values.get("known") in self.models or not self.is_looked_up:
             return values
-        if (day := values.get("checked_on")) and day > timezone.localdate().isoformat():
+        day = values.get("checked_on")
+        if day and day > timezone.localdate().isoformat():
             self.add_error("checked_on", "Enter today's date or an earlier date.")
         if not values.get("status") and (day or values.get("catalog_url")):
             self.add_error("status", "Select a certification result, or clear the date and URL.")
         model_key = next(key for key, question in self.values.items() if question.field == "model")
-        if values.get("status") and values.get(model_key, "") is None:
+        is_model_blank = model_key in values and values[model_key] is None
+        if values.get("status") and is_model_blank:
             self.add_error(model_key, "Enter the model that you looked up.")
         return values
 
     def apply_to_plan(self, plan: Plan) -> Plan:
-        """Return the plan with the chosen model applied, overridden by the entered values."""
-        known_model = self.models.get(self.cleaned_data["known"])
-        model, nics = known_model.read() if known_model else (None, [])
-        parts, version = self.hardware.parts, self.hardware.version
+        """Return the plan with the chosen model applied, overridden by the entered values.
 
-        def update_part(place: HardwareKey, part: Any) -> Any:
-            if isinstance(part, Nic) and not part.model and (Node, place[1], "") in parts:
-                matching_nics = (
-                    hardware_model
-                    for hardware_model in nics
-                    if hardware_model.part.speed_gbps == part.speed_gbps
-                )
-                nic = next(matching_nics, None)
-                return with_model(part, nic, version) if nic else part
-            if place not in parts:
-                return part
-            new = with_model(part, model, version) if model else part
-            return (
-                replace(new, certification=self._build_certification(new))
-                if self.is_looked_up
-                else new
-            )
+        A server model also supplies a model for each of the server's NICs that has none yet.
+        """
+        known_model = self.models.get(self.cleaned_data["known"])
+        model, nic_models = known_model.read() if known_model else (None, [])
+        version = self.hardware.version
+
+        def update_part(key: HardwareKey, part: Any) -> Any:
+            if isinstance(part, Nic) and not part.model and self._covers_node_of(key):
+                for nic_model in nic_models:
+                    if nic_model.part.speed_gbps == part.speed_gbps:
+                        return with_model(part, nic_model, version)
+            elif key in self.hardware.parts:
+                if model:
+                    part = with_model(part, model, version)
+                if self.is_looked_up:
+                    part = replace(part, certification=self._build_certification(part))
+            return part
 
         return super().apply_to_plan(change_parts(plan, update_part))
 
+    def _covers_node_of(self, nic_key: HardwareKey) -> bool:
+        """Return whether this form asks about the server that contains a NIC."""
+        _, node_name, _ = nic_key
+        return (Node, node_name, "") in self.hardware.parts
+
     def _build_certification(self, part: Any) -> Certification | None:
         old = self._certification(part)
-        new = {name: self.cleaned_data[name] for name in CATALOG}
+        new = {name: self.cleaned_data[name] for name in CATALOG_FIELDS}
         if not new["status"]:
             return Certification(note=old.note) if old.note else None
         new["checked_on"] = new["checked_on"] or timezone.localdate().isoformat()

@@ -17,7 +17,7 @@ from planner.vmware.schedule import USUAL_INTERVAL
 from planner.vmware.waves import MoveRules
 from planner.web.forms.fields import DayField, ParsedField, integer_field, show_number
 from planner.web.forms.upload_form import UploadForm
-from planner.web.move.forms import MAX_FAULTS, parse_positive_number
+from planner.web.move.forms import MAX_FAULTS, parse_positive_number, split_at_commas
 
 MAX_MIB = 5  # maximum size of an application list
 MAX_APPLICATIONS = 5000
@@ -41,19 +41,24 @@ class WaveForm(forms.Form):
     )
 
     def __init__(
-        self, sent: QueryDict | None, *, settings: WaveSettings, rules: MoveRules, from_vmware: bool
+        self,
+        form_data: QueryDict | None,
+        *,
+        settings: WaveSettings,
+        rules: MoveRules,
+        from_vmware: bool,
     ) -> None:
-        """Build the form from the POST data ``sent`` and the stored wave ``settings``.
+        """Build the form from the posted data and the stored wave ``settings``.
 
         ``rules`` holds the limits in effect, such as the maximum number of VMs per wave, including
         defaults derived from the VM count.
         """
         initial = {name: getattr(settings, name) for name in self.base_fields}
-        super().__init__(sent, initial=initial)
+        super().__init__(form_data, initial=initial)
         methods = methods_for(settings.method, from_vmware=from_vmware)
         if not (from_vmware or settings.vmware_ends):
             del self.fields["vmware_ends"]
-        self.usual = None if settings.rules.most_vms else rules.most_vms
+        self.default_max_vms = None if settings.rules.most_vms else rules.most_vms
         self.fields |= {
             "method": forms.ChoiceField(
                 choices=[(key, move_method.title) for key, move_method in methods.items()],
@@ -91,16 +96,16 @@ class WaveForm(forms.Form):
             ),
         }
 
-    def settings(self, now: WaveSettings) -> WaveSettings:
-        """Return the current wave settings ``now`` updated with the entered values.
+    def settings(self, current: WaveSettings) -> WaveSettings:
+        """Return the ``current`` wave settings updated with the entered values.
 
         Call ``is_valid()`` first.
         """
         values = dict(self.cleaned_data)
         rules = {key: values.pop(key) for key in ("window_hours", "most_vms", "mib_per_second")}
-        if rules["most_vms"] == self.usual:
-            rules["most_vms"] = None
-        return replace(now, **values, rules=replace(now.rules, **rules))
+        if rules["most_vms"] == self.default_max_vms:
+            rules["most_vms"] = None  # so that the limit keeps following the number of VMs
+        return replace(current, **values, rules=replace(current.rules, **rules))
 
 
 class ApplicationForm(forms.Form):
@@ -122,18 +127,18 @@ class ApplicationForm(forms.Form):
     )
     is_pilot = forms.BooleanField(label="Include in the pilot", required=False)
 
-    def settings(self, now: WaveSettings) -> WaveSettings:
-        """Return the current wave settings ``now`` with the entered application added.
+    def settings(self, current: WaveSettings) -> WaveSettings:
+        """Return the ``current`` wave settings with the entered application added.
 
         An existing application with the same name is replaced.
         """
         values = self.cleaned_data
-        vms = tuple(filter(None, (name.strip() for name in values["vms"].split(","))))
+        vms = split_at_commas(values["vms"])
         applications = (
-            *without_application(now, values["name"]),
+            *without_application(current, values["name"]),
             Application(**{**values, "vms": vms}),
         )
-        return replace(now, applications=applications[-MAX_APPLICATIONS:])
+        return replace(current, applications=applications[-MAX_APPLICATIONS:])
 
 
 class ListForm(UploadForm):

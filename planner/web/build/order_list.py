@@ -30,11 +30,12 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code)
     sale = _sale(opened)
     lines = sale.materials if sale else bill_of_materials(opened.plan)
+    lines_by_group = by_key((line.group, line) for line in lines)
     context = {
         "row": opened.row,
         "report": opened.report,
         "editable": opened.editable,
-        "groups": list(by_key((line.group, line) for line in lines if opened.plan.nodes).items()),
+        "groups": list(lines_by_group.items()) if opened.plan.nodes else [],
         "is_sold": sale is not None,
         "differences": list(sale.differences()) if sale else (),
         "unconfirmed": sale.unconfirmed_materials if sale else (),

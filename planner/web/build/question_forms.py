@@ -12,7 +12,7 @@ from planner.core.assumptions import confirm
 from planner.core.field_paths import leaves
 from planner.core.guessed_hardware import guessed_places
 from planner.core.labels import field_info
-from planner.core.paths import change_part, find_part, part_at
+from planner.core.paths import change_part, field_path, find_part, part_at
 from planner.core.plan import Plan
 from planner.core.structure import field_annotations
 from planner.core.subject_labels import field_at
@@ -66,7 +66,7 @@ class QuestionForm(forms.Form):
         super().__init__(data)
         self.question = question
         self.values = {value_key(value): value for value in question.values}
-        self.fields |= {key: _field(value, plan) for key, value in self.values.items()}
+        self.fields |= {key: _value_field(value, plan) for key, value in self.values.items()}
         self.free_addresses = dict(self._free_addresses(plan, others)) if plan else {}
         for key, address in self.free_addresses.items():
             self.fields[key].widget.attrs["placeholder"] = address
@@ -78,10 +78,16 @@ class QuestionForm(forms.Form):
             for key, value in self.values.items()
             if value.field in ADDRESSES and value.places
         }
-        free = proposed_addresses(plan, others) if subject_by_key else {}
-        by_part = {id(part_at(plan, place[:-1])): text for place, text in free.items()}
+        if not subject_by_key:
+            return
+        # Suggestions have positions and questions have paths, so match them by the part itself.
+        address_by_part_id = {}
+        for position, suggestion in proposed_addresses(plan, others).items():
+            part = part_at(plan, position[:-1])
+            address_by_part_id[id(part)] = suggestion
         for key, subject in subject_by_key.items():
-            if address := by_part.get(id(find_part(plan, subject))):
+            part = find_part(plan, subject)
+            if address := address_by_part_id.get(id(part)):
                 yield key, address
 
     @property
@@ -102,25 +108,24 @@ class QuestionForm(forms.Form):
 
     def apply_to_plan(self, plan: Plan) -> Plan:
         """Return the plan with the entered values applied. Call ``is_valid()`` first."""
-        guessed, entered = guessed_places(plan), set()
+        guessed_paths = guessed_places(plan)
+        entered_paths = set()
         for key, value in self.values.items():
-            entered_value = self.cleaned_data[key]
-            free = (
-                self.free_addresses.get(key)
-                if FILL in self.data and entered_value is None
-                else None
-            )
-            if not value.places:
-                notes = filter(
-                    None, (plan.notes, entered_value and note_text(value, entered_value))
-                )
-                plan = replace(plan, notes="\n\n".join(notes) or None)
-            elif value.pk or key in self.changed_data or free:
+            answer = self.cleaned_data[key]
+            if not value.places:  # a custom question
+                plan = _with_note(plan, note_text(value, answer) if answer else "")
+                continue
+            uses_suggestion = FILL in self.data and answer is None and key in self.free_addresses
+            if uses_suggestion:
+                answer = self.free_addresses[key]
+            is_from_link = bool(value.pk)
+            if is_from_link or uses_suggestion or key in self.changed_data:
                 for place in value.places:
-                    plan = change_part(plan, place, **{value.field: free or entered_value}) or plan
-                    entered.add(f"{place}/{value.field}")
+                    plan = change_part(plan, place, **{value.field: answer}) or plan
+                    entered_paths.add(field_path(place, value.field))
         # An answer settles a guess even if it leaves the value as it is.
-        return confirm(plan, entered & guessed) if entered & guessed else plan
+        settled_paths = entered_paths & guessed_paths
+        return confirm(plan, settled_paths) if settled_paths else plan
 
 
 class AnswerForm(QuestionForm):
@@ -142,9 +147,10 @@ class AnswerForm(QuestionForm):
 
     def __init__(self, data: Any, *, question: OpenQuestion, who: str) -> None:
         super().__init__(data, question=question)
-        noted = [value for value in question.values if value.note]
-        self.noted = (noted or question.values)[0]  # the value that holds the note
-        self.initial = {"note": self.noted.note, "who": who}
+        # A question has one note, which is stored with one of its values.
+        values_with_notes = (value for value in question.values if value.note)
+        self.value_with_note = next(values_with_notes, question.values[0])
+        self.initial = {"note": self.value_with_note.note, "who": who}
         for key in self.values:  # track only this person's edits, as others may also answer
             self.fields[key].show_hidden_initial = True
 
@@ -160,22 +166,32 @@ class AnswerForm(QuestionForm):
         """
         answers = {}
         for key, value in self.values.items():
-            answer, note = value.value, value.note
-            if key in self.changed_data and key in self.cleaned_data:
+            answer = value.value
+            if self._has_valid_change(key):
                 entered_value = self.cleaned_data[key]
                 answer = None if entered_value in (None, ()) else plan_json.document(entered_value)
-            if value is self.noted and "note" in self.changed_data and "note" in self.cleaned_data:
+            note = value.note
+            if value is self.value_with_note and self._has_valid_change("note"):
                 note = self.cleaned_data["note"]
-            answers[value.pk] = Answer(answer, answer is None and (unsure or value.unsure), note)
+            is_unsure = answer is None and (unsure or value.unsure)
+            answers[value.pk] = Answer(answer, is_unsure, note)
         return answers
 
+    def _has_valid_change(self, name: str) -> bool:
+        return name in self.changed_data and name in self.cleaned_data
 
-def _field(value: Question, plan: Plan | None) -> forms.Field:
+
+def _with_note(plan: Plan, note: str) -> Plan:
+    paragraphs = filter(None, (plan.notes, note))
+    return replace(plan, notes="\n\n".join(paragraphs) or None)
+
+
+def _value_field(value: Question, plan: Plan | None) -> forms.Field:
     """Build the form field for one missing plan value.
 
     Without ``plan``, a reference to a plan object is typed as text rather than selected.
     """
-    if not value.places:
+    if not value.places:  # a custom question
         widget = forms.Textarea(attrs={"rows": 3, "class": "form-control"})
         return ParsedField(
             read=str,
@@ -185,25 +201,26 @@ def _field(value: Question, plan: Plan | None) -> forms.Field:
             max_length=LONGEST_NOTE,
             widget=widget,
         )
-    part = class_at(value.places[0], value.field)
+    part_class = class_at(value.places[0], value.field)
     original = None
     if value.value is not None:
-        annotation = field_annotations(part)[value.field]
+        annotation = field_annotations(part_class)[value.field]
         original = plan_json.part_from_document(annotation, value.value)
-    if plan:  # a value already in the plan takes precedence over the answer, unless it is a guess
-        guessed = guessed_places(plan)
-        parts = [
-            find_part(plan, place)
-            for place in value.places
-            if f"{place}/{value.field}" not in guessed
-        ]
-        plan_values = {getattr(plan_part, value.field) for plan_part in parts if plan_part} - {
-            None,
-            (),
-        }
-        if plan_values:
-            original = plan_values.pop() if len(plan_values) == 1 else None
-    return wizard_field(part, value.field, original, plan)
+    # A value that is already in the plan takes precedence over the answer.
+    if plan and (plan_values := _values_in_plan(plan, value)):
+        original = plan_values.pop() if len(plan_values) == 1 else None
+    return wizard_field(part_class, value.field, original, plan)
+
+
+def _values_in_plan(plan: Plan, value: Question) -> set[Any]:
+    """Return the distinct values that the plan has in the places asked about, except guesses."""
+    guessed_paths = guessed_places(plan)
+    plan_values = set()
+    for place in value.places:
+        is_guess = field_path(place, value.field) in guessed_paths
+        if not is_guess and (part := find_part(plan, place)):
+            plan_values.add(getattr(part, value.field))
+    return plan_values - {None, ()}
 
 
 def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> forms.Field:
@@ -224,7 +241,8 @@ def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> for
         )
     else:
         field = FieldFactory(plan or NO_PLAN).make(leaf, original)
-    field.required, field.help_text = False, ""  # the help text is shown once per group
+    field.required = False
+    field.help_text = ""  # the help text is shown once per group
     attrs = field.widget.attrs
     attrs.pop("placeholder", None)
     kind = INPUT_CLASSES.get(type(field.widget), "form-control")
@@ -285,11 +303,11 @@ class QuestionLinkForm(PublicLinkForm):
         choices.choices = [
             (
                 slug,
-                f"{open_question.title} (sent to {sent_to[slug]})"
+                f"{question.title} (sent to {sent_to[slug]})"
                 if slug in sent_to
-                else open_question.title,
+                else question.title,
             )
-            for slug, open_question in self.questions.items()
+            for slug, question in self.questions.items()
         ]
         if not self.questions:
             choices.widget = forms.MultipleHiddenInput()
@@ -310,7 +328,7 @@ class QuestionLinkForm(PublicLinkForm):
     def clean(self) -> dict[str, Any]:
         """Require at least one question and at most ``MAX_VALUES`` values."""
         values = self.cleaned_data
-        if {"own", "picked"} <= set(values):
+        if "own" in values and "picked" in values:
             count = len(self.chosen)
             if not count:
                 raise forms.ValidationError(
@@ -326,12 +344,10 @@ class QuestionLinkForm(PublicLinkForm):
     @property
     def chosen(self) -> list[Question]:
         """Return the missing values of the selected questions, then the free-text questions."""
-        picked = [self.questions[slug] for slug in self.cleaned_data["picked"]]
+        missing_values = []
+        for slug in self.cleaned_data["picked"]:
+            missing_values += [
+                value for value in self.questions[slug].values if value.value is None
+            ]
         custom_questions = [Question(words=text) for text in self.cleaned_data["own"]]
-        values = (
-            value
-            for open_question in picked
-            for value in open_question.values
-            if value.value is None
-        )
-        return [*values, *custom_questions]
+        return missing_values + custom_questions

@@ -1,5 +1,6 @@
 """The upload form of the Validation pages, which takes a validation report or a cluster report."""
 
+from codecs import BOM_UTF8, BOM_UTF16_LE
 from pathlib import PurePath
 from typing import Any
 
@@ -46,7 +47,9 @@ class ReportForm(UploadForm):
 
 def take_report(request: PageRequest, opened: OpenedPlan) -> HttpResponse | ReportForm:
     """Store a posted report and redirect to its results, or return the form with any errors."""
-    form = ReportForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
+    if request.method != "POST":
+        return ReportForm()
+    form = ReportForm(request.POST, request.FILES)
     if not form.is_valid():
         return form
     file = form.cleaned_data["file"]
@@ -60,7 +63,7 @@ def take_report(request: PageRequest, opened: OpenedPlan) -> HttpResponse | Repo
 
 def _is_json(file: Any) -> bool:
     """Return whether a file is named like JSON or begins like it, in UTF-8 or UTF-16."""
-    start = file.read(64).lstrip(b"\xef\xbb\xbf\xff\xfe\x00 \t\r\n")
+    start = file.read(64).lstrip(BOM_UTF8 + BOM_UTF16_LE + b"\x00 \t\r\n")
     file.seek(0)
     return bool(file.name.lower().endswith(".json") or start.startswith(b"{"))
 

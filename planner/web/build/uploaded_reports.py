@@ -1,5 +1,7 @@
-"""Views to download or remove an uploaded validation report or cluster report."""
+"""Selects, downloads or removes an uploaded validation report or cluster report."""
 
+from collections.abc import Sequence
+from typing import TypeVar
 from uuid import UUID
 
 from django.contrib import messages
@@ -12,8 +14,20 @@ from planner.services import validation
 from planner.web.http import PageRequest, file_headers
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
+Report = TypeVar("Report", ValidationFile, ClusterReport)
 
-def _find(
+
+def select_report(newest_first: Sequence[Report], code: UUID | None) -> Report | None:
+    """Return the report with this code, or raise 404. Without a code, return the newest, if any."""
+    if code is None:
+        return newest_first[0] if newest_first else None
+    for report in newest_first:
+        if report.code == code:
+            return report
+    raise Http404("The report was not found.")
+
+
+def _report_or_404(
     opened: OpenedPlan, report: UUID | None = None, cluster_report: UUID | None = None
 ) -> ValidationFile | ClusterReport:
     if report:
@@ -29,7 +43,7 @@ def _find(
 @require_safe
 def download(request: PageRequest, /, code: UUID, **report: UUID) -> HttpResponse:
     """Download a report as it was uploaded, as an attachment that browsers will not render."""
-    file = _find(open_plan(request, code), **report)
+    file = _report_or_404(open_plan(request, code), **report)
     return HttpResponse(
         validation.read_original_file(file),
         content_type="application/octet-stream",
@@ -44,7 +58,7 @@ def remove(request: PageRequest, /, code: UUID, **report: UUID) -> HttpResponse:
     opened = open_plan(request, code)
     if not opened.editable:
         raise Http404
-    file = _find(opened, **report)
+    file = _report_or_404(opened, **report)
     page = "plan-validation" if "report" in report else "plan-validation-as-built"
     if request.method == "POST":
         validation.remove_report(file=file, by=request.user)

@@ -4,11 +4,12 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from uuid import UUID
 
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_http_methods
 
 from planner.core.labels import label
+from planner.core.paths import names_in
 from planner.core.subject_labels import field_at, subjects_label
 from planner.models import ValidationFile
 from planner.rules import Unknown
@@ -24,6 +25,7 @@ from planner.validation.report import (
 )
 from planner.validation.report_mismatches import CHANGED, ran_surely_before, report_mismatches
 from planner.web.build.report_upload import take_report
+from planner.web.build.uploaded_reports import select_report
 from planner.web.findings.findings import LinkedFinding
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.plan_pages import plan_page_context
@@ -58,17 +60,18 @@ GROUPS: dict[str, tuple[str, str]] = {
     ),
     ForecastMatch.KNOWN: ("Passed (no forecast)", ""),
     ForecastMatch.FORESEEN: ("As expected", ""),
-    **{
-        expected_outcome: (words.capitalize(), "")
-        for expected_outcome, words in OUTCOME_WORDS.items()
-    },
+    **{outcome: (words.capitalize(), "") for outcome, words in OUTCOME_WORDS.items()},
 }
-FOLDED = (
-    *(ForecastMatch.KNOWN, ForecastMatch.FORESEEN),
-    *(ExpectedOutcome.LIVE, ExpectedOutcome.PASS, ExpectedOutcome.LISTS, ExpectedOutcome.NOT_RUN),
+COLLAPSED_GROUPS = (
+    ForecastMatch.KNOWN,
+    ForecastMatch.FORESEEN,
+    ExpectedOutcome.LIVE,
+    ExpectedOutcome.PASS,
+    ExpectedOutcome.LISTS,
+    ExpectedOutcome.NOT_RUN,
 )
 # Results use the same icons as the forecast, so that the two are easy to compare.
-SIGNS = {
+ICONS = {
     ReportedOutcome.FAILED: ExpectedOutcome.FAIL,
     ReportedOutcome.WARNING: ExpectedOutcome.WARN,
     ReportedOutcome.OTHER: ExpectedOutcome.UNDECIDED,
@@ -97,7 +100,7 @@ class ShownTest:
     @property
     def sign(self) -> ExpectedOutcome:
         result = self.test.result
-        return SIGNS.get(result.outcome if result else ReportedOutcome.NOT_RUN, NOT_RUN)
+        return ICONS.get(result.outcome if result else ReportedOutcome.NOT_RUN, NOT_RUN)
 
     @property
     def notes(self) -> list[str]:
@@ -118,18 +121,21 @@ class ShownTest:
         The URL leads to the first plan object that lacks the value, and the label names all such
         objects.
         """
-        places: defaultdict[str, list[Unknown]] = defaultdict(list)
-        for unknown in self.test.line.missing if self.test.line else ():
-            places[label(*field_at(unknown.subject, unknown.field))].append(unknown)
-        return [
-            (
-                self.links.url_of(missing[0].subject, missing[0].field),
-                f"{name} for {subjects_label(unknown.subject for unknown in missing)}"
-                if "/" in missing[0].subject
-                else name,
-            )
-            for name, missing in places.items()
-        ]
+        if not self.test.line:
+            return []
+        unknowns_by_label: defaultdict[str, list[Unknown]] = defaultdict(list)
+        for unknown in self.test.line.missing:
+            field_label = label(*field_at(unknown.subject, unknown.field))
+            unknowns_by_label[field_label].append(unknown)
+        links = []
+        for field_label, unknowns in unknowns_by_label.items():
+            first = unknowns[0]
+            text = field_label
+            is_nested_part = len(names_in(first.subject)) > 1
+            if is_nested_part:
+                text += f" for {subjects_label(unknown.subject for unknown in unknowns)}"
+            links.append((self.links.url_of(first.subject, first.field), text))
+        return links
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,7 +147,7 @@ class TestGroup:
 
     @property
     def is_folded(self) -> bool:
-        return self.key in FOLDED
+        return self.key in COLLAPSED_GROUPS
 
 
 @plan_page
@@ -156,12 +162,11 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
     if isinstance(form, HttpResponse):
         return form
     files = list(opened.filter_visible(validation.files_of(opened.row)))
-    selected_file = next((file for file in files if report in (None, file.code)), None)
-    if report and selected_file is None:
-        raise Http404("The report was not found.")
+    selected_file = select_report(files, report)
     results = validation.load_validation_report(selected_file) if selected_file else None
     expected = forecast(opened.plan, opened.report)
     groups = _groups(opened, expected, results)
+    cluster_reports = opened.filter_visible(reports_of(opened.row))
     context = {
         **plan_page_context(opened, opened.report),
         "form": form,
@@ -171,9 +176,7 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
         "results": results,
         "doubts": _doubts(opened, selected_file, results) if selected_file and results else (),
         "forecast": expected,
-        "cluster_report": opened.filter_visible(reports_of(opened.row))
-        .filter(state="done")
-        .first(),
+        "cluster_report": cluster_reports.filter(state="done").first(),
         "groups": groups,
         "figures": _figures(groups, has_results=results is not None),
         "sizes": Counter({group.key: len(group.tests) for group in groups}),
@@ -219,4 +222,7 @@ def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport)
     """Return the reasons why an uploaded Test-Cluster report may not match the current plan."""
     row = opened.row
     is_older = file.plan_version < row.version or ran_surely_before(results, row.changed_at)
-    return (*report_mismatches(opened.plan, results), *((CHANGED,) if is_older else ()))
+    reasons = list(report_mismatches(opened.plan, results))
+    if is_older:
+        reasons.append(CHANGED)
+    return tuple(reasons)

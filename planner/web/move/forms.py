@@ -31,17 +31,17 @@ from planner.web.forms.part_form import render_unit_label
 from planner.web.forms.upload_form import UploadForm
 
 TYPED_SERVERS = (1, 2, 3)
-TYPED = {"name": "Name", "cores": "Cores", "memory": "Memory GB", "price": "Price"}
+COLUMN_BY_FIELD = {"name": "Name", "cores": "Cores", "memory": "Memory GB", "price": "Price"}
 LABELS = {"name": "Name", "cores": "Cores", "memory": "Memory (GiB)", "price": "Price"}
 MAX_FAILURES = 62
 MAX_FAULTS = 5  # maximum number of price list errors shown
-WHERE = "Select a price list file, or enter at least one server."
-OWN_GROWTH = {  # resources with their own growth rate, and their plan fields
+NO_SERVERS = "Select a price list file, or enter at least one server."
+GROWTH_FIELDS = {  # resources with their own growth rate, and their plan fields
     "vCPUs": "vcpu_growth_percent",
     "memory": "memory_growth_percent",
     "disks": "disk_growth_percent",
 }
-STORAGE = ("fibre_channel", "iscsi", "sas", "smb", "storage_spaces_direct")
+STORAGE_TYPES = ("fibre_channel", "iscsi", "sas", "smb", "storage_spaces_direct")
 
 
 def parse_positive_number(text: str, maximum: float = 1000, words: str = "") -> float:
@@ -59,71 +59,72 @@ class SizingForm(forms.Form):
 
     def __init__(
         self,
-        sent: QueryDict | None,
+        form_data: QueryDict | None,
         *,
         plan: Plan,
         pools: Pools,
         vms: Sequence[SourceVm] = (),
     ) -> None:
-        super().__init__(sent)
-        policy = self.policy = plan.capacity
+        super().__init__(form_data)
+        self.policy = plan.capacity
         self.vms = vms
-        ratio = policy.vcpus_per_core_limit or USUAL_RATIOS["general"]
-        # True if nobody has changed the ratio in the plan since, even if VMs were added or removed.
-        is_current = ratio in (pools.given, self._ratio(plan, pools))
-        self.fields |= {
-            "growth": _growth_field("Growth reserve (%)", policy.growth_percent),
-            **{
-                f"growth_{resource.lower()}": _growth_field(
-                    f"Growth reserve for {resource} (%)", getattr(policy, field), required=False
-                )
-                for resource, field in OWN_GROWTH.items()
-            },
-            "failures": integer_field(
-                "Node failures to tolerate", policy.node_failures_to_tolerate, maximum=MAX_FAILURES
-            ),
-            "ratio": ParsedField(
-                read=partial(parse_positive_number, words=VCPUS_PER_CORE.amounts.words),
-                show=show_number,
-                original=pools.general if pools.general and is_current else ratio,
-                label="vCPUs per core",
-            ),
-            "database": forms.CharField(
-                label=f"Database VMs ({USUAL_RATIOS['database']} vCPUs per core)",
-                required=False,
-                max_length=500,
-                initial=", ".join(pools.database),
-                help_text="Enter VM name patterns. Example: *sql*, *db*",
-            ),
-            "test": forms.CharField(
-                label=f"Test VMs ({USUAL_RATIOS['test']} vCPUs per core)",
-                required=False,
-                max_length=500,
-                initial=", ".join(pools.test),
-                help_text="Enter VM name patterns. Example: *test*, dev-*",
-            ),
-        }
-        uses = measured_uses(vms, ratio)
-        if uses:
-            self.fields["basis"] = forms.ChoiceField(
-                label="CPU sizing basis",
-                choices=[
-                    ("allocated", BASES["allocated"]),
-                    *((use.basis, use.title) for use in uses),
-                ],
-                initial=pools.basis if is_current else "allocated",
-            )
+        self._add_growth_fields()
+        self.fields["failures"] = integer_field(
+            "Node failures to tolerate", self.policy.node_failures_to_tolerate, maximum=MAX_FAILURES
+        )
+        self._add_cpu_fields(plan, pools)
         if not plan.nodes and not plan.storage.volumes:
+            labels = choices("Storage", "type")
             self.fields["storage"] = forms.ChoiceField(
                 label="Storage",
-                choices=[
-                    (storage_type, choices("Storage", "type")[storage_type])
-                    for storage_type in STORAGE
-                ],
-                initial=plan.storage.type or STORAGE[0],
+                choices=[(storage_type, labels[storage_type]) for storage_type in STORAGE_TYPES],
+                initial=plan.storage.type or STORAGE_TYPES[0],
             )
         for field in self.fields.values():
             field.widget.attrs.setdefault("autocomplete", "off")
+
+    def _add_growth_fields(self) -> None:
+        self.fields["growth"] = _growth_field("Growth reserve (%)", self.policy.growth_percent)
+        for resource, field in GROWTH_FIELDS.items():
+            self.fields[f"growth_{resource.lower()}"] = _growth_field(
+                f"Growth reserve for {resource} (%)", getattr(self.policy, field), required=False
+            )
+
+    def _add_cpu_fields(self, plan: Plan, pools: Pools) -> None:
+        """Add the vCPU ratios and the sizing basis.
+
+        The plan stores only the overall ratio that results from ``pools``. If somebody has since
+        edited that ratio in the plan, the form starts from the edited value instead.
+        """
+        plan_ratio = self.policy.vcpus_per_core_limit or USUAL_RATIOS["general"]
+        follows_pools = plan_ratio in (pools.given, self._overall_ratio(plan, pools))
+        self.fields["ratio"] = ParsedField(
+            read=partial(parse_positive_number, words=VCPUS_PER_CORE.amounts.words),
+            show=show_number,
+            original=pools.general if pools.general and follows_pools else plan_ratio,
+            label="vCPUs per core",
+        )
+        self.fields["database"] = forms.CharField(
+            label=f"Database VMs ({USUAL_RATIOS['database']} vCPUs per core)",
+            required=False,
+            max_length=500,
+            initial=", ".join(pools.database),
+            help_text="Enter VM name patterns. Example: *sql*, *db*",
+        )
+        self.fields["test"] = forms.CharField(
+            label=f"Test VMs ({USUAL_RATIOS['test']} vCPUs per core)",
+            required=False,
+            max_length=500,
+            initial=", ".join(pools.test),
+            help_text="Enter VM name patterns. Example: *test*, dev-*",
+        )
+        measured_bases = [(use.basis, use.title) for use in measured_uses(self.vms, plan_ratio)]
+        if measured_bases:
+            self.fields["basis"] = forms.ChoiceField(
+                label="CPU sizing basis",
+                choices=[("allocated", BASES["allocated"]), *measured_bases],
+                initial=pools.basis if follows_pools else "allocated",
+            )
 
     @property
     def folded(self) -> Iterator[tuple[str, list[forms.BoundField], bool]]:
@@ -131,7 +132,7 @@ class SizingForm(forms.Form):
 
         A group is open if one of its fields has a value or an error.
         """
-        growth = [self[f"growth_{resource.lower()}"] for resource in OWN_GROWTH]
+        growth = [self[f"growth_{resource.lower()}"] for resource in GROWTH_FIELDS]
         for title, fields in (
             ("Growth by resource", growth),
             ("vCPU ratio overrides", [self["database"], self["test"]]),
@@ -153,12 +154,12 @@ class SizingForm(forms.Form):
         values = self.cleaned_data
         return Pools(
             general=values["ratio"],
-            database=_names(values["database"]),
-            test=_names(values["test"]),
+            database=split_at_commas(values["database"]),
+            test=split_at_commas(values["test"]),
             basis=values.get("basis", "allocated"),
         )
 
-    def _ratio(self, plan: Plan, pools: Pools) -> float:
+    def _overall_ratio(self, plan: Plan, pools: Pools) -> float:
         """Return the overall number of vCPUs per physical core to size the plan with.
 
         ``pools`` holds the sizing settings for general, database and test VMs. Its ``basis``
@@ -177,10 +178,10 @@ class SizingForm(forms.Form):
             growth_percent=values["growth"],
             **{
                 field: values[f"growth_{resource.lower()}"]
-                for resource, field in OWN_GROWTH.items()
+                for resource, field in GROWTH_FIELDS.items()
             },
             node_failures_to_tolerate=values["failures"],
-            vcpus_per_core_limit=self._ratio(plan, self.pools()),
+            vcpus_per_core_limit=self._overall_ratio(plan, self.pools()),
         )
         if "storage" in values:
             plan = replace(plan, storage=replace(plan.storage, type=values["storage"]))
@@ -194,8 +195,8 @@ def _growth_field(label: str, original: float | None, *, required: bool = True) 
     )
 
 
-def _names(text: str) -> tuple[str, ...]:
-    return tuple(filter(None, (name.strip() for name in text.split(","))))
+def split_at_commas(text: str) -> tuple[str, ...]:
+    return tuple(name.strip() for name in text.split(",") if name.strip())
 
 
 class ServersForm(UploadForm):
@@ -225,14 +226,14 @@ class ServersForm(UploadForm):
 
     def __init__(
         self,
-        sent: QueryDict | None,
+        form_data: QueryDict | None,
         files: Any,
         *,
         settings: MoveSettings,
         currency: str,
         is_optional: bool = False,
     ) -> None:
-        super().__init__(sent, files, initial={"rows": _as_rows(settings.servers)})
+        super().__init__(form_data, files, initial={"rows": _as_rows(settings.servers)})
         self.is_optional = is_optional
         self.usual_currency = currency
         self.servers: tuple[ServerOffer, ...] = ()
@@ -249,16 +250,16 @@ class ServersForm(UploadForm):
                 )
         for name, price in (("standard", STANDARD), ("datacenter", DATACENTER)):
             entered = settings.costs.prices.get(name)
+            if price.currency == currency:
+                fallback = f"the list price of {price.currency} {price.amount:,.0f}"
+            else:
+                fallback = "the price from your team's price list"
             self.fields[name] = amount_field(
                 f"Windows Server {name.capitalize()} (16 cores)",
                 entered.amount if entered else None,
                 maximum=1_000_000,
                 required=False,
-                help_text=(
-                    f"Leave blank to use the list price of {price.currency} {price.amount:,.0f}."
-                )
-                if price.currency == currency
-                else "Leave blank to use the price from your team's price list.",
+                help_text=f"Leave blank to use {fallback}.",
             )
         for field in self.fields.values():
             field.widget.attrs.setdefault("autocomplete", "off")
@@ -268,7 +269,7 @@ class ServersForm(UploadForm):
         """Yield each typed server's number, its fields and the currency beside its price."""
         for number in TYPED_SERVERS:
             currency = render_unit_label(self[f"price_{number}"], self.usual_currency)
-            yield number, [self[f"{name}_{number}"] for name in TYPED], currency
+            yield number, [self[f"{name}_{number}"] for name in COLUMN_BY_FIELD], currency
 
     @property
     def licenses(self) -> list[forms.BoundField]:
@@ -278,10 +279,11 @@ class ServersForm(UploadForm):
     def clean(self) -> dict[str, Any]:
         """Parse all servers and attach each error to the field that caused it."""
         values = self.cleaned_data
-        listed_servers, typed_servers = self._read_price_list(), self._read_typed_servers()
+        listed_servers = self._read_price_list()
+        typed_servers = self._read_typed_servers()
         self.servers = (*listed_servers, *typed_servers.values())
         if not (self.servers or self.errors or self.is_optional):
-            self.add_error("file", WHERE)
+            self.add_error("file", NO_SERVERS)
         names = {server_offer.name.casefold() for server_offer in listed_servers}
         self.currency = next((server.currency for server in self.servers if server.currency), "")
         for number, server in typed_servers.items():
@@ -297,25 +299,24 @@ class ServersForm(UploadForm):
         self._check_license_prices(values.get("standard"), values.get("datacenter"))
         return values
 
-    def settings(self, now: MoveSettings, today: datetime.date) -> MoveSettings:
-        """Return the current migration settings ``now`` with the entered servers and prices.
+    def settings(self, current: MoveSettings, today: datetime.date) -> MoveSettings:
+        """Return the ``current`` migration settings with the entered servers and prices.
 
         The prices are for Windows Server licenses, and those that changed are dated ``today``. Call
         ``is_valid()`` first.
         """
         currency = self.currency or self.usual_currency
-        prices = dict(now.costs.prices)
-        for name in ("standard", "datacenter"):
-            amount = self.cleaned_data[name]
-            before = prices.pop(name, None)
+        prices = dict(current.costs.prices)
+        for edition in ("standard", "datacenter"):
+            amount = self.cleaned_data[edition]
+            old_price = prices.pop(edition, None)
             if amount is None:
                 continue
-            is_same = before and (before.amount, before.currency) == (amount, currency)
-            prices[name] = (
-                before
-                if before and is_same
-                else Price(
-                    item=f"Windows Server {name.capitalize()}",
+            if old_price and (old_price.amount, old_price.currency) == (amount, currency):
+                prices[edition] = old_price
+            else:
+                prices[edition] = Price(
+                    item=f"Windows Server {edition.capitalize()}",
                     amount=amount,
                     currency=currency,
                     unit="16 cores",
@@ -323,9 +324,8 @@ class ServersForm(UploadForm):
                     source="",
                     kind="quote",
                 )
-            )
-        costs: CostSettings = replace(now.costs, prices=prices, currency=currency)
-        return replace(now, servers=self.servers, servers_on=today, costs=costs)
+        costs: CostSettings = replace(current.costs, prices=prices, currency=currency)
+        return replace(current, servers=self.servers, servers_on=today, costs=costs)
 
     def _read_price_list(self) -> tuple[ServerOffer, ...]:
         """Return the servers from the uploaded file or the pasted rows."""
@@ -349,9 +349,12 @@ class ServersForm(UploadForm):
             return ()
 
     def _read_typed_servers(self) -> dict[int, ServerOffer]:
-        """Return the servers entered in the individual fields, keyed by row number."""
+        """Return the servers entered in the individual fields, keyed by row number.
+
+        The fields are turned into CSV text, so that they are read exactly like a price list.
+        """
         texts = {
-            number: [self.cleaned_data.get(f"{name}_{number}", "") for name in TYPED]
+            number: [self.cleaned_data.get(f"{name}_{number}", "") for name in COLUMN_BY_FIELD]
             for number in TYPED_SERVERS
         }
         filled_rows = [number for number in TYPED_SERVERS if any(texts[number])]
@@ -362,9 +365,10 @@ class ServersForm(UploadForm):
             servers = read_servers(table.encode(), every=True).servers
             return dict(zip(filled_rows, servers, strict=True))
         except FaultyListError as error:
-            fields = {header: name for name, header in TYPED.items()}
+            fields = {header: name for name, header in COLUMN_BY_FIELD.items()}
             for fault in error.faults:
-                number = filled_rows[min(max(fault.row - 2, 0), len(filled_rows) - 1)]
+                index = max(fault.row - 2, 0)  # the first server is in row 2, below the headers
+                number = filled_rows[min(index, len(filled_rows) - 1)]
                 name = fields.get(fault.column, "name")
                 self.add_error(f"{name}_{number}", f"{LABELS[name]} {fault.message}")
             return {}
@@ -381,17 +385,8 @@ def _as_rows(servers: Sequence[ServerOffer]) -> str:
     """Format servers as CSV text for the editable price list field."""
     if not servers:
         return ""
-    return csv_text(
-        [
-            COLUMNS,
-            *(
-                [
-                    server.name,
-                    str(server.cores),
-                    show_number(server.memory_gib),
-                    f"{show_number(server.price)} {server.currency}".strip(),
-                ]
-                for server in servers
-            ),
-        ]
-    )
+    rows = []
+    for server in servers:
+        price = f"{show_number(server.price)} {server.currency}".strip()
+        rows.append([server.name, str(server.cores), show_number(server.memory_gib), price])
+    return csv_text([COLUMNS, *rows])
