@@ -1,8 +1,7 @@
 """The current environment page, with the VMs to migrate, migration issues and existing hosts."""
 
-import math
-from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import partial
 from uuid import UUID
@@ -11,18 +10,17 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.core.formatting import and_list, pluralize
+from planner.core.formatting import pluralize
 from planner.core.labels import version_name
-from planner.importers.vms.inventory import SourceHost, SourceVm
+from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.not_checked import not_checked
 from planner.services.import_vms import add_physical_servers, count_vms
-from planner.services.moves import change_settings, stored_move
+from planner.services.moves import StoredMove, change_settings, stored_move
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.measured_use import idle, too_large
 from planner.sizing.totals import vms_of_totals
 from planner.sizing.vms import POWERED_OFF
-from planner.vmware.costs import cores_billed
 from planner.vmware.existing_vms import used_gib
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import MoveSettings
@@ -40,12 +38,18 @@ from planner.web.http import PageRequest
 from planner.web.list_preview import is_confirmed, posted_files, render_preview
 from planner.web.move.overview import overview_of, page_context
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version
+from planner.web.requirements.existing_hosts import (
+    ALL_HOSTS,
+    cluster_totals,
+    host_totals,
+    is_usage_a_snapshot,
+)
 from planner.web.requirements.import_forms import PhysicalServersForm, may_import
 from planner.web.requirements.physical_preview import physical_preview
+from planner.web.requirements.square_chart import squares
 from planner.web.requirements.totals import TotalsForm
 
 MAX_OWNER = 80
-ALL = "All"
 LEVELS = {  # finding level for the icon, and label
     ObstacleLevel.BLOCKED: ("blocker", "Blocked"),
     ObstacleLevel.WORK_FIRST: ("risk", "Remediation required"),
@@ -53,16 +57,12 @@ LEVELS = {  # finding level for the icon, and label
     ObstacleLevel.ASK: ("unknown", "Needs clarification"),
 }
 READY, WORK, BLOCKED = "ready", "work", "blocked"
-STANDING = {  # a VM's readiness for each obstacle level
+READINESS = {  # a VM's readiness for each obstacle level
     ObstacleLevel.BLOCKED: BLOCKED,
     ObstacleLevel.WORK_FIRST: WORK,
     ObstacleLevel.SPECIAL: WORK,
     ObstacleLevel.ASK: READY,
 }
-PITCH = 14  # distance from one square to the next
-SIDE = 11
-WIDE = 1.5  # width-to-height ratio of the chart
-MIN_COLUMNS = 24  # keeps the squares small when there are only a few
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,23 +70,6 @@ class ShownObstacle:
     found: FoundObstacle
     level: tuple[str, str]
     owner: str
-
-
-@dataclass(frozen=True, slots=True)
-class OldCluster:
-    """Totals for the hosts of an existing cluster, with utilization weighted by host size.
-
-    ``billed`` is the number of cores that VMware bills, or None if a host's cores are unknown.
-    """
-
-    name: str
-    models: str
-    hosts: int
-    cores: int
-    billed: int | None
-    memory_gib: float
-    cpu_percent: float | None
-    memory_percent: float | None
 
 
 @plan_page
@@ -98,9 +81,11 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     issue.
     """
     opened = open_plan(request, code)
-    if request.method == "POST":
-        return _save_changes(request, opened)
-    return _render_page(request, opened, TotalsForm())
+    if request.method != "POST":
+        return _render_page(request, opened, TotalsForm())
+    if slug := request.POST.get("obstacle"):
+        return _save_obstacle_owner(request, opened, slug)
+    return _save_scope(request, opened)
 
 
 @plan_page
@@ -142,57 +127,70 @@ def add_physical(request: PageRequest, code: UUID) -> HttpResponse:
 def _render_page(
     request: PageRequest,
     opened: OpenedPlan,
-    totals: TotalsForm,
-    physical: PhysicalServersForm | None = None,
+    totals_form: TotalsForm,
+    physical_form: PhysicalServersForm | None = None,
 ) -> HttpResponse:
-    overview, stored = overview_of(opened)
-    existing = overview.existing
-    standings = Counter[str]()
-    for vm in existing.counted:
-        standings[_standing(vm)] += vm.count
-    powered_off = [vm for vm in existing.counted if vm.power == "off"] or existing.off
-    others = len(existing.left_out) - len(existing.off)
-    appliances = stored.settings.count.appliances_of(stored.inventory)
-    ready_kind = READY if stored.inventory.machines else "unchecked"
-    kinds = [(ready_kind, standings[READY]), *((kind, standings[kind]) for kind in (WORK, BLOCKED))]
+    overview, stored_data = overview_of(opened)
+    inventory = stored_data.inventory
+    vms = overview.existing.counted
     context = {
         **page_context(opened, overview),
+        **_scope_context(overview, stored_data),
         "tabs": tab_links(opened.plan, opened.row.code, "requirements"),
-        "stored": stored,
-        "totals": totals,
-        "physical": physical or PhysicalServersForm(),
-        "wrong": physical or totals,
-        "existing": existing,
-        "rows": len(stored.inventory.machines),
-        "vms": sum(standings.values()),
-        "standings": standings,
-        "ready_kind": ready_kind,
-        "squares": squares([*kinds, ("off", len(existing.off)), ("other", others)]),
-        "off": powered_off,
-        "off_gib": sum(vm.memory_gib or 0 for vm in powered_off),
-        "others": Counter(
-            left_out_row.why
-            for left_out_row in existing.left_out
-            if left_out_row.why != POWERED_OFF
-        ).most_common(),
-        "own": appliances,
-        "own_gib": sum(vm.memory_gib or 0 for vm in appliances),
-        "used_gib": sum(vm.count * used_gib(vm) for vm in existing.counted),
-        "obstacles": [*_obstacles(overview, stored.settings)],
-        "not_checked": not_checked(stored.inventory),
-        "clusters": _clusters(stored.inventory.hosts),
-        "all_hosts": _cluster(ALL, stored.inventory.hosts) if stored.inventory.hosts else None,
-        "is_one_moment": _is_usage_a_snapshot(stored.inventory.hosts),
-        "too_large": too_large(existing.counted),
-        "idle": [*idle(existing.counted)],
+        "stored": stored_data,
+        "totals": totals_form,
+        "physical": physical_form or PhysicalServersForm(),
+        "wrong": physical_form or totals_form,
+        "used_gib": sum(vm.count * used_gib(vm) for vm in vms),
+        "obstacles": list(_obstacles(overview, stored_data.settings)),
+        "not_checked": not_checked(inventory),
+        "clusters": cluster_totals(inventory.hosts),
+        "all_hosts": host_totals(ALL_HOSTS, inventory.hosts) if inventory.hosts else None,
+        "is_one_moment": is_usage_a_snapshot(inventory.hosts),
+        "too_large": too_large(vms),
+        "idle": list(idle(vms)),
     }
     return render(request, "requirements/existing.html", context)
 
 
-def _standing(vm: SourceVm) -> str:
+def _scope_context(overview: MoveOverview, stored_data: StoredMove) -> dict[str, object]:
+    """Return the context that counts the included VMs by readiness, and the excluded ones."""
+    existing = overview.existing
+    inventory = stored_data.inventory
+    count_by_readiness = Counter[str]()
+    for vm in existing.counted:
+        count_by_readiness[_readiness(vm)] += vm.count
+    # Powered-off VMs are listed whether they are included or not.
+    powered_off = [vm for vm in existing.counted if vm.power == "off"] or existing.off
+    other_exclusions = Counter(row.why for row in existing.left_out if row.why != POWERED_OFF)
+    appliances = stored_data.settings.count.appliances_of(inventory)
+    ready_kind = READY if inventory.machines else "unchecked"
+    chart_counts = {
+        ready_kind: count_by_readiness[READY],
+        WORK: count_by_readiness[WORK],
+        BLOCKED: count_by_readiness[BLOCKED],
+        "off": len(existing.off),
+        "other": len(existing.left_out) - len(existing.off),
+    }
+    return {
+        "existing": existing,
+        "rows": len(inventory.machines),
+        "vms": count_by_readiness.total(),
+        "standings": count_by_readiness,
+        "ready_kind": ready_kind,
+        "squares": squares(chart_counts),
+        "off": powered_off,
+        "off_gib": sum(vm.memory_gib or 0 for vm in powered_off),
+        "others": other_exclusions.most_common(),
+        "own": appliances,
+        "own_gib": sum(vm.memory_gib or 0 for vm in appliances),
+    }
+
+
+def _readiness(vm: SourceVm) -> str:
     """Return a VM's migration readiness, based on its most severe migration issue."""
     worst = next(iter(obstacles_of(vm)), None)
-    return STANDING[OBSTACLES[worst].level] if worst else READY
+    return READINESS[OBSTACLES[worst].level] if worst else READY
 
 
 def _obstacles(overview: MoveOverview, settings: MoveSettings) -> Iterator[ShownObstacle]:
@@ -202,63 +200,22 @@ def _obstacles(overview: MoveOverview, settings: MoveSettings) -> Iterator[Shown
         )
 
 
-def _clusters(hosts: Iterable[SourceHost]) -> list[OldCluster]:
-    """Group the existing hosts into clusters, largest first."""
-    by_name: defaultdict[str, list[SourceHost]] = defaultdict(list)
-    for host in hosts:
-        by_name[host.cluster].append(host)
-    clusters = [_cluster(name or "No cluster", members) for name, members in by_name.items()]
-    return sorted(clusters, key=lambda old_cluster: -old_cluster.hosts)
+def _save_obstacle_owner(request: PageRequest, opened: OpenedPlan, slug: str) -> HttpResponse:
+    """Save who is responsible for a migration issue."""
+    owner = " ".join(request.POST.get("owner", "").split())[:MAX_OWNER]
+    obstacle_key, _, _ = slug.partition("-")
+    if obstacle_key in OBSTACLES:
+        change_settings(opened.row, partial(_with_owner, slug=slug, owner=owner))
+    return redirect(f"{request.path}#obstacles")
 
 
-def _is_usage_a_snapshot(hosts: Iterable[SourceHost]) -> bool:
-    """Return whether host utilization is known but was not measured over time."""
-    uses = [host.use for host in hosts if host.use.cpu_percent is not None]
-    return bool(uses) and not any(use.peak_cpu_percent for use in uses)
+def _with_owner(settings: MoveSettings, slug: str, owner: str) -> MoveSettings:
+    owners = {**settings.owners, slug: owner}
+    return replace(settings, owners={key: name for key, name in owners.items() if name})
 
 
-def _cluster(name: str, hosts: Sequence[SourceHost]) -> OldCluster:
-    models = dict.fromkeys(" ".join(filter(None, (host.vendor, host.model))) for host in hosts)
-    return OldCluster(
-        name=name,
-        models=and_list(filter(None, models)) if name != ALL else "",
-        hosts=len(hosts),
-        cores=sum(host.cores or 0 for host in hosts),
-        billed=cores_billed(hosts),
-        memory_gib=sum(host.memory_gib or 0 for host in hosts),
-        cpu_percent=_share(
-            ((host.cores or 0) * (host.ghz or 1), host.use.cpu_percent) for host in hosts
-        ),
-        memory_percent=_share(
-            (host.memory_gib, 100 * host.use.memory_gib / host.memory_gib)
-            for host in hosts
-            if host.memory_gib and host.use.memory_gib is not None
-        ),
-    )
-
-
-def _share(parts: Iterable[tuple[float, float | None]]) -> float | None:
-    """Return the mean utilization in percent across hosts, weighted by their capacity.
-
-    ``parts`` holds a (capacity, utilization) pair for each host. Pairs with an unknown utilization
-    or no capacity are ignored. Return None if no pair is left.
-    """
-    measurements = [(size, percent) for size, percent in parts if percent is not None and size]
-    total = sum(size for size, _ in measurements)
-    return sum(size * percent for size, percent in measurements) / total if total else None
-
-
-def _save_changes(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
-    """Save who is responsible for a migration issue, or which exported VMs the plan includes."""
-    slug = request.POST.get("obstacle", "")
-    if slug:
-        owner = " ".join(request.POST.get("owner", "").split())[:MAX_OWNER]
-        if slug.partition("-")[0] in OBSTACLES:
-            change_settings(
-                opened.row,
-                lambda settings: replace(settings, owners=_with_owner(settings, slug, owner)),
-            )
-        return redirect(f"{request.path}#obstacles")
+def _save_scope(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
+    """Save whether the plan includes powered-off VMs ("off") and VMware's appliances ("own")."""
     rules = replace(
         stored_move(opened.row).settings.count,
         with_off="off" in request.POST,
@@ -269,51 +226,6 @@ def _save_changes(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     save = partial(count_vms, rules=rules)
     row = save_from_button(request, opened, plan, save=save)
     if row is not None and row.version != version:
-        vms = sum(vm.count for vm in load_stored_plan(row).vms)
-        message_done(request, row, f"The scope now includes {pluralize(vms, 'VM')}.")
+        vm_count = sum(vm.count for vm in load_stored_plan(row).vms)
+        message_done(request, row, f"The scope now includes {pluralize(vm_count, 'VM')}.")
     return redirect(request.path)
-
-
-def _with_owner(settings: MoveSettings, slug: str, owner: str) -> dict[str, str]:
-    owners = {**settings.owners, slug: owner}
-    return {key: name for key, name in owners.items() if name}
-
-
-@dataclass(frozen=True, slots=True)
-class Squares:
-    """An SVG chart that shows counts as small squares, with one SVG path for each category."""
-
-    width: int
-    height: int
-    lines: tuple[tuple[str, str], ...]
-
-
-def squares(kinds: Iterable[tuple[str, int]]) -> Squares:
-    """Lay out an SVG chart of small squares, filling it column by column.
-
-    ``kinds`` holds a (category, number of squares) pair for each category.
-    """
-    kinds = [(kind, number) for kind, number in kinds if number]
-    total = sum(number for _, number in kinds)
-    columns = max(MIN_COLUMNS, math.ceil(math.sqrt(total * WIDE)))
-    rows = max(1, math.ceil(total / columns))
-    lines, first = [], 0
-    for kind, number in kinds:
-        lines.append((kind, "".join(_columns(first, first + number, rows))))
-        first += number
-    last = math.ceil(total / rows)
-    size = PITCH * max(last, MIN_COLUMNS) - PITCH + SIDE, PITCH * rows - PITCH + SIDE
-    return Squares(*size, tuple(lines))
-
-
-def _columns(first: int, end: int, rows: int) -> Iterator[str]:
-    """Yield a vertical SVG path segment for each chart column that a run of squares occupies.
-
-    Squares are numbered column by column, with ``rows`` squares per column. The run starts at
-    number ``first`` and stops before ``end``.
-    """
-    while first < end:
-        column, row = divmod(first, rows)
-        number = min(rows - row, end - first)
-        yield f"M{column * PITCH + SIDE / 2:g} {row * PITCH}v{number * PITCH}"
-        first += number

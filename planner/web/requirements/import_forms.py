@@ -25,8 +25,9 @@ from planner.web.rate_limits import within_limit
 MAX_RULES = 60  # maximum number of affinity rules listed
 MAX_CLUSTERS = 60  # above this, the values are not real clusters and no filter is offered
 MAX_DATASTORES = 12
-ONLY_VHD = "2008r2"
-TICKS = ("templates", "placeholders", "one_disk", "prefer_source", "again")
+VERSION_WITHOUT_VHDX = "2008r2"
+CHECKBOXES = ("templates", "placeholders", "one_disk", "prefer_source", "again")
+FIELD_ORDER = ("clusters", "power", "apart", "leave_out", *CHECKBOXES, "format", "volume")
 LEADING = ("clusters", "power", "replaces")  # the other options are folded away
 
 
@@ -94,7 +95,7 @@ class PhysicalServersForm(UploadForm):
         field = "file" if file else "rows"
         if file and (file.size or 0) > MAX_BYTES:
             self.add_error(field, size_error())
-        elif not file and len(rows.splitlines()) < len(("headers", "server")):
+        elif not file and len(rows.splitlines()) <= 1:
             self.add_error(
                 field, "Enter at least one server below the header row, or select a file."
             )
@@ -150,80 +151,94 @@ class ImportChoicesForm(forms.Form):
 
     def __init__(
         self,
-        sent: QueryDict,
+        submitted: QueryDict,
         *,
         inventory: Inventory,
         plan: Plan,
-        again: bool,
+        has_earlier_imports: bool,
         with_off: bool,
         replaces: bool,
     ) -> None:
         """Build the fields that apply to the parsed VM export ``inventory`` and to the plan.
 
-        ``sent`` holds the submitted options. ``again`` says whether earlier imports added VMs to
-        the plan. ``with_off`` and ``replaces`` are defaults.
+        ``with_off`` and ``replaces`` are the defaults for including powered-off VMs and for
+        replacing the plan's VMs.
         """
-        self.inventory, self.plan = inventory, plan
-        self.lists = lists = _lists(inventory)
-        data = sent
-        if "chosen" not in sent:
-            data = _default_form_data(inventory, plan, lists, with_off=with_off)
-            data["replaces"] = data["again"] = "on" if replaces else ""
-            for name, texts in sent.lists():
-                data.setlist(name, texts)
-        super().__init__(data)
-        for name, names in lists.items():
+        self.inventory = inventory
+        self.plan = plan
+        self.lists = _checkbox_lists(inventory)
+        is_complete = "chosen" in submitted  # so a missing checkbox was cleared by the user
+        if is_complete:
+            form_data = submitted
+        else:
+            form_data = _default_form_data(inventory, plan, self.lists, with_off=with_off)
+            form_data["replaces"] = form_data["again"] = "on" if replaces else ""
+            for name, texts in submitted.lists():
+                form_data.setlist(name, texts)
+        super().__init__(form_data)
+
+        for name, labels in self.lists.items():
             field = cast(forms.MultipleChoiceField, self.fields[name])
-            field.choices = [(str(index), label) for index, label in enumerate(names.values())]
+            field.choices = [(str(index), label) for index, label in enumerate(labels.values())]
             field.widget = forms.CheckboxSelectMultiple(choices=field.choices)
         volumes = [volume.name for volume in plan.storage.volumes if volume.purpose == "csv"]
-        self._ask_for_volumes(volumes, "Automatic" if plan.assumed else "Not set")
-        vms = inventory.machines
-        counts = {
+        self._add_volume_fields(volumes)
+        self._show_vm_counts()
+        self._remove_irrelevant_fields(
+            has_volumes=bool(volumes), has_earlier_imports=has_earlier_imports
+        )
+        datastore_fields = [name for name in self.fields if name.startswith("on_")]
+        self.order_fields([*FIELD_ORDER, *datastore_fields])
+
+    def _add_volume_fields(self, volumes: Sequence[str]) -> None:
+        """Set the volume choices, and add a volume field per datastore if there are only a few."""
+        volume_choices = [(name, name) for name in volumes]
+        empty_label = "Automatic" if self.plan.assumed else "Not set"
+        field = cast(forms.ChoiceField, self.fields["volume"])
+        field.choices = [("", empty_label), *volume_choices]
+        gib_by_datastore: Counter[str] = Counter()
+        for vm in self.inventory.machines:
+            for disk in vm.disks:
+                if disk.datastore:
+                    gib_by_datastore[disk.datastore] += round(disk.size_gib or 0)
+        has_few_datastores = 1 < len(gib_by_datastore) <= MAX_DATASTORES
+        self.datastores = sorted(gib_by_datastore) if volumes and has_few_datastores else []
+        for index, name in enumerate(self.datastores):
+            self.fields[f"on_{index}"] = forms.ChoiceField(
+                label=f"Volume for disks on {name} ({gib_by_datastore[name]:,} GiB)",
+                choices=[("", "Same as other disks"), *volume_choices],
+                required=False,
+            )
+
+    def _show_vm_counts(self) -> None:
+        """Label checkboxes with the number of VMs that they affect, or remove them if it is 0."""
+        vms = self.inventory.machines
+        count_by_field = {
             "templates": sum(vm.template for vm in vms),
             "placeholders": sum(vm.placeholder for vm in vms),
             "one_disk": sum(vm.together_gib is not None for vm in vms),
         }
-        for name, number in counts.items():
-            self.fields[name].label = f"{self.fields[name].label} ({number:,})"
-        has_disks = any(vm.disks or vm.together_gib for vm in vms)
-        choices = {
-            **counts,
-            "clusters": 1 < len(lists["clusters"]) <= MAX_CLUSTERS,
-            "power": len(lists["power"]) > 1 or "off" in lists["power"],
-            "apart": bool(inventory.rules),
-            "format": has_disks and plan.oldest_version != ONLY_VHD,
-            "volume": has_disks and bool(volumes),
-            "prefer_source": bool(plan.vms),
-            "replaces": bool(plan.vms),
-            "again": again,
-        }
-        for name, makes_a_difference in choices.items():
-            if not makes_a_difference:
+        for name, count in count_by_field.items():
+            if count:
+                self.fields[name].label = f"{self.fields[name].label} ({count:,})"
+            else:
                 del self.fields[name]
-        stores = [name for name in self.fields if name.startswith("on_")]
-        self.order_fields(
-            ["clusters", "power", "apart", "leave_out", *TICKS, "format", "volume", *stores]
-        )
 
-    def _ask_for_volumes(self, volumes: Sequence[str], unset: str) -> None:
-        """Set the volume choices, and add a volume field per datastore if there are only a few."""
-        volume_choices = [("", unset), *((name, name) for name in volumes)]
-        cast(forms.ChoiceField, self.fields["volume"]).choices = volume_choices
-        sizes: Counter[str] = Counter()
-        for vm in self.inventory.machines:
-            for disk in vm.disks:
-                sizes[disk.datastore] += round(disk.size_gib or 0)
-        del sizes[""]
-        self.datastores = sorted(sizes)
-        if not (volumes and 1 < len(sizes) <= MAX_DATASTORES):
-            self.datastores = []
-        for index, name in enumerate(self.datastores):
-            self.fields[f"on_{index}"] = forms.ChoiceField(
-                label=f"Volume for disks on {name} ({sizes[name]:,} GiB)",
-                choices=[("", "Same as other disks"), *volume_choices[1:]],
-                required=False,
-            )
+    def _remove_irrelevant_fields(self, *, has_volumes: bool, has_earlier_imports: bool) -> None:
+        has_disks = any(vm.disks or vm.together_gib for vm in self.inventory.machines)
+        relevance = {
+            "clusters": 1 < len(self.lists["clusters"]) <= MAX_CLUSTERS,
+            "power": len(self.lists["power"]) > 1 or "off" in self.lists["power"],
+            "apart": bool(self.inventory.rules),
+            "format": has_disks and self.plan.oldest_version != VERSION_WITHOUT_VHDX,
+            "volume": has_disks and has_volumes,
+            "prefer_source": bool(self.plan.vms),
+            "replaces": bool(self.plan.vms),
+            "again": has_earlier_imports,
+        }
+        for name, is_relevant in relevance.items():
+            if not is_relevant:
+                del self.fields[name]
 
     def clean(self) -> dict[str, Any]:
         """Refuse too many VMs here, because merging them into the plan would take long."""
@@ -253,7 +268,7 @@ class ImportChoicesForm(forms.Form):
                 for index, name in enumerate(self.datastores)
                 if values[f"on_{index}"]
             },
-            **{name: values.get(name, False) for name in TICKS},
+            **{name: values.get(name, False) for name in CHECKBOXES},
         )
 
     def _get_selected(self, name: str) -> frozenset[str] | None:
@@ -273,16 +288,19 @@ class ImportChoicesForm(forms.Form):
 
     def as_query(self) -> dict[str, list[str]]:
         """Return the submitted options as the parameters of a URL."""
-        data = cast(QueryDict, self.data)
-        return {
-            field: data.getlist(field, [] if field in self.lists else [""]) for field in self.fields
-        }
+        form_data = cast(QueryDict, self.data)
+        query = {}
+        for name in self.fields:
+            # An empty value keeps a cleared checkbox from falling back to its default.
+            if_missing = [] if name in self.lists else [""]
+            query[name] = form_data.getlist(name, if_missing)
+        return query
 
 
-Lists = dict[str, dict[str, str]]
+CheckboxLists = dict[str, dict[str, str]]
 
 
-def _lists(inventory: Inventory) -> Lists:
+def _checkbox_lists(inventory: Inventory) -> CheckboxLists:
     """Return the choices for the import form's checkbox lists, as a dict of dicts.
 
     The outer keys are "clusters", "power" (power states) and "apart" (affinity rules). Each inner
@@ -290,7 +308,9 @@ def _lists(inventory: Inventory) -> Lists:
     index, to keep the client's cluster names out of logs.
     """
     clusters, power = Counter[str](), Counter[str]()
-    for vm in (source_vm for source_vm in inventory.machines if not source_vm.left_out):
+    for vm in inventory.machines:
+        if vm.left_out:
+            continue
         count = 0 if vm.template or vm.placeholder else vm.count
         clusters[vm.cluster] += count
         power[vm.power] += count
@@ -306,23 +326,24 @@ def _lists(inventory: Inventory) -> Lists:
             if state in power
         },
         "apart": {
-            rule.name: f"{rule.name} ({vms_per_rule[rule.name]:,})" for rule in _rules(inventory)
+            rule.name: f"{rule.name} ({vms_per_rule[rule.name]:,})"
+            for rule in _offered_rules(inventory)
         },
     }
 
 
-def _rules(inventory: Inventory) -> list[SourceRule]:
+def _offered_rules(inventory: Inventory) -> list[SourceRule]:
     """Return the affinity rules to offer, with known anti-affinity rules first."""
     rules = sorted(inventory.rules, key=lambda rule: (not rule.apart, rule.name.casefold()))
     return rules[:MAX_RULES]
 
 
 def _default_form_data(
-    inventory: Inventory, plan: Plan, lists: Lists, *, with_off: bool
+    inventory: Inventory, plan: Plan, lists: CheckboxLists, *, with_off: bool
 ) -> QueryDict:
     """Return the default VM import options as form data, as if the user had submitted them.
 
-    ``lists`` holds the choices of the checkbox lists, as returned by ``_lists``.
+    ``lists`` holds the choices of the checkbox lists, as returned by ``_checkbox_lists``.
     """
     defaults = QueryDict(mutable=True)
     defaults["leave_out"] = ", ".join(LEFT_OUT)
@@ -330,9 +351,9 @@ def _default_form_data(
     defaults.setlist("clusters", [str(index) for index in range(len(lists["clusters"]))])
     states = enumerate(lists["power"])
     defaults.setlist("power", [str(index) for index, state in states if with_off or state != "off"])
-    rules = enumerate(_rules(inventory))
+    rules = enumerate(_offered_rules(inventory))
     defaults.setlist("apart", [str(index) for index, rule in rules if rule.apart])
-    if plan.oldest_version != ONLY_VHD:
+    if plan.oldest_version != VERSION_WITHOUT_VHDX:
         defaults["format"] = "vhdx"
     if inventory.by_hand:
         defaults["prefer_source"] = "on"

@@ -20,13 +20,15 @@ from planner.sizing.vms import is_sized
 
 LINES_PER_PAGE = 40
 MAX_REASONS = 8
-TOLD, INCOMPLETE = "told", "incomplete"
-WORDS: dict[str, str] = {
+# The filters that are offered in addition to the outcomes
+WITH_REMARKS = "told"
+INCOMPLETE = "incomplete"
+LABELS: dict[str, str] = {
     RowOutcome.NEW: "New",
     RowOutcome.CHANGED: "Changed",
     RowOutcome.SAME: "Unchanged",
     RowOutcome.OUT: "Skipped",
-    TOLD: "With notes",
+    WITH_REMARKS: "With notes",
     INCOMPLETE: "Incomplete",
 }
 
@@ -52,41 +54,39 @@ def build_preview_context(
     it. The context counts the rows for each outcome, such as new or changed. ``only`` limits the
     rows to one outcome, and an empty string shows all rows.
     """
-    selected = [line for line in merge.lines if line.name]
-    by_filter: dict[str, list[ImportRow]] = {
-        **{
-            row_outcome: [line for line in merge.lines if line.outcome is row_outcome]
-            for row_outcome in RowOutcome
-        },
-        TOLD: [*filter(_has_remarks, selected)],
-        INCOMPLETE: [line for line in selected if _is_incomplete(line)],
-    }
-    rows = by_filter.get(only, [*selected, *by_filter[RowOutcome.OUT]])
-    current_page = Paginator(rows, LINES_PER_PAGE).get_page(page)
-    disk_rows = sum(len(line.machine.disk_rows) for line in selected)
-    matched_names, remaining_names = (
-        {line.was for line in selected},
-        {vm.name for vm in merge.plan.vms},
-    )
+    selected_lines = [line for line in merge.lines if line.name]
+    lines_by_filter: dict[str, list[ImportRow]] = {outcome: [] for outcome in RowOutcome}
+    for line in merge.lines:
+        lines_by_filter[line.outcome].append(line)
+    lines_by_filter[WITH_REMARKS] = [line for line in selected_lines if _has_remarks(line)]
+    lines_by_filter[INCOMPLETE] = [line for line in selected_lines if _is_incomplete(line)]
+    skipped_lines = lines_by_filter[RowOutcome.OUT]
+    filtered_lines = lines_by_filter.get(only, selected_lines + skipped_lines)
+    current_page = Paginator(filtered_lines, LINES_PER_PAGE).get_page(page)
+
+    matched_names = {line.was for line in selected_lines}
     unmatched_vms = [vm for vm in before.vms if vm.name not in matched_names]
-    reasons = Counter[str]()
-    for line in by_filter[RowOutcome.OUT]:
-        reasons[line.reason] += 1 + len(line.machine.disk_rows)
+    remaining_names = {vm.name for vm in merge.plan.vms}
+    skipped_rows_by_reason = Counter[str]()
+    for line in skipped_lines:
+        skipped_rows_by_reason[line.reason] += 1 + len(line.machine.disk_rows)
     return {
         "page": current_page,
         "lines": list(_present_rows(before, merge.plan, list(current_page))),
-        "counts": [(key, WORDS[key], len(lines)) for key, lines in by_filter.items() if lines],
+        "counts": [
+            (key, LABELS[key], len(lines)) for key, lines in lines_by_filter.items() if lines
+        ],
         "only": only,
         "total": len(merge.lines),
         "coming": count_vms(merge, RowOutcome.NEW, RowOutcome.CHANGED),
-        "figures": _figures([line.machine for line in selected]),
-        "vm_rows": len(selected),
-        "disk_rows": disk_rows,
-        "skipped_rows": reasons.total(),
-        "incomplete": sum(line.machine.count for line in by_filter[INCOMPLETE]),
+        "figures": _figures([line.machine for line in selected_lines]),
+        "vm_rows": len(selected_lines),
+        "disk_rows": sum(len(line.machine.disk_rows) for line in selected_lines),
+        "skipped_rows": skipped_rows_by_reason.total(),
+        "incomplete": sum(line.machine.count for line in lines_by_filter[INCOMPLETE]),
         "kept": sum(vm.count for vm in unmatched_vms if vm.name in remaining_names),
         "removed": sum(vm.count for vm in unmatched_vms if vm.name not in remaining_names),
-        "reasons": reasons.most_common(MAX_REASONS),
+        "reasons": skipped_rows_by_reason.most_common(MAX_REASONS),
         "absent": merge.absent,
     }
 
@@ -136,7 +136,7 @@ def _present_rows(before: Plan, after: Plan, lines: Sequence[ImportRow]) -> Iter
             row=line.machine.row,
             name=line.machine.name,
             outcome=line.outcome,
-            outcome_label=WORDS[line.outcome],
+            outcome_label=LABELS[line.outcome],
             facts=_facts(line),
             remarks=tuple(remarks),
         )
@@ -160,14 +160,13 @@ def _changes(plan: Plan, old_vm: Vm, new_vm: Vm) -> Iterator[str]:
 
 def _describe_kept_value(value: KeptValue) -> str:
     """Return a remark that a value in the plan is kept although the imported file differs."""
-    plan, source = (
-        value_text(value.part, value.field, raw_value) for raw_value in (value.plan, value.source)
-    )
+    in_plan = value_text(value.part, value.field, value.plan)
+    in_file = value_text(value.part, value.field, value.source)
     suffix = f" ({value.name})" if value.name else ""
     name = label(value.part.__name__, value.field)
     return (
-        f"{name}{suffix}: the plan's value ({plan}) is kept instead of the value in the file "
-        f"({source})"
+        f"{name}{suffix}: the plan's value ({in_plan}) is kept instead of the value in the file "
+        f"({in_file})"
     )
 
 

@@ -6,24 +6,24 @@ from django.urls import reverse
 
 from planner.core.formatting import number, pluralize
 from planner.importers.import_report import ImportRemark
+from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.physical_servers import PhysicalList, physical_servers
 from planner.models import Plan as PlanRow
 from planner.services.moves import stored_move
 from planner.web.list_preview import ListPreview
 
-HEADERS = ("Server", "vCPUs", "Memory (GiB)", "Disks (GiB)", "Operating system")
+SIZE_HEADERS = ("vCPUs", "Memory (GiB)", "Disks (GiB)")
 
 
 def physical_preview(row: PlanRow, server_list: PhysicalList) -> ListPreview:
     """Return the VMs that a list's servers become, and say which ones replace earlier servers."""
-    earlier_names = {
-        server.name.casefold() for server in physical_servers(stored_move(row).inventory)
-    }
-    replaced = (
-        ImportRemark(f"{server.name} replaces the physical server of the same name.", server.row)
-        for server in server_list.servers
-        if server.name.casefold() in earlier_names
-    )
+    earlier_servers = physical_servers(stored_move(row).inventory)
+    earlier_names = {server.name.casefold() for server in earlier_servers}
+    remarks = list(server_list.report.remarks)
+    for server in server_list.servers:
+        if server.name.casefold() in earlier_names:
+            text = f"{server.name} replaces the physical server of the same name."
+            remarks.append(ImportRemark(text, server.row))
     count = sum(server.count for server in server_list.servers)
     noun = "a VM" if count == 1 else "VMs"
     return ListPreview(
@@ -31,18 +31,15 @@ def physical_preview(row: PlanRow, server_list: PhysicalList) -> ListPreview:
         summary=f"{pluralize(count, 'physical server')} will be added to the plan as {noun}.",
         button="Add servers",
         back=("Current environment", reverse("plan-requirements-existing", args=[row.code])),
-        report=replace(server_list.report, remarks=(*server_list.report.remarks, *replaced)),
-        headers=HEADERS,
-        figures=HEADERS[1:-1],
-        rows=[
-            (
-                server.name if server.count == 1 else f"{server.name} ({server.count:,} servers)",
-                *(
-                    number(size) if size else ""
-                    for size in (server.vcpus, server.memory_gib, server.disk_gib)
-                ),
-                server.guest_os,
-            )
-            for server in server_list.servers
-        ],
+        report=replace(server_list.report, remarks=tuple(remarks)),
+        headers=("Server", *SIZE_HEADERS, "Operating system"),
+        figures=SIZE_HEADERS,
+        rows=[_server_cells(server) for server in server_list.servers],
     )
+
+
+def _server_cells(server: SourceVm) -> tuple[str, ...]:
+    name = server.name if server.count == 1 else f"{server.name} ({server.count:,} servers)"
+    sizes = (server.vcpus, server.memory_gib, server.disk_gib)
+    size_texts = [number(size) if size else "" for size in sizes]
+    return (name, *size_texts, server.guest_os)

@@ -12,16 +12,18 @@ from planner.web.forms.fields import ParsedField, read_count
 
 
 def _read_size(quantity: quantities.Quantity, text: str) -> float:
-    if (size_gib := quantity.read(text)) > quantity.limits[1]:
-        raise ValueError(f"must not exceed {quantity.limits[1]:,} GiB")
+    size_gib = quantity.read(text)
+    _, max_gib = quantity.limits
+    if size_gib > max_gib:
+        raise ValueError(f"must not exceed {max_gib:,} GiB")
     return size_gib
 
 
 class TotalsForm(forms.Form):
     """Asks for resource totals across all VMs, and optionally the size of the largest VM."""
 
-    def __init__(self, sent: Any = None) -> None:
-        super().__init__(sent)
+    def __init__(self, form_data: Any = None) -> None:
+        super().__init__(form_data)
 
         def field(label: str, read: Any, *, required: bool = True, help_text: str = "") -> Any:
             return ParsedField(
@@ -68,7 +70,7 @@ class TotalsForm(forms.Form):
                 self.add_error(
                     part, f"This value cannot exceed the total for all VMs ({values[total]:,})."
                 )
-        other_vm_count = values["vms"] - bool(values["largest_memory_gib"])
+        other_vm_count = values["vms"] - 1 if values["largest_memory_gib"] else values["vms"]
         if values["vcpus"] - values["largest_vcpus"] < other_vm_count:
             self.add_error("vcpus", "Increase the total so that each VM has at least one vCPU.")
         return values
