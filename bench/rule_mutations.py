@@ -148,7 +148,7 @@ def findings_of_examples(checked: ModuleType) -> Callable[[], Iterator[object]]:
         if inspect.getmodule(rule.check) is checked
         for each in examples()[rule.id]
     ]
-    plans = [(rule, each.beside()) for rule, each in shown] + [
+    plans = [(rule, each.inapplicable_plan()) for rule, each in shown] + [
         (rule, each.plan(edits, version))
         for rule, each in shown
         for version in each.versions

@@ -5,10 +5,10 @@ import pytest
 from planner import plan_json
 from planner.rules import RULES, Problem, Unknown, check
 from planner.rules.base import always
+from planner.web.rules.example_edits import apply_edits
 from planner.web.rules.examples import (
     DESIGNS,
     InvalidExampleError,
-    apply_edits,
     examples,
     read_example,
 )
@@ -90,7 +90,9 @@ def test_rule_examples_cover_open_question_and_not_applicable_cases(module):
             asked = checked(rule, example.plan(example.unknown))
             if "unknown" not in asked:
                 yield "not asked", asked
-        if rule.applies is not always and checked(rule, example.beside()) != {"not applicable"}:
+        if rule.applies is not always and checked(rule, example.inapplicable_plan()) != {
+            "not applicable"
+        }:
             yield "applies", example.not_applicable
 
     assert wrong_examples(module, lambda *each: list(wrong(*each))) == {}
