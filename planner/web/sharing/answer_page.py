@@ -1,6 +1,7 @@
 """The public page where people without an account answer client questions one at a time."""
 
 import re
+from collections.abc import Sequence
 from functools import partial
 
 from django.http import HttpResponse, HttpResponseRedirect
@@ -14,7 +15,7 @@ from planner.services import client_questions
 from planner.services.link_visits import count_view
 from planner.services.teams.teams import document_branding
 from planner.web.build.question_forms import AnswerForm
-from planner.web.findings.question_list import group_into_questions
+from planner.web.findings.question_list import OpenQuestion, group_into_questions
 from planner.web.http import PublicRequest, public_url
 from planner.web.link_password import is_unlocked, password_page
 from planner.web.public_pages import PAGE, CountedResponse, not_found_page, public_page
@@ -35,27 +36,22 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
         return password_page(request, link)
     values = client_questions.open_questions(link)
     questions = group_into_questions(values)
-    slug = (request.POST or request.GET).get("q", "")
-    question = next((question for question in questions if question.slug == slug), None)
-    if question is None and "saved" not in request.GET:
-        question = next((question for question in questions if not question.is_answered), None)
+    question = _requested_question(request, questions)
     index = questions.index(question) if question else len(questions)
-    last = max(values, key=lambda value: str(value.answered_at or ""), default=None)
+    latest_answer = max(values, key=lambda value: str(value.answered_at or ""), default=None)
     form = None
     if question:
-        respondent = last.answered_by if last else ""
+        respondent = latest_answer.answered_by if latest_answer else ""
         form = AnswerForm(request.POST or None, question=question, who=respondent)
+
     if request.method == "POST":
         try:
             if form is None or _save(request, link, form):
-                is_settled = bool(_read_posted_ids(request) - {value.pk for value in values})
-                following = (
-                    question.slug for question in questions[index + 1 :] if not question.is_answered
-                )
-                query = {"saved": "settled" if is_settled else "", "q": next(following, "")}
-                return HttpResponseRedirect(f"{PAGE}?{urlencode(query)}")
+                open_ids = {value.pk for value in values}
+                return _redirect_to_next(request, questions[index + 1 :], open_ids)
         except client_questions.GoneLinkError:
             return not_found_page(link.made_by)
+
     context = {
         "link": link,
         "branding": document_branding(link.plan.team),
@@ -64,14 +60,43 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
         "number": index + 1,
         "form": form,
         "saved": request.GET.get("saved"),
-        "last": last,
+        "last": latest_answer,
         "entered": sum(value.answered_at is not None for value in values),
         "count": len(values),
     }
     html = render_to_string("sharing/answer_page.html", context, request)
-    if request.method != "GET" or request.GET:
-        return HttpResponse(html)
-    return CountedResponse(html, count=partial(count_view, link))
+    is_new_visit = request.method == "GET" and not request.GET
+    if is_new_visit:
+        return CountedResponse(html, count=partial(count_view, link))
+    return HttpResponse(html)
+
+
+def _requested_question(
+    request: PublicRequest, questions: Sequence[OpenQuestion]
+) -> OpenQuestion | None:
+    slug = (request.POST or request.GET).get("q", "")
+    for question in questions:
+        if question.slug == slug:
+            return question
+    has_reached_end = "saved" in request.GET
+    return None if has_reached_end else _first_unanswered(questions)
+
+
+def _first_unanswered(questions: Sequence[OpenQuestion]) -> OpenQuestion | None:
+    return next((question for question in questions if not question.is_answered), None)
+
+
+def _redirect_to_next(
+    request: PublicRequest, later_questions: Sequence[OpenQuestion], open_ids: set[int]
+) -> HttpResponse:
+    """Go to the next unanswered question, and note if a posted value was already settled."""
+    settled_ids = _read_posted_ids(request) - open_ids
+    next_question = _first_unanswered(later_questions)
+    query = {
+        "saved": "settled" if settled_ids else "",
+        "q": next_question.slug if next_question else "",
+    }
+    return HttpResponseRedirect(f"{PAGE}?{urlencode(query)}")
 
 
 def _save(request: PublicRequest, link: QuestionLink, form: AnswerForm) -> bool:
