@@ -27,9 +27,12 @@ class ChapterChoice:
     def left_out(self) -> list[str]:
         return [chapter for chapter in self.chapters if chapter in (self.row.left_out or ())]
 
-    def take(self, sent: QueryDict) -> bool:
-        """Save the chapter selection in ``sent``, if it has one, and return whether it changed."""
+    def take(self, form_data: QueryDict) -> bool:
+        """Save the posted chapter selection, if there is one, and return whether it changed."""
+        if FIELD not in form_data:
+            return False
         # A closed option may still hold the project's proposal, whose chapters remain editable.
-        if FIELD in sent and self.row.is_closed and self.chapters == CHAPTERS:
+        is_build_plan = self.chapters == CHAPTERS
+        if is_build_plan and self.row.is_closed:
             raise ClosedOptionError
-        return FIELD in sent and leave_out(self.row, self.chapters, sent.getlist(FIELD))
+        return leave_out(self.row, self.chapters, form_data.getlist(FIELD))

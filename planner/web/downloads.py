@@ -107,7 +107,8 @@ class Download:
         document = self.document
         return (
             isinstance(document, Export)
-            and (document.kind, document.issued) == (exports.BUILD_PLAN, False)
+            and document.kind == exports.BUILD_PLAN
+            and not document.issued
             and document.revision == self.row.version
             and fits_print_view(load_stored_plan(self.row))
         )

@@ -65,18 +65,18 @@ def client_address(request: HttpRequest) -> str:
     entries that it sends are to the left of those that the proxies add. A request without
     ``REMOTE_ADDR`` came through a local socket and is treated as coming from 127.0.0.1.
     """
-    address = _address(request.META.get("REMOTE_ADDR") or "127.0.0.1")
+    address = _parse_address(request.META.get("REMOTE_ADDR") or "127.0.0.1")
     if address is None:
         raise ValueError("the server did not provide the client's IP address")
     for hop in reversed(request.headers.get("X-Forwarded-For", "").split(",")):
-        sender = _address(hop)
+        sender = _parse_address(hop)
         if sender is None or not _is_proxy(address):
             break
         address = sender
     return str(address)
 
 
-def _address(text: str) -> Address | None:
+def _parse_address(text: str) -> Address | None:
     try:
         address = ipaddress.ip_address(text.strip())
     except ValueError:

@@ -5,7 +5,7 @@ same view again when the user confirms.
 """
 
 import base64
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -50,14 +50,7 @@ def posted_files(request: HttpRequest) -> "MultiValueDict[str, UploadedFile[Any]
     """Return the uploaded files, or those that a preview page has posted again as "file"."""
     if PREVIEWED_FILE not in request.POST:
         return request.FILES
-    parts = (encoded_file.partition(" ") for encoded_file in request.POST.getlist(PREVIEWED_FILE))
-    try:
-        files: list[UploadedFile[Any]] = [
-            SimpleUploadedFile(name, base64.b64decode(data, validate=True))
-            for data, _, name in parts
-        ]
-    except ValueError:
-        raise SuspiciousOperation("the previewed file was changed") from None
+    files = [_decode_file(text) for text in request.POST.getlist(PREVIEWED_FILE)]
     return MultiValueDict({"file": files})
 
 
@@ -68,20 +61,29 @@ def render_preview(
     files = posted_files(request).getlist("file")
     special_fields = ("csrfmiddlewaretoken", PREVIEWED_FILE, CONFIRMED, "rows")
     fields = [(name, value) for name, value in request.POST.items() if name not in special_fields]
-    context = {
+    fields += [(PREVIEWED_FILE, _encode_file(file)) for file in files]
+    lines = [list(zip(preview.headers, cells, strict=True)) for cells in preview.rows[:MAX_SHOWN]]
+    context: dict[str, object] = {
         "preview": preview,
         "names": ", ".join(file.name or "" for file in files),
-        "fields": [*fields, *((PREVIEWED_FILE, encoded_file) for encoded_file in _encode(files))],
+        "fields": fields,
         "pasted": "" if files else request.POST.get("rows", ""),
-        "lines": [
-            [*zip(preview.headers, cells, strict=True)] for cells in preview.rows[:MAX_SHOWN]
-        ],
-        **({"row": row} if row else {}),
+        "lines": lines,
     }
+    if row:
+        context["row"] = row
     return render(request, "list_preview.html", context)
 
 
-def _encode(files: Iterable[UploadedFile[Any]]) -> Iterable[str]:
-    for file in files:
-        file.seek(0)
-        yield f"{base64.b64encode(file.read()).decode()} {file.name}"
+def _encode_file(file: UploadedFile[Any]) -> str:
+    """Return a file as the value of a hidden field: its content in Base64, a space and its name."""
+    file.seek(0)
+    return f"{base64.b64encode(file.read()).decode()} {file.name}"
+
+
+def _decode_file(text: str) -> UploadedFile[Any]:
+    content, _, name = text.partition(" ")
+    try:
+        return SimpleUploadedFile(name, base64.b64decode(content, validate=True))
+    except ValueError:
+        raise SuspiciousOperation("the previewed file was changed") from None

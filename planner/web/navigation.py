@@ -92,11 +92,12 @@ def visible_areas(*, is_guest: bool) -> tuple[NavigationArea, ...]:
     """Return the navigation areas, limited to the pages that a member or guest may open."""
     if not is_guest:
         return AREAS
-    guest_areas = (
-        NavigationArea(area.title, tuple(page for page in area.pages if not page.for_team))
-        for area in AREAS
-    )
-    return tuple(area for area in guest_areas if area.pages)
+    areas = []
+    for area in AREAS:
+        pages = tuple(page for page in area.pages if not page.for_team)
+        if pages:
+            areas.append(NavigationArea(area.title, pages))
+    return tuple(areas)
 
 
 def has_migration(row: PlanRow) -> bool:
@@ -114,6 +115,7 @@ def page_at(route: str, kwargs: Mapping[str, Any]) -> NavigationPage:
         return PAGES[kwargs["page"]]
     names = [(page.word, page) for page in PAGES.values()]
     names += [(area.title.lower(), area.pages[0]) for area in AREAS]
-    return next(
-        (page for name, page in names if f"{route}-".startswith(f"plan-{name}-")), PAGES["plan"]
-    )
+    for name, page in names:
+        if route == f"plan-{name}" or route.startswith(f"plan-{name}-"):
+            return page
+    return PAGES["plan"]

@@ -1,7 +1,6 @@
 """The options or clusters of a project, as the switcher and the overview name them."""
 
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
 
@@ -34,20 +33,27 @@ class ProjectOption:
 
 def project_options(rows: Sequence[PlanRow], *, is_guest: bool) -> list[ProjectOption]:
     """Name the plans of one project. Guests never see the names from the proposal."""
-    names: Mapping[str, str] = {}
-    if len(rows) > 1 and not rows[0].cluster:
-        names = _names_by_design(tuple((row.letter, content_key(row.digests)) for row in rows))
-        if not is_guest and (stored := current_offer(rows[0])):
-            with suppress(InvalidOfferError):  # one broken proposal must not hide every page
-                names = {
-                    **names,
-                    **{
-                        option.key: option.name
-                        for option in read_offer(stored).options
-                        if option.name
-                    },
-                }
-    return [ProjectOption(row, names.get(row.letter) or describe_design(row)) for row in rows]
+    name_by_letter: dict[str, str] = {}
+    has_alternatives = len(rows) > 1 and not rows[0].cluster
+    if has_alternatives:
+        content_keys = tuple((row.letter, content_key(row.digests)) for row in rows)
+        name_by_letter.update(_names_by_design(content_keys))
+        if not is_guest:
+            name_by_letter.update(_names_in_proposal(rows[0]))
+    return [
+        ProjectOption(row, name_by_letter.get(row.letter) or describe_design(row)) for row in rows
+    ]
+
+
+def _names_in_proposal(row: PlanRow) -> dict[str, str]:
+    stored_offer = current_offer(row)
+    if stored_offer is None:
+        return {}
+    try:
+        offer = read_offer(stored_offer)
+    except InvalidOfferError:  # one broken proposal must not hide every page
+        return {}
+    return {option.key: option.name for option in offer.options if option.name}
 
 
 @lru_cache(maxsize=256)  # so that a page need not load the plans of the other options
@@ -57,6 +63,7 @@ def _names_by_design(keys: tuple[tuple[str, ContentKey], ...]) -> Mapping[str, s
 
 def describe_design(row: PlanRow) -> str:
     """Describe a design without loading it, such as "3 nodes, iSCSI"."""
-    nodes, storage = row.counts.get("nodes"), row.storage_type
-    parts = (nodes and pluralize(nodes, "node"), storage and choice(storage, "Storage.type"))
-    return ", ".join(filter(None, parts)) or "No design yet"
+    node_count = row.counts.get("nodes")
+    nodes = pluralize(node_count, "node") if node_count else None
+    storage = choice(row.storage_type, "Storage.type") if row.storage_type else None
+    return ", ".join(filter(None, (nodes, storage))) or "No design yet"

@@ -51,12 +51,12 @@ def team_menu(team: Team, user: User, route: str) -> dict[str, list[MenuItem]]:
     webhooks = Webhook.objects.filter(team=OuterRef("team"))
     as_owner = Membership.objects.filter(Exists(webhooks), team=team, user=user, role=Role.OWNER)
     shows_webhooks = route == "team-webhooks" or as_owner.exists()
-    current = {PARENTS.get(route): "true", route: "page"}
-    return {
-        heading: [
-            MenuItem(title, reverse(name, args=[team.pk]), current.get(name, ""))
-            for title, name in pages
-            if shows_webhooks or name != "team-webhooks"
-        ]
-        for heading, pages in MENU.items()
-    }
+    aria_current = {PARENTS.get(route): "true", route: "page"}
+    menu: dict[str, list[MenuItem]] = {heading: [] for heading in MENU}
+    for heading, pages in MENU.items():
+        for title, item_route in pages:
+            if item_route == "team-webhooks" and not shows_webhooks:
+                continue
+            url = reverse(item_route, args=[team.pk])
+            menu[heading].append(MenuItem(title, url, aria_current.get(item_route, "")))
+    return menu

@@ -33,7 +33,7 @@ CORES = AmountReader(integer=True, maximum=4096)
 MEMORY = AmountReader("GiB", maximum=65_536, usual=(16, 65_536))
 
 
-def _memory(text: str) -> float:
+def _read_memory(text: str) -> float:
     """Parse a server's memory in GiB, reading an ambiguous "1.024" as 1,024."""
     try:
         return MEMORY.one(text)
@@ -43,11 +43,11 @@ def _memory(text: str) -> float:
         return error.likely[0]
 
 
-def _day(text: str) -> date:
+def _read_day(text: str) -> date:
     return date.fromisoformat(read_date(text))
 
 
-def _amount(label: str, read: Any, mode: str = "decimal") -> ParsedField:
+def _amount_field(label: str, read: Any, mode: str = "decimal") -> ParsedField:
     return ParsedField(
         read=read, label=label, required=False, widget=forms.TextInput({"inputmode": mode})
     )
@@ -65,13 +65,13 @@ class PriceForm(RowForm):
         label="Name", max_length=200, error_messages={"required": "Enter a name."}
     )
     kind = forms.ChoiceField(label="Type", choices=KINDS, initial="server")
-    cores = _amount("Cores", read_whole(CORES, 1), "numeric")
-    memory_gib = _amount("Memory, GiB", _memory)
+    cores = _amount_field("Cores", read_whole(CORES, 1), "numeric")
+    memory_gib = _amount_field("Memory, GiB", _read_memory)
     unit = forms.CharField(label="Unit", max_length=50, required=False)
-    cents = _amount("Price", read_cents)
-    cost_cents = _amount("Cost price", read_cents)
+    cents = _amount_field("Price", read_cents)
+    cost_cents = _amount_field("Cost price", read_cents)
     currency = ParsedField(read=read_currency, label="Currency", required=False, empty="")
-    valid_until = ParsedField(read=_day, label="Valid until", required=False)
+    valid_until = ParsedField(read=_read_day, label="Valid until", required=False)
 
     def clean(self) -> dict[str, Any]:
         """Require amounts in the row's currency, and allow cores and memory only for servers."""
@@ -96,7 +96,7 @@ class PriceForm(RowForm):
         return values
 
 
-def _texts(price: ListedPrice) -> dict[str, str]:
+def _cell_texts(price: ListedPrice) -> dict[str, str]:
     return {
         "name": price.name,
         "kind": price.kind,
@@ -110,7 +110,7 @@ def _texts(price: ListedPrice) -> dict[str, str]:
     }
 
 
-def _marks(price: ListedPrice, today: date) -> dict[str, str]:
+def _age_warnings(price: ListedPrice, today: date) -> dict[str, str]:
     if price.is_old(today):
         return {"valid_until": f"This price expired on {written_date(price.valid_until)}."}
     if price.valid_until or not price.priced_on or (today - price.priced_on).days <= DAYS_CURRENT:
@@ -133,8 +133,7 @@ def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
     team = get_object_or_404(Team.objects.of(request.user), pk=pk)
     headers = [str(field.label) for field in PriceForm().fields.values()]
     rows = (
-        [_cell(listed_price, name) for name in PriceForm().fields]
-        for listed_price in prices.price_list(team)
+        [_cell(price, name) for name in PriceForm().fields] for price in prices.price_list(team)
     )
     name = f"{slugify(team.name) or 'team'}-prices.{form}"
     return HttpResponse(
@@ -177,7 +176,8 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
         try:
             prices.save_price_list(team=team, prices=new_prices, seen=digest_seen, by=request.user)
         except prices.PriceListError as error:
-            fault, digest_seen = str(error), prices.list_digest(prices.price_list(team))
+            fault = str(error)
+            digest_seen = prices.list_digest(prices.price_list(team))
         else:
             messages.success(request, f"{pluralize(len(new_prices), 'price')} saved.")
             return redirect("team-prices", pk)
@@ -187,7 +187,7 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
         "fault": fault,
         "seen": digest_seen,
         "restored": not is_post and form_data is not None,
-        "old": sum(listed_price.is_old(timezone.localdate()) for listed_price in stored),
+        "old": sum(price.is_old(timezone.localdate()) for price in stored),
         "can_export": bool(stored),
         "name_lists": _name_lists(team, stored),
     }
@@ -204,8 +204,8 @@ def _grid(
         title="Prices",
         one="price",
         form=PriceForm,
-        rows=[_texts(listed_price) for listed_price in stored],
-        marks=[_marks(listed_price, today) for listed_price in stored],
+        rows=[_cell_texts(price) for price in stored],
+        marks=[_age_warnings(price, today) for price in stored],
         editable=editable,
         file=file,
         takes_files=True,
@@ -224,7 +224,7 @@ def _name_lists(team: Team, stored: Iterable[ListedPrice]) -> Mapping[str, list[
         "day",
         "year",
         "lump sum",
-        *(listed_price.unit for listed_price in stored),
+        *(price.unit for price in stored),
     }
     units |= {item.unit for item in ITEMS.values()}
     return {"priced": priced, "units": sorted(filter(None, units))}

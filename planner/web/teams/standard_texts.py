@@ -22,7 +22,7 @@ from planner.web.recovered_input import take_input
 LONGEST = 2000
 
 
-def _text(label: str, *, required: bool = True) -> forms.CharField:
+def _text_field(label: str, *, required: bool = True) -> forms.CharField:
     return forms.CharField(
         label=label,
         max_length=LONGEST,
@@ -32,7 +32,7 @@ def _text(label: str, *, required: bool = True) -> forms.CharField:
     )
 
 
-def _make_chosen_field() -> forms.BooleanField:
+def _use_by_default_field() -> forms.BooleanField:
     return forms.BooleanField(label="Use by default", required=False, initial=True)
 
 
@@ -41,8 +41,8 @@ class TextForm(RowForm):
 
     widths = {"title": "xl", "text": "text", "chosen": "xs"}
 
-    text = _text("Text")
-    chosen = _make_chosen_field()
+    text = _text_field("Text")
+    chosen = _use_by_default_field()
 
     def clean(self) -> dict[str, Any]:
         """Add an error for the first unknown placeholder in each field."""
@@ -56,15 +56,15 @@ class GoalForm(TextForm):
     """A grid row for a client goal and how to prove that it was met."""
 
     title = forms.CharField(label="Objective", max_length=200, widget=forms.Textarea)
-    text = _text("Success criteria", required=False)
-    chosen = _make_chosen_field()
+    text = _text_field("Success criteria", required=False)
+    chosen = _use_by_default_field()
     field_order = ("title", "text", "chosen")
 
 
 class TermForm(TextForm):
     title = forms.CharField(label="Title", max_length=200)
-    text = _text("Text")
-    chosen = _make_chosen_field()
+    text = _text_field("Text")
+    chosen = _use_by_default_field()
     field_order = ("title", "text", "chosen")
 
 
@@ -120,13 +120,15 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
     digest_seen = (
         standard_texts.texts_digest(stored) if form_data is None else form_data.get("seen", "")
     )
-    grids = _grids(form_data, stored, editable=editable_teams.filter(pk=pk).exists())
-    form = OwnTermsForm(form_data, stored, editable=grids[0].editable)
+    editable = editable_teams.filter(pk=pk).exists()
+    grids = _grids(form_data, stored, editable=editable)
+    form = OwnTermsForm(form_data, stored, editable=editable)
     fault = ""
     if is_post and form.is_valid() and all(grid.is_valid() for grid in grids):
         texts = [
             StandardText(kind=grid.name, **values) for grid in grids for values in grid.values()
-        ] + form.texts()
+        ]
+        texts += form.texts()
         try:
             standard_texts.save_texts(team=team, texts=texts, seen=digest_seen, by=request.user)
         except standard_texts.StaleTextsError:
@@ -150,7 +152,7 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
         "fault": fault,
         "seen": digest_seen,
         "are_own": has_team_texts,
-        "editable": grids[0].editable,
+        "editable": editable,
         "restored": not is_post and form_data is not None,
         "asked": grids[0].asked,
         "placeholders": [f"{{{name}}}" for name in PLACEHOLDERS],
