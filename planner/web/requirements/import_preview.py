@@ -7,7 +7,9 @@ from typing import Any
 
 from django.core.paginator import Paginator
 
-from planner.comparison.changed_values import NOTHING, REMOVED, changed_values
+from planner.comparison.change_lines import change_lines, item_name
+from planner.comparison.changed_values import REMOVED, changed_value
+from planner.comparison.changes import changes
 from planner.core.formatting import NARROW, gib, number, storage_size, value_text
 from planner.core.labels import label
 from planner.core.plan import Plan
@@ -128,7 +130,7 @@ def _present_rows(before: Plan, after: Plan, lines: Sequence[ImportRow]) -> Iter
         if line.outcome is RowOutcome.NEW and line.name != line.machine.name:
             remarks.append(f"Renamed to {line.name} because another VM has the same name")
         if line.outcome is RowOutcome.CHANGED:
-            remarks += _changes(before, old_vms[line.was], new_vms[line.name])
+            remarks += _describe_changes(before, old_vms[line.was], new_vms[line.name])
         remarks += map(_describe_kept_value, line.held)
         if line.outcome is not RowOutcome.OUT:
             remarks += [*line.remarks, *line.machine.remarks]
@@ -146,16 +148,22 @@ def _index_vms_by_name(plan: Plan, names: set[str]) -> dict[str, Vm]:
     return {vm.name: vm for vm in plan.vms if vm.name in names}
 
 
-def _changes(plan: Plan, old_vm: Vm, new_vm: Vm) -> Iterator[str]:
-    for change in changed_values(replace(plan, vms=(old_vm,)), replace(plan, vms=(new_vm,))):
-        if change.before == NOTHING:
-            yield change.after
-        elif change.after == REMOVED:
-            yield f"{REMOVED}: {change.before}"
+def _describe_changes(plan: Plan, old_vm: Vm, new_vm: Vm) -> Iterator[str]:
+    old_plan = replace(plan, vms=(old_vm,))
+    new_plan = replace(plan, vms=(new_vm,))
+    for line in change_lines(changes(old_plan, new_plan)):
+        if line.is_bookkeeping:
+            continue
+        value = changed_value(line)
+        if line.before is None:
+            yield value.after
+        elif line.after is None:
+            yield f"{REMOVED}: {value.before}"
         else:
-            part = change.places[0].partition(" / ")[2]
-            suffix = f" ({part})" if part else ""
-            yield f"{change.label}{suffix} changed from {change.before} to {change.after}"
+            parts_in_vm = line.change.location.items[1:]  # such as a disk
+            part_names = " / ".join(item_name(part) for part in parts_in_vm)
+            suffix = f" ({part_names})" if part_names else ""
+            yield f"{value.label}{suffix} changed from {value.before} to {value.after}"
 
 
 def _describe_kept_value(value: KeptValue) -> str:

@@ -152,8 +152,9 @@ def test_import_applies_cluster_selection_from_review_page(web, row, alice):
     assert [vm.name for vm in stored().vms] == ["B"]
 
 
-def test_reimport_preview_lists_changes_per_vm(web, row, alice):
-    vm = SourceVm(2, "A", key="1", memory_gib=8.0, disks=DISKS[:1])
+@pytest.mark.parametrize("name", ["A", "ERP / Berlin"])
+def test_reimport_preview_lists_changes_per_vm(web, row, alice, name):
+    vm = SourceVm(2, name, key="1", memory_gib=8.0, disks=DISKS[:1])
     bring_in(web, page_of(web, held(row, alice, vm)))
     larger = (replace(DISKS[0], size_gib=100), DISKS[1])
 
