@@ -114,29 +114,29 @@ class PlanSummary(Schema):
         the user may read those plans.
         """
         rows = list(rows)
-        related = PlanRow.objects.visible_to(user).filter(
-            project__in={plan.project_id for plan in rows}
-        )
-        visible = list(related.select_related("project"))
-        codes: dict[int | None, uuid.UUID] = {plan.pk: plan.code for plan in visible}
-        option_of = {plan.pk: plan.project.first_plan_id for plan in visible if not plan.is_first}
-        accepted = {plan.pk: plan.project.accepted_id for plan in visible if plan.is_first}
-        closed = {plan.pk for plan in visible if plan.is_closed}
-        copied_fields = cls.model_fields.keys() - {
-            "client",
-            "team",
-            "option_of",
-            "accepted",
-            "is_closed",
-        }
+        project_ids = {row.project_id for row in rows}
+        visible_plans = PlanRow.objects.visible_to(user).select_related("project")
+        related_plans = list(visible_plans.filter(project__in=project_ids))
+        code_by_id: dict[int | None, uuid.UUID] = {plan.pk: plan.code for plan in related_plans}
+        closed_ids = {plan.pk for plan in related_plans if plan.is_closed}
+        accepted_codes = {}
+        first_plan_codes = {}
+        for plan in related_plans:
+            if plan.is_first:
+                accepted_codes[plan.pk] = code_by_id.get(plan.project.accepted_id)
+            else:
+                first_plan_codes[plan.pk] = code_by_id.get(plan.project.first_plan_id)
+
+        derived_fields = {"client", "team", "option_of", "accepted", "is_closed"}
+        copied_fields = cls.model_fields.keys() - derived_fields
         return [
             cls(
                 **{name: getattr(row, name) for name in copied_fields},
                 client=row.client_name,
                 team=row.team.name,
-                option_of=codes.get(option_of.get(row.pk)),
-                accepted=codes.get(accepted.get(row.pk)),
-                is_closed=row.pk in closed,
+                option_of=first_plan_codes.get(row.pk),
+                accepted=accepted_codes.get(row.pk),
+                is_closed=row.pk in closed_ids,
             )
             for row in rows
         ]

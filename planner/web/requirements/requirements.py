@@ -39,12 +39,11 @@ def vm_kinds(plan: Plan) -> list[VmKind]:
 
     Return an empty list if no two rows of the VM list fall into the same group.
     """
-    kinds: dict[tuple[str | None, int | None, float | None, float | None], list[Vm]] = {}
+    vms_by_kind: dict[tuple[str | None, int | None, float | None, float | None], list[Vm]] = {}
     for vm in plan.vms:
-        sizes = [disk.size_gib for disk in vm.disks]
-        total = sum(filter(None, sizes)) if sizes and None not in sizes else None
-        kinds.setdefault((vm.guest_os, vm.vcpus, vm.memory_gib, total), []).append(vm)
-    if len(kinds) == len(plan.vms):
+        key = (vm.guest_os, vm.vcpus, vm.memory_gib, _total_disk_gib(vm))
+        vms_by_kind.setdefault(key, []).append(vm)
+    if len(vms_by_kind) == len(plan.vms):
         return []
     rows = [
         VmKind(
@@ -55,6 +54,13 @@ def vm_kinds(plan: Plan) -> list[VmKind]:
             gib(disks),
             join_names(vm.name for vm in vms),
         )
-        for (guest, vcpus, memory, disks), vms in kinds.items()
+        for (guest, vcpus, memory, disks), vms in vms_by_kind.items()
     ]
     return sorted(rows, key=lambda row: -row.quantity)
+
+
+def _total_disk_gib(vm: Vm) -> float | None:
+    sizes = [disk.size_gib for disk in vm.disks]
+    if not sizes or None in sizes:
+        return None
+    return sum(filter(None, sizes))
