@@ -65,8 +65,8 @@ class _Page:
 
     def cell(self, **attributes: str) -> ElementTree.Element:
         self.count += 1
-        own = {"id": f"c{self.count}", "parent": "1"}
-        return ElementTree.SubElement(self.root, "mxCell", {**own, **attributes})
+        defaults = {"id": f"c{self.count}", "parent": "1"}
+        return ElementTree.SubElement(self.root, "mxCell", {**defaults, **attributes})
 
     def vertex(
         self, frame: tuple[float, float, float, float], style: str, value: str = ""
@@ -107,7 +107,9 @@ def _draw(page: _Page, diagram: Diagram) -> None:
     """Add a diagram to a page, with all shapes first so that lines can attach to any of them."""
     lines = [line for group in diagram.groups for line in group.lines]
     ends = [end for line in lines if line.kind == "drop" for end in _ends(line)]
-    trunks = [line for line in lines if line.kind == "bus" or any(_crosses(line, e) for e in ends)]
+    trunks = [
+        line for line in lines if line.kind == "bus" or any(_crosses(line, end) for end in ends)
+    ]
     for group in diagram.groups:
         _draw_shapes(page, group, [line for line in group.lines if line in trunks])
     dots = {(dot.x, dot.y): dot for group in diagram.groups for dot in group.dots}
@@ -130,17 +132,17 @@ def _crosses(line: Line, end: Point) -> bool:
 
     Such a line is exported as a shape, so that other lines can attach to it.
     """
-    (left, right), (top, bottom) = sorted((line.x1, line.x2)), sorted((line.y1, line.y2))
+    (min_x, max_x), (top, bottom) = sorted((line.x1, line.x2)), sorted((line.y1, line.y2))
     x, y = end
     if top == bottom:
-        return y == top and left < x < right
-    return left == right == x and top < y < bottom
+        return y == top and min_x < x < max_x
+    return min_x == max_x == x and top < y < bottom
 
 
 def _draw_shapes(page: _Page, group: ShapeGroup, trunks: Sequence[Line]) -> None:
-    left = list(group.labels)
-    boxes = sorted(group.boxes, key=lambda each: -each.width * each.height)
-    texts = {id(box): _labels_in(box, left) for box in reversed(boxes) if box.kind != "port"}
+    free_labels = list(group.labels)
+    boxes = sorted(group.boxes, key=lambda box: -box.width * box.height)
+    texts = {id(box): _labels_in(box, free_labels) for box in reversed(boxes) if box.kind != "port"}
     for box in boxes:
         inside = texts.get(id(box), [])
         page.anchors.append(page.vertex(_frame(box), _style(box, inside), _html(inside)))
@@ -157,7 +159,7 @@ def _draw_shapes(page: _Page, group: ShapeGroup, trunks: Sequence[Line]) -> None
         )
         style = f"fillColor={colour};strokeColor=none;html=1"
         page.anchors.append(page.vertex(frame, style))
-    for label in left:
+    for label in free_labels:
         x, top, right, bottom = label.frame
         place = "align=left;verticalAlign=middle;spacing=0"
         style = f"text;{NO_FRAME};html=1;{place};fontColor={INK}"
@@ -168,39 +170,39 @@ def _frame(box: Box) -> tuple[float, float, float, float]:
     return box.x, box.y, box.width, box.height
 
 
-def _labels_in(box: Box, left: list[Label]) -> list[Label]:
-    """Remove and return the labels in ``left`` that are positioned inside ``box``.
+def _labels_in(box: Box, free_labels: list[Label]) -> list[Label]:
+    """Remove and return the labels in ``free_labels`` that are positioned inside ``box``.
 
-    ``left`` lists the labels that no box has claimed yet. Call this for smaller boxes first, so
+    ``free_labels`` are those that no box has claimed yet. Call this for smaller boxes first, so
     that each label goes to the innermost box.
     """
-    found = [
+    labels = [
         label
-        for label in left
+        for label in free_labels
         if box.x <= label.x <= box.x + INDENT and box.y <= label.y <= box.y + box.height
     ]
-    for label in found:
-        left.remove(label)
-    return found
+    for label in labels:
+        free_labels.remove(label)
+    return labels
 
 
 def _style(box: Box, inside: Sequence[Label]) -> str:
     if box.kind == "port":
         return f"fillColor={COLOURS[box.family]};strokeColor=none;html=1"
     edge = EDGES.get(box.kind, EDGE)
-    left = min((label.x for label in inside), default=box.x) - box.x
+    indent = min((label.x for label in inside), default=box.x) - box.x
     top = min((label.frame[1] for label in inside), default=box.y) - box.y - TEXT_TOP
     return (
         f"fillColor={COLOURS[box.kind]};strokeColor={edge};dashed={int(box.kind in DASHED)};html=1;"
         f"whiteSpace=wrap;align=left;verticalAlign=top;spacing=0;spacingTop={top:.0f};"
-        f"spacingLeft={left:.0f};fontColor={WHITE if box.kind == 'switch' else INK}"
+        f"spacingLeft={indent:.0f};fontColor={WHITE if box.kind == 'switch' else INK}"
     )
 
 
 def _html(labels: Sequence[Label]) -> str:
     """Render a shape's labels as HTML, one per line."""
     lines = []
-    for label in sorted(labels, key=lambda each: (each.y, each.x)):
+    for label in sorted(labels, key=lambda label: (label.y, label.x)):
         text = escape(label.text)
         text = f"<b>{text}</b>" if label.face.strong else text
         lines.append(f'<div style="font-size: {label.face.size:g}px">{text}</div>')
@@ -209,34 +211,33 @@ def _html(labels: Sequence[Label]) -> str:
 
 def _join_into_paths(lines: Sequence[Line]) -> Iterator[tuple[Line, list[Point]]]:
     """Join lines that meet end to end into paths, yielding (first line, all points) per path."""
-    left = list(lines)
-    while left:
-        first = left.pop(0)
+    unused_lines = list(lines)
+    while unused_lines:
+        first = unused_lines.pop(0)
         path: list[Point] = [(first.x1, first.y1), (first.x2, first.y2)]
-        while (follower := _next(path[-1], first, left)) is not None:
+        while (follower := _next(path[-1], first, unused_lines)) is not None:
             line, end = follower
-            left.remove(line)
+            unused_lines.remove(line)
             path.append(end)
         yield first, path
 
 
-def _next(end: Point, first: Line, left: Sequence[Line]) -> tuple[Line, Point] | None:
+def _next(end: Point, first: Line, unused_lines: Sequence[Line]) -> tuple[Line, Point] | None:
     """Return (line, far end point) for the line that continues a path at the point ``end``.
 
-    ``first`` is the path's first line, and ``left`` holds the lines not used yet. Return None
-    unless exactly one of them starts or ends at that point and has the same kind and color
-    (``family``) as ``first``.
+    ``first`` is the path's first line. Return None unless exactly one of the ``unused_lines``
+    starts or ends at that point and has the same kind and color (``family``) as ``first``.
     """
-    found = [
+    continuations = [
         (line, other)
-        for line in left
+        for line in unused_lines
         for point, other in (
             ((line.x1, line.y1), (line.x2, line.y2)),
             ((line.x2, line.y2), (line.x1, line.y1)),
         )
         if point == end and (line.kind, line.family) == (first.kind, first.family)
     ]
-    return found[0] if len(found) == 1 else None
+    return continuations[0] if len(continuations) == 1 else None
 
 
 def _draw_line(page: _Page, drawn: tuple[Line, list[Point]], dots: dict[Point, Dot]) -> None:
@@ -268,8 +269,8 @@ def _draw_line(page: _Page, drawn: tuple[Line, list[Point]], dots: dict[Point, D
 
 def _anchor_at(page: _Page, point: Point) -> Anchor | None:
     """Return the smallest shape whose edge touches ``point``, or None."""
-    found = [each for each in page.anchors if each.touches(point)]
-    return min(found, key=lambda each: each.width * each.height, default=None)
+    anchors = [anchor for anchor in page.anchors if anchor.touches(point)]
+    return min(anchors, key=lambda anchor: anchor.width * anchor.height, default=None)
 
 
 def _geometry(cell: ElementTree.Element, **frame: float) -> None:

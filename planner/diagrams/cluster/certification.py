@@ -11,14 +11,18 @@ BEST_FIRST: tuple[Mark, ...] = ("certified", "unknown", "not-certified")
 
 def worst_mark(plan: Plan, parts: Iterable[tuple[Certification | None, str]]) -> Mark | None:
     """Return the worst mark among (certification, Windows Server version in use) pairs."""
-    marks = (_mark(plan, certification or Certification(), used) for certification, used in parts)
+    marks = (
+        _mark(plan, certification or Certification(), version) for certification, version in parts
+    )
     return max(marks, key=BEST_FIRST.index, default=None)
 
 
-def _mark(plan: Plan, certification: Certification, used: str) -> Mark:
+def _mark(plan: Plan, certification: Certification, version: str) -> Mark:
     """Return a part's mark. A catalog entry counts only for the version that it names."""
-    named = certification.windows_server
-    applies = named == used or (plan.is_upgrading and named in plan.node_versions)
+    listed_version = certification.windows_server
+    applies = listed_version == version or (
+        plan.is_upgrading and listed_version in plan.node_versions
+    )
     if certification.status == "not_certified":
-        return "not-certified" if applies or named is None else "unknown"
+        return "not-certified" if applies or listed_version is None else "unknown"
     return "certified" if certification.status == "certified" and applies else "unknown"

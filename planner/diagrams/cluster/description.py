@@ -48,9 +48,9 @@ def _failure(cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
 def _nodes(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
     nodes = pluralize(len(plan.nodes), "server" if options.anonymous else "node")
     sites = [site.part.title for site in cluster.sites if site.part and site.part.id]
-    where = f" in {join_names(sites)}" if sites and not options.failure else ""
+    location = f" in {join_names(sites)}" if sites and not options.failure else ""
     columns = (_with_note(server.title, server.note) for server in cluster.servers)
-    yield f"The cluster has {nodes}{where}: {join_names(columns, 8)}."
+    yield f"The cluster has {nodes}{location}: {join_names(columns, 8)}."
     running = len((options.failure or place_all(plan)).hosts)
     if running:
         yield f"It runs {pluralize(running, 'virtual machine')}."
@@ -73,7 +73,9 @@ def _network(plan: Plan, options: DrawingOptions) -> Iterator[str]:
         pairs = (f"{link.a} to {link.b} ({pluralize(link.cables, 'cable')})" for link in links)
         yield f"Links connect {join_names(pairs, 6)}."
     if uplinks(plan):
-        ends = (f"{each.switch} ({pluralize(each.cables, 'cable')})" for each in uplinks(plan))
+        ends = (
+            f"{uplink.switch} ({pluralize(uplink.cables, 'cable')})" for uplink in uplinks(plan)
+        )
         yield f"Uplinks connect the client's network to {join_names(ends, 6)}."
 
 
@@ -85,7 +87,7 @@ def _storage(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[
     else:
         yield "The plan has no storage yet."
     if options.anonymous:
-        if any(isinstance(each, Part) and each.id == WITNESS_ID for each in cluster.shared):
+        if any(isinstance(box, Part) and box.id == WITNESS_ID for box in cluster.shared):
             yield "A tiebreaker outside the cluster decides which servers continue after a failure."
     elif witness := WITNESSES.get(plan.quorum.witness.type or ""):
         yield f"The cluster uses a {witness if witness[1].isupper() else witness.lower()}."

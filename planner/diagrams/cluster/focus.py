@@ -31,14 +31,20 @@ def _storage(cluster: Cluster) -> Cluster:
     ports = {port.id for site in sites for port in site.ports}
     switches = {switch.id for site in sites for switch in site.switches}
     ends = [{cable.a, cable.b} for cable in cluster.cables]
-    used = switches & {end for pair in ends if pair & ports for end in pair}
-    kept = {None, *ports, *used}
-    sites = [replace(e, switches=tuple(s for s in e.switches if s.id in used)) for e in sites]
+    storage_switches = switches & {end for pair in ends if pair & ports for end in pair}
+    visible_ends = {None, *ports, *storage_switches}
+    sites = [
+        replace(
+            site,
+            switches=tuple(switch for switch in site.switches if switch.id in storage_switches),
+        )
+        for site in sites
+    ]
     return replace(
         cluster,
-        sites=tuple(each for each in sites if each.servers or each.switches or each.stores),
-        cables=tuple(cable for cable in cluster.cables if {cable.a, cable.b} <= kept),
-        shared=tuple(each for each in cluster.shared if getattr(each, "id", "") != WITNESS_ID),
+        sites=tuple(site for site in sites if site.servers or site.switches or site.stores),
+        cables=tuple(cable for cable in cluster.cables if {cable.a, cable.b} <= visible_ends),
+        shared=tuple(box for box in cluster.shared if getattr(box, "id", "") != WITNESS_ID),
         remote_witness=None,
     )
 

@@ -25,20 +25,24 @@ def fold_nodes(
         return [(node,) for node in nodes]
     singles: list[Stack] = [(node,) for node in nodes if alone(node)]
     others = [(traits(node), node) for node in nodes if not alone(node)]
-    room = columns - len(singles)
+    free_columns = columns - len(singles)
     stacks: list[Stack] = []
     for depth in range(len(others[0][0]) if others else 0, ALWAYS_APART - 1, -1):
-        stacks = [tuple(same) for same in by_key((key[:depth], n) for key, n in others).values()]
-        if len(stacks) <= room:
+        stacks = [
+            tuple(stack) for stack in by_key((key[:depth], node) for key, node in others).values()
+        ]
+        if len(stacks) <= free_columns:
             break
     order = {node.name: index for index, node in enumerate(nodes)}
-    return sorted([*singles, *_unfold(stacks, room)], key=lambda stack: order[stack[0].name])
+    return sorted(
+        [*singles, *_unfold(stacks, free_columns)], key=lambda stack: order[stack[0].name]
+    )
 
 
-def _unfold(stacks: list[Stack], room: int) -> list[Stack]:
+def _unfold(stacks: list[Stack], free_columns: int) -> list[Stack]:
     """Use spare columns to show the first node of each stack, and the last node of a lone one."""
-    if len(stacks) == 1 and room >= 3 and len(stacks[0]) >= 3:
+    if len(stacks) == 1 and free_columns >= 3 and len(stacks[0]) >= 3:
         return [stacks[0][:1], stacks[0][1:-1], stacks[0][-1:]]
-    if len(stacks) + sum(len(stack) > 1 for stack in stacks) <= room:
+    if len(stacks) + sum(len(stack) > 1 for stack in stacks) <= free_columns:
         return [part for stack in stacks for part in (stack[:1], stack[1:]) if part]
     return stacks

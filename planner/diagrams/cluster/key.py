@@ -71,10 +71,10 @@ def key_entries(
 def _role_entries(cluster: Cluster, options: DrawingOptions) -> Iterator[KeyEntry]:
     ports = ports_of(cluster.servers, cluster.stores)
     for role, plain in PLAIN_ROLES.items():
-        own = [port for port in ports if port.role == role]
-        traffic = {each for port in own for each in port.traffic}
+        role_ports = [port for port in ports if port.role == role]
+        traffic = {kind for port in role_ports for kind in port.traffic}
         text = ", ".join(dict.fromkeys(name for key, name in TRAFFIC.items() if key in traffic))
-        if own or any(cable.role == role for cable in cluster.cables):
+        if role_ports or any(cable.role == role for cable in cluster.cables):
             text = text or ("LAN" if role == "lan" else "")
             is_shared = role == "storage" and traffic & {"management", "vm"}
             if options.anonymous or not text:

@@ -46,33 +46,40 @@ class Block:
 
 
 @lru_cache(maxsize=2048)
-def fit(text: str, face: Face, room: float) -> Block:
-    """Return ``text`` in as few lines of width ``room`` as possible, and then as large as it fits.
+def fit(text: str, face: Face, max_width: float) -> Block:
+    """Return ``text`` in as few lines as possible, using the largest font that achieves this.
 
     Lines break after spaces and punctuation, and inside a word only if it is too long by itself.
     """
     if not text:
         return Block()
     text = clean_text(text) or REPLACEMENT  # a name may consist of invisible characters
-    if width_of(text, face) <= room:
+    if width_of(text, face) <= max_width:
         return Block(((text, face),))
     steps = int((face.size - MIN_SIZE) * 2) + 1
     faces = [replace(face, size=face.size - step / 2) for step in range(steps)]
-    longest = max((word.rstrip() for word in WORD.findall(text)), key=lambda w: width_of(w, face))
-    whole_words = [each for each in faces if width_of(longest, each) <= room] or faces[-1:]
-    blocks = (Block(tuple((line, f) for line in _wrap(text, f, room))) for f in whole_words)
+    longest = max(
+        (word.rstrip() for word in WORD.findall(text)), key=lambda word: width_of(word, face)
+    )
+    whole_words = [
+        candidate for candidate in faces if width_of(longest, candidate) <= max_width
+    ] or faces[-1:]
+    blocks = (
+        Block(tuple((line, candidate) for line in _wrap(text, candidate, max_width)))
+        for candidate in whole_words
+    )
     return min(blocks, key=lambda block: len(block.lines))
 
 
-def _wrap(text: str, face: Face, room: float) -> Iterator[str]:
-    if width_of(text, face) > room and SEPARATOR in text:
+def _wrap(text: str, face: Face, max_width: float) -> Iterator[str]:
+    if width_of(text, face) > max_width and SEPARATOR in text:
         for clause in text.split(SEPARATOR):
-            yield from _wrap(clause, face, room)
+            yield from _wrap(clause, face, max_width)
         return
     line = ""
     for word in WORD.findall(text):
-        for piece in [word] if width_of(word.rstrip(), face) <= room else word:
-            if line.strip() and width_of((line + piece).strip(), face) > room:
+        for piece in [word] if width_of(word.rstrip(), face) <= max_width else word:
+            if line.strip() and width_of((line + piece).strip(), face) > max_width:
                 yield line.strip()
                 line = ""
             line += piece

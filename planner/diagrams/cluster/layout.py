@@ -94,9 +94,9 @@ class Layout:
     def _anchors(self) -> Iterator[tuple[str, Anchor]]:
         """Yield the place for each part's pin: one of its corners, or the cable below a port."""
         boxes = (
-            (each.part, each.shapes[0])
-            for each in (*self._network, *self._storage)
-            if isinstance(each, Group) and each.part
+            (group.part, group.shapes[0])
+            for group in (*self._network, *self._storage)
+            if isinstance(group, Group) and group.part
         )
         for part, box in boxes:
             if isinstance(box, Rect) and part in self._places.switches:
@@ -168,13 +168,16 @@ class Layout:
         has_switches = any(site.switches for _, site in band)
         share = TIGHTER_IN_SITES if frames and not self._options.narrow else 1
         gap = ROW_GAP if self._options.focus == "nodes" else WITHOUT_CABLES
-        y += self._form.upper_gap * share if any(c.b for c in cluster.cables) else gap
+        y += self._form.upper_gap * share if any(cable.b for cable in cluster.cables) else gap
         on_nodes = {port.id for _, site in band for port in ports_of(site.servers, ())}
         y += MESH_ROOM * sum(cable.b in on_nodes for cable in cluster.cables)
         if has_switches:
             y = self._place_switches(band, y)
             y += self._gap_below_switches(share)
-        y = max(self._place_boxes(widths.bottom_row(s), widths.inside(i), y, i) for i, s in band)
+        y = max(
+            self._place_boxes(widths.bottom_row(site), widths.inside(index), y, index)
+            for index, site in band
+        )
         y += widths.padding
         for part, span in frames:
             self._frames += site_shapes(part, Rect(span.x, top, span.width, y - top))
@@ -184,12 +187,18 @@ class Layout:
         """Return the height for the lower cables, with a lane for each link that passes there."""
         cluster = self._cluster
         rows = [[switch.id for switch in site.switches] for site in cluster.sites]
-        switches = {each for row in rows for each in row}
+        switches = {switch for row in rows for switch in row}
         neighbors = [set(pair) for row in rows for pair in pairwise(row)]
-        links = [{c.a, c.b} for c in cluster.cables if c.a in switches and c.b in switches]
+        links = [
+            {cable.a, cable.b}
+            for cable in cluster.cables
+            if cable.a in switches and cable.b in switches
+        ]
         lanes = sum(link not in neighbors for link in links)
-        used = any(e.ports for e in cluster.stores) or any(e.client_network for e in cluster.sites)
-        usual = self._form.lower_gap * share if used else WITHOUT_CABLES
+        has_cables = any(store.ports for store in cluster.stores) or any(
+            site.client_network for site in cluster.sites
+        )
+        usual = self._form.lower_gap * share if has_cables else WITHOUT_CABLES
         return max(usual, lanes * LANE + WITHOUT_CABLES)
 
     def _place_nodes(self, band: Band, y: float) -> float:
@@ -197,7 +206,11 @@ class Layout:
             box = Rect(self.width / 2 - 100, y, 200, 90, "d-missing", 6)
             self._nodes += [box, *fit("No nodes yet", LABEL, 200).at(box.center, y + 45, "middle")]
             return box.bottom
-        rows = [(i, site.servers, self._widths.for_nodes(i)) for i, site in band if site.servers]
+        rows = [
+            (index, site.servers, self._widths.for_nodes(index))
+            for index, site in band
+            if site.servers
+        ]
         if not rows:
             return y
         gap, selectable = NODE_GAPS.least, bool(self._options.links)
@@ -253,28 +266,28 @@ class Layout:
 
     def _place_around_site_link(self, boxes: Sequence[Store | Part], y: float) -> float | None:
         """Join two sites by their link, with the other boxes beside it, or else return None."""
-        links = [e for e in boxes if isinstance(e, Part) and e.id.startswith("site_links/")]
+        links = [box for box in boxes if isinstance(box, Part) and box.id.startswith("site_links/")]
         if self._options.narrow or len(self._widths.sites) != 2 or len(links) != 1:
             return None
         (link,), (first, second) = links, self._widths.sites
-        width, others = box_slot(link).most, [each for each in boxes if each is not link]
+        width, others = box_slot(link).most, [box for box in boxes if box is not link]
         center = (first.x + first.width + second.x) / 2
         reach = width / 2 + BOTTOM_GAPS.most / 2
-        left = Span(first.x, center - reach - first.x)
-        right = Span(center + reach, second.x + second.width - center - reach)
-        sides = [(others[:-1], left), (others[-1:], right)]
-        if min(left.width, right.width) < 0 or not all(_fits(*side) for side in sides):
+        left_span = Span(first.x, center - reach - first.x)
+        right_span = Span(center + reach, second.x + second.width - center - reach)
+        sides = [(others[:-1], left_span), (others[-1:], right_span)]
+        if min(left_span.width, right_span.width) < 0 or not all(_fits(*side) for side in sides):
             return None
-        legs = (f"M{short(center + d)} {short(y - ROW_GAP)}v{ROW_GAP}" for d in (-30, 30))
+        legs = (f"M{short(center + offset)} {short(y - ROW_GAP)}v{ROW_GAP}" for offset in (-30, 30))
         self._storage.append(
             Path("".join(legs), "d-site-link is-down" if link.state else "d-site-link")
         )
         sides.insert(1, ([link], Span(center - width / 2, width)))
         bottom = max(self._place_boxes(row, span, y) for row, span in sides)
-        joined = (each for each in others if isinstance(each, Store) or not each.is_local)
-        for lane, each in enumerate(joined, start=1):
+        shared_boxes = (box for box in others if isinstance(box, Store) or not box.is_local)
+        for lane, box in enumerate(shared_boxes, start=1):
             bottom += LANE + 2
-            self._join_to_sites(each, self._boxes[link], y - ROW_GAP, bottom, lane)
+            self._join_to_sites(box, self._boxes[link], y - ROW_GAP, bottom, lane)
         return bottom
 
     def _join_to_sites(
@@ -293,11 +306,19 @@ class Layout:
     ) -> float:
         """Place a row of arrays and pills, with the pills centered on the tallest box."""
         gaps = TOWARD_CORRIDOR if site in self._places.corridors and len(boxes) < 3 else BOTTOM_GAPS
-        spans = arrange([box_slot(each) for each in boxes], span, gaps)
+        spans = arrange([box_slot(box) for box in boxes], span, gaps)
         row = list(zip(boxes, spans, strict=True))
-        stores = [(StoreShape(e, at.width), at.x) for e, at in row if isinstance(e, Store)]
-        pills = [(e, at, pill_height(e, at.width)) for e, at in row if isinstance(e, Part)]
-        height = max([0, *(store.height for store, _ in stores), *(own for _, _, own in pills)])
+        stores = [
+            (StoreShape(box, place.width), place.x) for box, place in row if isinstance(box, Store)
+        ]
+        pills = [
+            (box, place, pill_height(box, place.width))
+            for box, place in row
+            if isinstance(box, Part)
+        ]
+        height = max(
+            [0, *(store.height for store, _ in stores), *(box_height for _, _, box_height in pills)]
+        )
         for store, x in stores:
             self._storage += store.shapes(x, y)
             self._boxes[store.store] = Rect(x, y, store.width, store.height)
@@ -305,8 +326,8 @@ class Layout:
                 self._pool = self._boxes[store.store]
             for port, place in store.port_places(x).items():
                 self._places.ports[port] = Plug(place, y - 6, UP, site)
-        for part, at, own in pills:
-            box = Rect(at.x, y + (height - own) / 2, at.width, own)
+        for part, at, box_height in pills:
+            box = Rect(at.x, y + (height - box_height) / 2, at.width, box_height)
             if part.id == CLIENT_NETWORK:
                 self._places.clients[site] = box
                 self._network.append(pill_shape(part, box))
@@ -318,4 +339,4 @@ class Layout:
 
 def _fits(boxes: Sequence[Store | Part], row: Span) -> bool:
     """Return whether the boxes fit in a row with a quarter more than their least widths."""
-    return least_width([box_slot(each) for each in boxes], BOTTOM_GAPS) * 1.25 <= row.width
+    return least_width([box_slot(box) for box in boxes], BOTTOM_GAPS) * 1.25 <= row.width

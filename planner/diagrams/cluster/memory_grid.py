@@ -56,49 +56,49 @@ def memory_grid(vms: tuple[Vm, ...], usable_gib: float, area: Rect, rows: int) -
     """
     gap = GAPS[rows]
     width, step = area.width + gap, (area.height + gap) / rows
-    per_row = _capacity(vms, usable_gib) / rows
+    gib_per_row = _capacity(vms, usable_gib) / rows
 
     def rect(place: PackedRect, style: str = "") -> Rect:
         x, y = area.x + place.start * width, area.y + (rows - place.rows - place.row) * step
         size = max(2, place.length * width - gap), place.rows * step - gap
         return Rect(x, y, *size, style, min(gap, 2.5))
 
-    least = MIN_TILE / width * per_row if len(vms) <= MAX_TILES else math.inf
-    tiles = list(_tiles(vms, least))
-    places = pack([tile.memory_gib / per_row for tile in tiles], rows, COMFORTABLE_TILE / width)
+    min_tile_gib = MIN_TILE / width * gib_per_row if len(vms) <= MAX_TILES else math.inf
+    tiles = list(_tiles(vms, min_tile_gib))
+    places = pack([tile.memory_gib / gib_per_row for tile in tiles], rows, COMFORTABLE_TILE / width)
     by_state = by_key(
         (tile.vms[0].state, (tile, rect(place, tile.style)))
         for tile, place in zip(tiles, places, strict=True)
     )
     shapes: list[Shape] = []
-    for state, own in by_state.items():
-        named = _with_tooltips(own, shared=len(tiles) > MAX_TOOLTIPS)
-        shapes.append(Group(list(named), f"d-vm is-{state}"))
+    for state, placed_tiles in by_state.items():
+        tile_shapes = _with_tooltips(placed_tiles, shared=len(tiles) > MAX_TOOLTIPS)
+        shapes.append(Group(list(tile_shapes), f"d-vm is-{state}"))
         if state == "down":
-            shapes.append(Path("".join(_cross(box) for _, box in own), "d-cross"))
+            shapes.append(Path("".join(_cross(box) for _, box in placed_tiles), "d-cross"))
     cells = [rect(place) for place in _free_cells(places, rows, round(width / step))]
     free = "".join(_inset_outline(cell) for cell in cells if cell.width > 3)
     return [Path(free, "d-cell"), *shapes] if free else shapes
 
 
-def _tiles(vms: Sequence[Vm], least: float) -> Iterator[Tile]:
-    """Yield the tiles by state and size, with a block per state for the VMs below ``least`` GiB."""
+def _tiles(vms: Sequence[Vm], min_tile_gib: float) -> Iterator[Tile]:
+    """Yield the tiles by state and size. The smallest VMs of each state share one block."""
     ordered = sorted(vms, key=lambda vm: (ORDER.index(vm.state), -vm.memory_gib))
-    for same in by_key((vm.state, vm) for vm in ordered).values():
-        yield from (Tile([vm]) for vm in same if vm.memory_gib >= least)
-        block = Tile([vm for vm in same if vm.memory_gib < least], "is-many")
+    for state_vms in by_key((vm.state, vm) for vm in ordered).values():
+        yield from (Tile([vm]) for vm in state_vms if vm.memory_gib >= min_tile_gib)
+        block = Tile([vm for vm in state_vms if vm.memory_gib < min_tile_gib], "is-many")
         if block.memory_gib:
             yield block
 
 
 def _with_tooltips(tiles: Sequence[tuple[Tile, Rect]], *, shared: bool) -> Iterator[Shape]:
-    alike = by_key(
+    groups = by_key(
         ((tile.memory_gib, tile.style) if shared else index, (tile, box))
         for index, (tile, box) in enumerate(tiles)
     )
-    for same in alike.values():
-        title = _tooltip([vm for tile, _ in same for vm in tile.vms])
-        boxes = [box for _, box in same]
+    for group in groups.values():
+        title = _tooltip([vm for tile, _ in group for vm in tile.vms])
+        boxes = [box for _, box in group]
         yield Group(boxes, title=title) if len(boxes) > 1 else boxes[0]._replace(title=title)
 
 
@@ -113,9 +113,11 @@ def _tooltip(vms: Sequence[Vm]) -> str:
 
 def _free_cells(places: Sequence[PackedRect], rows: int, columns: int) -> Iterator[PackedRect]:
     for row in range(rows):
-        taken = sum(place.length for place in places if place.row <= row < place.row + place.rows)
-        for column in range(int(taken * columns), columns):
-            start = max(taken, column / columns)
+        used_share = sum(
+            place.length for place in places if place.row <= row < place.row + place.rows
+        )
+        for column in range(int(used_share * columns), columns):
+            start = max(used_share, column / columns)
             yield PackedRect(row, start, (column + 1) / columns - start)
 
 

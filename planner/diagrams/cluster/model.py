@@ -165,5 +165,5 @@ class Cluster:
 
     @property
     def stores(self) -> tuple[Store, ...]:
-        shared = (each for each in self.shared if isinstance(each, Store))
+        shared = (box for box in self.shared if isinstance(box, Store))
         return (*(store for site in self.sites for store in site.stores), *shared)

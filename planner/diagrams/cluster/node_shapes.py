@@ -39,7 +39,9 @@ def node_style(servers: Sequence[Server], width: float) -> NodeStyle:
     blocks = [_label(server, width) for server in servers]
     text_width = max((block.width for block in blocks), default=0)
     bays = min(BAYS, int((width - text_width - 36) // BAY_PITCH))
-    is_unknown = any(e.is_unread for e in servers) and not any(e.vms for e in servers)
+    is_unknown = any(server.is_unread for server in servers) and not any(
+        server.vms for server in servers
+    )
     return NodeStyle(
         width,
         tray_height=round(max(58, width * 0.4)),
@@ -59,7 +61,10 @@ def node_shape(server: Server, x: float, y: float, style: NodeStyle, noun: str) 
     grid = Rect(x + PADDING, y + PADDING, style.width - 2 * PADDING, style.tray_height - 14)
     offsets = (8, 4) if server.count > 1 else ()
     shapes: list[Shape] = [
-        *(Rect(x + d, y - d, style.width, style.height, "d-tray", 6) for d in offsets),
+        *(
+            Rect(x + offset, y - offset, style.width, style.height, "d-tray", 6)
+            for offset in offsets
+        ),
         Rect(x, y, style.width, style.tray_height + 6, "d-tray", 6),
         *(memory_grid(server.vms, server.usable_gib, grid, style.rows) if style.rows else ()),
         chassis.styled(f"d-chassis is-{server.state}" if server.state else "d-chassis", 5),
@@ -97,10 +102,12 @@ def _bays(server: Server, chassis: Rect, count: int) -> list[Shape]:
     rows = 1 if drives <= count else 2
     columns = -(-drives // rows)
     pitch = min(BAY_PITCH, count * BAY_PITCH / columns)
-    left, step = chassis.right - 19 - columns * pitch, (chassis.height - 18) / rows
+    first_x, step = chassis.right - 19 - columns * pitch, (chassis.height - 18) / rows
     places = (divmod(index, rows) for index in range(drives))
     bays = [
-        Rect(left + x * pitch, chassis.y + 9 + y * step, pitch * 2 / 3, step - 2, radius=pitch / 6)
+        Rect(
+            first_x + x * pitch, chassis.y + 9 + y * step, pitch * 2 / 3, step - 2, radius=pitch / 6
+        )
         for x, y in places
     ]
     style = "d-bay is-pool" if server.pooled and not server.state else "d-bay"

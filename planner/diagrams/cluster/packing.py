@@ -23,33 +23,35 @@ def pack(sizes: Sequence[float], rows: int, least_column: float) -> list[PackedR
     full grid are evened out instead, which keeps the total area exact.
     """
     places: dict[int, PackedRect] = {}
-    rest, left = dict(enumerate(sizes)), 0.0
-    while rest:
-        filled = _fill_rows(rest, rows, 1 - left)
-        lengths = [sum(rest[index] for index in row) for row in filled]
-        fits = max(lengths) <= 1 - left + ROUNDING
-        largest = max(rest, key=lambda index: rest[index])
-        column = rest[largest] / rows
-        if fits or (column < least_column and all(filled) and rest[largest] <= 1 - left):
-            for row, indexes in enumerate(filled):
-                start, scale = left, 1 if fits else sum(lengths) / rows / lengths[row]
+    unplaced, rows_start = dict(enumerate(sizes)), 0.0
+    while unplaced:
+        tiles_by_row = _fill_rows(unplaced, rows, 1 - rows_start)
+        lengths = [sum(unplaced[index] for index in row) for row in tiles_by_row]
+        fits = max(lengths) <= 1 - rows_start + ROUNDING
+        largest = max(unplaced, key=lambda index: unplaced[index])
+        column = unplaced[largest] / rows
+        if fits or (
+            column < least_column and all(tiles_by_row) and unplaced[largest] <= 1 - rows_start
+        ):
+            for row, indexes in enumerate(tiles_by_row):
+                start, scale = rows_start, 1 if fits else sum(lengths) / rows / lengths[row]
                 for index in indexes:
-                    places[index] = PackedRect(row, start, rest[index] * scale)
+                    places[index] = PackedRect(row, start, unplaced[index] * scale)
                     start += places[index].length
             break
-        places[largest] = PackedRect(0, left, column, rows)
-        left += column
-        del rest[largest]
+        places[largest] = PackedRect(0, rows_start, column, rows)
+        rows_start += column
+        del unplaced[largest]
     return [places[index] for index in range(len(sizes))]
 
 
-def _fill_rows(sizes: Mapping[int, float], rows: int, room: float) -> list[list[int]]:
+def _fill_rows(sizes: Mapping[int, float], rows: int, row_length: float) -> list[list[int]]:
     """Put each tile in the first row that has room for it, or else in the emptiest row."""
-    filled: list[list[int]] = [[] for _ in range(rows)]
-    used = [0.0] * rows
+    tiles_by_row: list[list[int]] = [[] for _ in range(rows)]
+    lengths = [0.0] * rows
     for index, size in sizes.items():
-        fitting = (row for row in range(rows) if used[row] + size <= room + ROUNDING)
-        row = next(fitting, used.index(min(used)))
-        filled[row].append(index)
-        used[row] += size
-    return filled
+        fitting = (row for row in range(rows) if lengths[row] + size <= row_length + ROUNDING)
+        row = next(fitting, lengths.index(min(lengths)))
+        tiles_by_row[row].append(index)
+        lengths[row] += size
+    return tiles_by_row

@@ -41,10 +41,15 @@ def site_shapes(site: Part, frame: Rect) -> list[Shape]:
 def switch_shapes(switches: Sequence[tuple[Part, Rect]]) -> tuple[list[Shape], float]:
     """Return a row of switches with names of one size, and the height that they all get."""
     rooms = [box.width - (36 if box.width >= ROOMY_SWITCH else 8) for _, box in switches]
-    parts = [(part, room) for (part, _), room in zip(switches, rooms, strict=True)]
-    faces = (face for part, room in parts for _, face in fit(part.title, NAME, room).lines)
-    face = min(faces, key=lambda each: each.size, default=NAME)
-    labels = [fit(part.title, face, room) + fit(part.note, SPEC, room) for part, room in parts]
+    parts = [(part, text_width) for (part, _), text_width in zip(switches, rooms, strict=True)]
+    faces = (
+        face for part, text_width in parts for _, face in fit(part.title, NAME, text_width).lines
+    )
+    face = min(faces, key=lambda face: face.size, default=NAME)
+    labels = [
+        fit(part.title, face, text_width) + fit(part.note, SPEC, text_width)
+        for part, text_width in parts
+    ]
     height = max(34, *(label.height + 12 for label in labels))
     return [
         _switch_shape(part, Rect(box.x, box.y, box.width, height), label)
@@ -86,7 +91,9 @@ class _Row:
 
     def boxes(self, store: Rect, y: float) -> list[Rect]:
         starts = accumulate((width + GAP for width in self.widths), initial=store.x + PADDING)
-        return [Rect(x, y, w, self.height) for x, w in zip(starts, self.widths, strict=False)]
+        return [
+            Rect(x, y, width, self.height) for x, width in zip(starts, self.widths, strict=False)
+        ]
 
     @property
     def advance(self) -> float:
@@ -103,16 +110,16 @@ def _row(cells: Sequence[tuple[Part | None, Block]], widths: Sequence[float]) ->
 
 
 def _controller_row(store: Store, width: float) -> _Row:
-    room = _cell_width(width, len(store.controllers))
+    text_width = _cell_width(width, len(store.controllers))
 
     def label(part: Part | None) -> Block:
         if part is None:
             return Block()
         title = f"{part.title} failed" if part.state else part.title
-        return fit(SEPARATOR.join(filter(None, (title, part.note))), SPEC, room - 6)
+        return fit(SEPARATOR.join(filter(None, (title, part.note))), SPEC, text_width - 6)
 
-    cells = [(each.part, label(each.part)) for each in store.controllers]
-    return _row(cells, [room] * len(cells))
+    cells = [(controller.part, label(controller.part)) for controller in store.controllers]
+    return _row(cells, [text_width] * len(cells))
 
 
 def _volume_row(store: Store, width: float) -> _Row:
@@ -123,10 +130,13 @@ def _volume_row(store: Store, width: float) -> _Row:
         equal = _cell_width(width, len(parts))
         spare = equal - sum(least) / max(1, len(parts))
         if spare >= 0 and all(len(block.lines) <= 3 for block in blocks):
-            widths = [equal if equal >= max(least) else each + spare for each in least]
+            widths = [equal if equal >= max(least) else min_width + spare for min_width in least]
             return _row(list(zip(parts, blocks, strict=True)), widths)
-    room = equal - VOLUME_PADDING
-    cells = [(part, fit(part.title, LABEL, room) + fit(part.note, NOTE, room)) for part in parts]
+    text_width = equal - VOLUME_PADDING
+    cells = [
+        (part, fit(part.title, LABEL, text_width) + fit(part.note, NOTE, text_width))
+        for part in parts
+    ]
     return _row(cells, [equal] * len(cells))
 
 
@@ -138,9 +148,12 @@ class StoreShape:
         self.controllers = _controller_row(store, width)
         self.volumes = _volume_row(store, width)
         name, note = (NAME, SPEC) if store.kind == "array" else (LABEL, NOTE)
-        room = width - 2 * PADDING - 2
-        self.left, self.right = fit(store.part.title, name, room), fit(store.part.note, note, room)
-        if self.left.width + self.right.width + 8 > room:
+        text_width = width - 2 * PADDING - 2
+        self.left, self.right = (
+            fit(store.part.title, name, text_width),
+            fit(store.part.note, note, text_width),
+        )
+        if self.left.width + self.right.width + 8 > text_width:
             self.left, self.right = self.left + self.right, Block()
         self.name_height = self.left.height + 11
         rows = max(GAP, self.controllers.advance + self.volumes.advance)
@@ -175,7 +188,7 @@ class StoreShape:
 
     @property
     def _pitch(self) -> float:
-        most = max((len(each.ports) for each in self.store.controllers), default=1)
+        most = max((len(controller.ports) for controller in self.store.controllers), default=1)
         return min(30, _cell_width(self.width, len(self.store.controllers)) / most)
 
     def port_places(self, x: float) -> dict[str, float]:
@@ -193,6 +206,6 @@ class StoreShape:
 
 
 def min_store_width(store: Store) -> float:
-    per_controller = max([64, *(9 * len(each.ports) for each in store.controllers)])
+    per_controller = max([64, *(9 * len(controller.ports) for controller in store.controllers)])
     cells = max(len(store.controllers) * (per_controller + GAP), len(store.summary) * 64)
     return max(150, cells + 2 * PADDING - GAP)

@@ -26,22 +26,36 @@ class Anchor(NamedTuple):
 
 def pin_shapes(pins: Sequence[Pin], anchors: Mapping[str, Anchor], width: float) -> Iterator[Shape]:
     """Yield the pins, given the anchors by path. A pin whose place is taken moves sideways."""
-    taken: list[tuple[float, float]] = []
+    centers: list[tuple[float, float]] = []
     for pin in pins:
-        found = dict.fromkeys(each for part in pin.parts for each in _anchors_of(part, anchors))
-        for owner, own in by_key((each.owner, each) for each in found).items():
-            start, y = min(max(RADIUS, _middle(own)), width - RADIUS), max(RADIUS, own[0].y)
+        pin_anchors = dict.fromkeys(
+            anchor for part in pin.parts for anchor in _anchors_of(part, anchors)
+        )
+        for owner, owner_anchors in by_key(
+            (anchor.owner, anchor) for anchor in pin_anchors
+        ).items():
+            start, y = (
+                min(max(RADIUS, _middle(owner_anchors)), width - RADIUS),
+                max(RADIUS, owner_anchors[0].y),
+            )
             to_the_right = takewhile(lambda x: x <= width - RADIUS, count(start, PITCH))
             places = chain(to_the_right, count(start, -PITCH))
-            x = next(x for x in places if all(math.dist((x, y), e) > PITCH - 1 for e in taken))
-            taken.append((x, y))
+            x = next(
+                x
+                for x in places
+                if all(math.dist((x, y), center) > PITCH - 1 for center in centers)
+            )
+            centers.append((x, y))
             number = Text(x, y + 4.6, str(pin.number), NUMBER, "middle")
             yield Group([disc(x, y, RADIUS, f"d-pin is-{pin.level}"), number], part=owner)
 
 
 def _middle(anchors: Sequence[Anchor]) -> float:
     """Return the middle of a row of anchors, but never a place on another port between them."""
-    low, high = median_low(each.x for each in anchors), median_high(each.x for each in anchors)
+    low, high = (
+        median_low(anchor.x for anchor in anchors),
+        median_high(anchor.x for anchor in anchors),
+    )
     return (low + high) / 2 if high - low <= TARGET else low
 
 

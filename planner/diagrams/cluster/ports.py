@@ -43,19 +43,19 @@ def node_ports(plan: Plan, node: Node, failure: FailureResult | None) -> tuple[P
 def _node_port(
     plan: Plan, node: Node, adapters: Sequence[Nic | Hba], failure: FailureResult | None
 ) -> Port:
-    cabled = next((each for each in adapters if each.switch), adapters[0])
+    cabled = next((adapter for adapter in adapters if adapter.switch), adapters[0])
     subject = port_id(node, cabled)
-    kinds = {each.kind for each in adapters if isinstance(each, Hba) and each.kind}
+    kinds = {adapter.kind for adapter in adapters if isinstance(adapter, Hba) and adapter.kind}
     traffic = _traffic(plan, _cabled(plan)[subject]) | kinds
     components = [
-        Component("nic" if isinstance(each, Nic) else "hba", (node.name, each.name))
-        for each in adapters
+        Component("nic" if isinstance(adapter, Nic) else "hba", (node.name, adapter.name))
+        for adapter in adapters
     ]
-    selected = (each for each in components if failure and each in failure.parts)
+    selected = (component for component in components if failure and component in failure.parts)
     socket = (node.name.casefold(), physical_port(cabled))
     return Port(
         subject,
-        f"{' and '.join(each.name for each in adapters)} on {node.name}",
+        f"{' and '.join(adapter.name for adapter in adapters)} on {node.name}",
         "storage" if isinstance(adapters[-1], Hba) else traffic_role(traffic),
         traffic,
         failed=failure is not None and socket in failure.broken.sockets,
@@ -95,35 +95,39 @@ def drawn_switches(plan: Plan) -> tuple[Switch, ...]:
         for port in cabled_ports(plan)
         if port.switch and not isinstance(port.device, Switch)
     )
-    only_bmcs = {name for name, uses in users.items() if all((BMC, "") in each for each in uses)}
+    only_bmcs = {
+        name for name, uses in users.items() if all((BMC, "") in port_uses for port_uses in uses)
+    }
     drawn = (switch for switch in plan.switches if switch.name.casefold() not in only_bmcs)
     return tuple(sorted(drawn, key=lambda switch: switch.kind == "fibre_channel"))
 
 
 def read_cables(
-    plan: Plan, shown: Sequence[Port], dead: Collection[str], damage: FailureOverlay
+    plan: Plan, visible_ports: Sequence[Port], down_ports: Collection[str], damage: FailureOverlay
 ) -> tuple[Cable, ...]:
-    """Return the cables of the ``shown`` ports, the links between switches and the uplinks.
+    """Return the cables of the ``visible_ports`` ports, the links between switches and the uplinks.
 
-    ``dead`` holds the IDs of the ports that are down.
+    ``down_ports`` holds the IDs of the ports that are down.
     """
-    return (*_port_cables(plan, shown, dead, damage), *_switch_cables(plan, damage))
+    return (*_port_cables(plan, visible_ports, down_ports, damage), *_switch_cables(plan, damage))
 
 
 def _port_cables(
-    plan: Plan, shown: Sequence[Port], dead: Collection[str], damage: FailureOverlay
+    plan: Plan, visible_ports: Sequence[Port], down_ports: Collection[str], damage: FailureOverlay
 ) -> Iterator[Cable]:
-    order = {port.id: index for index, port in enumerate(shown)}
-    for port in shown:
+    order = {port.id: index for index, port in enumerate(visible_ports)}
+    for port in visible_ports:
         cabled = _cabled(plan)[port.id]
         switch = plan.switch_by_name.get((cabled.switch or "").casefold())
         partner = direct_partners(plan).get(port.id)
-        down = port.id in dead
+        down = port.id in down_ports
         if switch:
             down |= bool(damage.switch(switch.name)) or _cut(plan, damage, cabled.device, switch)
             yield Cable(port.id, switch_id(switch), port.role, down)
         elif partner and partner.subject in order:
-            down |= partner.subject in dead or _cut(plan, damage, cabled.device, partner.device)
+            down |= partner.subject in down_ports or _cut(
+                plan, damage, cabled.device, partner.device
+            )
             if order[port.id] < order[partner.subject]:
                 yield Cable(port.id, partner.subject, port.role, down)
         elif port.role != "spare" and port.id not in spare_array_ports(plan):
@@ -134,9 +138,13 @@ def _switch_cables(plan: Plan, damage: FailureOverlay) -> Iterator[Cable]:
     drawn = {switch.name: switch for switch in drawn_switches(plan)}
     for link in switch_links(plan):
         if link.a in drawn and link.b in drawn:
-            a, b = drawn[link.a], drawn[link.b]
-            down = bool(damage.switch(a.name) or damage.switch(b.name)) or _cut(plan, damage, a, b)
-            cable = Cable(switch_id(a), switch_id(b), _link_role(plan, link, a, b), down)
+            first, second = drawn[link.a], drawn[link.b]
+            down = bool(damage.switch(first.name) or damage.switch(second.name)) or _cut(
+                plan, damage, first, second
+            )
+            cable = Cable(
+                switch_id(first), switch_id(second), _link_role(plan, link, first, second), down
+            )
             yield from [cable] * min(link.cables, MAX_PARALLEL_CABLES)
     for uplink in uplinks(plan):
         if uplink.switch in drawn:

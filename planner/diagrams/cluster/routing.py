@@ -55,13 +55,17 @@ class Router:
         self._plug_into_switches()
         self._plug_into_clients()
         self._plan_corridors()
-        self._paths = {i: self._path(i) for i in sorted(range(len(cables)), key=self._turn)}
+        self._paths = {
+            index: self._path(index) for index in sorted(range(len(cables)), key=self._turn)
+        }
 
     def shapes(self, wanted: Callable[[Cable], bool]) -> list[Shape]:
         """Return the ``wanted`` cables, each on a casing that keeps crossings readable."""
         paths = {index: path for index, path in self._paths.items() if wanted(self.cables[index])}
         shapes: list[Shape] = []
-        for index in sorted(paths, key=lambda i: (not self.cables[i].down, self.cables[i].role, i)):
+        for index in sorted(
+            paths, key=lambda index: (not self.cables[index].down, self.cables[index].role, index)
+        ):
             cable = self.cables[index]
             if cable.down:
                 shapes.append(Path(paths[index], "d-cable is-down"))
@@ -91,16 +95,20 @@ class Router:
         span = abs(self._x(cable.a, "") - self._x(cable.b, cable.a)) if cable.b else 0
         return cable.b not in self.places.ports, span
 
-    def _uses_gutter(self, a: str, b: str) -> bool:
+    def _uses_gutter(self, start: str, end: str) -> bool:
         stacked = self.places.gutter is not None
-        return stacked and b != CLIENT_NETWORK and self._site(a) != self._site(b)
+        return stacked and end != CLIENT_NETWORK and self._site(start) != self._site(end)
 
-    def _are_neighbors(self, a: str, b: str) -> bool:
+    def _are_neighbors(self, first: str, second: str) -> bool:
         switches = self.places.switches
-        if a not in switches or b not in switches or switches[a][1] != switches[b][1]:
+        if (
+            first not in switches
+            or second not in switches
+            or switches[first][1] != switches[second][1]
+        ):
             return False
         order = list(switches)
-        return abs(order.index(a) - order.index(b)) == 1
+        return abs(order.index(first) - order.index(second)) == 1
 
     def _plug_into_switches(self) -> None:
         """Spread the cables along each side of a switch, in the order of their far ends."""
@@ -155,44 +163,60 @@ class Router:
             return f"M{short(plug.x)} {short(plug.y)}V{short(plug.y + STUB * plug.direction)}"
         if self._are_neighbors(cable.a, cable.b):
             return self._between_neighbors(cable.a, cable.b)
-        a, b = (self._plugs.get((index, e)) or self.places.ports[e] for e in (cable.a, cable.b))
+        a, end = (
+            self._plugs.get((index, part)) or self.places.ports[part] for part in (cable.a, cable.b)
+        )
         if self._uses_gutter(cable.a, cable.b):
-            return self._through_gutter(a, b)
-        if a.direction == b.direction:
-            y = self._lane(a, b.x)
+            return self._through_gutter(a, end)
+        if a.direction == end.direction:
+            y = self._lane(a, end.x)
             if cable.a in self.places.ports:
                 y += LANE * a.direction  # to pass the stubs of other ports
                 self._mesh_bottoms[a.y] = max(y, self._mesh_bottoms.get(a.y, y))
-            return _rounded([(a.x, a.y), (a.x, y), (b.x, y), (b.x, b.y)])
+            return _rounded([(a.x, a.y), (a.x, y), (end.x, y), (end.x, end.y)])
         start = f"M{short(a.x)} {short(a.y)}"
         if bottom := self._mesh_bottoms.get(a.y):  # Crossing it at a right angle keeps it readable.
             start, a = f"{start}V{short(bottom)}", a._replace(y=bottom)
         if index not in self._waypoints:
-            return start + _curve((a.x, a.y), (b.x, b.y))
+            return start + _curve((a.x, a.y), (end.x, end.y))
         x, box = self._waypoints[index], self.places.corridors[a.site]
         down = _curve((a.x, a.y), (x, box.y))
-        return f"{start}{down}V{short(box.bottom)}{_curve((x, box.bottom), (b.x, b.y))}"
+        return f"{start}{down}V{short(box.bottom)}{_curve((x, box.bottom), (end.x, end.y))}"
 
-    def _between_neighbors(self, a: str, b: str) -> str:
-        left, right = sorted(self.places.switches[end][0] for end in (a, b))
-        count = self._parallel[a, b]
-        y = spread(left.y + left.height / 2, count, min(8, 26 / count))[self._drawn[a, b]]
-        self._drawn[a, b] += 1
-        return f"M{short(left.right)} {short(y)}H{short(right.x)}"
+    def _between_neighbors(self, first: str, second: str) -> str:
+        left_box, right_box = sorted(self.places.switches[end][0] for end in (first, second))
+        count = self._parallel[first, second]
+        y = spread(left_box.y + left_box.height / 2, count, min(8, 26 / count))[
+            self._drawn[first, second]
+        ]
+        self._drawn[first, second] += 1
+        return f"M{short(left_box.right)} {short(y)}H{short(right_box.x)}"
 
-    def _through_gutter(self, a: Plug, b: Plug) -> str:
+    def _through_gutter(self, start: Plug, end: Plug) -> str:
         x = (self.places.gutter or 0) + self._gutter_cables * GUTTER_LANE
         self._gutter_cables += 1
-        first, last = self._lane(a, x), self._lane(b, x)
-        return _rounded([(a.x, a.y), (a.x, first), (x, first), (x, last), (b.x, last), (b.x, b.y)])
+        first, last = self._lane(start, x), self._lane(end, x)
+        return _rounded(
+            [
+                (start.x, start.y),
+                (start.x, first),
+                (x, first),
+                (x, last),
+                (end.x, last),
+                (end.x, end.y),
+            ]
+        )
 
     def _lane(self, plug: Plug, to: float) -> float:
         """Reserve the nearest free horizontal lane from a plug to ``to``, and return its height."""
-        left, right = sorted((plug.x, to))
+        from_x, to_x = sorted((plug.x, to))
         number = 0
-        while any(a - 4 < right and left < b + 4 for a, b in self._lanes[plug.y, number]):
+        while any(
+            used_from - 4 < to_x and from_x < used_to + 4
+            for used_from, used_to in self._lanes[plug.y, number]
+        ):
             number += 1
-        self._lanes[plug.y, number].append((left, right))
+        self._lanes[plug.y, number].append((from_x, to_x))
         return plug.y + (FIRST_LANE + number * LANE) * plug.direction
 
 

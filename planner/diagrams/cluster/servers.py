@@ -45,7 +45,9 @@ def read_servers(
         cabling = tuple((port.switch or "").casefold() for port in ports(node))
         return (node.site or "").casefold(), damage.node(node.name), cabling, _size(plan, node)
 
-    for stack in fold_nodes(plan.nodes, columns, alone=lambda n: n.name in selected, traits=traits):
+    for stack in fold_nodes(
+        plan.nodes, columns, alone=lambda node: node.name in selected, traits=traits
+    ):
         front = max(stack, key=lambda node: _affected_gib(vms[node.name]))
         ordered = (front, *(node for node in stack if node is not front))
         server = _server(plan, ordered, vms[front.name], options, damage)
@@ -123,16 +125,20 @@ def _with_marks(plan: Plan, stack: Stack, server: Server) -> Server:
     nodes = [(node, plan.version_of(node)) for node in stack]
     return replace(
         server,
-        mark=worst_mark(plan, ((node.certification, used) for node, used in nodes)),
-        nic_mark=worst_mark(plan, ((e.certification, used) for n, used in nodes for e in n.nics)),
-        hba_mark=worst_mark(plan, ((e.certification, used) for n, used in nodes for e in n.hbas)),
+        mark=worst_mark(plan, ((node.certification, version) for node, version in nodes)),
+        nic_mark=worst_mark(
+            plan, ((nic.certification, version) for node, version in nodes for nic in node.nics)
+        ),
+        hba_mark=worst_mark(
+            plan, ((hba.certification, version) for node, version in nodes for hba in node.hbas)
+        ),
     )
 
 
 def _size(plan: Plan, node: Node) -> str:
     """Return a node's cores and memory, with the processor vendor if another node's differs."""
     vendor = node.processor.vendor
-    is_mixed = vendor and any(each.processor.vendor not in (vendor, None) for each in plan.nodes)
+    is_mixed = vendor and any(other.processor.vendor not in (vendor, None) for other in plan.nodes)
     noun = f"{choice(vendor, 'Processor.vendor')} core" if is_mixed else "core"
     cores = pluralize(node.processor.cores, noun) if node.processor.cores else ""
     memory = gib(node.memory_gib) if node.memory_gib else ""

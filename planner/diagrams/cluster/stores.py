@@ -55,10 +55,10 @@ class StorageReader:
         note = SEPARATOR.join(filter(None, (protocol, size)))
         note = {"failed": "Failed", "stopped": "Unreachable"}.get(state, note)
         array_id = path("storage", "arrays", name)
-        own = [each for each in plan.storage.volumes if self._is_on(each, array)]
-        certifications = ((array.certification, used) for used in plan.node_versions)
+        volumes = [volume for volume in plan.storage.volumes if self._is_on(volume, array)]
+        certifications = ((array.certification, version) for version in plan.node_versions)
         component = None if hosted else Component("array", (name,))
-        boxes = self._volumes(own, "share" if plan.type_of(array) == "smb" else "volume")
+        boxes = self._volumes(volumes, "share" if plan.type_of(array) == "smb" else "volume")
         copies = tuple(self._replicas(array))
         return Store(
             "pool" if hosted else "array",
@@ -123,7 +123,9 @@ class StorageReader:
     def without_array(self) -> Store | None:
         """Return the storage pool, or a placeholder if the plan has neither a pool nor an array."""
         storage = self.plan.storage
-        volumes = self._volumes([each for each in storage.volumes if not each.array], "volume")
+        volumes = self._volumes(
+            [volume for volume in storage.volumes if not volume.array], "volume"
+        )
         if storage.type == "storage_spaces_direct":
             count = sum(drive.count or 0 for node in self.plan.nodes for drive in node.drives)
             hosts = "the servers" if self.options.anonymous else "the nodes"
@@ -145,22 +147,25 @@ class StorageReader:
         self, volumes: Sequence[Volume], noun: str
     ) -> tuple[tuple[Part, ...], tuple[Part, ...]]:
         """Return a box for each volume, and the same volumes summed up in as few as possible."""
-        witness = [self._witness_disk(each) for each in volumes if self._is_witness(each)]
-        data = [each for each in volumes if not self._is_witness(each)]
+        witness = [self._witness_disk(volume) for volume in volumes if self._is_witness(volume)]
+        data = [volume for volume in volumes if not self._is_witness(volume)]
         if self.options.anonymous:  # a buyer would take the small validation disk for VM storage
-            data = [e for e in data if not _is_for_validation(e)]
-        by_state = by_key((self._volume_state(each), each) for each in data)
-        summary = [self._box("", self._count(same, noun), same) for same in by_state.values()]
+            data = [volume for volume in data if not _is_for_validation(volume)]
+        by_state = by_key((self._volume_state(volume), volume) for volume in data)
+        summary = [self._box("", self._count(group, noun), group) for group in by_state.values()]
         if self.options.anonymous:
             return tuple(summary), tuple(summary)
-        each_one = [self._box(path("storage", "volumes", v.name), v.name, [v]) for v in data]
+        each_one = [
+            self._box(path("storage", "volumes", volume.name), volume.name, [volume])
+            for volume in data
+        ]
         return (*each_one, *witness), (*summary, *witness)
 
     def _count(self, volumes: Sequence[Volume], noun: str) -> str:
-        csvs = sum(each.purpose == "csv" for each in volumes)
+        csvs = sum(volume.purpose == "csv" for volume in volumes)
         if self.options.anonymous or noun == "share" or not csvs:
             return pluralize(len(volumes), noun)
-        others = [each for each in volumes if each.purpose != "csv"]
+        others = [volume for volume in volumes if volume.purpose != "csv"]
         kind = "test disk" if all(map(_is_for_validation, others)) else "disk"
         return pluralize(csvs, "CSV") + (f", {pluralize(len(others), kind)}" if others else "")
 
@@ -187,7 +192,9 @@ class StorageReader:
         """Return the witness, unless there is none or it is a volume in one of the ``stores``."""
         witness = self.plan.quorum.witness
         title = WITNESSES.get(witness.type or "")
-        if title is None or any(v.id == WITNESS_ID for store in stores for v in store.volumes):
+        if title is None or any(
+            volume.id == WITNESS_ID for store in stores for volume in store.volumes
+        ):
             return None
         if self.options.anonymous:
             if witness.type in ("disk", "disk_only"):

@@ -32,12 +32,14 @@ def page_svg(drawing: Drawing, *, decorative: bool = False) -> SafeString:
     A ``decorative`` drawing is hidden from screen readers.
     """
     role = "group" if drawing.options.links else "img"
-    named = f'role="{role}" aria-label="{escape(drawing.title)}"'
+    accessibility = f'role="{role}" aria-label="{escape(drawing.title)}"'
     opening = f'<svg class="drawing" {_size(drawing.width, drawing.height)}'
     body = _Writer(drawing.options).write(drawing.shapes)
     if decorative:
         return SafeString(f'{opening} aria-hidden="true">{body}</svg>')
-    return SafeString(f"{opening} {named}><desc>{escape(drawing.description)}</desc>{body}</svg>")
+    return SafeString(
+        f"{opening} {accessibility}><desc>{escape(drawing.description)}</desc>{body}</svg>"
+    )
 
 
 def standalone_svg(drawing: Drawing, *, background: str = WHITE, key: bool = True) -> SafeString:

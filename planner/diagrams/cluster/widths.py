@@ -85,8 +85,10 @@ def arrange(slots: Sequence[Slot], row: Span, gaps: Slot) -> list[Span]:
     """Center boxes in a row. The boxes and the gaps all grow by the same share of their range."""
     between = max(0, len(slots) - 1)
     spare = row.width - least_width(slots, gaps)
-    wanted = sum(max(0, s.most - s.least) for s in slots) + between * (gaps.most - gaps.least)
-    share = max(0, min(1, spare / wanted)) if wanted else 0
+    max_growth = sum(max(0, slot.most - slot.least) for slot in slots) + between * (
+        gaps.most - gaps.least
+    )
+    share = max(0, min(1, spare / max_growth)) if max_growth else 0
     widths = [slot.least + share * max(0, slot.most - slot.least) for slot in slots]
     gap = gaps.least + share * (gaps.most - gaps.least)
     x, spans = row.x + (row.width - sum(widths) - between * gap) / 2, []
@@ -116,24 +118,28 @@ class Widths:
         self.framed = cluster.sites[0].part is not None
         self.padding = (6 if options.narrow else 12) if self.framed else 0
         own_row = [
-            e for e in cluster.shared if self.framed or (options.narrow and isinstance(e, Part))
+            box
+            for box in cluster.shared
+            if self.framed or (options.narrow and isinstance(box, Part))
         ]
         self.shared = tuple(own_row)
-        self._beside_arrays = [each for each in cluster.shared if each not in own_row]
+        self._beside_arrays = [box for box in cluster.shared if box not in own_row]
         margin, least = self.form.margin, [self._least_width(site) for site in cluster.sites]
-        inner = self.form.width - 2 * margin
+        inner_width = self.form.width - 2 * margin
         self.gutter: float | None = None
         if options.narrow:
             lanes = self._cables_between_sites() * GUTTER_LANE
-            width = max(inner - lanes, *least)
+            width = max(inner_width - lanes, *least)
             self.sites = [Span(margin, width)] * len(least)
-            self.gutter, inner = margin + width + GUTTER_LANE, width + lanes
+            self.gutter, inner_width = margin + width + GUTTER_LANE, width + lanes
         else:
-            slots = [Slot(each, each + inner) for each in least]
-            inner = max(inner + EXTRA_FOR_SITES * self.framed, least_width(slots, SITE_GAPS))
-            self.sites = arrange(slots, Span(margin, inner), SITE_GAPS)
-        self.whole = Span(margin, inner)
-        self.total = math.ceil(inner + 2 * margin)
+            slots = [Slot(width, width + inner_width) for width in least]
+            inner_width = max(
+                inner_width + EXTRA_FOR_SITES * self.framed, least_width(slots, SITE_GAPS)
+            )
+            self.sites = arrange(slots, Span(margin, inner_width), SITE_GAPS)
+        self.whole = Span(margin, inner_width)
+        self.total = math.ceil(inner_width + 2 * margin)
 
     def inside(self, index: int) -> Span:
         x, width = self.sites[index]
@@ -153,15 +159,17 @@ class Widths:
         slots = [self.form.switch] * len(site.switches)
         on_nodes = {port.id for server in site.servers for port in server.ports}
         on_arrays = {port.id for store in self.cluster.stores for port in store.ports}
-        direct = sum(c.a in on_nodes and c.b in on_arrays for c in self.cluster.cables)
+        direct = sum(cable.a in on_nodes and cable.b in on_arrays for cable in self.cluster.cables)
         return [*slots, Slot(direct * 7, direct * 40)] if direct and slots else slots
 
     def bottom_row(self, site: Site) -> list[Store | Part]:
         """Return the boxes below the switches, with directly cabled arrays near their corridor."""
         far_ends = {cable.b for cable in self.cluster.cables}
-        stores = sorted(site.stores, key=lambda e: any(port.id in far_ends for port in e.ports))
-        witness = [each for each in self._beside_arrays if each is self.cluster.remote_witness]
-        others = [each for each in self._beside_arrays if each not in witness]
+        stores = sorted(
+            site.stores, key=lambda store: any(port.id in far_ends for port in store.ports)
+        )
+        witness = [box for box in self._beside_arrays if box is self.cluster.remote_witness]
+        others = [box for box in self._beside_arrays if box not in witness]
         return [*witness, *filter(None, [site.client_network]), *stores, *others]
 
     def _least_width(self, site: Site) -> float:
@@ -169,7 +177,7 @@ class Widths:
         rows = (
             nodes + self._stack_overhang(site),
             least_width(self.switch_slots(site), self.form.switch_gaps),
-            least_width([box_slot(each) for each in self.bottom_row(site)], BOTTOM_GAPS),
+            least_width([box_slot(box) for box in self.bottom_row(site)], BOTTOM_GAPS),
         )
         return max(120, *rows) + 2 * self.padding
 
@@ -183,4 +191,6 @@ class Widths:
         for index, site in enumerate(self.cluster.sites):
             sites |= {switch.id: index for switch in site.switches}
             sites |= {port.id: index for port in site.ports}
-        return sum(sites[c.a] != sites[c.b] for c in self.cluster.cables if c.b in sites)
+        return sum(
+            sites[cable.a] != sites[cable.b] for cable in self.cluster.cables if cable.b in sites
+        )
