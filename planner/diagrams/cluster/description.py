@@ -1,6 +1,6 @@
 """Describes the cluster drawing in sentences, as its text alternative."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.analysis.placement import place_all
@@ -8,11 +8,11 @@ from planner.core.formatting import join_names, pluralize
 from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
 from planner.diagrams.cluster.key import MARK_TEXTS
-from planner.diagrams.cluster.model import Cluster, Part
+from planner.diagrams.cluster.model import Cluster
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import drawn_switches
-from planner.diagrams.cluster.stores import WITNESS_ID, WITNESSES
-from planner.diagrams.text import SEPARATOR, clean_text
+from planner.diagrams.cluster.stores import WITNESSES, is_witness_box
+from planner.diagrams.text import clean_text
 
 
 def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
@@ -28,8 +28,8 @@ def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
     return " ".join(map(clean_text, sentences))
 
 
-def _with_note(title: str, note: str) -> str:
-    return f"{title} ({note.replace(SEPARATOR, ', ')})" if note else title
+def _with_facts(title: str, facts: Sequence[str]) -> str:
+    return f"{title} ({', '.join(facts)})" if facts else title
 
 
 def _failure(cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
@@ -38,10 +38,11 @@ def _failure(cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
     if not options.anonymous:
         yield options.failure.why
         return
-    switches = (switch for site in cluster.sites for switch in site.switches)
-    others = (*switches, *(store.part for store in cluster.stores))
+    parts = [switch for site in cluster.sites for switch in site.switches]
+    parts += [store.part for store in cluster.stores]
     failed = [server.title for server in cluster.servers if server.state == "failed"]
-    if failed := [*failed, *(part.title for part in others if part.state == "failed")]:
+    failed += [part.title for part in parts if part.state == "failed"]
+    if failed:
         yield f"The drawing shows the failure of {join_names(failed)}."
 
 
@@ -49,11 +50,11 @@ def _nodes(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[st
     nodes = pluralize(len(plan.nodes), "server" if options.anonymous else "node")
     sites = [site.part.title for site in cluster.sites if site.part and site.part.id]
     location = f" in {join_names(sites)}" if sites and not options.failure else ""
-    columns = (_with_note(server.title, server.note) for server in cluster.servers)
+    columns = (_with_facts(server.title, server.facts) for server in cluster.servers)
     yield f"The cluster has {nodes}{location}: {join_names(columns, 8)}."
-    running = len((options.failure or place_all(plan)).hosts)
-    if running:
-        yield f"It runs {pluralize(running, 'virtual machine')}."
+    host_by_vm = options.failure.hosts if options.failure else place_all(plan).hosts
+    if host_by_vm:
+        yield f"It runs {pluralize(len(host_by_vm), 'virtual machine')}."
     if cluster.notice:
         yield f"{cluster.notice}."
     if any(server.count > 1 for server in cluster.servers):
@@ -80,17 +81,18 @@ def _network(plan: Plan, options: DrawingOptions) -> Iterator[str]:
 
 
 def _storage(plan: Plan, cluster: Cluster, options: DrawingOptions) -> Iterator[str]:
-    stores = [store.part for store in cluster.stores if store.kind != "missing"]
+    stores = [store for store in cluster.stores if store.kind != "missing"]
     if stores:
-        names = join_names(_with_note(part.title, part.note) for part in stores)
+        names = join_names(_with_facts(store.part.title, store.facts) for store in stores)
         yield f"The data is stored on {names}."
     else:
         yield "The plan has no storage yet."
+    witness_type = plan.quorum.witness.type or ""
     if options.anonymous:
-        if any(isinstance(box, Part) and box.id == WITNESS_ID for box in cluster.shared):
+        if any(map(is_witness_box, cluster.shared)):
             yield "A tiebreaker outside the cluster decides which servers continue after a failure."
-    elif witness := WITNESSES.get(plan.quorum.witness.type or ""):
-        yield f"The cluster uses a {witness if witness[1].isupper() else witness.lower()}."
+    elif witness := WITNESSES.get(witness_type):
+        yield f"The cluster uses a {witness if witness_type == 'usb' else witness.lower()}."
 
 
 def _marks(cluster: Cluster) -> Iterator[str]:

@@ -47,40 +47,62 @@ class KeyEntry(NamedTuple):
 def key_entries(
     cluster: Cluster, shapes: Sequence[Shape], options: DrawingOptions
 ) -> tuple[KeyEntry, ...]:
+    """Return the entries for the VMs, the cables and the marks that are among the ``shapes``."""
     styles = {shape.style for shape in walk(shapes) if isinstance(shape, Rect | Path | Group)}
-    vm = "Virtual machine" if options.anonymous else "VM"
+    shows_failure = bool(options.failure and options.failure.parts)
+
     texts = {f"d-vm is-{state}": text for state, text in VM_TEXTS.items()}
-    after_failure = bool(options.failure and options.failure.parts)
-    if not after_failure:
-        texts["d-vm is-running"] = f"{vm}{'s' if 'is-many' in styles else ''}, sized by memory"
-        notes = ["example placement"] if cluster.is_existing else []
-        if any(server.vm_total is not None for server in cluster.servers):
-            notes.append(f"one {options.node_noun} shown per stack")
-        texts["d-vm is-running"] += f" ({', '.join(notes)})" if notes else ""
+    if not shows_failure:
+        texts["d-vm is-running"] = _vm_text(cluster, options, is_plural="is-many" in styles)
     if cluster.is_placed and any(server.usable_gib for server in cluster.servers):
         texts["d-cell"] = "Free memory"
     texts["d-bay is-cache"] = "Cache drive"
     entries = [KeyEntry(style, text) for style, text in texts.items() if style in styles]
+
     if not options.upto:
-        entries += () if after_failure else _role_entries(cluster, options)
+        if not shows_failure:
+            entries += _role_entries(cluster, options)
         entries += _cable_state_entries(cluster)
-    marks = (KeyEntry(f"d-mark is-{status}", text) for status, text in MARK_TEXTS.items())
-    return (*entries, *(entry for entry in marks if entry.style in styles))
+
+    marks = [KeyEntry(f"d-mark is-{status}", text) for status, text in MARK_TEXTS.items()]
+    entries += [entry for entry in marks if entry.style in styles]
+    return tuple(entries)
+
+
+def _vm_text(cluster: Cluster, options: DrawingOptions, *, is_plural: bool) -> str:
+    noun = "Virtual machine" if options.anonymous else "VM"
+    text = f"{noun}{'s' if is_plural else ''}, sized by memory"
+    notes = []
+    if cluster.is_existing:
+        notes.append("example placement")
+    if any(server.vm_total is not None for server in cluster.servers):
+        notes.append(f"one {options.node_noun} shown per stack")
+    return f"{text} ({', '.join(notes)})" if notes else text
 
 
 def _role_entries(cluster: Cluster, options: DrawingOptions) -> Iterator[KeyEntry]:
+    """Yield an entry for the color of each role that a port or a cable has."""
     ports = ports_of(cluster.servers, cluster.stores)
-    for role, plain in PLAIN_ROLES.items():
+    for role in PLAIN_ROLES:
         role_ports = [port for port in ports if port.role == role]
-        traffic = {kind for port in role_ports for kind in port.traffic}
-        text = ", ".join(dict.fromkeys(name for key, name in TRAFFIC.items() if key in traffic))
         if role_ports or any(cable.role == role for cable in cluster.cables):
-            text = text or ("LAN" if role == "lan" else "")
-            is_shared = role == "storage" and traffic & {"management", "vm"}
-            if options.anonymous or not text:
-                text = "Network and storage traffic" if is_shared else plain
-            text = text if text.startswith("iSCSI") else text[0].upper() + text[1:]
-            yield KeyEntry("d-port is-spare" if role == "spare" else f"d-cable is-{role}", text)
+            traffic = {kind for port in role_ports for kind in port.traffic}
+            style = "d-port is-spare" if role == "spare" else f"d-cable is-{role}"
+            yield KeyEntry(style, _role_text(role, traffic, options))
+
+
+def _role_text(role: Role, traffic: set[str], options: DrawingOptions) -> str:
+    """Name the kinds of traffic on a role's ports, or describe the role in plain words."""
+    if options.anonymous:
+        is_converged = role == "storage" and bool(traffic & {"management", "vm"})
+        return "Network and storage traffic" if is_converged else PLAIN_ROLES[role]
+    kinds = [kind for kind in TRAFFIC if kind in traffic]
+    if not kinds:
+        return "LAN" if role == "lan" else PLAIN_ROLES[role]
+    text = ", ".join(dict.fromkeys(TRAFFIC[kind] for kind in kinds))
+    if kinds[0] in PROTOCOLS:  # a name such as iSCSI keeps its spelling
+        return text
+    return text[0].upper() + text[1:]
 
 
 def _cable_state_entries(cluster: Cluster) -> Iterator[KeyEntry]:
@@ -107,25 +129,26 @@ def key_symbol(entry: KeyEntry, x: float, middle: float) -> list[Shape]:
 
 def key_shapes(entries: Sequence[KeyEntry], top: float, width: float) -> tuple[list[Shape], float]:
     """Return the key in centered lines below ``top``, and the height that it takes."""
-    gap, indent = 14, SYMBOL_WIDTH + 6
+    gap = 14
+    indent = SYMBOL_WIDTH + 6
     lines: list[list[KeyEntry]] = []
     labels = {entry: fit(entry.text, NOTE, width - 20 - indent) for entry in entries}
 
-    def length(line: Sequence[KeyEntry]) -> float:
+    def line_width(line: Sequence[KeyEntry]) -> float:
         return sum(indent + labels[entry].width + gap for entry in line) - gap
 
     for entry in entries:
-        if not lines or length([*lines[-1], entry]) > width - 20:
+        if not lines or line_width([*lines[-1], entry]) > width - 20:
             lines.append([])
         lines[-1].append(entry)
     shapes: list[Shape] = []
     y = top
     for line in lines:
-        x = (width - length(line)) / 2
+        x = (width - line_width(line)) / 2
         height = max(SYMBOL_HEIGHT, *(labels[entry].height for entry in line))
         for entry in line:
             shapes += key_symbol(entry, x, y + height / 2)
             shapes += labels[entry].at(x + indent, y + height / 2)
-            x += length([entry]) + gap
+            x += line_width([entry]) + gap
         y += height
     return shapes, y - top

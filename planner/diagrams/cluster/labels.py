@@ -14,6 +14,7 @@ LABEL = Face("d-label", 12, strong=True)  # on a light surface
 NOTE = Face("d-note", 11.5)
 BADGE = Face("d-name", 12, strong=True)
 MIN_SIZE = 10.5
+SIZE_STEP = 0.5
 LINE_HEIGHT = 1.24
 BASELINE = 0.98  # from the top of a line, as a share of the font size
 WORD = re.compile(r"[^ _./-]*[ _./-]*")
@@ -38,7 +39,8 @@ class Block:
 
     def at(self, x: float, middle: float, align: Align = "start") -> list[Text]:
         """Return the lines, centered vertically on ``middle``."""
-        texts, top = [], middle - self.height / 2
+        texts = []
+        top = middle - self.height / 2
         for text, face in self.lines:
             texts.append(Text(x, top + face.size * BASELINE, text, face, align))
             top += face.size * LINE_HEIGHT
@@ -56,19 +58,21 @@ def fit(text: str, face: Face, max_width: float) -> Block:
     text = clean_text(text) or REPLACEMENT  # a name may consist of invisible characters
     if width_of(text, face) <= max_width:
         return Block(((text, face),))
-    steps = int((face.size - MIN_SIZE) * 2) + 1
-    faces = [replace(face, size=face.size - step / 2) for step in range(steps)]
-    longest = max(
-        (word.rstrip() for word in WORD.findall(text)), key=lambda word: width_of(word, face)
-    )
-    whole_words = [
-        candidate for candidate in faces if width_of(longest, candidate) <= max_width
-    ] or faces[-1:]
-    blocks = (
-        Block(tuple((line, candidate) for line in _wrap(text, candidate, max_width)))
-        for candidate in whole_words
-    )
+    blocks = []
+    for candidate in _faces_to_try(text, face, max_width):
+        lines = _wrap(text, candidate, max_width)
+        blocks.append(Block(tuple((line, candidate) for line in lines)))
     return min(blocks, key=lambda block: len(block.lines))
+
+
+def _faces_to_try(text: str, largest: Face, max_width: float) -> list[Face]:
+    """Return the font sizes at which every word fits, largest first, or else the smallest size."""
+    size_count = int((largest.size - MIN_SIZE) / SIZE_STEP) + 1
+    faces = [replace(largest, size=largest.size - step * SIZE_STEP) for step in range(size_count)]
+    words = [word.rstrip() for word in WORD.findall(text)]
+    longest_word = max(words, key=lambda word: width_of(word, largest))
+    fitting_faces = [face for face in faces if width_of(longest_word, face) <= max_width]
+    return fitting_faces or faces[-1:]
 
 
 def _wrap(text: str, face: Face, max_width: float) -> Iterator[str]:
@@ -78,7 +82,9 @@ def _wrap(text: str, face: Face, max_width: float) -> Iterator[str]:
         return
     line = ""
     for word in WORD.findall(text):
-        for piece in [word] if width_of(word.rstrip(), face) <= max_width else word:
+        word_fits = width_of(word.rstrip(), face) <= max_width
+        pieces = [word] if word_fits else list(word)
+        for piece in pieces:
             if line.strip() and width_of((line + piece).strip(), face) > max_width:
                 yield line.strip()
                 line = ""

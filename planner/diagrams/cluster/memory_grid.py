@@ -13,12 +13,12 @@ from planner.diagrams.cluster.packing import ROUNDING, PackedRect, pack
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short
 
 GAPS = {4: 3.0, 6: 2.0, 8: 1.5}  # between the tiles, by the number of rows
-COMFORTABLE_TILE = 8  # widths include the gap
-MIN_TILE = 3.5
+PREFERRED_TILE_WIDTH = 8  # widths include the gap
+MIN_TILE_WIDTH = 3.5
 MAX_TILES = 150  # on one node
 MAX_TOOLTIPS = 40  # on a node with more tiles, those of the same size share a tooltip
 MAX_NAMES = 3  # in a shared tooltip
-ORDER: tuple[VmState, ...] = get_args(VmState)
+STATE_ORDER: tuple[VmState, ...] = get_args(VmState)
 
 
 class Tile(NamedTuple):
@@ -39,8 +39,12 @@ def grid_rows(servers: Sequence[Server], width: float) -> int:
         for server in servers
         if 0 < len(server.vms) <= MAX_TILES
     ]
-    smallest = min(shares, default=1) * width
-    return next((rows for rows in GAPS if smallest * rows >= COMFORTABLE_TILE), max(GAPS))
+    # With twice the rows, a tile of the same area is twice as wide.
+    width_in_one_row = min(shares, default=1) * width
+    for rows in GAPS:
+        if width_in_one_row * rows >= PREFERRED_TILE_WIDTH:
+            return rows
+    return max(GAPS)
 
 
 def _capacity(vms: Sequence[Vm], usable_gib: float) -> float:
@@ -55,17 +59,22 @@ def memory_grid(vms: tuple[Vm, ...], usable_gib: float, area: Rect, rows: int) -
     VMs that are too small or too many for tiles of their own share one block.
     """
     gap = GAPS[rows]
-    width, step = area.width + gap, (area.height + gap) / rows
+    width = area.width + gap
+    row_pitch = (area.height + gap) / rows
     gib_per_row = _capacity(vms, usable_gib) / rows
 
     def rect(place: PackedRect, style: str = "") -> Rect:
-        x, y = area.x + place.start * width, area.y + (rows - place.rows - place.row) * step
-        size = max(2, place.length * width - gap), place.rows * step - gap
-        return Rect(x, y, *size, style, min(gap, 2.5))
+        x = area.x + place.start * width
+        y = area.y + (rows - place.rows - place.row) * row_pitch
+        tile_width = max(2, place.length * width - gap)
+        tile_height = place.rows * row_pitch - gap
+        return Rect(x, y, tile_width, tile_height, style, radius=min(gap, 2.5))
 
-    min_tile_gib = MIN_TILE / width * gib_per_row if len(vms) <= MAX_TILES else math.inf
+    min_tile_gib = MIN_TILE_WIDTH / width * gib_per_row if len(vms) <= MAX_TILES else math.inf
     tiles = list(_tiles(vms, min_tile_gib))
-    places = pack([tile.memory_gib / gib_per_row for tile in tiles], rows, COMFORTABLE_TILE / width)
+    places = pack(
+        [tile.memory_gib / gib_per_row for tile in tiles], rows, PREFERRED_TILE_WIDTH / width
+    )
     by_state = by_key(
         (tile.vms[0].state, (tile, rect(place, tile.style)))
         for tile, place in zip(tiles, places, strict=True)
@@ -76,14 +85,14 @@ def memory_grid(vms: tuple[Vm, ...], usable_gib: float, area: Rect, rows: int) -
         shapes.append(Group(list(tile_shapes), f"d-vm is-{state}"))
         if state == "down":
             shapes.append(Path("".join(_cross(box) for _, box in placed_tiles), "d-cross"))
-    cells = [rect(place) for place in _free_cells(places, rows, round(width / step))]
+    cells = [rect(place) for place in _free_cells(places, rows, round(width / row_pitch))]
     free = "".join(_inset_outline(cell) for cell in cells if cell.width > 3)
     return [Path(free, "d-cell"), *shapes] if free else shapes
 
 
 def _tiles(vms: Sequence[Vm], min_tile_gib: float) -> Iterator[Tile]:
     """Yield the tiles by state and size. The smallest VMs of each state share one block."""
-    ordered = sorted(vms, key=lambda vm: (ORDER.index(vm.state), -vm.memory_gib))
+    ordered = sorted(vms, key=lambda vm: (STATE_ORDER.index(vm.state), -vm.memory_gib))
     for state_vms in by_key((vm.state, vm) for vm in ordered).values():
         yield from (Tile([vm]) for vm in state_vms if vm.memory_gib >= min_tile_gib)
         block = Tile([vm for vm in state_vms if vm.memory_gib < min_tile_gib], "is-many")
@@ -92,11 +101,13 @@ def _tiles(vms: Sequence[Vm], min_tile_gib: float) -> Iterator[Tile]:
 
 
 def _with_tooltips(tiles: Sequence[tuple[Tile, Rect]], *, shared: bool) -> Iterator[Shape]:
-    groups = by_key(
-        ((tile.memory_gib, tile.style) if shared else index, (tile, box))
-        for index, (tile, box) in enumerate(tiles)
-    )
-    for group in groups.values():
+    """Yield the tiles' boxes with a tooltip each or, if ``shared``, with one for each size."""
+    if shared:
+        by_size = by_key(((tile.memory_gib, tile.style), (tile, box)) for tile, box in tiles)
+        groups = list(by_size.values())
+    else:
+        groups = [[placed_tile] for placed_tile in tiles]
+    for group in groups:
         title = _tooltip([vm for tile, _ in group for vm in tile.vms])
         boxes = [box for _, box in group]
         yield Group(boxes, title=title) if len(boxes) > 1 else boxes[0]._replace(title=title)
@@ -112,6 +123,7 @@ def _tooltip(vms: Sequence[Vm]) -> str:
 
 
 def _free_cells(places: Sequence[PackedRect], rows: int, columns: int) -> Iterator[PackedRect]:
+    """Divide the space to the right of each row's tiles into cells. The first may be narrower."""
     for row in range(rows):
         used_share = sum(
             place.length for place in places if place.row <= row < place.row + place.rows
@@ -133,5 +145,7 @@ def _cross(tile: Rect) -> str:
     side = min(tile.width - 2, tile.height - 2, 12) / 2
     if side <= 0:
         return ""
-    x, y, size = tile.center - side / 2, tile.y + (tile.height - side) / 2, short(side)
+    x = tile.center - side / 2
+    y = tile.y + (tile.height - side) / 2
+    size = short(side)
     return f"M{short(x)} {short(y)}l{size} {size}m0-{size}l-{size} {size}"

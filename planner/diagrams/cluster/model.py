@@ -61,7 +61,7 @@ class Server:
 
     id: str
     title: str
-    note: str
+    facts: tuple[str, ...]  # shown below the title, such as the cores and the memory
     count: int
     state: State
     component: Component
@@ -113,6 +113,7 @@ class Store:
 
     kind: Literal["array", "pool", "missing"]
     part: Part
+    facts: tuple[str, ...] = ()  # shown with the title, such as the protocol and the size
     controllers: tuple[Controller, ...] = ()
     volumes: tuple[Part, ...] = ()
     summary: tuple[Part, ...] = ()

@@ -1,5 +1,6 @@
 """Draws a node or a stack of nodes: the memory grid on top, then the chassis and its ports."""
 
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -8,10 +9,12 @@ from planner.diagrams.cluster.labels import NAME, SPEC, Block, fit
 from planner.diagrams.cluster.memory_grid import grid_rows, memory_grid
 from planner.diagrams.cluster.model import Server
 from planner.diagrams.cluster.shapes import Group, Rect, Shape, spread
-from planner.diagrams.cluster.symbols import TARGET, badge, light, mark, port_shape
+from planner.diagrams.cluster.symbols import TOUCH_TARGET, badge, light, mark, port_shape
+from planner.diagrams.text import SEPARATOR
 
 PADDING = 8
-BAYS, BAY_PITCH, MIN_BAYS = 6, 9, 3
+MIN_BAYS, MAX_BAYS = 3, 6  # drive bays on a chassis
+BAY_PITCH = 9
 MAX_DRIVES = 48  # more would be too thin to see
 
 
@@ -25,9 +28,9 @@ class NodeStyle:
     """The measurements that all nodes of a drawing share."""
 
     width: float
-    tray_height: float
+    tray_height: float  # the tray is the panel that holds the memory grid
     chassis_height: float
-    rows: int
+    rows: int  # of the memory grid, or 0 to leave it out
     bays: int
 
     @property
@@ -36,44 +39,44 @@ class NodeStyle:
 
 
 def node_style(servers: Sequence[Server], width: float) -> NodeStyle:
-    blocks = [_label(server, width) for server in servers]
-    text_width = max((block.width for block in blocks), default=0)
-    bays = min(BAYS, int((width - text_width - 36) // BAY_PITCH))
-    is_unknown = any(server.is_unread for server in servers) and not any(
-        server.vms for server in servers
-    )
+    labels = [_label(server, width) for server in servers]
+    text_width = max((label.width for label in labels), default=0)
+    text_height = max((label.height for label in labels), default=0)
+    bays = min(MAX_BAYS, int((width - text_width - 36) // BAY_PITCH))
+    has_vms = any(server.vms for server in servers)
+    is_load_unknown = not has_vms and any(server.is_unread for server in servers)
     return NodeStyle(
         width,
         tray_height=round(max(58, width * 0.4)),
-        chassis_height=max([46, *(block.height + 16 for block in blocks)]),
-        rows=0 if is_unknown else grid_rows(servers, width - 2 * PADDING),
+        chassis_height=max(46, text_height + 16),
+        rows=0 if is_load_unknown else grid_rows(servers, width - 2 * PADDING),
         bays=bays if bays >= MIN_BAYS else 0,
     )
 
 
 def _label(server: Server, width: float) -> Block:
-    return fit(server.title, NAME, width - 32) + fit(server.note, SPEC, width - 18)
+    return fit(server.title, NAME, width - 32) + fit(SEPARATOR.join(server.facts), SPEC, width - 18)
 
 
 def node_shape(server: Server, x: float, y: float, style: NodeStyle, noun: str) -> Group:
-    outline = Rect(x, y, style.width, style.height)
+    shapes: list[Shape] = []
+    if server.count > 1:  # two outlines behind the node suggest a stack
+        for offset in (8, 4):
+            shapes.append(Rect(x + offset, y - offset, style.width, style.height, "d-tray", 6))
+    shapes.append(Rect(x, y, style.width, style.tray_height + 6, "d-tray", 6))
+    if style.rows:
+        grid = Rect(x + PADDING, y + PADDING, style.width - 2 * PADDING, style.tray_height - 14)
+        shapes += memory_grid(server.vms, server.usable_gib, grid, style.rows)
+
     chassis = Rect(x, y + style.tray_height, style.width, style.chassis_height)
-    grid = Rect(x + PADDING, y + PADDING, style.width - 2 * PADDING, style.tray_height - 14)
-    offsets = (8, 4) if server.count > 1 else ()
-    shapes: list[Shape] = [
-        *(
-            Rect(x + offset, y - offset, style.width, style.height, "d-tray", 6)
-            for offset in offsets
-        ),
-        Rect(x, y, style.width, style.tray_height + 6, "d-tray", 6),
-        *(memory_grid(server.vms, server.usable_gib, grid, style.rows) if style.rows else ()),
+    shapes += [
         chassis.styled(f"d-chassis is-{server.state}" if server.state else "d-chassis", 5),
         *_label(server, style.width).at(x + 11, chassis.y + chassis.height / 2 - 1),
         *_bays(server, chassis, style.bays),
         *mark(chassis.right - 5, chassis.y - 1, server.mark),
     ]
     if text := badge_text(server, noun):
-        shapes += badge(outline.center, y - 5, text, f"is-{server.state}" if server.state else "")
+        shapes += badge(chassis.center, y - 5, text, f"is-{server.state}" if server.state else "")
     if not server.state and not server.is_unread:
         shapes.append(light(chassis.right - 12, chassis.y + 14))
     return Group(shapes, part=server.id, component=server.component)
@@ -95,30 +98,38 @@ def badge_text(server: Server, noun: str = "node") -> str:
 
 
 def _bays(server: Server, chassis: Rect, count: int) -> list[Shape]:
-    """Return a bay for each of the pool's drives, in the space of ``count`` full-size bays."""
+    """Return a bay for each of the node's pool drives, or ``count`` bays if it has none."""
     if not count:
         return []
     drives = min(server.pool_drives, MAX_DRIVES) or count
-    rows = 1 if drives <= count else 2
-    columns = -(-drives // rows)
-    pitch = min(BAY_PITCH, count * BAY_PITCH / columns)
-    first_x, step = chassis.right - 19 - columns * pitch, (chassis.height - 18) / rows
-    places = (divmod(index, rows) for index in range(drives))
-    bays = [
-        Rect(
-            first_x + x * pitch, chassis.y + 9 + y * step, pitch * 2 / 3, step - 2, radius=pitch / 6
-        )
-        for x, y in places
-    ]
-    style = "d-bay is-pool" if server.pooled and not server.state else "d-bay"
-    failed, working = bays[: server.failed_drives], bays[server.failed_drives :]
-    capacity = max(0, len(working) - (0 if server.state else server.cache_drives))
+    bays = _bay_outlines(chassis, drives, count)
+    failed_bays, working_bays = bays[: server.failed_drives], bays[server.failed_drives :]
+    is_running = not server.state
+    cache_count = server.cache_drives if is_running else 0
+    capacity_count = max(0, len(working_bays) - cache_count)
+    capacity_style = "d-bay is-pool" if server.pooled and is_running else "d-bay"
     groups = (
-        (failed, "d-bay is-failed"),
-        (working[:capacity], style),
-        (working[capacity:], "d-bay is-cache"),
+        Group(failed_bays, "d-bay is-failed"),
+        Group(working_bays[:capacity_count], capacity_style),
+        Group(working_bays[capacity_count:], "d-bay is-cache"),
     )
-    return [Group(shapes, css) for shapes, css in groups if shapes]
+    return [group for group in groups if group.shapes]
+
+
+def _bay_outlines(chassis: Rect, drives: int, full_size_bays: int) -> list[Rect]:
+    """Fit ``drives`` bays into the space of ``full_size_bays``, in two rows if necessary."""
+    rows = 1 if drives <= full_size_bays else 2
+    columns = math.ceil(drives / rows)
+    pitch = min(BAY_PITCH, full_size_bays * BAY_PITCH / columns)
+    row_pitch = (chassis.height - 18) / rows
+    first_x = chassis.right - 19 - columns * pitch
+    bays = []
+    for index in range(drives):
+        column, row = divmod(index, rows)
+        x = first_x + column * pitch
+        y = chassis.y + 9 + row * row_pitch
+        bays.append(Rect(x, y, pitch * 2 / 3, row_pitch - 2, radius=pitch / 6))
+    return bays
 
 
 def node_port_shapes(
@@ -129,11 +140,12 @@ def node_port_shapes(
     If the node has both NICs and HBAs, each kind has its mark on its own side.
     """
     slots = port_slots(server)
-    pitch = min(TARGET + 2 if selectable else 24, (outline.width - 4) / max(1, slots))
-    places, y = spread(outline.center, slots, pitch), outline.bottom + 1
+    pitch = min(TOUCH_TARGET + 2 if selectable else 24, (outline.width - 4) / max(1, slots))
+    places = spread(outline.center, slots, pitch)
+    y = outline.bottom + 1
     shapes: list[Shape] = []
-    if last := server.hba_mark or server.nic_mark:
-        shapes += mark(places.pop(), y + 2, last)
+    if right_mark := server.hba_mark or server.nic_mark:
+        shapes += mark(places.pop(), y + 2, right_mark)
     if server.hba_mark and server.nic_mark:
         shapes += mark(places.pop(0), y + 2, server.nic_mark)
     placed = list(zip(server.ports, places, strict=True))

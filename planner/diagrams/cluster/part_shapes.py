@@ -7,12 +7,12 @@ from itertools import accumulate
 from planner.diagrams.cluster.labels import LABEL, NAME, NOTE, SPEC, Block, fit
 from planner.diagrams.cluster.model import Part, Store
 from planner.diagrams.cluster.shapes import Group, Rect, Shape, spread
-from planner.diagrams.cluster.symbols import TARGET, light, mark, port_shape
-from planner.diagrams.text import SEPARATOR
+from planner.diagrams.cluster.symbols import TOUCH_TARGET, light, mark, port_shape
+from planner.diagrams.text import SEPARATOR, Face
 
 PADDING, GAP = 10, 6
 VOLUME_PADDING = 6
-ROOMY_SWITCH = 104  # a smaller switch has no status light
+FULL_SWITCH_WIDTH = 104  # a smaller switch has no status light
 
 
 def _style(name: str, part: Part) -> str:
@@ -24,12 +24,13 @@ def _group(part: Part, shapes: Sequence[Shape]) -> Group:
 
 
 def site_header_height(site: Part, width: float) -> float:
-    return max(TARGET + 2, fit(site.title, LABEL, width - 44).height + 12)
+    return max(TOUCH_TARGET + 2, fit(site.title, LABEL, width - 44).height + 12)
 
 
 def site_shapes(site: Part, frame: Rect) -> list[Shape]:
     """Return the frame around a site, and its name, which is the part that can be selected."""
-    title, header = fit(site.title, LABEL, frame.width - 44), site_header_height(site, frame.width)
+    title = fit(site.title, LABEL, frame.width - 44)
+    header = site_header_height(site, frame.width)
     name: list[Shape] = [
         Rect(frame.x + 4, frame.y + 2, title.width + 16, header - 2, "d-target", 6),
         *title.at(frame.x + 12, frame.y + header / 2 + 1),
@@ -40,34 +41,45 @@ def site_shapes(site: Part, frame: Rect) -> list[Shape]:
 
 def switch_shapes(switches: Sequence[tuple[Part, Rect]]) -> tuple[list[Shape], float]:
     """Return a row of switches with names of one size, and the height that they all get."""
-    rooms = [box.width - (36 if box.width >= ROOMY_SWITCH else 8) for _, box in switches]
-    parts = [(part, text_width) for (part, _), text_width in zip(switches, rooms, strict=True)]
-    faces = (
-        face for part, text_width in parts for _, face in fit(part.title, NAME, text_width).lines
-    )
-    face = min(faces, key=lambda face: face.size, default=NAME)
-    labels = [
-        fit(part.title, face, text_width) + fit(part.note, SPEC, text_width)
-        for part, text_width in parts
-    ]
+    face = _smallest_name_face(switches)
+    labels = []
+    for part, box in switches:
+        text_width = _switch_text_width(box)
+        labels.append(fit(part.title, face, text_width) + fit(part.note, SPEC, text_width))
     height = max(34, *(label.height + 12 for label in labels))
-    return [
-        _switch_shape(part, Rect(box.x, box.y, box.width, height), label)
-        for (part, box), label in zip(switches, labels, strict=True)
-    ], height
+    shapes: list[Shape] = []
+    for (part, box), label in zip(switches, labels, strict=True):
+        shapes.append(_switch_shape(part, Rect(box.x, box.y, box.width, height), label))
+    return shapes, height
+
+
+def _smallest_name_face(switches: Sequence[tuple[Part, Rect]]) -> Face:
+    faces = []
+    for part, box in switches:
+        name = fit(part.title, NAME, _switch_text_width(box))
+        faces += [face for _, face in name.lines]
+    return min(faces, key=lambda face: face.size, default=NAME)
+
+
+def _switch_text_width(box: Rect) -> float:
+    return box.width - (36 if box.width >= FULL_SWITCH_WIDTH else 8)
 
 
 def _switch_shape(part: Part, box: Rect, label: Block) -> Group:
     middle = box.y + box.height / 2
     chassis = box.styled(_style("d-chassis", part), 5)
-    if box.width < ROOMY_SWITCH:
+    if box.width < FULL_SWITCH_WIDTH:
         return _group(part, [chassis, *label.at(box.center, middle, "middle")])
     status = mark(box.right - 13, middle, part.state) or [light(box.right - 12, middle)]
     return _group(part, [chassis, *label.at(box.x + 11, middle), *status])
 
 
+def _label(part: Part, text_width: float) -> Block:
+    return fit(part.title, LABEL, text_width) + fit(part.note, NOTE, text_width)
+
+
 def pill_label(part: Part, width: float) -> Block:
-    return fit(part.title, LABEL, width - 18) + fit(part.note, NOTE, width - 18)
+    return _label(part, width - 18)
 
 
 def pill_height(part: Part, width: float) -> float:
@@ -96,7 +108,7 @@ class _Row:
         ]
 
     @property
-    def advance(self) -> float:
+    def height_with_gap(self) -> float:
         return self.height + GAP if self.height else 0
 
 
@@ -105,7 +117,7 @@ def _cell_width(width: float, count: int) -> float:
 
 
 def _row(cells: Sequence[tuple[Part | None, Block]], widths: Sequence[float]) -> _Row:
-    heights = [max(TARGET - 1, block.height + 8) for part, block in cells if part]
+    heights = [max(TOUCH_TARGET - 1, block.height + 8) for part, block in cells if part]
     return _Row(cells, widths, max(heights, default=0))
 
 
@@ -125,56 +137,70 @@ def _controller_row(store: Store, width: float) -> _Row:
 def _volume_row(store: Store, width: float) -> _Row:
     """Return each volume by name if there is room for that, or else their summary."""
     for parts in (store.volumes, store.summary):
-        blocks = [fit(part.title, LABEL, 110) + fit(part.note, NOTE, 110) for part in parts]
-        least = [block.width + VOLUME_PADDING for block in blocks]
-        equal = _cell_width(width, len(parts))
-        spare = equal - sum(least) / max(1, len(parts))
-        if spare >= 0 and all(len(block.lines) <= 3 for block in blocks):
-            widths = [equal if equal >= max(least) else min_width + spare for min_width in least]
-            return _row(list(zip(parts, blocks, strict=True)), widths)
-    text_width = equal - VOLUME_PADDING
-    cells = [
-        (part, fit(part.title, LABEL, text_width) + fit(part.note, NOTE, text_width))
-        for part in parts
-    ]
-    return _row(cells, [equal] * len(cells))
+        if row := _row_if_it_fits(parts, width):
+            return row
+    # As a last resort, the summary wraps onto as many lines as it needs.
+    cell_width = _cell_width(width, len(store.summary))
+    cells = [(part, _label(part, cell_width - VOLUME_PADDING)) for part in store.summary]
+    return _row(cells, [cell_width] * len(cells))
+
+
+def _row_if_it_fits(parts: Sequence[Part], width: float) -> _Row | None:
+    """Return a row with up to three lines in each box. Boxes are equally wide if possible."""
+    labels = [_label(part, 110) for part in parts]
+    min_widths = [label.width + VOLUME_PADDING for label in labels]
+    equal_width = _cell_width(width, len(parts))
+    spare_per_box = equal_width - sum(min_widths) / max(1, len(parts))
+    if spare_per_box < 0 or any(len(label.lines) > 3 for label in labels):
+        return None
+    if all(min_width <= equal_width for min_width in min_widths):
+        widths = [equal_width] * len(parts)
+    else:
+        widths = [min_width + spare_per_box for min_width in min_widths]
+    return _row(list(zip(parts, labels, strict=True)), widths)
 
 
 class StoreShape:
     """An array or the pool of a given width: controllers, then volumes, then its name."""
 
     def __init__(self, store: Store, width: float) -> None:
-        self.store, self.width = store, width
+        self.store = store
+        self.width = width
         self.controllers = _controller_row(store, width)
         self.volumes = _volume_row(store, width)
-        name, note = (NAME, SPEC) if store.kind == "array" else (LABEL, NOTE)
+
+        name_face, note_face = (NAME, SPEC) if store.kind == "array" else (LABEL, NOTE)
         text_width = width - 2 * PADDING - 2
-        self.left, self.right = (
-            fit(store.part.title, name, text_width),
-            fit(store.part.note, note, text_width),
-        )
-        if self.left.width + self.right.width + 8 > text_width:
-            self.left, self.right = self.left + self.right, Block()
-        self.name_height = self.left.height + 11
-        rows = max(GAP, self.controllers.advance + self.volumes.advance)
-        self.height = PADDING - 4 + rows + self.name_height
+        name = fit(store.part.title, name_face, text_width)
+        note = fit(SEPARATOR.join(store.facts), note_face, text_width)
+        if name.width + note.width + 8 <= text_width:
+            self.left_text, self.right_text = name, note
+        else:  # the note goes below the name
+            self.left_text, self.right_text = name + note, Block()
+
+        self.name_height = self.left_text.height + 11
+        rows_height = max(GAP, self.controllers.height_with_gap + self.volumes.height_with_gap)
+        self.height = PADDING - 4 + rows_height + self.name_height
 
     def shapes(self, x: float, y: float) -> list[Shape]:
-        store, box = self.store, Rect(x, y, self.width, self.height)
+        store = self.store
+        box = Rect(x, y, self.width, self.height)
         style = {"array": "d-chassis", "pool": "d-pool", "missing": "d-missing"}[store.kind]
         middle = box.bottom - self.name_height / 2 - 2
         body = [
             box.styled(_style(style, store.part), 6),
-            *self.left.at(x + PADDING + 1, middle),
-            *self.right.at(box.right - PADDING - 1, middle, "end"),
+            *self.left_text.at(x + PADDING + 1, middle),
+            *self.right_text.at(box.right - PADDING - 1, middle, "end"),
             *(mark(box.right - 5, y, store.part.state) or mark(box.right - 5, y, store.mark)),
         ]
         ports = self.port_places(x)
         return [
             _group(store.part, body),
             *self._cells(self.controllers, box, y + PADDING, "d-bay"),
-            *self._cells(self.volumes, box, y + PADDING + self.controllers.advance, "d-volume"),
-            *(port_shape(port, ports[port.id], y - 1, self._pitch) for port in store.ports),
+            *self._cells(
+                self.volumes, box, y + PADDING + self.controllers.height_with_gap, "d-volume"
+            ),
+            *(port_shape(port, ports[port.id], y - 1, self._port_pitch) for port in store.ports),
         ]
 
     @staticmethod
@@ -187,22 +213,19 @@ class StoreShape:
         return shapes
 
     @property
-    def _pitch(self) -> float:
-        most = max((len(controller.ports) for controller in self.store.controllers), default=1)
-        return min(30, _cell_width(self.width, len(self.store.controllers)) / most)
+    def _port_pitch(self) -> float:
+        max_ports = max((len(controller.ports) for controller in self.store.controllers), default=1)
+        return min(30, _cell_width(self.width, len(self.store.controllers)) / max_ports)
 
     def port_places(self, x: float) -> dict[str, float]:
         """Return the horizontal position of each port by ID, if the array starts at ``x``."""
         boxes = self.controllers.boxes(Rect(x, 0, self.width, 0), 0)
-        return {
-            port.id: place
-            for controller, box in zip(self.store.controllers, boxes, strict=True)
-            for port, place in zip(
-                controller.ports,
-                spread(box.center, len(controller.ports), self._pitch),
-                strict=True,
-            )
-        }
+        x_by_port = {}
+        for controller, box in zip(self.store.controllers, boxes, strict=True):
+            positions = spread(box.center, len(controller.ports), self._port_pitch)
+            for port, port_x in zip(controller.ports, positions, strict=True):
+                x_by_port[port.id] = port_x
+        return x_by_port
 
 
 def min_store_width(store: Store) -> float:

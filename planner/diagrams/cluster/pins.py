@@ -2,14 +2,14 @@
 
 import math
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import chain, count, takewhile
 from statistics import median_high, median_low
 from typing import NamedTuple
 
 from planner.core.grouping import by_key
+from planner.core.paths import names_in, path
 from planner.diagrams.cluster.options import Pin
 from planner.diagrams.cluster.shapes import Group, Shape, Text
-from planner.diagrams.cluster.symbols import TARGET, disc
+from planner.diagrams.cluster.symbols import TOUCH_TARGET, disc
 from planner.diagrams.text import Face
 
 RADIUS, PITCH = 11, 22
@@ -28,26 +28,38 @@ def pin_shapes(pins: Sequence[Pin], anchors: Mapping[str, Anchor], width: float)
     """Yield the pins, given the anchors by path. A pin whose place is taken moves sideways."""
     centers: list[tuple[float, float]] = []
     for pin in pins:
-        pin_anchors = dict.fromkeys(
-            anchor for part in pin.parts for anchor in _anchors_of(part, anchors)
-        )
-        for owner, owner_anchors in by_key(
-            (anchor.owner, anchor) for anchor in pin_anchors
-        ).items():
-            start, y = (
-                min(max(RADIUS, _middle(owner_anchors)), width - RADIUS),
-                max(RADIUS, owner_anchors[0].y),
-            )
-            to_the_right = takewhile(lambda x: x <= width - RADIUS, count(start, PITCH))
-            places = chain(to_the_right, count(start, -PITCH))
-            x = next(
-                x
-                for x in places
-                if all(math.dist((x, y), center) > PITCH - 1 for center in centers)
-            )
+        for owner, owner_anchors in _anchors_by_owner(pin, anchors).items():
+            y = max(RADIUS, owner_anchors[0].y)
+            x = _free_x(_middle(owner_anchors), y, centers, width)
             centers.append((x, y))
             number = Text(x, y + 4.6, str(pin.number), NUMBER, "middle")
             yield Group([disc(x, y, RADIUS, f"d-pin is-{pin.level}"), number], part=owner)
+
+
+def _anchors_by_owner(pin: Pin, anchors: Mapping[str, Anchor]) -> dict[str, list[Anchor]]:
+    pin_anchors = [anchor for part in pin.parts for anchor in _anchors_of(part, anchors)]
+    return by_key((anchor.owner, anchor) for anchor in dict.fromkeys(pin_anchors))
+
+
+def _free_x(
+    preferred_x: float, y: float, centers: Sequence[tuple[float, float]], width: float
+) -> float:
+    """Find a place clear of the pins at ``centers``, searching to the right and then the left."""
+
+    def is_free(x: float) -> bool:
+        return all(math.dist((x, y), center) > PITCH - 1 for center in centers)
+
+    max_x = width - RADIUS
+    start = min(max(RADIUS, preferred_x), max_x)
+    x = start
+    while x <= max_x:
+        if is_free(x):
+            return x
+        x += PITCH
+    x = start
+    while not is_free(x):
+        x -= PITCH
+    return x
 
 
 def _middle(anchors: Sequence[Anchor]) -> float:
@@ -56,7 +68,7 @@ def _middle(anchors: Sequence[Anchor]) -> float:
         median_low(anchor.x for anchor in anchors),
         median_high(anchor.x for anchor in anchors),
     )
-    return (low + high) / 2 if high - low <= TARGET else low
+    return (low + high) / 2 if high - low <= TOUCH_TARGET else low
 
 
 def _anchors_of(part: str, anchors: Mapping[str, Anchor]) -> list[Anchor]:
@@ -65,5 +77,6 @@ def _anchors_of(part: str, anchors: Mapping[str, Anchor]) -> list[Anchor]:
         return [anchors[part]]
     if not part:
         return []
-    items = [anchor for name, anchor in anchors.items() if name.rpartition("/")[0] == part]
-    return items or _anchors_of(part.rpartition("/")[0], anchors)
+    names = names_in(part)
+    children = [anchor for subject, anchor in anchors.items() if names_in(subject)[:-1] == names]
+    return children or _anchors_of(path(*names[:-1]), anchors)

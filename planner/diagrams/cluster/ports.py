@@ -22,7 +22,7 @@ MAX_PARALLEL_CABLES = 4  # more than these would not fit between two switches
 
 
 @once_per_plan
-def _cabled(plan: Plan) -> Mapping[str, CabledPort]:
+def _cabled_ports_by_id(plan: Plan) -> Mapping[str, CabledPort]:
     return {port.subject: port for port in cabled_ports(plan)}
 
 
@@ -43,24 +43,36 @@ def node_ports(plan: Plan, node: Node, failure: FailureResult | None) -> tuple[P
 def _node_port(
     plan: Plan, node: Node, adapters: Sequence[Nic | Hba], failure: FailureResult | None
 ) -> Port:
-    cabled = next((adapter for adapter in adapters if adapter.switch), adapters[0])
-    subject = port_id(node, cabled)
-    kinds = {adapter.kind for adapter in adapters if isinstance(adapter, Hba) and adapter.kind}
-    traffic = _traffic(plan, _cabled(plan)[subject]) | kinds
+    """Return the physical port that the ``adapters`` share."""
+    cabled_adapter = next((adapter for adapter in adapters if adapter.switch), adapters[0])
+    subject = port_id(node, cabled_adapter)
+    hbas = [adapter for adapter in adapters if isinstance(adapter, Hba)]
+    protocols = {hba.kind for hba in hbas if hba.kind}
+    traffic = _traffic(plan, _cabled_ports_by_id(plan)[subject]) | protocols
+    names = " and ".join(adapter.name for adapter in adapters)
+    socket = (node.name.casefold(), physical_port(cabled_adapter))
+    return Port(
+        id=subject,
+        title=f"{names} on {node.name}",
+        role="storage" if isinstance(adapters[-1], Hba) else traffic_role(traffic),
+        traffic=traffic,
+        failed=failure is not None and socket in failure.broken.sockets,
+        component=_selectable_component(node, adapters, failure),
+    )
+
+
+def _selectable_component(
+    node: Node, adapters: Sequence[Nic | Hba], failure: FailureResult | None
+) -> Component:
+    """Return the port's failed adapter, so that selecting it restores it, or else its first."""
     components = [
         Component("nic" if isinstance(adapter, Nic) else "hba", (node.name, adapter.name))
         for adapter in adapters
     ]
-    selected = (component for component in components if failure and component in failure.parts)
-    socket = (node.name.casefold(), physical_port(cabled))
-    return Port(
-        subject,
-        f"{' and '.join(adapter.name for adapter in adapters)} on {node.name}",
-        "storage" if isinstance(adapters[-1], Hba) else traffic_role(traffic),
-        traffic,
-        failed=failure is not None and socket in failure.broken.sockets,
-        component=next(selected, components[0]),
-    )
+    for component in components:
+        if failure and component in failure.parts:
+            return component
+    return components[0]
 
 
 def array_port(plan: Plan, array: StorageArray, port: ArrayPort) -> Port:
@@ -90,16 +102,18 @@ def traffic_role(traffic: frozenset[str]) -> Role:
 @once_per_plan
 def drawn_switches(plan: Plan) -> tuple[Switch, ...]:
     """Return the plan's switches, Fibre Channel last, except those that serve only the BMCs."""
-    users = by_key(
-        (port.switch.casefold(), port.uses)
-        for port in cabled_ports(plan)
-        if port.switch and not isinstance(port.device, Switch)
-    )
-    only_bmcs = {
-        name for name, uses in users.items() if all((BMC, "") in port_uses for port_uses in uses)
-    }
-    drawn = (switch for switch in plan.switches if switch.name.casefold() not in only_bmcs)
-    return tuple(sorted(drawn, key=lambda switch: switch.kind == "fibre_channel"))
+    bmc_switches = set()
+    data_switches = set()
+    for port in cabled_ports(plan):
+        if not port.switch or isinstance(port.device, Switch):
+            continue
+        if (BMC, "") in port.uses:
+            bmc_switches.add(port.switch.casefold())
+        else:
+            data_switches.add(port.switch.casefold())
+    hidden_names = bmc_switches - data_switches
+    switches = [switch for switch in plan.switches if switch.name.casefold() not in hidden_names]
+    return tuple(sorted(switches, key=lambda switch: switch.kind == "fibre_channel"))
 
 
 def read_cables(
@@ -117,18 +131,20 @@ def _port_cables(
 ) -> Iterator[Cable]:
     order = {port.id: index for index, port in enumerate(visible_ports)}
     for port in visible_ports:
-        cabled = _cabled(plan)[port.id]
+        cabled = _cabled_ports_by_id(plan)[port.id]
         switch = plan.switch_by_name.get((cabled.switch or "").casefold())
         partner = direct_partners(plan).get(port.id)
         down = port.id in down_ports
         if switch:
-            down |= bool(damage.switch(switch.name)) or _cut(plan, damage, cabled.device, switch)
+            down |= bool(damage.switch(switch.name)) or _are_sites_cut_off(
+                plan, damage, cabled.device, switch
+            )
             yield Cable(port.id, switch_id(switch), port.role, down)
         elif partner and partner.subject in order:
-            down |= partner.subject in down_ports or _cut(
+            down |= partner.subject in down_ports or _are_sites_cut_off(
                 plan, damage, cabled.device, partner.device
             )
-            if order[port.id] < order[partner.subject]:
+            if order[port.id] < order[partner.subject]:  # only one of the two ends yields it
                 yield Cable(port.id, partner.subject, port.role, down)
         elif port.role != "spare" and port.id not in spare_array_ports(plan):
             yield Cable(port.id, None, port.role, down)
@@ -139,9 +155,9 @@ def _switch_cables(plan: Plan, damage: FailureOverlay) -> Iterator[Cable]:
     for link in switch_links(plan):
         if link.a in drawn and link.b in drawn:
             first, second = drawn[link.a], drawn[link.b]
-            down = bool(damage.switch(first.name) or damage.switch(second.name)) or _cut(
-                plan, damage, first, second
-            )
+            down = bool(
+                damage.switch(first.name) or damage.switch(second.name)
+            ) or _are_sites_cut_off(plan, damage, first, second)
             cable = Cable(
                 switch_id(first), switch_id(second), _link_role(plan, link, first, second), down
             )
@@ -169,14 +185,16 @@ def _carries_only_storage(plan: Plan, *switches: Switch) -> bool:
     return bool(traffic & STORAGE_TRAFFIC) and traffic <= STORAGE_TRAFFIC | CLUSTER_TRAFFIC
 
 
-def _cut(plan: Plan, damage: FailureOverlay, *ends: Node | Switch | StorageArray) -> bool:
+def _are_sites_cut_off(
+    plan: Plan, damage: FailureOverlay, *ends: Node | Switch | StorageArray
+) -> bool:
     """Return whether two devices are in different sites whose site links have all failed."""
     if damage.loss is None or not damage.loss.broken.links:
         return False
     sites = {(end.site or "").casefold() for end in ends}
-    between = {
+    link_names = {
         link.name.casefold()
         for link in plan.site_links
         if {(link.a or "").casefold(), (link.b or "").casefold()} == sites
     }
-    return bool(between) and between <= damage.loss.broken.links
+    return bool(link_names) and link_names <= damage.loss.broken.links

@@ -1,6 +1,6 @@
 """Reads a plan into the model of the drawing, and sorts its hardware into sites."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, count
 
 from planner.analysis.connections.storage_paths import stack_members
@@ -34,46 +34,83 @@ def read_cluster(plan: Plan, options: DrawingOptions, columns: int) -> Cluster:
     """Return the model of a plan, with its nodes folded into about ``columns`` columns."""
     damage = FailureOverlay(plan, options.failure)
     storage = StorageReader(plan, options, damage)
-    servers = list(read_servers(plan, options, damage, columns))
-    arrays = [(array, storage.array(array)) for array in physical_arrays(plan)]
-    hosted = [storage.array(array) for array in hosted_arrays(plan)]
-    stretched = site_count(plan) > 1
+    is_stretched = site_count(plan) > 1
+    node_servers = list(read_servers(plan, options, damage, columns))
+    array_stores = [(array, storage.array(array)) for array in physical_arrays(plan)]
+    sites = tuple(_read_sites(plan, options, damage, node_servers, array_stores))
+    servers = [server for _, server in node_servers]
+    stores = [store for _, store in array_stores]
 
-    def site_of(device: Node | Switch | StorageArray) -> str:
-        return (device.site or "").casefold() if stretched else ""
-
-    in_sites = by_key((site_of(switch), switch) for switch in drawn_switches(plan))
-    ethernet, fibre_channel = count(1), count(1)
-    switches = [
-        (switch, _switch(plan, switch, next(numbers), options, damage))
-        for switch in chain.from_iterable(in_sites.values())
-        for numbers in (fibre_channel if switch.kind == "fibre_channel" else ethernet,)
-    ]
-    with_uplink = {uplink.switch for uplink in uplinks(plan)}
-    client_sites = {site_of(switch) for switch, _ in switches if switch.name in with_uplink}
-    of_nodes = (site_of(node) for node, _ in servers)
-    keys = dict.fromkeys((*of_nodes, *in_sites, *map(site_of, physical_arrays(plan))))
-    sites = tuple(
-        Site(
-            _site(plan, key, damage) if stretched else None,
-            tuple(server for node, server in servers if site_of(node) == key),
-            tuple(part for switch, part in switches if site_of(switch) == key),
-            _client_network(plan, key, options) if key in client_sites else None,
-            tuple(store for array, store in arrays if site_of(array) == key),
-        )
-        for key in keys or [""]
-    )
-    pools = list(filter(None, (storage.without_array(), *hosted)))
-    stores = [store for _, store in arrays]
-    links = _site_links(plan, damage) if stretched else ()
+    pools = [storage.array(array) for array in hosted_arrays(plan)]
+    if pool := storage.without_array():
+        pools.insert(0, pool)
     witness = storage.witness([*stores, *pools])
-    shared = tuple(filter(None, (*links, *storage.replication(), *pools, witness)))
-    remote = witness if client_sites and not stretched and _has_remote_witness(plan) else None
-    columns_shown = [server for _, server in servers]
-    ports = ports_of(columns_shown, stores)
-    cables = read_cables(plan, ports, set(_dead_ports(columns_shown, stores)), damage)
-    notice, is_placed = vm_notice(plan, options), not place_all(plan).undecided
-    return Cluster(sites, cables, shared, notice, is_placed, plan.is_existing, remote)
+
+    shared: list[Store | Part] = []
+    if is_stretched:
+        shared += _site_links(plan, damage)
+    shared += storage.replication()
+    shared += pools
+    if witness:
+        shared.append(witness)
+
+    has_uplinks = any(site.client_network for site in sites)
+    is_witness_remote = has_uplinks and not is_stretched and _has_remote_witness(plan)
+    down_ports = set(_down_ports(servers, stores))
+    return Cluster(
+        sites=sites,
+        cables=read_cables(plan, ports_of(servers, stores), down_ports, damage),
+        shared=tuple(shared),
+        notice=vm_notice(plan, options),
+        is_placed=not place_all(plan).undecided,
+        is_existing=plan.is_existing,
+        remote_witness=witness if is_witness_remote else None,
+    )
+
+
+def _read_sites(
+    plan: Plan,
+    options: DrawingOptions,
+    damage: FailureOverlay,
+    node_servers: Sequence[tuple[Node, Server]],
+    array_stores: Sequence[tuple[StorageArray, Store]],
+) -> Iterator[Site]:
+    """Sort the hardware into sites. Unless the cluster is stretched, there is one unnamed site."""
+    is_stretched = site_count(plan) > 1
+
+    def site_key(device: Node | Switch | StorageArray) -> str:
+        return (device.site or "").casefold() if is_stretched else ""
+
+    servers = by_key((site_key(node), server) for node, server in node_servers)
+    switches = by_key((site_key(switch), switch) for switch in drawn_switches(plan))
+    stores = by_key((site_key(array), store) for array, store in array_stores)
+    numbers = _switch_numbers(chain.from_iterable(switches.values()))
+    uplink_switches = {uplink.switch for uplink in uplinks(plan)}
+
+    site_keys = list(dict.fromkeys([*servers, *switches, *stores])) or [""]
+    for key in site_keys:
+        site_switches = switches.get(key, [])
+        switch_parts = [
+            _switch(plan, switch, numbers[switch.name], options, damage) for switch in site_switches
+        ]
+        has_uplink = any(switch.name in uplink_switches for switch in site_switches)
+        yield Site(
+            part=_site(plan, key, damage) if is_stretched else None,
+            servers=tuple(servers.get(key, [])),
+            switches=tuple(switch_parts),
+            client_network=_client_network(plan, key, options) if has_uplink else None,
+            stores=tuple(stores.get(key, [])),
+        )
+
+
+def _switch_numbers(switches: Iterable[Switch]) -> dict[str, int]:
+    """Return a number for each switch name, counting Ethernet and Fibre Channel separately."""
+    ethernet, fibre_channel = count(1), count(1)
+    numbers = {}
+    for switch in switches:
+        counter = fibre_channel if switch.kind == "fibre_channel" else ethernet
+        numbers[switch.name] = next(counter)
+    return numbers
 
 
 def _has_remote_witness(plan: Plan) -> bool:
@@ -81,12 +118,13 @@ def _has_remote_witness(plan: Plan) -> bool:
     return witness.type == "cloud" or (witness.type == "file_share" and not witness.on_cluster)
 
 
-def _dead_ports(servers: Sequence[Server], stores: Sequence[Store]) -> Iterator[str]:
+def _down_ports(servers: Sequence[Server], stores: Sequence[Store]) -> Iterator[str]:
     for server in servers:
         yield from (port.id for port in server.ports if port.failed or server.state == "failed")
     for store in stores:
         for controller in store.controllers:
-            if "failed" in (store.part.state, controller.part and controller.part.state):
+            has_failed = controller.part is not None and controller.part.state == "failed"
+            if has_failed or store.part.state == "failed":
                 yield from (port.id for port in controller.ports)
 
 
@@ -115,12 +153,11 @@ def _site(plan: Plan, key: str, damage: FailureOverlay) -> Part:
 def _client_network(plan: Plan, site: str, options: DrawingOptions) -> Part:
     if options.anonymous:
         return Part(CLIENT_NETWORK, "Your network")
-    subnets = (
-        network.subnet
-        for network in plan.networks_for("management")
-        if not site or (network.site or site).casefold() == site
-    )
-    return Part(CLIENT_NETWORK, "Client network", next(filter(None, subnets), ""))
+    for network in plan.networks_for("management"):
+        is_at_site = not site or not network.site or network.site.casefold() == site
+        if is_at_site and network.subnet:
+            return Part(CLIENT_NETWORK, "Client network", network.subnet)
+    return Part(CLIENT_NETWORK, "Client network")
 
 
 def _site_links(plan: Plan, damage: FailureOverlay) -> Iterator[Part]:
@@ -129,7 +166,8 @@ def _site_links(plan: Plan, damage: FailureOverlay) -> Iterator[Part]:
     for link in plan.site_links:
         if not {(link.a or "").casefold(), (link.b or "").casefold()} <= with_nodes:
             continue
-        link_id, component = path("site_links", link.name), Component("link", (link.name,))
+        link_id = path("site_links", link.name)
+        component = Component("link", (link.name,))
         title = f"{link.a} to {link.b}"
         if damage.loss and link.name.casefold() in damage.loss.broken.links:
             yield Part(link_id, title, "Site link failed", "failed", component)

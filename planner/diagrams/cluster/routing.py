@@ -1,8 +1,13 @@
-"""Routes the cables between the parts that the layout has placed."""
+"""Routes the cables between the parts that the layout has placed.
+
+Most cables curve from one row to the next. A cable that returns to its own row runs along a
+horizontal lane, which it reserves so that no other cable covers it. Switches that are next to each
+other are joined by a straight line.
+"""
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -10,8 +15,11 @@ from planner.diagrams.cluster.model import CLIENT_NETWORK, Cable
 from planner.diagrams.cluster.shapes import Path, Rect, Shape, short, spread
 
 UP, DOWN = -1, 1
-LANE, FIRST_LANE, GUTTER_LANE, CORNER = 8, 14, 5, 8
-STUB = 16
+LANE = 8  # between horizontal lanes
+FIRST_LANE = 14  # from a plug to the nearest lane
+GUTTER_LANE = 5  # between the vertical lanes in the gutter
+CORNER_RADIUS = 8
+STUB_LENGTH = 16  # of a cable whose far end is not shown
 Point = tuple[float, float]
 
 
@@ -24,6 +32,11 @@ class Plug(NamedTuple):
     site: int
 
 
+class PlacedSwitch(NamedTuple):
+    box: Rect
+    site: int
+
+
 @dataclass(slots=True)
 class Places:
     """The positions of everything that has cables. Sites are identified by their index.
@@ -33,7 +46,7 @@ class Places:
     """
 
     ports: dict[str, Plug] = field(default_factory=dict)
-    switches: dict[str, tuple[Rect, int]] = field(default_factory=dict)
+    switches: dict[str, PlacedSwitch] = field(default_factory=dict)
     clients: dict[int, Rect] = field(default_factory=dict)
     corridors: dict[int, Rect] = field(default_factory=dict)
     gutter: float | None = None
@@ -43,72 +56,78 @@ class Router:
     """Turns cables into paths, and gives each of them a socket on its switch."""
 
     def __init__(self, cables: Sequence[Cable], places: Places) -> None:
-        self.cables, self.places = cables, places
+        self.cables = cables
+        self.places = places
         self.sockets: list[Shape] = []
-        self._plugs: dict[tuple[int, str], Plug] = {}
-        self._waypoints: dict[int, float] = {}
-        self._lanes: defaultdict[tuple[float, int], list[tuple[float, float]]] = defaultdict(list)
-        self._mesh_bottoms: dict[float, float] = {}  # by the height of the nodes' ports
-        self._gutter_cables = 0
-        self._parallel = Counter((cable.a, cable.b) for cable in cables)
-        self._drawn: Counter[tuple[str, str | None]] = Counter()
+
+        self._plugs: dict[tuple[int, str], Plug] = {}  # by cable index and part ID
+        self._corridor_xs: dict[int, float] = {}  # by cable index
         self._plug_into_switches()
         self._plug_into_clients()
         self._plan_corridors()
-        self._paths = {
-            index: self._path(index) for index in sorted(range(len(cables)), key=self._turn)
-        }
+
+        # The reserved x ranges, by the y of a row of plugs and the number of the lane
+        self._lanes: defaultdict[tuple[float, int], list[tuple[float, float]]] = defaultdict(list)
+        # The y of the lowest cable between nodes, by the y of their ports
+        self._mesh_bottoms: dict[float, float] = {}
+        self._gutter_cables = 0
+        self._parallel_total = Counter((cable.a, cable.b) for cable in cables)
+        self._parallel_routed: Counter[tuple[str, str | None]] = Counter()
+        self._paths: dict[int, str] = {}
+        for index in sorted(range(len(cables)), key=self._routing_order):
+            self._paths[index] = self._route(index)
 
     def shapes(self, wanted: Callable[[Cable], bool]) -> list[Shape]:
         """Return the ``wanted`` cables, each on a casing that keeps crossings readable."""
-        paths = {index: path for index, path in self._paths.items() if wanted(self.cables[index])}
+        indexes = [index for index, cable in enumerate(self.cables) if wanted(cable)]
         shapes: list[Shape] = []
-        for index in sorted(
-            paths, key=lambda index: (not self.cables[index].down, self.cables[index].role, index)
-        ):
+        for index in sorted(indexes, key=self._painting_order):
             cable = self.cables[index]
+            path = self._paths[index]
             if cable.down:
-                shapes.append(Path(paths[index], "d-cable is-down"))
+                shapes.append(Path(path, "d-cable is-down"))
             elif cable.b is None:
-                shapes.append(Path(paths[index], f"d-cable is-{cable.role} is-open"))
+                shapes.append(Path(path, f"d-cable is-{cable.role} is-open"))
             else:
-                shapes += [
-                    Path(paths[index], "d-casing"),
-                    Path(paths[index], f"d-cable is-{cable.role}"),
-                ]
+                shapes += [Path(path, "d-casing"), Path(path, f"d-cable is-{cable.role}")]
         return shapes
 
-    def _x(self, end: str, near: str) -> float:
-        """Return the horizontal position of one end of a cable whose other end is ``near``."""
-        places = self.places
+    def _painting_order(self, index: int) -> tuple[bool, str]:
+        """Sort cables that are down first, so that working ones cover them."""
+        cable = self.cables[index]
+        return not cable.down, cable.role
+
+    def _routing_order(self, index: int) -> tuple[bool, float]:
+        """Sort direct cables first, and short ones before long ones, for the nearest lanes."""
+        cable = self.cables[index]
+        span = abs(self._x(cable.a, cable.b) - self._x(cable.b, cable.a)) if cable.b else 0
+        return cable.b not in self.places.ports, span
+
+    def _x(self, end: str, other_end: str) -> float:
+        """Return the horizontal position of the part at one ``end`` of a cable."""
         if end == CLIENT_NETWORK:
-            return places.clients[places.switches[near][1]].center
-        return places.ports[end].x if end in places.ports else places.switches[end][0].center
+            return self.places.clients[self._site(other_end)].center
+        if end in self.places.ports:
+            return self.places.ports[end].x
+        return self.places.switches[end].box.center
 
     def _site(self, end: str) -> int:
-        places = self.places
-        return places.ports[end].site if end in places.ports else places.switches[end][1]
-
-    def _turn(self, index: int) -> tuple[bool, float]:
-        """Return the order of routing: direct cables first, and short ones before long ones."""
-        cable = self.cables[index]
-        span = abs(self._x(cable.a, "") - self._x(cable.b, cable.a)) if cable.b else 0
-        return cable.b not in self.places.ports, span
+        if end in self.places.ports:
+            return self.places.ports[end].site
+        return self.places.switches[end].site
 
     def _uses_gutter(self, start: str, end: str) -> bool:
         stacked = self.places.gutter is not None
         return stacked and end != CLIENT_NETWORK and self._site(start) != self._site(end)
 
     def _are_neighbors(self, first: str, second: str) -> bool:
+        """Return whether two parts are switches next to each other at the same site."""
         switches = self.places.switches
-        if (
-            first not in switches
-            or second not in switches
-            or switches[first][1] != switches[second][1]
-        ):
+        if first not in switches or second not in switches:
             return False
         order = list(switches)
-        return abs(order.index(first) - order.index(second)) == 1
+        is_adjacent = abs(order.index(first) - order.index(second)) == 1
+        return is_adjacent and switches[first].site == switches[second].site
 
     def _plug_into_switches(self) -> None:
         """Spread the cables along each side of a switch, in the order of their far ends."""
@@ -116,22 +135,26 @@ class Router:
         for index, cable in enumerate(self.cables):
             if cable.b is None or self._are_neighbors(cable.a, cable.b):
                 continue
-            for end, far in ((cable.a, cable.b), (cable.b, cable.a)):
+            for end, far_end in ((cable.a, cable.b), (cable.b, cable.a)):
                 if end in self.places.switches:
-                    port = self.places.ports.get(far)
-                    far_x = math.inf if self._uses_gutter(end, far) else self._x(far, end)
-                    sides[end, -port.direction if port else DOWN].append((far_x, index))
-        for (end, direction), plugged in sides.items():
-            box, site = self.places.switches[end]
-            pitch = min(24, (box.width - 10) / len(plugged))
-            width, edge = min(10, pitch - 1), box.y if direction == UP else box.bottom
-            places = spread(box.center, len(plugged), pitch)
-            for (_, index), x in zip(sorted(plugged), places, strict=True):
-                self._plugs[index, end] = Plug(x, edge + 4 * direction, direction, site)
-                style = f"d-port is-{self.cables[index].role}"
-                self.sockets.append(
-                    Rect(x - width / 2, edge - 3.5 + direction / 2, width, 7, style, 1.5)
-                )
+                    far_port = self.places.ports.get(far_end)
+                    direction = -far_port.direction if far_port else DOWN
+                    far_x = math.inf if self._uses_gutter(end, far_end) else self._x(far_end, end)
+                    sides[end, direction].append((far_x, index))
+        for (switch_id, direction), cables in sides.items():
+            self._add_sockets(switch_id, direction, [index for _, index in sorted(cables)])
+
+    def _add_sockets(self, switch_id: str, direction: int, cable_indexes: list[int]) -> None:
+        box, site = self.places.switches[switch_id]
+        pitch = min(24, (box.width - 10) / len(cable_indexes))
+        width = min(10, pitch - 1)
+        edge_y = box.y if direction == UP else box.bottom
+        socket_y = edge_y - 3.5 + direction / 2
+        positions = spread(box.center, len(cable_indexes), pitch)
+        for index, x in zip(cable_indexes, positions, strict=True):
+            self._plugs[index, switch_id] = Plug(x, edge_y + 4 * direction, direction, site)
+            style = f"d-port is-{self.cables[index].role}"
+            self.sockets.append(Rect(x - width / 2, socket_y, width, 7, style, 1.5))
 
     def _plug_into_clients(self) -> None:
         for site, box in self.places.clients.items():
@@ -145,57 +168,68 @@ class Router:
                 self._plugs[index, CLIENT_NETWORK] = Plug(x, box.y, UP, site)
 
     def _plan_corridors(self) -> None:
-        ports = self.places.ports
-        for site, box in self.places.corridors.items():
-            direct = sorted(
-                (ports[cable.a].x, index)
-                for index, cable in enumerate(self.cables)
-                if cable.a in ports and cable.b in ports and ports[cable.a].site == site
-                if ports[cable.a].direction != ports[cable.b].direction
-            )
-            places = spread(box.center, len(direct), box.width / max(1, len(direct)))
-            self._waypoints |= {index: x for (_, index), x in zip(direct, places, strict=True)}
+        """Spread the direct cables from nodes to arrays across each site's corridor."""
+        for site, corridor in self.places.corridors.items():
+            cables = []
+            for index, cable in enumerate(self.cables):
+                start = self.places.ports.get(cable.a)
+                end = self.places.ports.get(cable.b or "")
+                if start and end and start.site == site and start.direction != end.direction:
+                    cables.append((start.x, index))
+            positions = spread(corridor.center, len(cables), corridor.width / max(1, len(cables)))
+            for (_, index), x in zip(sorted(cables), positions, strict=True):
+                self._corridor_xs[index] = x
 
-    def _path(self, index: int) -> str:
+    def _route(self, index: int) -> str:
+        """Return the SVG path data for a cable, reserving the lanes that it uses."""
         cable = self.cables[index]
         if cable.b is None:
             plug = self.places.ports[cable.a]
-            return f"M{short(plug.x)} {short(plug.y)}V{short(plug.y + STUB * plug.direction)}"
+            end_y = plug.y + STUB_LENGTH * plug.direction
+            return f"M{short(plug.x)} {short(plug.y)}V{short(end_y)}"
         if self._are_neighbors(cable.a, cable.b):
             return self._between_neighbors(cable.a, cable.b)
-        a, end = (
-            self._plugs.get((index, part)) or self.places.ports[part] for part in (cable.a, cable.b)
-        )
+        start = self._plugs.get((index, cable.a)) or self.places.ports[cable.a]
+        end = self._plugs.get((index, cable.b)) or self.places.ports[cable.b]
         if self._uses_gutter(cable.a, cable.b):
-            return self._through_gutter(a, end)
-        if a.direction == end.direction:
-            y = self._lane(a, end.x)
-            if cable.a in self.places.ports:
-                y += LANE * a.direction  # to pass the stubs of other ports
-                self._mesh_bottoms[a.y] = max(y, self._mesh_bottoms.get(a.y, y))
-            return _rounded([(a.x, a.y), (a.x, y), (end.x, y), (end.x, end.y)])
-        start = f"M{short(a.x)} {short(a.y)}"
-        if bottom := self._mesh_bottoms.get(a.y):  # Crossing it at a right angle keeps it readable.
-            start, a = f"{start}V{short(bottom)}", a._replace(y=bottom)
-        if index not in self._waypoints:
-            return start + _curve((a.x, a.y), (end.x, end.y))
-        x, box = self._waypoints[index], self.places.corridors[a.site]
-        down = _curve((a.x, a.y), (x, box.y))
-        return f"{start}{down}V{short(box.bottom)}{_curve((x, box.bottom), (end.x, end.y))}"
+            return self._through_gutter(start, end)
+        if start.direction == end.direction:
+            return self._within_row(start, end, joins_ports=cable.a in self.places.ports)
+        return self._between_rows(start, end, self._corridor_xs.get(index))
+
+    def _within_row(self, start: Plug, end: Plug, *, joins_ports: bool) -> str:
+        y = self._reserve_lane(start, end.x)
+        if joins_ports:
+            y += LANE * start.direction  # to pass the stubs of other ports
+            self._mesh_bottoms[start.y] = max(y, self._mesh_bottoms.get(start.y, y))
+        return _rounded([(start.x, start.y), (start.x, y), (end.x, y), (end.x, end.y)])
+
+    def _between_rows(self, start: Plug, end: Plug, corridor_x: float | None) -> str:
+        x, y = start.x, start.y
+        path = f"M{short(x)} {short(y)}"
+        if y in self._mesh_bottoms:  # cross the cables between the nodes at a right angle
+            y = self._mesh_bottoms[y]
+            path += f"V{short(y)}"
+        if corridor_x is not None:
+            corridor = self.places.corridors[start.site]
+            path += _curve((x, y), (corridor_x, corridor.y))
+            x, y = corridor_x, corridor.bottom
+            path += f"V{short(y)}"
+        return path + _curve((x, y), (end.x, end.y))
 
     def _between_neighbors(self, first: str, second: str) -> str:
-        left_box, right_box = sorted(self.places.switches[end][0] for end in (first, second))
-        count = self._parallel[first, second]
-        y = spread(left_box.y + left_box.height / 2, count, min(8, 26 / count))[
-            self._drawn[first, second]
-        ]
-        self._drawn[first, second] += 1
+        left_box, right_box = sorted(self.places.switches[end].box for end in (first, second))
+        count = self._parallel_total[first, second]
+        heights = spread(left_box.y + left_box.height / 2, count, min(8, 26 / count))
+        y = heights[self._parallel_routed[first, second]]
+        self._parallel_routed[first, second] += 1
         return f"M{short(left_box.right)} {short(y)}H{short(right_box.x)}"
 
     def _through_gutter(self, start: Plug, end: Plug) -> str:
         x = (self.places.gutter or 0) + self._gutter_cables * GUTTER_LANE
         self._gutter_cables += 1
-        first, last = self._lane(start, x), self._lane(end, x)
+        first = self._reserve_lane(start, x)
+        last = self._reserve_lane(end, x)
         return _rounded(
             [
                 (start.x, start.y),
@@ -207,7 +241,7 @@ class Router:
             ]
         )
 
-    def _lane(self, plug: Plug, to: float) -> float:
+    def _reserve_lane(self, plug: Plug, to: float) -> float:
         """Reserve the nearest free horizontal lane from a plug to ``to``, and return its height."""
         from_x, to_x = sorted((plug.x, to))
         number = 0
@@ -221,23 +255,31 @@ class Router:
 
 
 def _curve(start: Point, end: Point) -> str:
-    middle, x = short((start[1] + end[1]) / 2), short(end[0])
-    return f"C{short(start[0])} {middle} {x} {middle} {x} {short(end[1])}"
+    """Return an S-curve that leaves ``start`` and reaches ``end`` vertically."""
+    start_x, start_y = start
+    end_x, end_y = end
+    middle_y = short((start_y + end_y) / 2)
+    return f"C{short(start_x)} {middle_y} {short(end_x)} {middle_y} {_point_text(end)}"
 
 
 def _rounded(points: Sequence[Point]) -> str:
     """Return a path along horizontal and vertical lines, with rounded corners."""
+    path = f"M{_point_text(points[0])}"
+    for before, corner, after in zip(points, points[1:], points[2:], strict=False):
+        bend_start = _step_toward(corner, before)
+        bend_end = _step_toward(corner, after)
+        path += f"L{_point_text(bend_start)}Q{_point_text(corner)} {_point_text(bend_end)}"
+    return f"{path}L{_point_text(points[-1])}"
 
-    def pair(point: Point) -> str:
-        return f"{short(point[0])} {short(point[1])}"
 
-    def toward(corner: Point, other: Point) -> Point:
-        share = min(0.5, CORNER / max(math.dist(corner, other), 0.1))
-        x, y = corner
-        return x + (other[0] - x) * share, y + (other[1] - y) * share
+def _step_toward(corner: Point, target: Point) -> Point:
+    """Return the point one corner radius toward ``target``, but no more than halfway there."""
+    share = min(0.5, CORNER_RADIUS / max(math.dist(corner, target), 0.1))
+    x, y = corner
+    target_x, target_y = target
+    return x + (target_x - x) * share, y + (target_y - y) * share
 
-    def corners() -> Iterator[str]:
-        for before, corner, after in zip(points, points[1:], points[2:], strict=False):
-            yield f"L{pair(toward(corner, before))}Q{pair(corner)} {pair(toward(corner, after))}"
 
-    return f"M{pair(points[0])}{''.join(corners())}L{pair(points[-1])}"
+def _point_text(point: Point) -> str:
+    x, y = point
+    return f"{short(x)} {short(y)}"

@@ -21,7 +21,6 @@ from planner.diagrams.cluster.model import Server, State, Vm, VmState
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import node_ports
 from planner.diagrams.failure_overlay import FailureOverlay
-from planner.diagrams.text import SEPARATOR
 from planner.schema import Node
 
 STATES: dict[str, State] = {"lost": "failed", "hit": "stopped", "": ""}
@@ -36,30 +35,38 @@ def read_servers(
     plan: Plan, options: DrawingOptions, damage: FailureOverlay, columns: int
 ) -> Iterator[tuple[Node, Server]]:
     """Yield each column with the node in front, which is the one that a failure affects most."""
-    parts = options.failure.parts if options.failure else ()
-    selected = {part.names[0] for part in parts if part.kind in OF_NODES}
     vms = _vms_by_node(plan, options.failure)
     arrivals = _arrivals(options.failure)
+    for stack in _stacks(plan, options, damage, columns):
+        front = max(stack, key=lambda node: _affected_gib(vms[node.name]))
+        hidden_nodes = [node for node in stack if node is not front]
+        server = replace(
+            _server(plan, (front, *hidden_nodes), vms[front.name], options, damage),
+            arrivals=sum(arrivals[node.name] for node in stack),
+            vm_total=_total_if_unlike([vms[node.name] for node in stack]),
+        )
+        if server.arrivals and hidden_nodes:
+            name = f"server {plan.nodes.index(front) + 1}" if options.anonymous else front.name
+            server = replace(server, facts=(f"Showing {name} (+{arrivals[front.name]:,})",))
+        if options.marks:
+            server = _with_marks(plan, stack, server)
+        yield front, server
+
+
+def _stacks(
+    plan: Plan, options: DrawingOptions, damage: FailureOverlay, columns: int
+) -> list[Stack]:
+    """Stack similar nodes. A node that has failed, or has a failed part, gets its own column."""
+    failed_parts = options.failure.parts if options.failure else ()
+    node_names = {part.names[0] for part in failed_parts if part.kind in OF_NODES}
 
     def traits(node: Node) -> tuple[Hashable, ...]:
         cabling = tuple((port.switch or "").casefold() for port in ports(node))
         return (node.site or "").casefold(), damage.node(node.name), cabling, _size(plan, node)
 
-    for stack in fold_nodes(
-        plan.nodes, columns, alone=lambda node: node.name in selected, traits=traits
-    ):
-        front = max(stack, key=lambda node: _affected_gib(vms[node.name]))
-        ordered = (front, *(node for node in stack if node is not front))
-        server = _server(plan, ordered, vms[front.name], options, damage)
-        server = replace(
-            server,
-            arrivals=sum(arrivals[node.name] for node in stack),
-            vm_total=_total_if_unlike([vms[node.name] for node in stack]),
-        )
-        if server.arrivals and len(stack) > 1:
-            name = f"server {plan.nodes.index(front) + 1}" if options.anonymous else front.name
-            server = replace(server, note=f"Showing {name} (+{arrivals[front.name]:,})")
-        yield front, _with_marks(plan, stack, server) if options.marks else server
+    return fold_nodes(
+        plan.nodes, columns, alone=lambda node: node.name in node_names, traits=traits
+    )
 
 
 def _arrivals(failure: FailureResult | None) -> Counter[str]:
@@ -71,7 +78,8 @@ def _arrivals(failure: FailureResult | None) -> Counter[str]:
 
 def _total_if_unlike(loads: Sequence[Sequence[Vm]]) -> int | None:
     """Count the VMs on the nodes of a stack, or return None if they all have the same tiles."""
-    if len({tuple(sorted((vm.memory_gib, vm.state) for vm in vms)) for vms in loads}) == 1:
+    tiles_per_node = [sorted((vm.memory_gib, vm.state) for vm in vms) for vms in loads]
+    if all(tiles == tiles_per_node[0] for tiles in tiles_per_node):
         return None
     return sum(vm.state != "gone" for vms in loads for vm in vms)
 
@@ -85,35 +93,42 @@ def _server(
 ) -> Server:
     front = stack[0]
     positions = {node.name: index for index, node in enumerate(plan.nodes)}
-    names = tuple(node.name for node in stack)
     if options.anonymous:
-        names = tuple(str(positions[name] + 1) for name in names)
-    title = " and ".join(names) if len(names) == 2 else name_span(names)
-    if options.anonymous:
-        is_plural = len(names) == 2 or (len(names) > 2 and are_consecutive(names))
-        title = f"{'Servers' if is_plural else 'Server'} {title}"
+        title = _anonymous_title(tuple(str(positions[node.name] + 1) for node in stack))
+    else:
+        title = _title(tuple(node.name for node in stack))
+
     component = Component("node", (front.name,))
-    drained = options.drain and options.failure and component in options.failure.parts
-    drives = options.failure.broken.drives if options.failure else ()
-    sizes = {"Not read" if node.name in unread_nodes(plan) else _size(plan, node) for node in stack}
-    pooled = plan.storage.type == "storage_spaces_direct" and bool(front.drives)
+    is_drained = options.drain and options.failure and component in options.failure.parts
+    failed_drives = options.failure.broken.drives if options.failure else ()
+    is_pooled = plan.storage.type == "storage_spaces_direct" and bool(front.drives)
     return Server(
         id=path("nodes", front.name),
         title=title,
-        note=sizes.pop() if len(sizes) == 1 else "Different sizes",
+        facts=_common_size(plan, stack),
         count=len(stack),
-        state="drained" if drained else STATES[damage.node(front.name)],
+        state="drained" if is_drained else STATES[damage.node(front.name)],
         component=component,
         ports=node_ports(plan, front, options.failure),
         usable_gib=node_rooms(plan)[positions[front.name]].memory / PARTS_OF_A_GIB,
         vms=tuple(vms),
-        pooled=pooled,
+        pooled=is_pooled,
         behind=tuple(path("nodes", node.name) for node in stack[1:]),
-        pool_drives=sum(drive.count or 0 for drive in front.drives) if pooled else 0,
-        cache_drives=cache_drives(front) if pooled else 0,
-        failed_drives=sum(node == front.name.casefold() for node, _ in drives),
+        pool_drives=sum(drive.count or 0 for drive in front.drives) if is_pooled else 0,
+        cache_drives=cache_drives(front) if is_pooled else 0,
+        failed_drives=sum(node == front.name.casefold() for node, _ in failed_drives),
         is_unread=front.name in unread_nodes(plan),
     )
+
+
+def _title(names: tuple[str, ...]) -> str:
+    return " and ".join(names) if len(names) == 2 else name_span(names)
+
+
+def _anonymous_title(numbers: tuple[str, ...]) -> str:
+    is_range = len(numbers) > 2 and are_consecutive(numbers)
+    noun = "Servers" if len(numbers) == 2 or is_range else "Server"
+    return f"{noun} {_title(numbers)}"
 
 
 def cache_drives(node: Node) -> int:
@@ -135,34 +150,44 @@ def _with_marks(plan: Plan, stack: Stack, server: Server) -> Server:
     )
 
 
-def _size(plan: Plan, node: Node) -> str:
+def _common_size(plan: Plan, stack: Stack) -> tuple[str, ...]:
+    unread_names = unread_nodes(plan)
+    sizes = {("Not read",) if node.name in unread_names else _size(plan, node) for node in stack}
+    return sizes.pop() if len(sizes) == 1 else ("Different sizes",)
+
+
+def _size(plan: Plan, node: Node) -> tuple[str, ...]:
     """Return a node's cores and memory, with the processor vendor if another node's differs."""
     vendor = node.processor.vendor
     is_mixed = vendor and any(other.processor.vendor not in (vendor, None) for other in plan.nodes)
-    noun = f"{choice(vendor, 'Processor.vendor')} core" if is_mixed else "core"
-    cores = pluralize(node.processor.cores, noun) if node.processor.cores else ""
-    memory = gib(node.memory_gib) if node.memory_gib else ""
-    return SEPARATOR.join(filter(None, (cores, memory))) or "Not sized"
+    facts = []
+    if node.processor.cores:
+        noun = f"{choice(vendor, 'Processor.vendor')} core" if is_mixed else "core"
+        facts.append(pluralize(node.processor.cores, noun))
+    if node.memory_gib:
+        facts.append(gib(node.memory_gib))
+    return tuple(facts) or ("Not sized",)
 
 
 def _vms_by_node(plan: Plan, failure: FailureResult | None) -> Mapping[str, list[Vm]]:
     """Return the VMs of each node. A VM that stays down is listed on the node where it ran."""
     by_node: defaultdict[str, list[Vm]] = defaultdict(list)
-    before = place_all(plan).hosts
-    if not before:
+    hosts_before = place_all(plan).hosts
+    if not hosts_before:
         return by_node
     states = _vm_states(failure)
-    after = failure.hosts if failure else before
-    emptied = set(before.values()) - set(after.values())
+    hosts_after = failure.hosts if failure else hosts_before
+    emptied_nodes = set(hosts_before.values()) - set(hosts_after.values())
     instances = vm_instances(plan)
-    for name in {**before, **after}:
-        memory, state = instances[name].vm.memory_gib or 0, states.get(name, "running")
-        first = before.get(name)
-        host = first if state == "down" else after.get(name, first)
+    for name in {**hosts_before, **hosts_after}:
+        memory = instances[name].vm.memory_gib or 0
+        state = states.get(name, "running")
+        old_host = hosts_before.get(name)
+        host = old_host if state == "down" else hosts_after.get(name, old_host)
         if host:
             by_node[host].append(Vm(name, memory, state))
-        if first and first != host and first in emptied:
-            by_node[first].append(Vm(name, memory, "gone"))
+        if old_host and old_host != host and old_host in emptied_nodes:
+            by_node[old_host].append(Vm(name, memory, "gone"))
     return by_node
 
 
@@ -180,7 +205,8 @@ def _vm_states(failure: FailureResult | None) -> dict[str, VmState]:
 
 def vm_notice(plan: Plan, options: DrawingOptions) -> str:
     """Return a sentence about the VMs that have no node, or "" if every VM runs."""
-    placement, failure = place_all(plan), options.failure
+    placement = place_all(plan)
+    failure = options.failure
     if failure and (down := len({*failure.vms_not_placed, *failure.gone})):
         at_worst = "At worst, " if failure.is_undecided else ""
         return f"{at_worst}{pluralize(down, 'VM')} {'stays' if down == 1 else 'stay'} down"

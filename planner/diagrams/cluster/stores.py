@@ -1,6 +1,8 @@
 """Reads the arrays, the storage pool, their volumes and the witness."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
 
 from planner.analysis.failures import Component
 from planner.analysis.failures.components import with_kind
@@ -17,7 +19,6 @@ from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import array_port
 from planner.diagrams.cluster.servers import STATES, cache_drives, site_count
 from planner.diagrams.failure_overlay import FailureOverlay
-from planner.diagrams.text import SEPARATOR
 from planner.schema import StorageArray, Volume
 
 WITNESS_ID = "quorum/witness"
@@ -37,40 +38,64 @@ WITNESSES = {
 }
 
 
+class VolumeBoxes(NamedTuple):
+    """Two ways to show volumes: a box for each one, or a summary in as few boxes as possible."""
+
+    detailed: tuple[Part, ...]
+    summary: tuple[Part, ...]
+
+
+def is_witness_box(box: Store | Part) -> bool:
+    return isinstance(box, Part) and box.id == WITNESS_ID
+
+
 class StorageReader:
     """Turns the storage of a plan into the boxes of the drawing."""
 
     def __init__(self, plan: Plan, options: DrawingOptions, damage: FailureOverlay) -> None:
-        self.plan, self.options, self.damage = plan, options, damage
+        self.plan = plan
+        self.options = options
+        self.damage = damage
 
     def array(self, array: StorageArray) -> Store:
-        plan, name = self.plan, array.name
-        state = STATES[self.damage.array(name)]
-        size = f"{storage_size(array.usable_gib)} usable" if array.usable_gib else ""
-        size = "" if self.options.anonymous else size  # the proposal states it in its own unit
-        protocol = PROTOCOLS.get(plan.type_of(array) or "")
-        hosted = is_hosted(plan, array)
-        if hosted:
-            protocol = "Runs on the servers" if self.options.anonymous else "Runs on the nodes"
-        note = SEPARATOR.join(filter(None, (protocol, size)))
-        note = {"failed": "Failed", "stopped": "Unreachable"}.get(state, note)
-        array_id = path("storage", "arrays", name)
+        """Return an array's box. Storage software that runs on the nodes is drawn like a pool."""
+        plan = self.plan
+        runs_on_nodes = is_hosted(plan, array)
+        part = Part(
+            id=path("storage", "arrays", array.name),
+            title=self._array_title(array),
+            state=STATES[self.damage.array(array.name)],
+            component=None if runs_on_nodes else Component("array", (array.name,)),
+        )
         volumes = [volume for volume in plan.storage.volumes if self._is_on(volume, array)]
+        boxes = self._volume_boxes(volumes, "share" if plan.type_of(array) == "smb" else "volume")
+        replicas = tuple(self._replicas(array))
         certifications = ((array.certification, version) for version in plan.node_versions)
-        component = None if hosted else Component("array", (name,))
-        boxes = self._volumes(volumes, "share" if plan.type_of(array) == "smb" else "volume")
-        copies = tuple(self._replicas(array))
         return Store(
-            "pool" if hosted else "array",
-            Part(array_id, self._array_title(array), note, state, component),
-            () if hosted else tuple(self._controllers(array)),
-            boxes[0] + copies,
-            boxes[1] + copies,
+            kind="pool" if runs_on_nodes else "array",
+            part=part,
+            facts=tuple(self._array_facts(array, part.state)),
+            controllers=() if runs_on_nodes else tuple(self._controllers(array)),
+            volumes=boxes.detailed + replicas,
+            summary=boxes.summary + replicas,
             mark=worst_mark(plan, certifications) if self.options.marks else None,
         )
 
+    def _array_facts(self, array: StorageArray, state: State) -> Iterator[str]:
+        if state:
+            yield "Failed" if state == "failed" else "Unreachable"
+            return
+        if is_hosted(self.plan, array):
+            yield f"Runs on the {self.options.node_noun}s"
+        elif protocol := PROTOCOLS.get(self.plan.type_of(array) or ""):
+            yield protocol
+        if array.usable_gib and not self.options.anonymous:  # the proposal uses its own unit
+            yield f"{storage_size(array.usable_gib)} usable"
+
     def _replicas(self, array: StorageArray) -> Iterator[Part]:
-        for source in () if self.options.anonymous else self.plan.storage.arrays:
+        if self.options.anonymous:
+            return
+        for source in self.plan.storage.arrays:
             if (source.replicates_to or "").casefold() == array.name.casefold():
                 state: State = "stopped" if self.damage.array(array.name) else ""
                 yield Part("", "Replicas", "Offline" if state else f"from {source.name}", state)
@@ -85,8 +110,12 @@ class StorageReader:
         if not self.options.anonymous:
             return array.name
         arrays = self.plan.storage.arrays
-        kind = "File server" if self.plan.type_of(array) == "smb" else "Storage array"
-        kind = "Storage software" if is_hosted(self.plan, array) else kind
+        if is_hosted(self.plan, array):
+            kind = "Storage software"
+        elif self.plan.type_of(array) == "smb":
+            kind = "File server"
+        else:
+            kind = "Storage array"
         return f"{kind} {arrays.index(array) + 1}" if len(arrays) > 1 else kind
 
     def _controllers(self, array: StorageArray) -> Iterator[Controller]:
@@ -103,65 +132,76 @@ class StorageReader:
             state: State = "failed" if self.damage.controller(array.name, name) == "lost" else ""
             component = Component("controller", (array.name, name))
             part_id = path("storage", "arrays", array.name, "controllers", name)
-            note = "Standby" if group[0] in standby else "Active" if standby else ""
+            note = ""
+            if standby:
+                note = "Standby" if group[0] in standby else "Active"
             yield Controller(Part(part_id, title, note, state, component), ports)
 
-    def replication(self) -> Iterator[Part]:
+    def replication(self) -> list[Part]:
         """Return a box for each pair of arrays that replicate in one or both directions."""
-        pairs: dict[frozenset[str], Part] = {}
+        boxes: dict[frozenset[str], Part] = {}
         for array in self.plan.storage.arrays:
-            if target := self.plan.array_by_name.get((array.replicates_to or "").casefold()):
-                pair = frozenset((array.name, target.name))
-                word = "and" if pair in pairs else "to"
-                ends = sorted((array, target), key=self.plan.storage.arrays.index)
-                first, second = map(self._array_title, ends if pair in pairs else (array, target))
-                is_local = (array.site or "").casefold() == (target.site or "").casefold()
-                note = f"{first} {word} {second}"
-                pairs[pair] = Part("", "Storage replication", note, is_local=is_local)
-        return iter(pairs.values())
+            target = self.plan.array_by_name.get((array.replicates_to or "").casefold())
+            if target is None:
+                continue
+            pair = frozenset((array.name, target.name))
+            if pair in boxes:  # the target came first, and replicates to this array
+                note = f"{self._array_title(target)} and {self._array_title(array)}"
+            else:
+                note = f"{self._array_title(array)} to {self._array_title(target)}"
+            is_local = (array.site or "").casefold() == (target.site or "").casefold()
+            boxes[pair] = Part("", "Storage replication", note, is_local=is_local)
+        return list(boxes.values())
 
     def without_array(self) -> Store | None:
         """Return the storage pool, or a placeholder if the plan has neither a pool nor an array."""
         storage = self.plan.storage
-        volumes = self._volumes(
+        if storage.type == "storage_spaces_direct":
+            store = Store("pool", Part("storage", "Storage pool"), (self._pool_drives_text(),))
+        elif storage.arrays:
+            return None
+        else:
+            title = "No array yet" if storage.type else "No storage yet"
+            protocol = PROTOCOLS.get(storage.type or "")
+            store = Store("missing", Part("storage", title), (protocol,) if protocol else ())
+        boxes = self._volume_boxes(
             [volume for volume in storage.volumes if not volume.array], "volume"
         )
-        if storage.type == "storage_spaces_direct":
-            count = sum(drive.count or 0 for node in self.plan.nodes for drive in node.drives)
-            hosts = "the servers" if self.options.anonymous else "the nodes"
-            hosts = f"{site_count(self.plan)} sites" if site_count(self.plan) > 1 else hosts
-            note = f"{pluralize(count, 'drive')} in {hosts}" if count else "No drives yet"
-            cache = sum(cache_drives(node) for node in self.plan.nodes)
-            if cache and not self.options.anonymous:
-                note += f", {cache:,} for cache"
-            if count and nodes_with_unknown_drives(self.plan):
-                note = f"At least {pluralize(count, 'drive')}"
-            return Store("pool", Part("storage", "Storage pool", note), (), *volumes)
-        if storage.arrays:
-            return None
-        title = "No array yet" if storage.type else "No storage yet"
-        part = Part("storage", title, PROTOCOLS.get(storage.type or "", ""))
-        return Store("missing", part, (), *volumes)
+        return replace(store, volumes=boxes.detailed, summary=boxes.summary)
 
-    def _volumes(
-        self, volumes: Sequence[Volume], noun: str
-    ) -> tuple[tuple[Part, ...], tuple[Part, ...]]:
-        """Return a box for each volume, and the same volumes summed up in as few as possible."""
-        witness = [self._witness_disk(volume) for volume in volumes if self._is_witness(volume)]
-        data = [volume for volume in volumes if not self._is_witness(volume)]
+    def _pool_drives_text(self) -> str:
+        count = sum(drive.count or 0 for node in self.plan.nodes for drive in node.drives)
+        if not count:
+            return "No drives yet"
+        drives = pluralize(count, "drive")
+        if nodes_with_unknown_drives(self.plan):
+            return f"At least {drives}"
+        sites = site_count(self.plan)
+        location = f"{sites} sites" if sites > 1 else f"the {self.options.node_noun}s"
+        cache_count = sum(cache_drives(node) for node in self.plan.nodes)
+        if cache_count and not self.options.anonymous:
+            return f"{drives} in {location}, {cache_count:,} for cache"
+        return f"{drives} in {location}"
+
+    def _volume_boxes(self, volumes: Sequence[Volume], noun: str) -> VolumeBoxes:
+        data_volumes = [volume for volume in volumes if not self._is_witness(volume)]
         if self.options.anonymous:  # a buyer would take the small validation disk for VM storage
-            data = [volume for volume in data if not _is_for_validation(volume)]
-        by_state = by_key((self._volume_state(volume), volume) for volume in data)
-        summary = [self._box("", self._count(group, noun), group) for group in by_state.values()]
-        if self.options.anonymous:
-            return tuple(summary), tuple(summary)
-        each_one = [
+            vm_volumes = [volume for volume in data_volumes if not _is_for_validation(volume)]
+            summary = self._summary(vm_volumes, noun)
+            return VolumeBoxes(summary, summary)
+        witness = [self._witness_disk(volume) for volume in volumes if self._is_witness(volume)]
+        named_boxes = [
             self._box(path("storage", "volumes", volume.name), volume.name, [volume])
-            for volume in data
+            for volume in data_volumes
         ]
-        return (*each_one, *witness), (*summary, *witness)
+        return VolumeBoxes((*named_boxes, *witness), (*self._summary(data_volumes, noun), *witness))
 
-    def _count(self, volumes: Sequence[Volume], noun: str) -> str:
+    def _summary(self, volumes: Sequence[Volume], noun: str) -> tuple[Part, ...]:
+        """Return one box for the volumes that are online, and one for those that are offline."""
+        groups = by_key((self._volume_state(volume), volume) for volume in volumes).values()
+        return tuple(self._box("", self._count_text(group, noun), group) for group in groups)
+
+    def _count_text(self, volumes: Sequence[Volume], noun: str) -> str:
         csvs = sum(volume.purpose == "csv" for volume in volumes)
         if self.options.anonymous or noun == "share" or not csvs:
             return pluralize(len(volumes), noun)
@@ -199,7 +239,8 @@ class StorageReader:
         if self.options.anonymous:
             if witness.type in ("disk", "disk_only"):
                 return None
-            title = title if witness.type == "cloud" else "Tiebreaker"
+            if witness.type != "cloud":
+                title = "Tiebreaker"
         if self.damage.witness:
             return Part(WITNESS_ID, title, "Failed", "failed", Component("witness"))
         site = witness.site if witness.site and len(self.plan.sites) > 1 else ""

@@ -106,7 +106,8 @@ class _Writer:
         return self._group(shape)
 
     def _group(self, group: Group) -> str:
-        attributes, body = self._style(group.style), self.write(group.shapes)
+        attributes = self._style(group.style)
+        body = self.write(group.shapes)
         if self.background or self.options.anonymous:
             return f"<g{attributes}>{body}</g>"
         if group.part:

@@ -4,7 +4,7 @@ from planner.diagrams.cluster.labels import BADGE, fit
 from planner.diagrams.cluster.model import Port
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short
 
-TARGET = 26  # the width of a selectable port, which stays above 24 pixels when scaled a little
+TOUCH_TARGET = 26  # the width of a selectable port; still 24 pixels when scaled down a little
 CROSS = "m-3-3l6 6m0-6l-6 6"
 SIGNS: dict[str, str] = {
     "certified": "m-3.4 .2l2.3 2.4l4.4-5",
@@ -45,5 +45,5 @@ def port_shape(port: Port, x: float, y: float, pitch: float, *, selectable: bool
     if port.failed:
         shapes += mark(x, y, "failed")
     if selectable:
-        shapes.append(Rect(x - pitch / 2, y - 7, pitch, TARGET + 2, "d-target", 5))
+        shapes.append(Rect(x - pitch / 2, y - 7, pitch, TOUCH_TARGET + 2, "d-target", 5))
     return Group(shapes, part=port.id, title=port.title, component=port.component)

@@ -17,7 +17,7 @@ from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.part_shapes import min_store_width, pill_label
 from planner.diagrams.cluster.routing import GUTTER_LANE
 from planner.diagrams.cluster.servers import site_count
-from planner.diagrams.cluster.symbols import TARGET
+from planner.diagrams.cluster.symbols import TOUCH_TARGET
 
 
 class Slot(NamedTuple):
@@ -30,6 +30,10 @@ class Slot(NamedTuple):
 class Span(NamedTuple):
     x: float
     width: float
+
+    @property
+    def right(self) -> float:
+        return self.x + self.width
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,8 +53,26 @@ class Format:
     lower_gap: float
 
 
-WIDE = Format(760, 14, 4, Slot(140, 212), Slot(64, 230), Slot(14, 40), 136, 84)
-NARROW = Format(352, 4, 2, Slot(102, 180), Slot(48, 150), Slot(8, 30), 96, 70)
+WIDE = Format(
+    width=760,
+    margin=14,
+    columns=4,
+    node=Slot(140, 212),
+    switch=Slot(64, 230),
+    switch_gaps=Slot(14, 40),
+    upper_gap=136,
+    lower_gap=84,
+)
+NARROW = Format(
+    width=352,
+    margin=4,
+    columns=2,
+    node=Slot(102, 180),
+    switch=Slot(48, 150),
+    switch_gaps=Slot(8, 30),
+    upper_gap=96,
+    lower_gap=70,
+)
 NODE_GAPS, SITE_GAPS, BOTTOM_GAPS = Slot(14, 18), Slot(14, 14), Slot(10, 36)
 EXTRA_FOR_SITES = 80
 MIN_PITCH, MARK_PITCH = 11, 17  # between the ports of a node
@@ -61,20 +83,27 @@ def format_of(options: DrawingOptions) -> Format:
 
 
 def columns_for(plan: Plan, options: DrawingOptions) -> int:
-    """Return how many nodes fit side by side in the drawing.
+    """Return how many nodes fit side by side in the drawing."""
+    form = format_of(options)
+    port_counts = [len(set(map(physical_port, ports(node)))) for node in plan.nodes]
+    port_pitch = TOUCH_TARGET if options.links else MIN_PITCH
+    node_width = max(port_counts, default=0) * port_pitch + 4
+    gap = NODE_GAPS.least
+    max_columns = int((form.width - 2 * form.margin + gap) // (node_width + gap))
+    preferred_columns = len(plan.nodes) if _avoids_stack(plan, options) else form.columns
+    columns = max(1, min(preferred_columns, max_columns))
+    if options.narrow:  # each site has a row of its own
+        return columns * max(1, site_count(plan))
+    return columns
 
-    A phone shows three nodes without a stack if one would hide a failure's effect or direct cables.
-    The wide drawing makes room for a fifth node if that avoids a stack.
-    """
-    form, gap, sites = format_of(options), NODE_GAPS.least, site_count(plan)
-    most_ports = max((len(set(map(physical_port, ports(node)))) for node in plan.nodes), default=0)
-    node_width = most_ports * (TARGET if options.links else MIN_PITCH) + 4
-    fitting = int((form.width - 2 * form.margin + gap) // (node_width + gap))
-    differ = options.failure or options.links or direct_partners(plan)
-    all_three = len(plan.nodes) == 3 and sites <= 1 and differ
-    all_five = len(plan.nodes) == 5 and sites <= 1 and not options.narrow
-    columns = max(1, min(len(plan.nodes) if all_three or all_five else form.columns, fitting))
-    return columns * max(1, sites) if options.narrow else columns
+
+def _avoids_stack(plan: Plan, options: DrawingOptions) -> bool:
+    """Return whether showing every node is worth one more column than usual."""
+    if site_count(plan) > 1:
+        return False
+    if len(plan.nodes) == 3:  # a stack would hide the effect of a failure, or direct cables
+        return bool(options.failure or options.links or direct_partners(plan))
+    return len(plan.nodes) == 5 and not options.narrow
 
 
 def least_width(slots: Sequence[Slot], gaps: Slot) -> float:
@@ -83,15 +112,16 @@ def least_width(slots: Sequence[Slot], gaps: Slot) -> float:
 
 def arrange(slots: Sequence[Slot], row: Span, gaps: Slot) -> list[Span]:
     """Center boxes in a row. The boxes and the gaps all grow by the same share of their range."""
-    between = max(0, len(slots) - 1)
+    gap_count = max(0, len(slots) - 1)
     spare = row.width - least_width(slots, gaps)
-    max_growth = sum(max(0, slot.most - slot.least) for slot in slots) + between * (
+    max_growth = sum(max(0, slot.most - slot.least) for slot in slots) + gap_count * (
         gaps.most - gaps.least
     )
     share = max(0, min(1, spare / max_growth)) if max_growth else 0
     widths = [slot.least + share * max(0, slot.most - slot.least) for slot in slots]
     gap = gaps.least + share * (gaps.most - gaps.least)
-    x, spans = row.x + (row.width - sum(widths) - between * gap) / 2, []
+    x = row.x + (row.width - sum(widths) - gap_count * gap) / 2
+    spans = []
     for width in widths:
         spans.append(Span(x, width))
         x += width + gap
@@ -114,32 +144,35 @@ class Widths:
     """
 
     def __init__(self, cluster: Cluster, options: DrawingOptions) -> None:
-        self.cluster, self.options, self.form = cluster, options, format_of(options)
-        self.framed = cluster.sites[0].part is not None
-        self.padding = (6 if options.narrow else 12) if self.framed else 0
-        own_row = [
-            box
-            for box in cluster.shared
-            if self.framed or (options.narrow and isinstance(box, Part))
-        ]
-        self.shared = tuple(own_row)
-        self._beside_arrays = [box for box in cluster.shared if box not in own_row]
-        margin, least = self.form.margin, [self._least_width(site) for site in cluster.sites]
-        inner_width = self.form.width - 2 * margin
+        self.cluster = cluster
+        self.options = options
+        self.form = format_of(options)
+        self.framed = cluster.sites[0].part is not None  # whether each site has a frame
+        self.padding = 0
+        if self.framed:
+            self.padding = 6 if options.narrow else 12
+        self.shared = tuple(box for box in cluster.shared if self._goes_below_sites(box))
+        self._beside_arrays = [box for box in cluster.shared if not self._goes_below_sites(box)]
+
+        margin = self.form.margin
+        standard_width = self.form.width - 2 * margin
+        min_site_widths = [self._least_width(site) for site in cluster.sites]
         self.gutter: float | None = None
         if options.narrow:
-            lanes = self._cables_between_sites() * GUTTER_LANE
-            width = max(inner_width - lanes, *least)
-            self.sites = [Span(margin, width)] * len(least)
-            self.gutter, inner_width = margin + width + GUTTER_LANE, width + lanes
+            gutter_width = self._cables_between_sites() * GUTTER_LANE
+            site_width = max(standard_width - gutter_width, *min_site_widths)
+            self.whole = Span(margin, site_width + gutter_width)
+            self.sites = [Span(margin, site_width)] * len(cluster.sites)
+            self.gutter = margin + site_width + GUTTER_LANE
         else:
-            slots = [Slot(width, width + inner_width) for width in least]
-            inner_width = max(
-                inner_width + EXTRA_FOR_SITES * self.framed, least_width(slots, SITE_GAPS)
-            )
-            self.sites = arrange(slots, Span(margin, inner_width), SITE_GAPS)
-        self.whole = Span(margin, inner_width)
-        self.total = math.ceil(inner_width + 2 * margin)
+            slots = [Slot(width, width + standard_width) for width in min_site_widths]
+            preferred_width = standard_width + (EXTRA_FOR_SITES if self.framed else 0)
+            self.whole = Span(margin, max(preferred_width, least_width(slots, SITE_GAPS)))
+            self.sites = arrange(slots, self.whole, SITE_GAPS)
+        self.total = math.ceil(self.whole.width + 2 * margin)
+
+    def _goes_below_sites(self, box: Store | Part) -> bool:
+        return self.framed or (self.options.narrow and isinstance(box, Part))
 
     def inside(self, index: int) -> Span:
         x, width = self.sites[index]
@@ -150,7 +183,12 @@ class Widths:
         return Span(x, width - self._stack_overhang(self.cluster.sites[index]))
 
     def node_slot(self) -> Slot:
-        pitch = TARGET if self.options.links else MARK_PITCH if self.options.marks else MIN_PITCH
+        if self.options.links:
+            pitch = TOUCH_TARGET
+        elif self.options.marks:
+            pitch = MARK_PITCH
+        else:
+            pitch = MIN_PITCH
         ports = max(map(port_slots, self.cluster.servers), default=0) * pitch + 4
         return Slot(max(self.form.node.least, ports), max(self.form.node.most, ports))
 
@@ -159,8 +197,14 @@ class Widths:
         slots = [self.form.switch] * len(site.switches)
         on_nodes = {port.id for server in site.servers for port in server.ports}
         on_arrays = {port.id for store in self.cluster.stores for port in store.ports}
-        direct = sum(cable.a in on_nodes and cable.b in on_arrays for cable in self.cluster.cables)
-        return [*slots, Slot(direct * 7, direct * 40)] if direct and slots else slots
+        direct_cables = sum(
+            cable.a in on_nodes and cable.b in on_arrays for cable in self.cluster.cables
+        )
+        return (
+            [*slots, Slot(direct_cables * 7, direct_cables * 40)]
+            if direct_cables and slots
+            else slots
+        )
 
     def bottom_row(self, site: Site) -> list[Store | Part]:
         """Return the boxes below the switches, with directly cabled arrays near their corridor."""
@@ -182,7 +226,7 @@ class Widths:
         return max(120, *rows) + 2 * self.padding
 
     def _stack_overhang(self, site: Site) -> float:
-        """Return the room for the sheets behind a stack in the last column, beyond the margin."""
+        """Return how far a stack in the last column would stick out beyond the margin."""
         is_stack = bool(site.servers) and site.servers[-1].count > 1
         return 6 if is_stack and self.options.narrow else 0
 
