@@ -44,12 +44,12 @@ class Anchor:
             and self.y - NEAR <= y <= self.y + self.height + NEAR
         ):
             return False
-        edges = (self.x, self.x + self.width, self.y, self.y + self.height)
-        distances = (abs(x - edges[0]), abs(x - edges[1]), abs(y - edges[2]), abs(y - edges[3]))
+        right, bottom = self.x + self.width, self.y + self.height
+        distances = (abs(x - self.x), abs(x - right), abs(y - self.y), abs(y - bottom))
         is_thin = min(self.width, self.height) <= THIN
         return is_thin or min(distances) <= NEAR
 
-    def share(self, point: Point) -> Point:
+    def relative_position(self, point: Point) -> Point:
         """Return a point's position as fractions of the shape's width and height."""
         return (
             (point[0] - self.x) / self.width if self.width else 0.5,
@@ -105,72 +105,93 @@ def _place_image(page: _Page, drawing: Drawing) -> None:
 
 def _draw(page: _Page, diagram: Diagram) -> None:
     """Add a diagram to a page, with all shapes first so that lines can attach to any of them."""
-    lines = [line for group in diagram.groups for line in group.lines]
-    ends = [end for line in lines if line.kind == "drop" for end in _ends(line)]
-    trunks = [
-        line for line in lines if line.kind == "bus" or any(_crosses(line, end) for end in ends)
-    ]
+    trunks = _trunks(diagram)
     for group in diagram.groups:
         _draw_shapes(page, group, [line for line in group.lines if line in trunks])
+
     dots = {(dot.x, dot.y): dot for group in diagram.groups for dot in group.dots}
+    connector_ends: set[Point] = set()
     for group in diagram.groups:
-        for path in _join_into_paths([line for line in group.lines if line not in trunks]):
-            _draw_line(page, path, dots)
-    at_ends = {end for line in lines if line not in trunks for end in _ends(line)}
-    for dot in (dot for place, dot in dots.items() if place not in at_ends):  # legend dots
-        fill, edge = ("#ffffff" if dot.hollow else COLOURS[dot.family]), COLOURS[dot.family]
-        frame = (dot.x - DOT / 2, dot.y - DOT / 2, DOT, DOT)
-        page.vertex(frame, f"ellipse;fillColor={fill};strokeColor={edge};html=1")
+        connectors = [line for line in group.lines if line not in trunks]
+        for first_line, path in _join_into_paths(connectors):
+            _draw_line(page, first_line, path, dots)
+            connector_ends.update(path)
+
+    # A connector draws the dots at its ends. The others, such as the legend's, become shapes.
+    for point, dot in dots.items():
+        if point not in connector_ends:
+            _draw_dot(page, dot)
+
+
+def _trunks(diagram: Diagram) -> list[Line]:
+    """Return the lines that others branch off. They are exported as thin shapes to attach to."""
+    lines = [line for group in diagram.groups for line in group.lines]
+    drops = [line for line in lines if line.kind == "drop"]
+    drop_ends = [end for drop in drops for end in _ends(drop)]
+    return [
+        line
+        for line in lines
+        if line.kind == "bus" or any(_crosses(line, end) for end in drop_ends)
+    ]
+
+
+def _draw_dot(page: _Page, dot: Dot) -> None:
+    color = COLOURS[dot.family]
+    fill = WHITE if dot.hollow else color
+    frame = (dot.x - DOT / 2, dot.y - DOT / 2, DOT, DOT)
+    page.vertex(frame, f"ellipse;fillColor={fill};strokeColor={color};html=1")
 
 
 def _ends(line: Line) -> tuple[Point, Point]:
     return (line.x1, line.y1), (line.x2, line.y2)
 
 
-def _crosses(line: Line, end: Point) -> bool:
-    """Return whether the point ``end`` lies on ``line``, strictly between its two ends.
-
-    Such a line is exported as a shape, so that other lines can attach to it.
-    """
-    (min_x, max_x), (top, bottom) = sorted((line.x1, line.x2)), sorted((line.y1, line.y2))
-    x, y = end
-    if top == bottom:
-        return y == top and min_x < x < max_x
-    return min_x == max_x == x and top < y < bottom
+def _crosses(line: Line, point: Point) -> bool:
+    """Return whether a point lies on a horizontal or vertical line, strictly between its ends."""
+    min_x, max_x = sorted((line.x1, line.x2))
+    min_y, max_y = sorted((line.y1, line.y2))
+    x, y = point
+    if min_y == max_y:
+        return y == min_y and min_x < x < max_x
+    return min_x == max_x == x and min_y < y < max_y
 
 
 def _draw_shapes(page: _Page, group: ShapeGroup, trunks: Sequence[Line]) -> None:
     free_labels = list(group.labels)
-    boxes = sorted(group.boxes, key=lambda box: -box.width * box.height)
-    texts = {id(box): _labels_in(box, free_labels) for box in reversed(boxes) if box.kind != "port"}
-    for box in boxes:
-        inside = texts.get(id(box), [])
-        page.anchors.append(page.vertex(_frame(box), _style(box, inside), _html(inside)))
+    largest_first = sorted(group.boxes, key=lambda box: -box.width * box.height)
+    labels_by_box = {}
+    for box in reversed(largest_first):
+        if box.kind != "port":
+            labels_by_box[id(box)] = _claim_labels(box, free_labels)
+    for box in largest_first:
+        labels = labels_by_box.get(id(box), [])
+        page.anchors.append(page.vertex(_frame(box), _style(box, labels), _html(labels)))
     for line in trunks:
-        width = 2 if line.kind == "bus" else 1
-        colour = EDGE if line.kind == "hair" else COLOURS[line.family]
-        left_edge, top = min(line.x1, line.x2), min(line.y1, line.y2)
-        is_flat = line.y1 == line.y2
-        frame = (
-            left_edge - (0 if is_flat else width / 2),
-            top - (width / 2 if is_flat else 0),
-            abs(line.x2 - line.x1) or width,
-            abs(line.y2 - line.y1) or width,
-        )
-        style = f"fillColor={colour};strokeColor=none;html=1"
-        page.anchors.append(page.vertex(frame, style))
+        _draw_trunk(page, line)
     for label in free_labels:
         x, top, right, bottom = label.frame
-        place = "align=left;verticalAlign=middle;spacing=0"
-        style = f"text;{NO_FRAME};html=1;{place};fontColor={INK}"
+        alignment = "align=left;verticalAlign=middle;spacing=0"
+        style = f"text;{NO_FRAME};html=1;{alignment};fontColor={INK}"
         page.vertex((x, top, right - x + 8, bottom - top), style, _html([label]))
+
+
+def _draw_trunk(page: _Page, line: Line) -> None:
+    thickness = 2 if line.kind == "bus" else 1
+    color = EDGE if line.kind == "hair" else COLOURS[line.family]
+    x, y = min(line.x1, line.x2), min(line.y1, line.y2)
+    if line.y1 == line.y2:
+        y -= thickness / 2
+    else:
+        x -= thickness / 2
+    frame = (x, y, abs(line.x2 - line.x1) or thickness, abs(line.y2 - line.y1) or thickness)
+    page.anchors.append(page.vertex(frame, f"fillColor={color};strokeColor=none;html=1"))
 
 
 def _frame(box: Box) -> tuple[float, float, float, float]:
     return box.x, box.y, box.width, box.height
 
 
-def _labels_in(box: Box, free_labels: list[Label]) -> list[Label]:
+def _claim_labels(box: Box, free_labels: list[Label]) -> list[Label]:
     """Remove and return the labels in ``free_labels`` that are positioned inside ``box``.
 
     ``free_labels`` are those that no box has claimed yet. Call this for smaller boxes first, so
@@ -215,48 +236,49 @@ def _join_into_paths(lines: Sequence[Line]) -> Iterator[tuple[Line, list[Point]]
     while unused_lines:
         first = unused_lines.pop(0)
         path: list[Point] = [(first.x1, first.y1), (first.x2, first.y2)]
-        while (follower := _next(path[-1], first, unused_lines)) is not None:
+        while (follower := _continuation(path[-1], first, unused_lines)) is not None:
             line, end = follower
             unused_lines.remove(line)
             path.append(end)
         yield first, path
 
 
-def _next(end: Point, first: Line, unused_lines: Sequence[Line]) -> tuple[Line, Point] | None:
-    """Return (line, far end point) for the line that continues a path at the point ``end``.
+def _continuation(
+    point: Point, first: Line, unused_lines: Sequence[Line]
+) -> tuple[Line, Point] | None:
+    """Return the line that continues a path at ``point``, together with its far end.
 
-    ``first`` is the path's first line. Return None unless exactly one of the ``unused_lines``
-    starts or ends at that point and has the same kind and color (``family``) as ``first``.
+    It must look like the path's ``first`` line. Return None if the path ends or forks there.
     """
-    continuations = [
-        (line, other)
-        for line in unused_lines
-        for point, other in (
-            ((line.x1, line.y1), (line.x2, line.y2)),
-            ((line.x2, line.y2), (line.x1, line.y1)),
-        )
-        if point == end and (line.kind, line.family) == (first.kind, first.family)
-    ]
+    continuations = []
+    for line in unused_lines:
+        if line.kind == first.kind and line.family == first.family:
+            start, end = _ends(line)
+            if start == point:
+                continuations.append((line, end))
+            if end == point:
+                continuations.append((line, start))
     return continuations[0] if len(continuations) == 1 else None
 
 
-def _draw_line(page: _Page, drawn: tuple[Line, list[Point]], dots: dict[Point, Dot]) -> None:
-    line, path = drawn
-    colour = EDGE if line.kind == "hair" else COLOURS[line.family]
-    style = f"endArrow=none;html=1;rounded=0;strokeColor={colour};dashed={int(line.dashed)}"
+def _draw_line(page: _Page, line: Line, path: list[Point], dots: dict[Point, Dot]) -> None:
+    """Add a connector along ``path`` that looks like ``line``, attached to what its ends touch."""
+    color = EDGE if line.kind == "hair" else COLOURS[line.family]
+    style = f"endArrow=none;html=1;rounded=0;strokeColor={color};dashed={int(line.dashed)}"
     ends = {}
-    for point, name, part, mark in (
+    # draw.io has three words for each end: for the shape, the side of it, and the arrowhead.
+    for point, name, side, arrow in (
         (path[0], "source", "exit", "start"),
         (path[-1], "target", "entry", "end"),
     ):
         anchor = _anchor_at(page, point) if line.kind != "hair" else None
         if anchor is not None:
             ends[name] = anchor.id
-            x, y = anchor.share(point)
-            style += f";{part}X={x:.4g};{part}Y={y:.4g};{part}Dx=0;{part}Dy=0;{part}Perimeter=0"
+            x, y = anchor.relative_position(point)
+            style += f";{side}X={x:.4g};{side}Y={y:.4g};{side}Dx=0;{side}Dy=0;{side}Perimeter=0"
         dot = dots.get(point)
         if dot is not None:
-            style += f";{mark}Arrow=oval;{mark}Size={DOT};{mark}Fill={int(not dot.hollow)}"
+            style += f";{arrow}Arrow=oval;{arrow}Size={DOT};{arrow}Fill={int(not dot.hollow)}"
     cell = page.cell(style=style, edge="1", **ends)
     geometry = ElementTree.SubElement(cell, "mxGeometry", {"relative": "1", "as": "geometry"})
     for (x, y), name in ((path[0], "sourcePoint"), (path[-1], "targetPoint")):

@@ -234,13 +234,13 @@ def test_host_diagram_shows_networks_teams_nics_and_switches():
 
     picture = picture_of(plan)
 
-    assert texts(picture, "meet") == [
+    assert texts(picture, "network") == [
         ["N0", "untagged \u00b7 10.0.0.0/24 \u00b7 .7", "Management"],
         ["N1", "VLAN 1 \u00b7 10.0.1.0/24 \u00b7 .7", "Cluster"],
         ["N2", "VLAN 2 \u00b7 10.0.2.0/24 \u00b7 .7", "Live migration"],
         ["N3", "VLAN 3 \u00b7 10.0.3.0/24 \u00b7 .7", "iSCSI \u00b7 with MPIO"],
     ]
-    assert texts(picture, "middle") == [["VSW", "External"], ["SET team", "mode not set"]]
+    assert texts(picture, "switch-or-team") == [["VSW", "External"], ["SET team", "mode not set"]]
     assert texts(picture, "port") == [
         ["NIC0", "25 Gbit/s \u00b7 Slot 0"],
         ["NIC1", "25 Gbit/s \u00b7 Slot 0"],
@@ -288,7 +288,7 @@ def test_identical_nodes_share_one_diagram_with_address_range():
     groups = group_similar_nodes(plan)
 
     assert [group.names for group in groups] == [("HV01", "HV02"), ("HV03",)]
-    assert [texts(host_diagram(plan, group), "meet")[0][1] for group in groups] == [
+    assert [texts(host_diagram(plan, group), "network")[0][1] for group in groups] == [
         "10.0.0.0/24 \u00b7 .1 to .2",
         "10.0.0.0/24 \u00b7 .3",
     ]
@@ -307,7 +307,7 @@ def test_host_diagram_shows_array_ports_reachable_from_each_hba():
 
     picture = picture_of(plan)
 
-    assert texts(picture, "meet") == [
+    assert texts(picture, "network") == [
         ["Storage (Fibre Channel)", "SAN01: P1", "with MPIO"],
         ["Storage (Fibre Channel)", "SAN01: P2", "with MPIO"],
     ]
@@ -322,7 +322,9 @@ def test_vm_only_network_is_shown_without_host_ip_address():
         vms=(vm,),
     )
 
-    assert texts(picture_of(plan), "meet") == [["VMs", "Guests (VLAN 7) \u00b7 no host IP address"]]
+    assert texts(picture_of(plan), "network") == [
+        ["VMs", "Guests (VLAN 7) \u00b7 no host IP address"]
+    ]
 
 
 def test_node_without_ports_or_networks_has_no_host_diagram():

@@ -43,12 +43,15 @@ def test_two_fabrics_are_drawn_above_and_below_nodes():
     topology = storage_topology(two_fabrics())
 
     assert (names(topology.above), names(topology.below)) == (["FC-A"], ["FC-B"])
-    assert [(stand.name, stand.notes) for stand in topology.stands] == [
+    assert [(device.name, device.notes) for device in topology.devices] == [
         ("HV01", ("4 paths",)),
         ("HV02", ("4 paths",)),
         ("SAN01", ()),
     ]
-    assert [cell.name for cell in topology.stands[-1].cells] == ["Controller 1", "Controller 2"]
+    assert [group.name for group in topology.devices[-1].port_groups] == [
+        "Controller 1",
+        "Controller 2",
+    ]
 
 
 def test_storage_description_groups_identically_cabled_nodes():
@@ -88,7 +91,7 @@ def test_cabling_diagram_shows_whether_nic_is_cabled_to_switch_directly_or_has_n
     topology = ethernet_topology(a_plan(a_node(nics=nics), switches=(a_switch(),)))
 
     rails = {rail.key: rail for rail in topology.rails}
-    (node,) = topology.stands
+    (node,) = topology.devices
     assert [(rails[p.rail].name, rails[p.rail].dashed, p.mark) for p in node.plugs] == [
         ("SW1", False, "7"),
         ("Direct cables", True, "HV02 B"),
@@ -100,9 +103,9 @@ def test_array_port_is_labeled_with_its_switch_port():
     array = an_array(ports=(ArrayPort(name="P1", switch="SW1", switch_port="48"),))
     plan = a_plan(switches=(a_switch(),), storage=Storage(type="iscsi", arrays=(array,)))
 
-    (stand,) = ethernet_topology(plan).stands
+    (device,) = ethernet_topology(plan).devices
 
-    assert [(plug.name, plug.mark) for plug in stand.plugs] == [("P1", "48")]
+    assert [(plug.name, plug.mark) for plug in device.plugs] == [("P1", "48")]
 
 
 def test_switch_port_labels_of_two_controllers_are_not_truncated():
@@ -124,7 +127,7 @@ def test_seventeen_identical_nodes_collapse_into_one_box():
 
     topology = storage_topology(replace(two_fabrics(), nodes=many))
 
-    assert [stand.name for stand in topology.stands] == ["HV01 to HV17", "SAN01"]
+    assert [device.name for device in topology.devices] == ["HV01 to HV17", "SAN01"]
 
 
 def test_s2d_diagram_shows_switches_above_nodes_and_pool_below():
@@ -141,7 +144,7 @@ def test_s2d_diagram_shows_switches_above_nodes_and_pool_below():
     topology = storage_topology(storage(plan, type="storage_spaces_direct"))
 
     assert (names(topology.above), topology.below) == (["SW1", "SW2"], ())
-    assert topology.floor[1] == "8 drives, 8.8\u202fTB raw"
+    assert topology.pool_texts[1] == "8 drives, 8.8\u202fTB raw"
 
 
 @pytest.mark.parametrize("kind", BUILDERS)
