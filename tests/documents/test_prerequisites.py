@@ -406,3 +406,14 @@ def test_rolling_upgrade_does_not_ask_for_empty_pool_drives():
 
     assert "are empty" in words(plan)
     assert "are empty" not in words(dataclasses.replace(plan, cluster=cluster))
+
+
+def test_a_dash_in_an_entered_value_is_kept():
+    unit = "OU=Servers \u2013 East,DC=example,DC=com"
+    node = a_node("HV01", rack="Hall \u2013 R1")
+    plan = a_plan(cluster=Cluster(organizational_unit=unit), nodes=(node,))
+
+    details = [value for need in prerequisites(plan)["directory"] for value in need.values]
+
+    assert f"The planned OU is {unit}." in details
+    assert "in rack Hall \u2013 R1 for HV01" in prerequisites(plan)["facilities"][0].what
