@@ -1,7 +1,7 @@
 """Describes an edit to the designer's stages, and decides which values they may change.
 
-Every value in a plan is *entered* (a person typed or confirmed it), *assumed* (the designer wrote
-it, and ``Plan.assumed`` lists it) or *empty*. A stage asks the ``Edit`` before it changes anything:
+A value is *empty*, *assumed* (the designer wrote it, and ``Plan.assumed`` lists it) or else
+*entered* (typed, imported or confirmed). A stage must ask the ``Edit`` before it changes one:
 
 ================  =============================  ==================================================
 Question          About                          The answer is yes if
@@ -9,18 +9,30 @@ Question          About                          The answer is yes if
 ``designs``       a subject, such as "storage"   it has an assumed value or was requested, or this
                                                  is the first design. Other subjects are handmade.
 ``may_write``     an entered value               the edit ``overrides_entered`` values.
-                  an assumed value               it is not the size of hardware the client owns.
+                  an assumed value               it is not the memory, cores or array capacity of
+                                                 hardware that the client already owned.
                   an empty value                 this is the first design, an answer requested it,
-                                                 the user has just cleared it, or its item is new
-                                                 and the same field is assumed in another item.
+                                                 the user has just cleared an entered value there,
+                                                 or its item is new and the same field is assumed
+                                                 in another item.
                   a value of a stage's new item  always.
 ``may_replace``   an item, such as a volume      none of its values is entered.
 ``is_entered``    a value                        it is entered, and not overridden. Stages use this
                                                  to leave alone what depends on the value.
 ================  =============================  ==================================================
 
-The answers describe the plan as the user left it, whatever earlier stages have done since. Most
-stages simply call ``suggest``, which asks ``may_write`` for them.
+The answers describe the plan as the user left it (``Edit.after``), whatever earlier stages have
+done since. Most stages simply call ``suggest``, which asks ``may_write`` for them. With
+``fill_empty``, it also writes the empty values that the edit has made necessary.
+
+An entered value changes in only these cases:
+
+- The user chose another storage type in the wizard, or applied a recommended change. These edits
+  can set ``overrides_entered``.
+- An answer in the wizard needs a new network layout (``stages/ports.py`` and ``array_ports.py``).
+  Later stages then refill the entered cables and addresses that went with the old layout. The
+  wizard shows a review before it saves this or another storage type.
+- The value referred to an item that is gone, such as a cable's port on a removed switch.
 """
 
 from __future__ import annotations
@@ -65,7 +77,7 @@ class Edit:
     # The project's other clusters, whose names and addresses must not be reused
     others: tuple[Plan, ...] = ()
     _: KW_ONLY
-    # The plan has no design yet, so every stage runs and fills in what is empty.
+    # The subject of the stages has no design yet, so they all run and fill in what is empty.
     is_first_design: bool = False
     # The patterns of the fields that an answer wants designed, even where they are empty
     requested_fields: frozenset[str] = frozenset()
@@ -84,7 +96,7 @@ class Edit:
         if pattern == WHOLE_PLAN:
             is_requested = bool(self.requested_fields) or "networks" in self.answers
         else:
-            is_requested = pattern in self.requested_fields
+            is_requested = pattern in self.requested_fields  # A request names a single field.
         return is_requested or pattern in self._patterns_with_assumed_values
 
     def may_write(self, *names: str) -> bool:

@@ -55,7 +55,7 @@ def size_storage(plan: Plan, edit: Edit) -> Plan:
 
 @stage(reads=["storage/type"])
 def fit_new_pool(plan: Plan, edit: Edit) -> Plan:
-    """Fit a new pool to volumes that keep their sizes. A client's own drives are not guessed."""
+    """Fit a new pool to volumes that keep their sizes. A running cluster's drives stay."""
     is_new_pool = plan.storage.type == POOL and len(plan.nodes) > 1 and has_new_type(plan, edit)
     if not is_new_pool or may_resize(plan, edit):
         return plan
