@@ -21,7 +21,7 @@ from planner.designer.edit import Edit
 from planner.designer.mixed_speeds import wired_on_fast_ports, with_heartbeat_on_slow_port
 from planner.designer.port_layout import Wiring, wired
 from planner.designer.port_patterns import ARRAY_PORTS, NICS
-from planner.designer.teaming import usual_teaming, with_teaming
+from planner.designer.teaming import may_change_kind, usual_teaming, with_teaming
 from planner.designer.wiring import (
     PRIVATE_PURPOSES,
     VM_NETWORK,
@@ -213,9 +213,8 @@ def _restore_teams(draft: Plan, original: Plan, edit: Edit) -> Plan:
         is_name_taken = draft.team_by_name.get(old_team.name.casefold(), new_team) is not new_team
         if is_name_taken:
             continue
-        restored_team = edit.suggest_for(
-            ("teams", old_team.name), old_team, {"kind": new_team.kind}
-        )
+        kind = new_team.kind if may_change_kind(old_team, edit) else old_team.kind
+        restored_team = replace(old_team, kind=kind)
         teams = tuple(restored_team if team is new_team else team for team in draft.teams)
         draft = replace(draft, teams=teams)
         draft = rename_all_references(draft, "teams", {new_team.name: old_team.name})

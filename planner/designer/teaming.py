@@ -9,7 +9,8 @@ from planner.analysis.network_layout.networks import free_name
 from planner.analysis.network_layout.requirements import switch_team_of
 from planner.core.paths import map_parts
 from planner.core.plan import Plan
-from planner.schema import VirtualSwitch
+from planner.designer.edit import Edit
+from planner.schema import NicTeam, VirtualSwitch
 
 TEAMINGS: dict[str, dict[str, Any]] = {
     "set": {"kind": "set", "mode": "switch_independent"},
@@ -30,6 +31,13 @@ def teaming_of(plan: Plan) -> str | None:
     if team is None:
         return None
     return "lacp" if (team.kind, team.mode) == ("lbfo", "lacp") else team.kind
+
+
+def may_change_kind(team: NicTeam, edit: Edit) -> bool:
+    """Return whether a team's kind is assumed, and no entered mode such as LACP depends on it."""
+    if team.mode != "switch_independent" and edit.is_entered("teams", team.name, "mode"):
+        return False
+    return edit.may_write("teams", team.name, "kind")
 
 
 def switches_open_to_vms(plan: Plan) -> list[VirtualSwitch]:

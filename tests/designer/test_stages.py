@@ -8,7 +8,7 @@ from planner.core.paths import replace_at
 from planner.core.renaming import without_broken_references
 from planner.core.vms import volumes_of
 from planner.designer.design import as_entered, design
-from planner.schema import Network, Switch, Volume
+from planner.schema import Network, Node, Switch, Volume
 from planner.sizing import quick_start
 from tests.designer.test_changed_answers import changed, faults_of
 
@@ -86,3 +86,30 @@ def test_nodes_make_up_for_a_smaller_one_that_was_entered(plan):
 
 def test_nodes_that_lack_cores_get_no_more_memory_than_they_need():
     assert quick_start({"server": "1 x 8 cores"}).nodes[0].memory_gib == 384
+
+
+@pytest.mark.parametrize("nics", ["4 x 10", "6 x 1"])
+def test_team_with_entered_lacp_stays_lbfo_in_a_later_version(nics):
+    plan = quick_start({"windows_server": "2012 R2", "nics": nics})
+    plan = typed(plan, ("teams", 0, "mode"), "lacp")
+
+    team = typed(plan, ("windows_server",), "2019").teams[0]
+
+    assert (team.kind, team.mode) == ("lbfo", "lacp")
+
+
+def test_entered_direct_cables_stay_on_their_controllers_when_a_node_is_added():
+    plan = quick_start({"storage_cabling": "direct", "nodes": 2})
+    a0, a1, b0, b1 = plan.storage.arrays[0].ports
+    swapped_ports = (
+        replace(a0, network=b0.network, address=b0.address),
+        a1,
+        replace(b0, network=a0.network, address=a0.address),
+        b1,
+    )
+    plan = typed(plan, ("storage", "arrays", 0, "ports"), swapped_ports)
+
+    ports = typed(plan, ("nodes", 2), Node(name="HV03")).storage.arrays[0].ports
+
+    assert ports[:4] == swapped_ports
+    assert len({port.network for port in ports}) == len(ports) == 6

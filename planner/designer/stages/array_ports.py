@@ -95,7 +95,9 @@ def _fit_ports(plan: Plan, edit: Edit, array: StorageArray) -> tuple[ArrayPort, 
         for port in array.ports
     )
     if not are_replaceable:
-        return _extend_ports(array, usual_ports, is_direct=has_direct_nics(plan))
+        if has_direct_nics(plan):
+            return _fit_direct_ports(array, usual_ports, edit)
+        return _extend_ports(array.ports, usual_ports)
     # A port that stays on its network keeps its address and its cable.
     current_ports = {(port.name, port.network): port for port in array.ports}
     return tuple(current_ports.get((port.name, port.network), port) for port in usual_ports)
@@ -126,17 +128,32 @@ def _port_networks(
     return [None] * max(len(SIDES), cable_count)
 
 
-def _extend_ports(
-    array: StorageArray, usual_ports: Sequence[ArrayPort], *, is_direct: bool
+def _fit_direct_ports(
+    array: StorageArray, usual_ports: Sequence[ArrayPort], edit: Edit
 ) -> tuple[ArrayPort, ...]:
-    """Keep the user's ports, and give each controller the networks that it lacks."""
+    """Put each direct cable's network on one controller: the entered one, or else the usual one."""
+    may_move_entered = bool(edit.answers)  # Only the wizard shows a review before it saves.
+    usual_pairs = {(port.controller, port.network) for port in usual_ports}
     ports = list(array.ports)
-    if is_direct:  # A direct cable's network reaches only one controller.
-        usual_pairs = {(port.controller, port.network) for port in usual_ports}
-        for index, port in enumerate(ports):
-            if (port.controller, port.network) not in usual_pairs:
-                ports[index] = replace(port, network=None, address=None)
+    entered_networks = set()
+    for index, port in enumerate(ports):
+        if (port.controller, port.network) in usual_pairs:
+            continue
+        names = _port_names(array, port)
+        is_entered = edit.is_entered(*names, "network") or edit.is_entered(*names, "address")
+        if port.network and is_entered and not may_move_entered:
+            entered_networks.add(port.network)
+        else:
+            ports[index] = replace(port, network=None, address=None)
+    needed_ports = [port for port in usual_ports if port.network not in entered_networks]
+    return _extend_ports(ports, needed_ports)
 
+
+def _extend_ports(
+    current_ports: Sequence[ArrayPort], usual_ports: Sequence[ArrayPort]
+) -> tuple[ArrayPort, ...]:
+    """Give each controller the networks that it lacks, on a free port or else on a new one."""
+    ports = list(current_ports)
     for usual_port in usual_ports:
         network = usual_port.network
         controller_ports = [port for port in ports if port.controller == usual_port.controller]

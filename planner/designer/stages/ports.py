@@ -26,7 +26,7 @@ from planner.designer.rewiring import apply_layout
 from planner.designer.stage import stage
 from planner.designer.stages.networks import with_lan
 from planner.designer.stages.storage import ARRAY_MODEL, POOL
-from planner.designer.teaming import teaming_of, usual_teaming, with_teaming
+from planner.designer.teaming import may_change_kind, teaming_of, usual_teaming, with_teaming
 from planner.designer.wiring import (
     duties,
     extend_layout,
@@ -45,7 +45,7 @@ LAYOUT_INPUTS = (
     f"{NICS}/rdma",
     f"{NICS}/card",
 )
-# The wizard shows a review before these answers replace an entered layout.
+# These answers may replace an entered layout, as may those that request ``WIRING``.
 ANSWERS_THAT_REWIRE = ("nodes", "array_model", "windows_server", "switches")
 
 
@@ -198,8 +198,8 @@ def configure_teams(plan: Plan, edit: Edit) -> Plan:
     """Use the version's usual kind of team, and fit the virtual switches' settings to it."""
     if not (plan.teams and plan.nodes and edit.designs("virtual_switches")):
         return plan
-    may_change_kind = all(edit.may_write("teams", team.name, "kind") for team in plan.teams)
-    follows_version = may_change_kind and edit.changed(plan, "windows_server")
+    has_assumed_kinds = all(may_change_kind(team, edit) for team in plan.teams)
+    follows_version = has_assumed_kinds and edit.changed(plan, "windows_server")
     if follows_version and teaming_of(plan) != usual_teaming(plan):
         plan = with_teaming(plan, usual_teaming(plan))
     set_teams = {team.name for team in plan.teams if team.kind == "set"}
