@@ -141,7 +141,9 @@ def _fills_unset_value(change: Change) -> bool:
 def _drafts(drift: Sequence[Change], overlay: ClusterAsRead) -> list[Draft]:
     """Draft the deviations for changed values, values that vary between nodes, and faults."""
     drafts = list(drafts_of_changes(drift))
-    uneven = by_key(((value.part, value.field, value.found), value) for value in overlay.uneven)
+    uneven = by_key(
+        ((value.part, value.field, value.reported_values), value) for value in overlay.uneven
+    )
     for (class_name, _, _), values in uneven.items():
         drafts.append(draft_of_uneven(values, getattr(schema, class_name)))
     for remark in overlay.remarks:

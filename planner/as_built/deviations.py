@@ -314,7 +314,7 @@ def draft_of_uneven(values: Sequence[UnevenValue], part: type) -> Draft:
 
     sentences = []
     nodes_as_planned: list[str] = []
-    for reported_value, nodes in first.found:
+    for reported_value, nodes in first.reported_values:
         if reported_value == planned_value:
             nodes_as_planned += nodes
         else:

@@ -87,7 +87,7 @@ def derive(answers: Answers) -> Plan:
     )
     empty = assume_fields(empty, "capacity/growth_percent")
     missing = (name for name in default_answers().defaults if getattr(answers, name) is None)
-    return _apply_answers(empty, answers.handed_back(*missing), QUESTIONS, is_first_design=True)
+    return _apply_answers(empty, answers.with_defaults(*missing), QUESTIONS, is_first_design=True)
 
 
 def default_plan(policy: TeamPolicy) -> Plan:

@@ -21,8 +21,8 @@ class OpenPrice:
     from the plan, "plan" if the plan lacks a value, or "work" if work is promised but not priced.
 
     ``piece`` is the item that the plan needs, or None for other lines. ``lines`` are the indexes of
-    its lines in the offer. ``was`` is the item that these lines were priced for, or None if the
-    offer does not say.
+    its lines in the offer. ``priced_piece`` is the item that these lines were priced for, or None
+    if the offer does not say.
     """
 
     key: str
@@ -30,7 +30,7 @@ class OpenPrice:
     name: str = ""
     piece: Piece | None = None
     lines: tuple[int, ...] = ()
-    was: Piece | None = None
+    priced_piece: Piece | None = None
     in_offer: float = 0
     in_plan: int = 0
 
@@ -106,7 +106,7 @@ class _PriceCheck:
                 name=self.lines[indexes[0]].name if indexes else "",
                 piece=piece,
                 lines=tuple(indexes),
-                was=former_piece,
+                priced_piece=former_piece,
                 in_offer=self._quantity(indexes),
                 in_plan=count,
             )
@@ -139,7 +139,7 @@ class _PriceCheck:
                     name=line.name,
                     piece=line.piece,
                     lines=(index,),
-                    was=self.lines[predecessors[0]].piece if predecessors else None,
+                    priced_piece=self.lines[predecessors[0]].piece if predecessors else None,
                 )
 
     def _quantity(self, indexes: Sequence[int]) -> float:

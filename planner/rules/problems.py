@@ -155,8 +155,8 @@ def _outage(plan: Plan, part: Component) -> tuple[Harm, str] | None:
     impact = worse_than_failover(SharedResults(plan), part)
     if not (impact and impact.is_outage) or assess([impact]).is_undecided:
         return None
-    if not impact.now.running:
+    if not impact.state.running:
         return Harm.ALL_VMS_STOP, "the cluster stops"
-    if impact.offer.isolates and not impact.offer.stops:
+    if impact.node_matcher.isolates and not impact.node_matcher.stops:
         return Harm.ALL_VMS_UNREACHABLE, "users can lose access to all VMs"
     return Harm.ALL_VMS_STOP, "all VMs stop"

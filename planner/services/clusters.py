@@ -41,7 +41,7 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
         cluster_vms = [
             imported_vm for imported_vm in imported if imported_vm.name.casefold() in names
         ]
-        finish_import(row=new, vm_import=None, given=cluster_vms)
+        finish_import(row=new, vm_import=None, import_history=cluster_vms)
         copy_move(new, replace(stored, inventory=export, settings=settings))
         rows.append(new)
         shared_project = rows[0].project

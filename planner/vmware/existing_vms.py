@@ -60,10 +60,10 @@ class CountRules:
             return replace(vm, left_out=vm.left_out or WITH_VMWARE)
         return vm
 
-    def after_import(self, inventory: Inventory, given: Iterable[ImportedVm]) -> Self:
+    def after_import(self, inventory: Inventory, import_history: Iterable[ImportedVm]) -> Self:
         """Return the rules that describe which of an export's VMs have been imported."""
         vms = inventory.machines
-        keys = {imported_vm.key for imported_vm in given}
+        keys = {imported_vm.key for imported_vm in import_history}
         imported_vms = [vm for key, vm in zip(vm_keys(vms), vms, strict=True) if key in keys]
         rules = self
         if any(vm.power == "off" for vm in vms):
@@ -80,16 +80,16 @@ def is_vmware_own(vm: SourceVm) -> bool:
 
 
 def with_counted_vms(
-    plan: Plan, inventory: Inventory, rules: CountRules, given: Sequence[ImportedVm] = ()
+    plan: Plan, inventory: Inventory, rules: CountRules, import_history: Sequence[ImportedVm] = ()
 ) -> MergeResult:
     """Merge a VM export into the plan, adding or removing VMs as ``rules`` require.
 
     ``rules`` say whether powered-off VMs and VMware appliances belong in the plan. An excluded VM
-    is kept if its size was edited in the plan. ``given`` holds the VMs as they were last imported,
-    which identifies renamed VMs.
+    is kept if its size was edited in the plan. ``import_history`` holds the VMs as they were last
+    imported, which identifies renamed VMs.
     """
     inventory = rules.apply(inventory)
-    names = {imported_vm.key: imported_vm.name.casefold() for imported_vm in given}
+    names = {imported_vm.key: imported_vm.name.casefold() for imported_vm in import_history}
     exclusion_reason = exclusion_check(rules.choices)
     vm_by_name = {vm.name.casefold(): vm for vm in plan.vms}
     removed_names = {}
@@ -99,7 +99,7 @@ def with_counted_vms(
             removed_names[key] = vm.name
     plan = _without_vms(plan, set(removed_names.values()))
     remaining_imports = [
-        imported_vm for imported_vm in given if imported_vm.key not in removed_names
+        imported_vm for imported_vm in import_history if imported_vm.key not in removed_names
     ]
     return with_powered_off(merge_inventory(plan, inventory, rules.choices, remaining_imports))
 
@@ -109,10 +109,10 @@ def without_other_vms(result: MergeResult) -> MergeResult:
     names = {line.name for line in result.lines}
     others = {vm.name for vm in result.plan.vms} - names
     remaining_imports = tuple(
-        imported_vm for imported_vm in result.given if imported_vm.name not in others
+        imported_vm for imported_vm in result.import_history if imported_vm.name not in others
     )
     return replace(
-        result, plan=_without_vms(result.plan, others), given=remaining_imports, absent=()
+        result, plan=_without_vms(result.plan, others), import_history=remaining_imports, absent=()
     )
 
 
@@ -161,15 +161,15 @@ class ExistingVms:
 def existing_vms(
     plan: Plan,
     inventory: Inventory,
-    given: Iterable[ImportedVm] = (),
+    import_history: Iterable[ImportedVm] = (),
     rules: CountRules = CountRules(),
 ) -> ExistingVms:
     """Match the rows of a VM export with the plan's VMs, and list the rows without a match.
 
-    ``given`` holds the VMs as they were imported, so that a VM is found even if it has another name
-    in the plan. ``rules`` supply the reason why a row was excluded.
+    ``import_history`` holds the VMs as they were imported, so that a VM is found even if it has
+    another name in the plan. ``rules`` supply the reason why a row was excluded.
     """
-    names = {imported_vm.key: imported_vm.name.casefold() for imported_vm in given}
+    names = {imported_vm.key: imported_vm.name.casefold() for imported_vm in import_history}
     vm_by_name = {vm.name.casefold(): vm for vm in plan.vms}
     exclusion_reason = exclusion_check(rules.choices)
     row_by_name: dict[str, SourceVm] = {}

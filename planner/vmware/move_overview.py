@@ -102,7 +102,7 @@ class MoveOverview:
         return LicensePrices(*amounts)
 
     @cached_property
-    def found(self) -> ServerComparison | None:
+    def server_comparison(self) -> ServerComparison | None:
         """Return the comparison of the candidate servers, or None without candidates or VMs."""
         if not (self.work.vms and self.servers):
             return None
@@ -112,13 +112,13 @@ class MoveOverview:
     def proofs(self) -> tuple[tuple[Restarts, ...], ...]:
         """Return the simulated node failures for each of the best server choices.
 
-        The outer tuple has one entry per choice in ``found``. Each entry is a tuple with one
-        ``Restarts`` per failed node, which says where the VMs restart.
+        The outer tuple has one entry per choice in ``server_comparison``. Each entry is a tuple
+        with one ``Restarts`` per failed node, which says where the VMs restart.
         """
         sized = self.to_size
         return tuple(
             tuple(restarts(with_servers(sized, choice, sized.vms)))
-            for choice in (self.found.choices if self.found else ())
+            for choice in (self.server_comparison.choices if self.server_comparison else ())
         )
 
     @cached_property
@@ -128,7 +128,7 @@ class MoveOverview:
         guests = self.work.windows_guests
         vms = self.existing.counted
         counted_vms = CountedVms(self.work, off, guests, 0, (), vms=vms)
-        if not self.found:
+        if not self.server_comparison:
             return ()
         return alternatives(self.to_size, counted_vms, self.servers, self.license_prices)
 
@@ -171,7 +171,7 @@ class MoveOverview:
         plan = self.to_size
         all_vms = ClusterPart(name="", groups=(), vms=plan.vms)
         return ClusterComparison(
-            best_of(plan, all_vms, self.found),
+            best_of(plan, all_vms, self.server_comparison),
             tuple(
                 size_cluster(plan, part, self.servers, self.license_prices, self.settings.pools)
                 for part in self.parts
@@ -183,7 +183,7 @@ class MoveOverview:
         """Return the servers for costs and waves: the plan's nodes, or else the best candidate."""
         if self.plan.nodes:
             return choice_of_nodes(self.plan, self.work, self.license_prices)
-        return next(iter(self.found.choices), None) if self.found else None
+        return next(iter(self.server_comparison.choices), None) if self.server_comparison else None
 
     @cached_property
     def blocked(self) -> int:

@@ -279,7 +279,9 @@ def test_every_edit_keeps_the_promises(team, alice, seed):
         if action.edited and action.edited != before:
             check_saves_that_hold_back(stored, before, action.edited)
         if action.is_import:
-            plan = stored.save(save_import, action.edited, summary="", vm_import=None, given=())
+            plan = stored.save(
+                save_import, action.edited, summary="", vm_import=None, import_history=()
+            )
         elif action.answers and (not action.edited or random.random() < 0.5):
             answers = answers_of(before).given(**action.answers)
             plan = stored.save(save_derived_plan, change_answers(before, answers))

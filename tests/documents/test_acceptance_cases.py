@@ -63,14 +63,14 @@ def components_in(plan, test):
 @for_every_plan
 def test_failure_tests_cause_only_failures_that_the_cluster_is_known_to_survive(name):
     plan = plan_named(name)
-    memory = SharedResults(plan)
+    cache = SharedResults(plan)
 
     for test in filter(lambda each: each.fails, all_tests(plan)):
         parts = components_in(plan, test)
         for part in {*parts[:3], *parts[-3:]}:
-            result = simulate_failure(plan, [part], memory=memory)
+            result = simulate_failure(plan, [part], cache=cache)
             assert result.label not in ("outage", "unknown"), (test.do, part)
-        first = simulate_failure(plan, [test.fails], memory=memory)
+        first = simulate_failure(plan, [test.fails], cache=cache)
         assert not (first.restarted and "No VM stops" in test.expect), test.expect
 
 

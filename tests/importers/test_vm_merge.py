@@ -28,8 +28,8 @@ def source(*machines, **values):
     return Inventory("RVTools", machines, **values)
 
 
-def joined(plan, *machines, given=(), **choices):
-    return merge_inventory(plan, source(*machines), ImportChoices(**choices), given)
+def joined(plan, *machines, import_history=(), **choices):
+    return merge_inventory(plan, source(*machines), ImportChoices(**choices), import_history)
 
 
 def edited(plan, machine, **values):
@@ -46,18 +46,20 @@ def test_reimport_updates_only_fields_not_edited_in_plan():
     first = joined(a_plan(), machine(vcpus=2))
     plan = edited(first.plan, "WEB01", memory_gib=12)
 
-    second = joined(plan, machine(vcpus=4, memory_gib=16), given=first.given)
+    second = joined(plan, machine(vcpus=4, memory_gib=16), import_history=first.import_history)
 
     (vm,), (line,) = second.plan.vms, second.lines
     assert (vm.vcpus, vm.memory_gib) == (4, 12)
-    assert [(each.field, each.plan, each.source) for each in line.held] == [("memory_gib", 12, 16)]
+    assert [(each.field, each.plan, each.source) for each in line.kept_values] == [
+        ("memory_gib", 12, 16)
+    ]
 
 
 def test_reimport_of_same_export_changes_nothing():
     first = joined(a_plan(), machine(disks=(DISK,)))
     plan = edited(first.plan, "WEB01", disks=(a_vm_disk("Hard disk 1", size_gib=80, volume=None),))
 
-    second = joined(plan, machine(disks=(DISK,)), given=first.given)
+    second = joined(plan, machine(disks=(DISK,)), import_history=first.import_history)
 
     assert outcomes(second) == [("WEB01", RowOutcome.SAME)]
     assert second.plan == plan
@@ -70,17 +72,19 @@ def test_reimport_keeps_assigned_volume_when_disk_grows():
     plan = edited(first.plan, "WEB01", disks=moved)
 
     larger = replace(DISK, size_gib=120)
-    second = joined(plan, machine(disks=(larger,)), given=first.given, volume="CSV01")
+    second = joined(
+        plan, machine(disks=(larger,)), import_history=first.import_history, volume="CSV01"
+    )
 
     (disk,) = second.plan.vms[0].disks
     assert (disk.size_gib, disk.volume) == (120, "CSV02")
-    assert second.lines[0].held == ()
+    assert second.lines[0].kept_values == ()
 
 
 def test_reimport_keeps_values_missing_from_new_export():
     first = joined(a_plan(), machine(vcpus=4, disks=(DISK,), guest_os="Linux"))
 
-    second = joined(first.plan, machine(memory_gib=None), given=first.given)
+    second = joined(first.plan, machine(memory_gib=None), import_history=first.import_history)
 
     assert second.plan == first.plan
 
@@ -89,7 +93,9 @@ def test_reimport_with_prefer_source_option_overwrites_values_edited_in_plan():
     first = joined(a_plan(), machine())
     plan = edited(first.plan, "WEB01", memory_gib=12)
 
-    second = joined(plan, machine(memory_gib=16), given=first.given, prefer_source=True)
+    second = joined(
+        plan, machine(memory_gib=16), import_history=first.import_history, prefer_source=True
+    )
 
     assert second.plan.vms[0].memory_gib == 16
 
@@ -107,7 +113,7 @@ def test_vms_with_same_name_get_unique_and_stable_names():
     twins = (machine(key="vm-1"), machine("web01", key="vm-2"))
 
     first = joined(a_plan(), *twins)
-    second = joined(first.plan, *twins, given=first.given)
+    second = joined(first.plan, *twins, import_history=first.import_history)
 
     assert [vm.name for vm in first.plan.vms] == ["WEB01", "web01 (2)"]
     assert [line.outcome for line in second.lines] == [RowOutcome.SAME, RowOutcome.SAME]
@@ -116,8 +122,8 @@ def test_vms_with_same_name_get_unique_and_stable_names():
 def test_vm_removed_from_plan_is_reimported_only_on_request():
     first = joined(a_plan(), machine())
 
-    second = joined(a_plan(), machine(), given=first.given)
-    again = joined(a_plan(), machine(), given=second.given, again=True)
+    second = joined(a_plan(), machine(), import_history=first.import_history)
+    again = joined(a_plan(), machine(), import_history=second.import_history, again=True)
 
     assert [line.reason for line in second.lines] == [REMOVED]
     assert outcomes(again) == [("WEB01", RowOutcome.NEW)]
@@ -126,12 +132,12 @@ def test_vm_removed_from_plan_is_reimported_only_on_request():
 def test_rename_in_export_is_applied_unless_vm_was_renamed_in_plan():
     first = joined(a_plan(), machine())
     renamed = edited(first.plan, "WEB01", name="Shop")
-    given = follow_renames(first.given, first.plan.vms, renamed.vms)
+    import_history = follow_renames(first.import_history, first.plan.vms, renamed.vms)
 
-    by_source = joined(first.plan, machine("WEB-OLD"), given=first.given)
-    by_hand = joined(renamed, machine("WEB-OLD"), given=given)
+    by_source = joined(first.plan, machine("WEB-OLD"), import_history=first.import_history)
+    by_hand = joined(renamed, machine("WEB-OLD"), import_history=import_history)
 
-    once_more = joined(renamed, machine("WEB-OLD"), given=by_hand.given)
+    once_more = joined(renamed, machine("WEB-OLD"), import_history=by_hand.import_history)
 
     assert outcomes(by_source) == [("WEB-OLD", RowOutcome.CHANGED)]
     assert outcomes(by_hand) == outcomes(once_more) == [("Shop", RowOutcome.SAME)]
@@ -140,16 +146,18 @@ def test_rename_in_export_is_applied_unless_vm_was_renamed_in_plan():
 def test_vm_moved_to_another_vcenter_is_matched_by_name():
     first = joined(a_plan(), machine(key="old/vm-1"))
 
-    second = joined(first.plan, machine(key="new/vm-9", memory_gib=16), given=first.given)
+    second = joined(
+        first.plan, machine(key="new/vm-9", memory_gib=16), import_history=first.import_history
+    )
 
     assert outcomes(second) == [("WEB01", RowOutcome.CHANGED)]
-    assert [each.key for each in second.given] == ["new/vm-9"]
+    assert [each.key for each in second.import_history] == ["new/vm-9"]
 
 
 def test_vms_missing_from_new_export_are_kept_and_reported():
     first = joined(a_plan(), machine(), machine("DB01", key="vm-2"))
 
-    second = joined(first.plan, machine(), given=first.given)
+    second = joined(first.plan, machine(), import_history=first.import_history)
 
     assert second.absent == ("DB01",)
     assert second.plan == first.plan

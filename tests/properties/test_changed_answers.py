@@ -89,7 +89,7 @@ def changed_plans(plan, seed):
 def changed_back(plan, name, original):
     answers, former = answers_of(plan), answers_of(original)
     if name in former.defaults:
-        return change_answers(plan, answers.handed_back(name))
+        return change_answers(plan, answers.with_defaults(name))
     value = getattr(former, name)
     if name == "vms":  # The wizard asks for the VMs' sizes, but not for their volumes.
         value = tuple(map(with_sizes_of, plan.vms, value))
@@ -122,7 +122,7 @@ def entered_rows(answers):
     for number, server in enumerate(answers.servers):
         entered["servers", number] = server
     for card in answers.cards:
-        if not card.suggested:
+        if not card.assumed:
             entered["cards", card.name] = card
     for port, traffic in answers.ports:
         entered["ports", port] = traffic

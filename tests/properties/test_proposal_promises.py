@@ -38,14 +38,14 @@ def proposal_for(plan):
 
 def simulate_all(plan, *subjects):
     """Yield the result of every failure that a proposal lists under one of the ``subjects``."""
-    memory = SharedResults(plan)
+    cache = SharedResults(plan)
     for component in components_of(plan):
         if SUBJECTS[component.kind] in subjects:
-            yield simulate_failure(plan, (component,), memory=memory)
+            yield simulate_failure(plan, (component,), cache=cache)
     if "maintenance" in subjects:
         nodes = [Component("node", (node.name,)) for node in plan.nodes]
         for pair in permutations(nodes, 2):
-            yield simulate_failure(plan, pair, in_order=True, memory=memory)
+            yield simulate_failure(plan, pair, in_order=True, cache=cache)
 
 
 def loses_vms(result):

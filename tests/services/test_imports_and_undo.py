@@ -51,7 +51,7 @@ def imported(team, alice):
         row = save_plan(
             row=row, plan=joined.plan, version=row.version, by=alice, summary="VMs imported"
         )
-        import_vms.finish_import(row=row, vm_import=held, given=joined.given)
+        import_vms.finish_import(row=row, vm_import=held, import_history=joined.import_history)
         return row
 
     return bring

@@ -36,7 +36,13 @@ def import_vms(row, alice):
     def work(machines):
         plan = replace(load_stored_plan(row), vms=machines)
         return vm_import.save_import(
-            row=row, plan=plan, version=1, by=alice, summary="Imported", vm_import=held, given=()
+            row=row,
+            plan=plan,
+            version=1,
+            by=alice,
+            summary="Imported",
+            vm_import=held,
+            import_history=(),
         )
 
     return work

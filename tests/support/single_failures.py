@@ -8,7 +8,7 @@ def single_failures(plan, *kinds):
     """Return the result for each component of these kinds, or for all components."""
     shared = SharedResults(plan)
     return {
-        component: simulate_failure(plan, [component], memory=shared)
+        component: simulate_failure(plan, [component], cache=shared)
         for component in components_of(plan)
         if component.kind in kinds or not kinds
     }

@@ -19,5 +19,5 @@ def add_export(*, row, by, inventory, file_name):
         by=by,
         summary="VMs imported",
         upload=upload,
-        given=joined.given,
+        import_history=joined.import_history,
     )

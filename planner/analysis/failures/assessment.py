@@ -22,7 +22,7 @@ class Assessment:
     These are the ``open_values``, or the sizes that are needed to place the VMs.
     """
 
-    after: Impact
+    impact: Impact
     effect: str
     best_effect: str
     open_values: tuple[OpenValue, ...] = ()
@@ -36,7 +36,7 @@ def impact_of(
     plan: Plan,
     parts: Sequence[Component],
     broken: FailedComponents,
-    memory: SharedResults,
+    cache: SharedResults,
     previous: Impact | None = None,
 ) -> Impact:
     """Return the worst-case impact of the failure of the components in ``parts``.
@@ -44,7 +44,7 @@ def impact_of(
     ``broken`` holds the devices, ports and links that are down as a result. ``previous`` is the
     impact of earlier failures, if there were any.
     """
-    impacts = possible_impacts(plan, parts, broken, memory, previous)
+    impacts = possible_impacts(plan, parts, broken, cache, previous)
     return (
         impacts[0] if len(impacts) == 1 else max(impacts, key=lambda impact: RANKS[impact.effect])
     )
@@ -54,15 +54,15 @@ def possible_impacts(
     plan: Plan,
     parts: Sequence[Component],
     broken: FailedComponents,
-    memory: SharedResults,
+    cache: SharedResults,
     previous: Impact | None = None,
 ) -> list[Impact]:
     """Return an impact for each partition that may survive, without placing any VMs yet."""
-    before = previous.run.placement if previous else None
+    before = previous.vms.placement if previous else None
     return [
-        Impact(plan, tuple(parts), state, volume_state(plan, state), memory, before)
+        Impact(plan, tuple(parts), state, volume_state(plan, state), cache, before)
         for state in cluster_states(
-            plan, broken, memory.reachability_cache, previous.now if previous else None
+            plan, broken, cache.reachability_cache, previous.state if previous else None
         )
     ]
 
@@ -72,7 +72,7 @@ def impact_of_each_step(
     parts: Sequence[Component],
     *,
     in_order: bool,
-    memory: SharedResults,
+    cache: SharedResults,
     at_best: bool = False,
 ) -> list[Impact]:
     """Return a list with the ``Impact`` after each component in ``parts`` fails in turn.
@@ -86,7 +86,7 @@ def impact_of_each_step(
     impacts: list[Impact] = []
     for step in steps:
         broken = failed_components(plan, step, at_best=at_best)
-        impacts.append(impact_of(plan, step, broken, memory, impacts[-1] if impacts else None))
+        impacts.append(impact_of(plan, step, broken, cache, impacts[-1] if impacts else None))
     return impacts
 
 
@@ -99,8 +99,10 @@ def assess(steps: Sequence[Impact]) -> Assessment:
     impact = steps[-1]
     effect = worst_effect(*(step.effect for step in steps))
     effect_if_vms_fit = _best_effect(steps)
-    device_values = tuple(open_device_values(impact.plan, impact.now.broken))
-    could_be_milder = RANKS[effect] >= RANKS[DEGRADED] or device_values or impact.left.reopened
+    device_values = tuple(open_device_values(impact.plan, impact.state.broken))
+    could_be_milder = (
+        RANKS[effect] >= RANKS[DEGRADED] or device_values or impact.volume_state.reopened
+    )
     settings = open_settings(impact.plan) if could_be_milder else ()
     if not device_values and not settings:
         return Assessment(impact, effect, effect_if_vms_fit)
@@ -146,12 +148,12 @@ def _simulate_favorably(steps: Sequence[Impact], values: Sequence[OpenValue]) ->
     """Repeat the simulation that led to ``steps``, with the best case for each of ``values``."""
     if not values:
         return steps
-    memory = steps[-1].memory.variant(tuple(value.fill for value in values if value.fill))
+    cache = steps[-1].cache.variant(tuple(value.fill for value in values if value.fill))
     return impact_of_each_step(
-        memory.plan,
+        cache.plan,
         steps[-1].parts,
         in_order=len(steps) > 1,
-        memory=memory,
+        cache=cache,
         at_best=any(value.fill is None for value in values),
     )
 
@@ -167,6 +169,12 @@ def _without_needless_guesses(steps: Sequence[Impact], devices: Sequence[OpenVal
 
 
 def _vm_results(impact: Impact) -> Hashable:
-    outcomes = impact.run
-    vms = outcomes.not_placed, outcomes.restarted, outcomes.moved, outcomes.cut_off, outcomes.far
-    return impact.now.running, impact.volumes, *vms
+    outcomes = impact.vms
+    vms = (
+        outcomes.not_placed,
+        outcomes.restarted,
+        outcomes.moved,
+        outcomes.cut_off,
+        outcomes.redirected,
+    )
+    return impact.state.running, impact.volumes, *vms

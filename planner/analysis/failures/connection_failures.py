@@ -17,8 +17,13 @@ from planner.core.plan import Plan
 def has_redundant_connections(plan: Plan) -> bool:
     """Return whether all nodes keep their storage and networks without any one port or switch."""
     for impact in _impacts(plan, "nic", "hba", "switch"):
-        loses_storage = impact.data or impact.far or impact.rerouted or impact.offer.far
-        loses_network = impact.unmanaged or impact.offer.cut
+        loses_storage = (
+            impact.lost_data_volumes
+            or impact.redirected_csvs
+            or impact.rerouted
+            or impact.node_matcher.redirection_checks
+        )
+        loses_network = impact.unmanaged or impact.node_matcher.cut
         if _loses_a_node(impact) or loses_storage or loses_network:
             return False
     return True
@@ -30,7 +35,7 @@ def has_redundant_heartbeat(plan: Plan) -> bool:
 
 
 def _loses_a_node(impact: Impact) -> bool:
-    return len(impact.now.running) < len(impact.plan.nodes)
+    return len(impact.state.running) < len(impact.plan.nodes)
 
 
 def _impacts(plan: Plan, *kinds: str) -> Iterator[Impact]:

@@ -30,7 +30,7 @@ def _critical_for_node(wiring: NodeWiring) -> set[str]:
     for _, ends in (*wiring.uplinks, *wiring.networks):
         stacks.add(_only_stack(ends))
     for array in wiring.arrays:
-        stacks_by_path = [{path.switch, _only_stack(path.ends)} for path in array.ways]
+        stacks_by_path = [{path.switch, _only_stack(path.ends)} for path in array.paths]
         if stacks_by_path:
             stacks |= set.intersection(*stacks_by_path)
     return {stack for stack in stacks if stack}

@@ -40,7 +40,7 @@ class FailureCase:
 
     @property
     def impact(self) -> Impact:
-        return self.assessment.after
+        return self.assessment.impact
 
 
 class _ComponentPair(NamedTuple):
@@ -105,7 +105,7 @@ def _candidate_pairs(singles: Sequence[FailureCase]) -> Iterator[tuple[FailureCa
     candidates = [
         (case, _lost_shares(case.impact))
         for case in singles
-        if case.impact.effect != OUTAGE and not case.impact.now.broken.is_open
+        if case.impact.effect != OUTAGE and not case.impact.state.broken.is_open
     ]
     for case, shares in candidates:
         if WHOLE_CLUSTER in shares or NODE_TO_NODE in shares:
@@ -122,13 +122,13 @@ def _lost_shares(impact: Impact) -> LostShares:
     if _affects_whole_cluster(impact):
         shares[WHOLE_CLUSTER] = 1
     intact_views = intact_cluster(impact.plan).views
-    for node, after in impact.now.views.items():
+    for node, after in impact.state.views.items():
         before = intact_views[node]
         if after is before:
             continue
-        for target, count in after.ways.items():
-            if count < before.ways[target]:
-                shares[node, target] = 1 - count / before.ways[target]
+        for target, count in after.path_counts.items():
+            if count < before.path_counts[target]:
+                shares[node, target] = 1 - count / before.path_counts[target]
         if (
             after.heartbeat_segments != before.heartbeat_segments
             or after.storage_segments != before.storage_segments
@@ -139,7 +139,7 @@ def _lost_shares(impact: Impact) -> LostShares:
 
 def _affects_whole_cluster(impact: Impact) -> bool:
     before = intact_cluster(impact.plan)
-    after = impact.now
+    after = impact.state
     if after.running != before.running or impact.effect != UNNOTICED:
         return True
     if impact.without_standby or impact.uses_twin_ports:
@@ -158,7 +158,7 @@ def _component_pairs(first: FailureCase, second: FailureCase) -> Iterator[_Compo
             yield _ComponentPair(group.part, group.twin)
     elif group.nodes and other.part.kind in PLACES:
         # A rack, feed or site takes nodes down, so the other component must be on one that remains.
-        failed_nodes = second.impact.now.broken.nodes
+        failed_nodes = second.impact.state.broken.nodes
         remaining_nodes = [node for node in group.nodes if node.casefold() not in failed_nodes]
         if remaining_nodes:
             yield _ComponentPair(group.on(remaining_nodes[0]), other.part)
@@ -172,15 +172,15 @@ def _component_pairs(first: FailureCase, second: FailureCase) -> Iterator[_Compo
 
 def _state_key(impact: Impact) -> Hashable:
     """Return a key that is equal for failures that leave the cluster in the same state."""
-    state = impact.now
+    state = impact.state
     if not state.running:
         return state.broken
     return (
         impact.effect,
         state.running,
-        impact.left.lost,
+        impact.volume_state.lost,
         state.broken.arrays,
-        frozenset(impact.far.items()),
+        frozenset(impact.redirected_csvs.items()),
         frozenset((node, state.views[node].uplinks) for node in state.running),
         impact.unmanaged,
         bool(impact.rerouted),
@@ -198,10 +198,10 @@ def _is_redundant(case: FailureCase, cases: Sequence[FailureCase]) -> bool:
     are_nodes = all(group.part.kind == "node" for group in case.groups)
     if are_nodes and len(case.impact.plan.nodes) > 2:
         return False
-    broken = case.impact.now.broken
+    broken = case.impact.state.broken
     severity = _severity(case)
     for other in cases:
-        other_broken = other.impact.now.broken
+        other_broken = other.impact.state.broken
         if _severity(other) != severity or other_broken == broken:
             continue
         if other_broken.sockets and not broken.sockets:
@@ -212,5 +212,5 @@ def _is_redundant(case: FailureCase, cases: Sequence[FailureCase]) -> bool:
 
 
 def _severity(case: FailureCase) -> tuple[str, bool]:
-    keeps_quorum = bool(case.impact.now.running)
+    keeps_quorum = bool(case.impact.state.running)
     return case.impact.effect, keeps_quorum

@@ -63,7 +63,7 @@ def describe_failed_path(
         stacks_on_path |= node_wiring(plan, node).switches(kind, target)
 
     parts = [part for part in impact.parts if _may_be_on_path(plan, part, stacks_on_path)]
-    other_switches = _other_switches(plan, impact.now.broken.switches & stacks_on_path, parts)
+    other_switches = _other_switches(plan, impact.state.broken.switches & stacks_on_path, parts)
     if not parts and len(other_switches) > NAMED:
         return f"switches that fail along with {components_text(impact.parts)}"
     implied_node = nodes[0] if len(nodes) == 1 and not with_node else None

@@ -31,8 +31,8 @@ def explain_pool_volumes(impact: Impact) -> Iterator[str]:
 def explain_array_volumes(impact: Impact) -> Iterator[str]:
     """Yield sentences that explain why volumes on arrays are offline or have failed over."""
     plan = impact.plan
-    failed_arrays = impact.now.broken.arrays
-    nodes = nodes_named(plan, impact.now.running)
+    failed_arrays = impact.state.broken.arrays
+    nodes = nodes_named(plan, impact.state.running)
     arrays_by_failed_path: dict[str, list[str]] = {}
     for array in plan.storage.arrays:
         key = array.name.casefold()
@@ -42,7 +42,7 @@ def explain_array_volumes(impact: Impact) -> Iterator[str]:
         elif volumes:
             path = describe_failed_path(impact, nodes, "array", key)
             arrays_by_failed_path.setdefault(path, []).append(array.name)
-        elif key in failed_arrays or impact.left.copied:
+        elif key in failed_arrays or impact.volume_state.copied:
             yield from _explain_takeover(impact, array)
 
     for path, arrays in arrays_by_failed_path.items():
@@ -57,13 +57,16 @@ def _offline_volumes(impact: Impact, array: str | None) -> list[Volume]:
     return [
         volume
         for volume in impact.plan.storage.volumes
-        if volume.name.casefold() in impact.data and array_of_volume(impact.plan, volume) == array
+        if volume.name.casefold() in impact.lost_data_volumes
+        and array_of_volume(impact.plan, volume) == array
     ]
 
 
 def _explain_reopened_shares(impact: Impact) -> Iterator[str]:
     volumes = impact.plan.storage.volumes
-    shares = [volume.name for volume in volumes if volume.name.casefold() in impact.left.reopened]
+    shares = [
+        volume.name for volume in volumes if volume.name.casefold() in impact.volume_state.reopened
+    ]
     if shares:
         yield (
             f"{names_text(shares)} {by_number(shares, 'is', 'are')} not continuously available, so "
@@ -84,7 +87,10 @@ def _explain_missing_fault_domains(impact: Impact) -> Iterator[str]:
 def _explain_missing_mpio(impact: Impact) -> Iterator[str]:
     before = intact_cluster(impact.plan).views.values()
     has_spare = any(
-        count > 1 for view in before for (kind, _), count in view.ways.items() if kind == "array"
+        count > 1
+        for view in before
+        for (kind, _), count in view.path_counts.items()
+        if kind == "array"
     )
     if (
         impact.plan.storage.mpio.enabled is False
@@ -96,7 +102,7 @@ def _explain_missing_mpio(impact: Impact) -> Iterator[str]:
 
 def explain_storage_detours(impact: Impact) -> Iterator[str]:
     """Yield sentences about storage traffic that takes a detour."""
-    if impact.far:
+    if impact.redirected_csvs:
         yield _explain_redirected_io(impact)
         yield from _explain_missing_mpio(impact)
     if impact.rerouted:
@@ -112,7 +118,7 @@ def _explain_failed_array(impact: Impact, array: StorageArray, volumes: list[str
     stored = f"{names_text(volumes)} {by_number(volumes, 'is', 'are')} stored"
     if not array.replicates_to:
         return f"{stored} only on {array.name}."
-    is_down = array.replicates_to.casefold() in impact.now.broken.arrays
+    is_down = array.replicates_to.casefold() in impact.state.broken.arrays
     if is_down or storage_replica_of(impact.plan, array.name.casefold()):
         replica = f"the replica on {array.replicates_to} is also unavailable"
     elif array.automatic_failover is None:
@@ -129,12 +135,12 @@ def _explain_takeover(impact: Impact, array: StorageArray) -> Iterator[str]:
     volumes = [
         volume.name for volume in plan.storage.volumes if array_of_volume(plan, volume) == key
     ]
-    if copied := [name for name in volumes if name.casefold() in impact.left.copied]:
+    if copied := [name for name in volumes if name.casefold() in impact.volume_state.copied]:
         yield (
             f"Storage Replica brings {names_text(copied)} online on {array.replicates_to}, "
             "and the affected VMs restart."
         )
-    elif volumes and key in impact.now.broken.arrays and len(serving_arrays(plan, key)) > 1:
+    elif volumes and key in impact.state.broken.arrays and len(serving_arrays(plan, key)) > 1:
         yield f"{array.replicates_to} continues to serve the volumes of {array.name}."
 
 
@@ -147,7 +153,7 @@ def _explain_lost_storage_network(impact: Impact) -> str:
             "only one copy of the data stays current."
         )
     isolated_nodes = nodes_named(
-        plan, {name for name in impact.rerouted if not impact.now.views[name].storage_segments}
+        plan, {name for name in impact.rerouted if not impact.state.views[name].storage_segments}
     )
     if 0 < len(isolated_nodes) < len(impact.rerouted) - 1:
         loses = by_number(isolated_nodes, "loses", "lose")
@@ -161,7 +167,7 @@ def _explain_lost_storage_network(impact: Impact) -> str:
 def _explain_offline_pool_volumes(impact: Impact, volumes: list[Volume]) -> str:
     """Return a sentence that explains why Storage Spaces Direct volumes are offline."""
     plan = impact.plan
-    pool = PoolDamage(plan, impact.now.remaining, impact.now.broken.drives)
+    pool = PoolDamage(plan, impact.state.remaining, impact.state.broken.drives)
     weakest = min(volumes, key=tolerated_failures)
     names = names_text(volume.name for volume in volumes)
     down = len(pool.nodes_down)
@@ -198,8 +204,8 @@ def _explain_offline_pool_volumes(impact: Impact, volumes: list[Volume]) -> str:
 def _explain_redirected_io(impact: Impact) -> str:
     """Return a sentence that names the nodes that now reach storage through another node."""
     plan = impact.plan
-    nodes = nodes_named(plan, impact.far)
-    if impact.now.broken.arrays:
+    nodes = nodes_named(plan, impact.redirected_csvs)
+    if impact.state.broken.arrays:
         have = by_number(nodes, "has", "have")
         its = by_number(nodes, "its", "their")
         return (
@@ -224,4 +230,4 @@ def _explain_redirected_io(impact: Impact) -> str:
 
 
 def _is_redirected(impact: Impact, volume: str) -> bool:
-    return any(volume.casefold() in volumes for volumes in impact.far.values())
+    return any(volume.casefold() in volumes for volumes in impact.redirected_csvs.values())

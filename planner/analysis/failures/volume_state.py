@@ -14,13 +14,13 @@ from planner.schema import Volume
 class VolumeState:
     """The availability of volumes after a failure. Names are casefolded.
 
-    ``lost`` volumes are offline. ``far`` maps each node to the volumes that it has no direct path
-    to. ``copied`` volumes are online on another array, where Storage Replica keeps a copy.
-    ``reopened`` file shares lost their open files when another server took them over.
+    ``lost`` volumes are offline. ``indirect_by_node`` maps each node to the volumes that it has no
+    direct path to. ``copied`` volumes are online on another array, where Storage Replica keeps a
+    copy. ``reopened`` file shares lost their open files when another server took them over.
     """
 
     lost: frozenset[str]
-    far: dict[str, frozenset[str]]
+    indirect_by_node: dict[str, frozenset[str]]
     copied: frozenset[str] = frozenset()
     reopened: frozenset[str] = frozenset()
 

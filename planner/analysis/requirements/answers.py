@@ -42,7 +42,7 @@ class AnsweredRequirement:
         return f"R{self.number} {self.requirement.name}"
 
     @property
-    def said(self) -> str:
+    def attribution(self) -> str:
         """Return who stated the requirement and when: ``Petra Lang, IT manager, 12 Nov 2026``."""
         day = self.requirement.said_on
         return ", ".join(filter(None, (self.requirement.said_by, day and date(day))))

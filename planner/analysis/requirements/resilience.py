@@ -89,9 +89,9 @@ def single_failures(plan: Plan, *kinds: str) -> tuple[FailureResult, ...]:
 
 @once_per_plan
 def _every_single_failure(plan: Plan) -> dict[Component, FailureResult]:
-    memory = SharedResults(plan)
+    cache = SharedResults(plan)
     parts = (group.part for group in group_components(plan) if group.part.kind != "rack")
-    return {part: simulate_failure(plan, (part,), memory=memory) for part in parts}
+    return {part: simulate_failure(plan, (part,), cache=cache) for part in parts}
 
 
 @once_per_plan
@@ -110,14 +110,14 @@ def check_maintenance_failure(plan: Plan) -> Answer:
             False,
             "If a node fails while another is down for maintenance, no node is left to take over.",
         )
-    memory = SharedResults(plan)
+    cache = SharedResults(plan)
     groups = [group for group in group_components(plan) if group.part.kind == "node"]
     failures = []
     for group, other in combinations_with_replacement(groups, 2):
         second_node = group.twin if group is other else other.part
         if second_node is not None:
             nodes = (group.part, second_node)
-            failures.append(simulate_failure(plan, nodes, in_order=True, memory=memory))
+            failures.append(simulate_failure(plan, nodes, in_order=True, cache=cache))
     return check_failures(plan, failures)
 
 

@@ -470,7 +470,7 @@ class Answers:
         """Return a copy with these answers entered, so that they are no longer defaults."""
         return replace(self, **values, defaults=self.defaults.difference(values))
 
-    def handed_back(self, *names: str) -> "Answers":
+    def with_defaults(self, *names: str) -> "Answers":
         """Return a copy in which these answers get their defaults again, or else are empty."""
         empty_values = {name: getattr(EMPTY, name) for name in names if not QUESTIONS[name].default}
         defaults = self.defaults.union(names).difference(empty_values)
@@ -497,4 +497,4 @@ EMPTY = Answers()
 def default_answers(**entered: Any) -> Answers:
     """Return the ``entered`` answers. Every other question gets its default when it is written."""
     with_default = [name for name in QUESTIONS if QUESTIONS[name].default]
-    return EMPTY.handed_back(*with_default).given(**entered)
+    return EMPTY.with_defaults(*with_default).given(**entered)

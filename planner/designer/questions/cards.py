@@ -27,14 +27,14 @@ SHARED_FIELDS = ("model", "certification", "driver", "firmware", "sr_iov", "slot
 class Card(NamedTuple):
     """A row in the table of cards. A card with two types of port has two rows.
 
-    ``suggested`` names the ``FACTS`` whose values are assumed.
+    ``assumed`` names the ``FACTS`` whose values are assumed.
     """
 
     name: str
     ports: int
     speed_gbps: float
     rdma: Rdma = "none"
-    suggested: frozenset[str] = frozenset()
+    assumed: frozenset[str] = frozenset()
 
 
 class CardPort(NamedTuple):
@@ -137,7 +137,7 @@ def _has_these_cards(plan: Plan, new_cards: Sequence[Card]) -> bool:
 
 
 def _as_entered(rows: Sequence[Card]) -> list[Card]:
-    return [card._replace(suggested=frozenset()) for card in rows]
+    return [card._replace(assumed=frozenset()) for card in rows]
 
 
 def with_cards(plan: Plan, answers: Answers) -> Plan:
@@ -163,7 +163,7 @@ def _mark_facts(plan: Plan, rows: Sequence[Card], ports: Sequence[CardPort]) -> 
     """Mark each port's ``FACTS`` as entered or assumed, as they are in its card's row."""
     entered_paths = set()
     for port in ports:
-        for fact in set(FACTS) - rows[port.row].suggested:
+        for fact in set(FACTS) - rows[port.row].assumed:
             for node in plan.nodes:
                 entered_paths.add(path("nodes", node.name, "nics", port.name, fact))
     return confirm(assume_fields(plan, *FACT_PATTERNS), entered_paths, FACT_PATTERNS)

@@ -72,10 +72,10 @@ def precautions(impact: Impact) -> Iterator[Caution]:
             "Identify the drive by its serial number in the pool, so that you do not pull a boot "
             "drive."
         )
-    if impact.now.broken.switches:
+    if impact.state.broken.switches:
         yield Caution("Save the switch configuration first.")
     if part.kind == "feed":
-        is_partial = impact.now.broken.nodes or impact.now.broken.switches
+        is_partial = impact.state.broken.nodes or impact.state.broken.switches
         yield Caution(
             f"Confirm that every {'dual-powered ' if is_partial else ''}device has a working "
             "power supply on another feed."
@@ -167,7 +167,7 @@ def _repair_action(impact: Impact) -> str:
         names = [and_list(_names_at_site(part.last, devices)) for devices in groups]
         return "power on " + ", then ".join(filter(None, names))
     action, _ = REPAIRS[part.kind]
-    if part.kind == "feed" and impact.now.broken.nodes:
+    if part.kind == "feed" and impact.state.broken.nodes:
         action += " and start the nodes that lost power"
     return action
 
@@ -191,7 +191,7 @@ def _signs_of_storage_recovery(impact: Impact) -> Iterator[str]:
     (part,) = impact.parts
     if any(loss.kind == "array" for loss in lost_paths(impact)):
         yield "all storage paths are back"
-    if impact.far:
+    if impact.redirected_csvs:
         yield "every cluster disk has returned to its normal status"
     if _interrupts_replication(impact):
         yield "replication is back in sync"
@@ -202,7 +202,7 @@ def _signs_of_storage_recovery(impact: Impact) -> Iterator[str]:
 
 
 def _has_lost_nodes(impact: Impact) -> bool:
-    return bool(impact.now.broken.nodes or impact.out)
+    return bool(impact.state.broken.nodes or impact.evicted_nodes)
 
 
 def _interrupts_replication(impact: Impact) -> bool:

@@ -91,6 +91,6 @@ def _difference(uneven: UnevenValue) -> str:
     of_part = f" of {names[-1]}" if is_named_part else ""
     *others, last = (
         f"{value_text(part, uneven.field, value)} on {join_names(nodes)}"
-        for value, nodes in uneven.found
+        for value, nodes in uneven.reported_values
     )
     return f"The {label} setting{of_part} is {', '.join(others)}, but {last}."

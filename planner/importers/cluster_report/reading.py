@@ -45,14 +45,14 @@ class Remark:
 class UnevenValue:
     """A setting that has a single value in the plan but differs between the nodes.
 
-    ``found`` pairs each reported value with the names of the nodes that have it.
+    ``reported_values`` pairs each reported value with the names of the nodes that have it.
     """
 
     subject: str
     part: str
     field: str
     planned: Any
-    found: tuple[tuple[Any, tuple[str, ...]], ...]
+    reported_values: tuple[tuple[Any, tuple[str, ...]], ...]
 
 
 class Reading:

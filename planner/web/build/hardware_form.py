@@ -58,14 +58,14 @@ class HardwareForm(QuestionForm):
         }
 
     @property
-    def asked(self) -> list[tuple[FieldInfo, list[ValueInput]]]:
+    def inputs_by_field(self) -> list[tuple[FieldInfo, list[ValueInput]]]:
         """Return the form's inputs as (field description, inputs) pairs for display.
 
         There is one pair per hardware field, and a last pair for the certification inputs.
         """
         inputs = [ValueInput(str(self.fields[name].label), self[name]) for name in CATALOG_FIELDS]
         version = version_name(self.hardware.version)
-        return [*super().asked, (FieldInfo(f"Certification for {version}"), inputs)]
+        return [*super().inputs_by_field, (FieldInfo(f"Certification for {version}"), inputs)]
 
     @property
     def listed_models(self) -> list[ModelChoice]:

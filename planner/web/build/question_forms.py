@@ -91,7 +91,7 @@ class QuestionForm(forms.Form):
                 yield key, address
 
     @property
-    def asked(self) -> list[tuple[FieldInfo, list[ValueInput]]]:
+    def inputs_by_field(self) -> list[tuple[FieldInfo, list[ValueInput]]]:
         """Return the form's inputs as one (field description, inputs) pair per plan field.
 
         Each pair has an input for every plan object, or group of objects, that is asked about.

@@ -42,29 +42,29 @@ class HardwareLine:
     """A group of identical devices in a plan, with the library entries that could apply to it."""
 
     number: int
-    like: ModelGroup
+    devices: ModelGroup
     offers: list[tuple[LibraryItem, str]]  # with certification status for the plan's version
     is_kept: bool  # the library already has everything that the plan says about this model
 
     @property
     def name(self) -> str:
         """Return the model name, or "" if it is not set."""
-        return model_name(self.like.first)
+        return model_name(self.devices.first)
 
     @property
     def kind(self) -> str:
-        device_class, _, _ = self.like.group
+        device_class, _, _ = self.devices.group
         return str(LibraryEntry.Kind(SLUGS[device_class]).label)
 
     @property
     def where(self) -> str:
-        owners = list(dict.fromkeys(self.like.owners))
+        owners = list(dict.fromkeys(self.devices.owners))
         unnamed_count = len(owners) - OWNERS_NAMED
         if unnamed_count > 1:
             names = f"{', '.join(owners[:OWNERS_NAMED])} and {unnamed_count} more"
         else:
             names = ", ".join(owners)
-        return f"{self.like.port} on {names}" if self.like.port else names
+        return f"{self.devices.port} on {names}" if self.devices.port else names
 
 
 @plan_page
@@ -232,7 +232,7 @@ def _save_to_library(request: PageRequest, opened: OpenedPlan, lines: list[Hardw
     selected_lines = [
         line for line in lines if str(line.number) == request.POST["keep"] and line.name
     ]
-    models = [model_of(line.like.first).without_notes() for line in selected_lines]
+    models = [model_of(line.devices.first).without_notes() for line in selected_lines]
     if not models:
         raise Http404
     library.save_hardware_models(team=opened.row.team, models=models, by=request.user)
@@ -246,7 +246,7 @@ def _apply_from_library(
     for line in lines:
         for item, _ in line.offers:
             if request.POST.get(f"take-{line.number}") == str(item.entry.pk):
-                item_by_group[line.like.group] = item
+                item_by_group[line.devices.group] = item
     if not item_by_group:
         messages.error(request, "Select hardware from the library first.")
         return

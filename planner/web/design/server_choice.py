@@ -62,7 +62,7 @@ class ShownFailure:
     """The outcome of a failure of the nodes in ``down``, with the restarted VMs by node."""
 
     down: str
-    found: Restarts
+    restarts: Restarts
     by_node: tuple[tuple[str, str], ...]
 
 
@@ -87,7 +87,7 @@ class ShownChoice:
     @property
     def outcome(self) -> tuple[str, str]:
         """Return the status icon and summary text for the worst simulated failure."""
-        outcomes = [failure.found for failure in self.failures]
+        outcomes = [failure.restarts for failure in self.failures]
         if not outcomes:
             return "undecided", "Exceeds failure tolerance"
         if offline_count := max(len(restarts.left_off) for restarts in outcomes):
@@ -173,7 +173,7 @@ def _choices_context(overview: MoveOverview) -> dict[str, Any]:
     if not overview.work.vms:
         return {"choices": (), "found": None}
     return {
-        "found": overview.found,
+        "found": overview.server_comparison,
         "choices": [*_build_shown_choices(overview)],
         "changes": overview.changes,
         "by_use": overview.by_use,
@@ -186,7 +186,7 @@ def _choices_context(overview: MoveOverview) -> dict[str, Any]:
 
 
 def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
-    choices = overview.found.choices if overview.found else ()
+    choices = overview.server_comparison.choices if overview.server_comparison else ()
     for rank, choice, failures in zip(RANKS, choices, overview.proofs, strict=False):
         plan = with_servers(overview.to_size, choice, overview.to_size.vms)
         with_names = rank == RANKS[0] and len(plan.vms) <= MAX_NAMED
@@ -238,7 +238,7 @@ def create_nodes(request: PageRequest, code: UUID) -> HttpResponse:
         return redirect("plan-servers", code)
     overview, _ = overview_of(opened)
     name = one_line(request.POST.get("server", ""))  # earlier releases stored line breaks
-    choices = overview.found.choices if overview.found else ()
+    choices = overview.server_comparison.choices if overview.server_comparison else ()
     choice = next((choice for choice in choices if one_line(choice.server.name) == name), None)
     if choice is None:
         messages.error(

@@ -31,11 +31,11 @@ class ChangePreview:
 
     before: Report
     after: Report
-    gone: list[FoldedFindings]  # findings that the change resolves
-    come: list[FoldedFindings]  # findings that it introduces
+    resolved: list[FoldedFindings]  # findings that the change resolves
+    introduced: list[FoldedFindings]  # findings that it introduces
     changed: list[LevelChange]
     answered: list[Question]
-    asked: list[Question]  # questions that it raises
+    new_questions: list[Question]  # questions that it raises
 
     @property
     def levels(self) -> list[tuple[str, int, int]]:
@@ -53,7 +53,9 @@ class ChangePreview:
     @property
     def silent(self) -> bool:
         """Return whether the change affects no finding and no open question."""
-        return not (self.gone or self.come or self.changed or self.answered or self.asked)
+        return not (
+            self.resolved or self.introduced or self.changed or self.answered or self.new_questions
+        )
 
 
 def preview_changes(before: Report, after: Report, code: UUID) -> ChangePreview:
@@ -70,11 +72,11 @@ def preview_changes(before: Report, after: Report, code: UUID) -> ChangePreview:
     return ChangePreview(
         before,
         after,
-        gone=fold_findings(_without_open_questions(changed.gone), old_links),
-        come=fold_findings(_without_open_questions(changed.come), new_links),
+        resolved=fold_findings(_without_open_questions(changed.resolved), old_links),
+        introduced=fold_findings(_without_open_questions(changed.introduced), new_links),
         changed=_count_level_changes(changed.changed),
         answered=_only_in(open_before, open_after),
-        asked=_only_in(open_after, open_before),
+        new_questions=_only_in(open_after, open_before),
     )
 
 

@@ -62,7 +62,7 @@ class CommonValues:
     """The form above a grid that edits the values shared by all rows.
 
     ``values`` holds the display text of the shared values that are set, except for optional
-    (``more``) columns and those that the grid shows too.
+    columns and those that the grid shows too.
     """
 
     def __init__(
@@ -96,7 +96,7 @@ class CommonValues:
             values = (
                 spec.value(column, item)
                 for column in self.columns
-                if not column.more and not column.pinned
+                if not column.optional and not column.pinned
             )
             self.values = [value for value in values if value.decided]
 

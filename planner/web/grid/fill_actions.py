@@ -40,7 +40,7 @@ def find_fill_action(data: QueryDict, spec: ListSpec, others: Sequence[Plan]) ->
 
     ``others`` are the plans of the project's other clusters.
     """
-    if data.get("like") == spec.name and spec.like:
+    if data.get("like") == spec.name and spec.can_add_copies:
         source_name = posted_name(data, f"like-{spec.name}-of")
         count = data.get(f"like-{spec.name}-count", "").strip()
         return _add_copies_action(spec, source_name, count, others)
@@ -65,7 +65,8 @@ def _add_copies_action(
         names = [item.name for item in spec.items(plan)]
         if source_name not in names:
             raise ExtraActionError(
-                f"The {spec.one} “{source_name}” cannot be copied because it no longer exists."
+                f"The {spec.item_noun} “{source_name}” cannot be copied because it "
+                "no longer exists."
             )
         new = with_copies(plan, spec, names.index(source_name), number, others)
         added = [item.name for item in spec.items(new)[len(names) :]]
@@ -89,7 +90,8 @@ def _fill_down_action(spec: ListSpec, owner: str, name: str, key: str) -> FillAc
         source_row = (owner.casefold(), name.casefold())
         if column is None or key == "name" or source_row not in names:
             raise ExtraActionError(
-                f"The value cannot be filled down because the {spec.one} “{name}” no longer exists."
+                f"The value cannot be filled down because the {spec.item_noun} “{name}” "
+                "no longer exists."
             )
         index = names.index(source_row)
         action.message = (

@@ -172,7 +172,7 @@ class Grid:
         )
         new = (row for row in self.rows if row.original is None)
         for number, row in enumerate(new, start=1):
-            row.unnamed = f"new {spec.one} {number}"
+            row.unnamed = f"new {spec.item_noun} {number}"
 
     def _build_initial_rows(self, entries: list[tuple[str, Any]]) -> Iterator[GridRow]:
         page_entries = [entries[index] for index in self.page if index < len(entries)]
@@ -274,7 +274,7 @@ class Grid:
 
         Only a nested list, such as the NICs of all nodes, can have such rows.
         """
-        if not self.spec.inner:
+        if not self.spec.nested_list:
             return []
         names = {item.name.casefold() for item in self.spec.items(plan)}
         new = (row for row in self.kept if row.original is None)
@@ -287,11 +287,11 @@ class Grid:
         row belongs to must already exist in the plan.
         """
         items = self.spec.items(plan)
-        new = self._merge_into_owners(items) if self.spec.inner else self.merge_rows(items)
+        new = self._merge_into_owners(items) if self.spec.nested_list else self.merge_rows(items)
         return self.spec.with_items(plan, new)
 
     def _merge_into_owners(self, holders: tuple[Any, ...]) -> tuple[Any, ...]:
-        list_name = self.spec.inner
+        list_name = self.spec.nested_list
         by_owner = by_key((row.owner.casefold(), row) for row in self.rows)
         new = []
         for index, holder in enumerate(holders):
@@ -368,9 +368,11 @@ class Grid:
         if place[:depth] != self.spec.place:
             return None, []
         match place[depth:]:
-            case [index, *field_steps] if not self.spec.inner:
+            case [index, *field_steps] if not self.spec.nested_list:
                 return self._rows_by_position.get((index,)), field_steps
-            case [owner_index, list_name, index, *field_steps] if list_name == self.spec.inner:
+            case [owner_index, list_name, index, *field_steps] if (
+                list_name == self.spec.nested_list
+            ):
                 return self._rows_by_position.get((owner_index, index)), field_steps
         return None, []
 
@@ -398,7 +400,7 @@ class Grid:
         Its inputs use ``__n__`` in place of the row number.
         """
         row = self._build_row(None, "__n__", "", "")
-        row.unnamed = f"new {self.spec.one} __k__"
+        row.unnamed = f"new {self.spec.item_noun} __k__"
         return row
 
 

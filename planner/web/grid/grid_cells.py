@@ -246,7 +246,7 @@ class UsualValues:
     """
 
     def __init__(self, spec: ListSpec, items: Sequence[Any]) -> None:
-        self._is_nested = bool(spec.inner)
+        self._is_nested = bool(spec.nested_list)
         self._leaves = {column.key: spec.leaf(column) for column in spec.columns if column.alike}
         self._usual: dict[tuple[str, str], Hashable | None] = {}
         if not self._leaves:

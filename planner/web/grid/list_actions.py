@@ -79,14 +79,14 @@ def _with_members(plan: Plan, spec: ListSpec, members: Iterable[Any]) -> Plan:
 
     ``members`` must be in the same order as ``spec.entries()``.
     """
-    if not spec.inner:
+    if not spec.nested_list:
         return spec.with_items(plan, tuple(members))
     remaining_members = iter(members)
     owners = []
     for owner in spec.items(plan):
-        count = len(getattr(owner, spec.inner))
+        count = len(getattr(owner, spec.nested_list))
         new_members = tuple(islice(remaining_members, count))
-        owners.append(replace(owner, **{spec.inner: new_members}))
+        owners.append(replace(owner, **{spec.nested_list: new_members}))
     return spec.with_items(plan, tuple(owners))
 
 

@@ -28,7 +28,7 @@ class Pager:
     first: int
     rows: Sequence[int]
     total: int
-    what: str  # the plural noun for the rows, such as "nodes"
+    plural_noun: str  # the plural noun for the rows, such as "nodes"
     find: str = ""
     finds: bool = False
 

@@ -80,7 +80,7 @@ class Column:
     ``shared`` column also covers several nested items as long as they have the same value, and then
     sets all of them.
 
-    A ``more`` column is optional: it is shown on request, when there is room, or when a cell needs
+    An ``optional`` column is shown on request, when there is room, or when a cell needs
     attention. If it is also ``rare``, it is never shown just because there is room, and the item's
     page lists it among the less common fields. An ``on_site`` column is filled in late in a
     project, so it takes up spare room only once a cell has a value.
@@ -95,7 +95,7 @@ class Column:
     when: When | None = None
     alike: bool = False
     shared: bool = False
-    more: bool = False
+    optional: bool = False
     rare: bool = False
     on_site: bool = False
     pinned: bool = False
@@ -126,23 +126,23 @@ class ListSpec:
     and the nested lists in ``rows``. If ``grows`` is false, items cannot be added or removed here.
 
     ``starters`` gives the name of the nested item that a cell in a ``list.key`` column creates.
-    ``spare`` is the number of blank rows in an empty grid, and ``like`` enables adding copies of an
-    item. If ``matrix`` is true, the list is shown with a row per node and a column per network
-    instead of as a grid. A ``rare`` list that shares a tab is folded while it is empty.
+    ``spare`` is the number of blank rows in an empty grid, and ``can_add_copies`` enables adding
+    copies of an item. If ``matrix`` is true, the list is shown with a row per node and a column per
+    network instead of as a grid. A ``rare`` list that shares a tab is folded while it is empty.
     ``groups`` arranges the fields of an item's page under headings. ``owner_keys`` are fields of a
     nested list's owner that its page shows with this list.
     """
 
     list_path: str
     title: str
-    one: str  # the noun for a single item, such as "node"
+    item_noun: str  # the noun for a single item, such as "node"
     columns: tuple[Column, ...] = ()
     rows: tuple[ListSpec, ...] = ()
     fields: tuple[str, ...] = ()
     lead: str = ""
     when: When | None = None
     grows: bool = True
-    like: bool = False
+    can_add_copies: bool = False
     spare: int = 0
     page_size: int = 50
     starters: tuple[tuple[str, str], ...] = ()
@@ -177,7 +177,7 @@ class ListSpec:
         return self._resolved_path.outer_list
 
     @cached_property
-    def inner(self) -> str:
+    def nested_list(self) -> str:
         """Return a nested list's key, such as "nics" for ``nodes/nics``, or "" if not nested."""
         return self._resolved_path.nested_list
 
@@ -188,7 +188,7 @@ class ListSpec:
     @cached_property
     def name(self) -> str:
         """Return the last key of the list's path, which is also the prefix of its input names."""
-        return self.inner or self.place[-1]
+        return self.nested_list or self.place[-1]
 
     @cached_property
     def slug(self) -> str:
@@ -210,7 +210,7 @@ class ListSpec:
         The name is a key of ``WORDS``, such as "networks". Return "" if the list is nested or
         nothing in a plan can refer to its items.
         """
-        return self.name if not self.inner and self.name in WORDS else ""
+        return self.name if not self.nested_list and self.name in WORDS else ""
 
     @property
     def has_quantity(self) -> bool:
@@ -245,16 +245,16 @@ class ListSpec:
         unless the list is nested.
         """
         items = self.items(plan)
-        if not self.inner:
+        if not self.nested_list:
             return [("", item) for item in items]
-        return [(item.name, member) for item in items for member in getattr(item, self.inner)]
+        return [(item.name, member) for item in items for member in getattr(item, self.nested_list)]
 
     def subject(self, owner: str, name: str) -> str:
         """Return the plan path of the item called ``name``, such as ``nodes/HV01/nics/NIC1``.
 
         ``owner`` names the parent object, here HV01, and is ignored unless the list is nested.
         """
-        nested_steps = (owner, self.inner) if self.inner else ()
+        nested_steps = (owner, self.nested_list) if self.nested_list else ()
         return path(*self.place, *nested_steps, name)
 
     def fit_to_plan(self, plan: Plan) -> ListSpec | None:

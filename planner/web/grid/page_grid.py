@@ -89,7 +89,7 @@ class PageGrid(PageTable):
             row.owner_error = (
                 missing
                 if row.owner
-                else f"Enter the {owner_noun} that this {self.spec.one} belongs to."
+                else f"Enter the {owner_noun} that this {self.spec.item_noun} belongs to."
             )
             row.owner_offers = create_offers(plan, row.owner, self.spec.place[-1:])
         return not orphan_rows
@@ -127,7 +127,7 @@ class PageGrid(PageTable):
 
     def _update_renamed_references(self, plan: Plan) -> Plan:
         spec, renames = self.spec, self.grid.renames()
-        if spec.inner == "nics" and spec.place == ("nodes",):
+        if spec.nested_list == "nics" and spec.place == ("nodes",):
             return rename_nics(plan, renames)
         if spec.ref_kind and renames:
             names = {old: new for _, old, new in renames}
@@ -218,7 +218,7 @@ def _collect_pending_names(
     """
     pending_names = {kind: list(names) for kind, names in new_names.items()}
     for spec in specs:
-        kind = "nics" if spec.inner == "nics" else spec.ref_kind
+        kind = "nics" if spec.nested_list == "nics" else spec.ref_kind
         if data is not None and kind:
             count = row_count(data, spec.name, MAX_ROWS)
             names = [data.get(f"{spec.name}-{index}-name", "").strip() for index in range(count)]

@@ -163,7 +163,7 @@ class PasteTarget:
             owner = self.row_by_index[self.total - 1].owner if self.total else ""
             index = self._append_row()
             self._initialize_row(index, self.model)
-            values = {OWNER: owner, **values} if self.spec.inner else values
+            values = {OWNER: owner, **values} if self.spec.nested_list else values
         self._set_cells(index, values)
         return True
 

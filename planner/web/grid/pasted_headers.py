@@ -26,7 +26,7 @@ Texts = list[str]
 
 def column_labels(spec: ListSpec) -> dict[str, str]:
     """Return the labels that pasted headers are matched with, by field and in column order."""
-    labels = {OWNER: spec.owner} if spec.inner else {}
+    labels = {OWNER: spec.owner} if spec.nested_list else {}
     for column in spec.columns:
         if spec.unit(column) in UNITS_IN_LABEL:
             labels[column.key] = spec.column_header(column)

@@ -39,19 +39,19 @@ MAX_INVALID = 5  # messages about invalid cells; saving marks all of these cells
 class PastedRows:
     """Rows pasted from a spreadsheet, each as a dict that maps field keys to input text.
 
-    ``said`` holds messages for the user about values that were changed or skipped, and
+    ``remarks`` holds messages for the user about values that were changed or skipped, and
     ``invalid`` about those that stay in their cells for the user to correct.
     """
 
     rows: list[dict[str, str]] = field(default_factory=list)
     has_headers: bool = False
-    said: Texts = field(default_factory=list)
+    remarks: Texts = field(default_factory=list)
     invalid: Texts = field(default_factory=list)
     columns: ImportReport = field(default_factory=ImportReport)
 
     def report(self, more: Sequence[str] = ()) -> ImportReport:
         """Return the report on the pasted text, with ``more`` remarks added."""
-        remarks = [*dict.fromkeys([*self.said, *more]), *self.invalid[:MAX_INVALID]]
+        remarks = [*dict.fromkeys([*self.remarks, *more]), *self.invalid[:MAX_INVALID]]
         if (hidden_count := len(self.invalid) - MAX_INVALID) > 0:
             remarks.append(
                 f"{hidden_count} similar message{' is' if hidden_count == 1 else 's are'} not "
@@ -88,7 +88,7 @@ class _PasteReader:
 
     def read(self, text: str, start_key: str) -> PastedRows:
         title_rows, rows = self._split_into_cells(text)
-        self.pasted.said.extend(map(title_note, title_rows))
+        self.pasted.remarks.extend(map(title_note, title_rows))
         if not rows:
             return self.pasted
         rows = self._join_header_rows(_pad_rows(rows))
@@ -126,7 +126,7 @@ class _PasteReader:
         return [header_row, *rows[2:]] if header_row else rows
 
     def _read_with_headers(self, headers: list[ColumnHeader], rows: list[Texts]) -> None:
-        remarks = self.pasted.said
+        remarks = self.pasted.remarks
         header_row = [header.text for header in headers]
         socket_column = None
         if self.spec.kind is Vm:
@@ -167,7 +167,7 @@ class _PasteReader:
             keys = keys[keys.index(start_key) :]
         width = len(rows[0])
         if width > len(keys):
-            self.pasted.said.append(
+            self.pasted.remarks.append(
                 f"Only the first {len(keys)} of {width} columns were pasted because the table has "
                 "no more columns."
             )
@@ -185,7 +185,7 @@ class _PasteReader:
         for index, header in enumerate(headers):
             if not header.key:
                 continue
-            converter = ColumnConverter(header, self.pasted.said, self.pasted.invalid)
+            converter = ColumnConverter(header, self.pasted.remarks, self.pasted.invalid)
             texts = converter.convert([row[index] for row in rows], self.field_of(header.key))
             for values, text in zip(converted_rows, texts, strict=True):
                 earlier_text = values.get(header.key, "")

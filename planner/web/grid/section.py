@@ -148,7 +148,11 @@ def redirect_after_tab_save(request: PageRequest, code: UUID, form: PageForm) ->
         spec = table.spec
         is_copied = request.POST.get("like") == spec.name
         added = is_copied or any(row.original is None for row in table.grid.kept)
-        if added and not spec.inner and len(spec.entries(form.apply_changes())) > spec.page_size:
+        if (
+            added
+            and not spec.nested_list
+            and len(spec.entries(form.apply_changes())) > spec.page_size
+        ):
             query[f"page-{spec.name}"] = LAST_PAGE
             query.pop(f"find-{spec.name}", None)
     return redirect(f"{request.path}?{query.urlencode()}" if query else request.path)
@@ -197,7 +201,7 @@ def item(
         "number": index + 1,
         "is_new": is_new,
         "action": reverse("plan-item-new", args=[code, page, kind]) if is_new else request.path,
-        "heading": original.name if original else f"New {spec.one}",
+        "heading": original.name if original else f"New {spec.item_noun}",
         "previous": index if index else None,
         "following": index + 2 if index + 1 < len(items) else None,
         "total": len(items),

@@ -90,14 +90,14 @@ def item_url(code: UUID, section: PlanSection, spec: ListSpec, index: int, card:
     For a nested list, ``index`` selects the owner, and the URL opens that ``card`` on its page.
     """
     url = reverse("plan-item", args=[code, section.page, spec.slug, index + 1])
-    return f"{url}#row-{spec.inner}-{card}" if spec.inner else url
+    return f"{url}#row-{spec.nested_list}-{card}" if spec.nested_list else url
 
 
 def _card_index(spec: ListSpec, plan: Plan, owner: int | None, item: Any) -> int:
     """Return the position of a nested ``item`` in the list of the node or array at ``owner``."""
-    if not spec.inner or owner is None:
+    if not spec.nested_list or owner is None:
         return 0
-    members: tuple[Any, ...] = getattr(spec.items(plan)[owner], spec.inner)
+    members: tuple[Any, ...] = getattr(spec.items(plan)[owner], spec.nested_list)
     return members.index(item)
 
 
@@ -142,7 +142,7 @@ def _show_rows(
     position_by_name = {item.name: position for position, item in enumerate(spec.items(page.plan))}
     rows = []
     for row in page.grid.rows:
-        position = position_by_name.get(row.saved_owner if spec.inner else row.saved_name)
+        position = position_by_name.get(row.saved_owner if spec.nested_list else row.saved_name)
         card = _card_index(spec, page.plan, position, row.original)
         url = "" if position is None else item_url(code, section, spec, position, card)
         rows.append(ShownRow(spec, row, row_cells(spec, row, usual), url, row.index))
@@ -152,7 +152,7 @@ def _show_rows(
 def _datalists(page: PageGrid, rows: Sequence[ShownRow]) -> list[tuple[str, list[str]]]:
     """Return the names to suggest for each combination of plan lists that a cell can refer to."""
     combinations = {cell.names for row in rows for cell in row.cells if cell.names}
-    if page.spec.inner:
+    if page.spec.nested_list:
         combinations.add(page.spec.place[-1:])  # the owners of the rows
     return [("-".join(kinds), _referable_names(page.plan, kinds)) for kinds in sorted(combinations)]
 
@@ -176,8 +176,8 @@ def _limit_columns(
             required.append(index)
         elif _deserves_room(spec.columns[index], cells):
             candidates.append(index)
-    candidates.sort(key=lambda index: spec.columns[index].more)
-    limit = MAX_COLUMNS - 1 if spec.inner else MAX_COLUMNS
+    candidates.sort(key=lambda index: spec.columns[index].optional)
+    limit = MAX_COLUMNS - 1 if spec.nested_list else MAX_COLUMNS
     spare_columns = max(0, limit - len(required))
     return sorted(required + candidates[:spare_columns])
 
@@ -208,8 +208,8 @@ def show_table(
     """Build the read-only table for one page of a list, leaving out the optional columns."""
     spec = spec.fit_to_plan(plan) or spec
     shared = [column for column in common_columns(spec, plan) if not column.pinned]
-    columns = [column for column in spec.columns if not column.more and column not in shared]
-    columns = columns if spec.inner else columns[1:]  # the link shows the name
+    columns = [column for column in spec.columns if not column.optional and column not in shared]
+    columns = columns if spec.nested_list else columns[1:]  # the link shows the name
     position_by_name = {item.name: position for position, item in enumerate(spec.items(plan))}
     page = Paginator(spec.entries(plan), ITEMS_PER_PAGE).get_page(query.get(f"page-{spec.name}"))
     rows = []
@@ -223,11 +223,11 @@ def show_table(
             _card_index(spec, plan, position_by_name[name], item),
         )
         rows.append((name, url, [spec.value(column, item) for column in columns]))
-    headers = [spec.owner if spec.inner else "Name", *map(spec.label, columns)]
+    headers = [spec.owner if spec.nested_list else "Name", *map(spec.label, columns)]
     common = []
     if shared:
         _, first_item = page[0]
-        common = [spec.value(column, first_item) for column in shared if not column.more]
+        common = [spec.value(column, first_item) for column in shared if not column.optional]
     return ShownTable(
         spec,
         page,

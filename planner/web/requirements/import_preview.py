@@ -66,7 +66,7 @@ def build_preview_context(
     filtered_lines = lines_by_filter.get(only, selected_lines + skipped_lines)
     current_page = Paginator(filtered_lines, LINES_PER_PAGE).get_page(page)
 
-    matched_names = {line.was for line in selected_lines}
+    matched_names = {line.old_name for line in selected_lines}
     unmatched_vms = [vm for vm in before.vms if vm.name not in matched_names]
     remaining_names = {vm.name for vm in merge.plan.vms}
     skipped_rows_by_reason = Counter[str]()
@@ -98,7 +98,7 @@ def _has_remarks(line: ImportRow) -> bool:
 
     A note may say, for example, that the plan keeps a value that differs from the file.
     """
-    return bool(line.name and (line.held or line.remarks or line.machine.remarks))
+    return bool(line.name and (line.kept_values or line.remarks or line.machine.remarks))
 
 
 def count_vms(merge: MergeResult, *outcomes: RowOutcome) -> int:
@@ -123,15 +123,15 @@ def _figures(vms: Sequence[SourceVm]) -> dict[str, str]:
 
 def _present_rows(before: Plan, after: Plan, lines: Sequence[ImportRow]) -> Iterator[ShownRow]:
     changed = [line for line in lines if line.outcome is RowOutcome.CHANGED]
-    old_vms = _index_vms_by_name(before, {line.was for line in changed})
+    old_vms = _index_vms_by_name(before, {line.old_name for line in changed})
     new_vms = _index_vms_by_name(after, {line.name for line in changed})
     for line in lines:
         remarks = [line.reason] if line.reason else []
         if line.outcome is RowOutcome.NEW and line.name != line.machine.name:
             remarks.append(f"Renamed to {line.name} because another VM has the same name")
         if line.outcome is RowOutcome.CHANGED:
-            remarks += _describe_changes(before, old_vms[line.was], new_vms[line.name])
-        remarks += map(_describe_kept_value, line.held)
+            remarks += _describe_changes(before, old_vms[line.old_name], new_vms[line.name])
+        remarks += map(_describe_kept_value, line.kept_values)
         if line.outcome is not RowOutcome.OUT:
             remarks += [*line.remarks, *line.machine.remarks]
         yield ShownRow(

@@ -202,7 +202,7 @@ def _grid(
         form_data,
         name="prices",
         title="Prices",
-        one="price",
+        item_noun="price",
         form=PriceForm,
         rows=[_cell_texts(price) for price in stored],
         marks=[_age_warnings(price, today) for price in stored],

@@ -183,7 +183,9 @@ class AddressesForm(StepForm):
             if name not in QUESTIONS:
                 continue
             value = self.value(name)
-            answers = answers.handed_back(name) if value is None else answers.given(**{name: value})
+            answers = (
+                answers.with_defaults(name) if value is None else answers.given(**{name: value})
+            )
         if self.implied_gateway:
             answers = answers.given(gateway=self.implied_gateway)
 

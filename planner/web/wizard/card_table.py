@@ -134,10 +134,10 @@ def _input_for_link(cards: Sequence[Card], requested_ports: str) -> dict[str, st
 
 def _cells(card: Card) -> Values:
     """Return a card's row, in which the text cells of assumed values are empty."""
-    is_entered = "card" not in card.suggested
+    is_entered = "card" not in card.assumed
     return {
         "name": card.name if is_entered and not DEFAULT_NAME.fullmatch(card.name) else None,
         "ports": card.ports if is_entered else None,
-        "speed": None if "speed_gbps" in card.suggested else card.speed_gbps or None,
+        "speed": None if "speed_gbps" in card.assumed else card.speed_gbps or None,
         "rdma": card.rdma,
     }

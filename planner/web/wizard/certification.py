@@ -43,28 +43,31 @@ STATUSES = (
 class HardwareModel:
     """A hardware model in a plan. ``number`` is its position among the models of its kind."""
 
-    like: LikeParts
+    devices: LikeParts
     number: int
     label: str
 
     @property
     def key(self) -> str:
         """Return the start of the names of the model's fields."""
-        return f"{KINDS[self.like.kind]}_{self.number}"
+        return f"{KINDS[self.devices.kind]}_{self.number}"
 
     @property
     def status(self) -> str | None:
         """Return the status for the version that the parts run, or None if it varies."""
-        return common(map(self._status, self.like.parts.values()))
+        return common(map(self._status, self.devices.parts.values()))
 
     @property
     def is_unchecked(self) -> bool:
         """Return whether any of the parts has yet to be looked up."""
-        return "unknown" in map(self._status, self.like.parts.values())
+        return "unknown" in map(self._status, self.devices.parts.values())
 
     def _status(self, part: Any) -> str:
         certification = part.certification
-        if certification is None or certification.windows_server not in (None, self.like.version):
+        if certification is None or certification.windows_server not in (
+            None,
+            self.devices.version,
+        ):
             return "unknown"
         if certification.status == "certified" and certification.windows_server is None:
             return "unknown"
@@ -72,8 +75,8 @@ class HardwareModel:
 
     @property
     def quantity(self) -> str:
-        count = len(self.like.parts)
-        if self.like.kind in (Nic, Hba):
+        count = len(self.devices.parts)
+        if self.devices.kind in (Nic, Hba):
             return "1 port" if count == 1 else f"{count} ports"
         return f"\N{MULTIPLICATION SIGN} {count}"
 
@@ -81,8 +84,8 @@ class HardwareModel:
     def remark(self) -> str:
         if self.status is None:
             return "The status differs between these components."
-        certification = self.like.first.certification
-        if certification and certification.windows_server not in (None, self.like.version):
+        certification = self.devices.first.certification
+        if certification and certification.windows_server not in (None, self.devices.version):
             return f"It was checked only for {version_name(certification.windows_server)}."
         if (
             certification
@@ -152,7 +155,7 @@ class CertificationForm(StepForm):
             status = statuses.get(model.key, model.status)
             if status != model.status:
                 self._ask_again(model)
-            self._ask_for(model.key, model.label, model_name(model.like.first), status)
+            self._ask_for(model.key, model.label, model_name(model.devices.first), status)
         is_page_with_all_steps = "storage" in self.sent
         if is_page_with_all_steps:
             for key in self._sent_row_keys():
@@ -224,7 +227,7 @@ class CertificationForm(StepForm):
         self.models = models_of(plan)
         if not self.changed_names:
             return plan
-        model_by_part = {key: model for model in self.models for key in model.like.parts}
+        model_by_part = {key: model for model in self.models for key in model.devices.parts}
 
         def edit_part(key: HardwareKey, part: Any) -> Any:
             if key not in model_by_part:
@@ -257,5 +260,7 @@ class CertificationForm(StepForm):
             new = replace(old, status=None, windows_server=None, checked_on=None)
         else:
             today = timezone.localdate().isoformat()
-            new = replace(old, status=status, windows_server=model.like.version, checked_on=today)
+            new = replace(
+                old, status=status, windows_server=model.devices.version, checked_on=today
+            )
         return replace(part, certification=None if new == Certification() else new)

@@ -67,7 +67,7 @@ class Draft:
         answers = self.before
         try:
             for form in self.forms:
-                answers = form.change(answers.handed_back(*form.handed_back))
+                answers = form.change(answers.with_defaults(*form.answers_to_reset))
             self._check_limits(answers)
             plan = change_answers(self.base, answers)
         except AnswersError as error:

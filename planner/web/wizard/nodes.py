@@ -203,7 +203,7 @@ class NodesForm(StepForm):
         if has_entered_count or len(servers) != answers.nodes:
             answers = answers.given(nodes=len(servers), leaving=self._removed_nodes())
         elif self.is_changed(*count_fields):  # The quantity was cleared.
-            answers = answers.handed_back("nodes")
+            answers = answers.with_defaults("nodes")
         return _with_servers(answers, servers)
 
     def _quantities(self) -> Counter[int]:

@@ -166,7 +166,8 @@ def of_certification(report: Report) -> Iterator[str]:
     certified = [model for model in models_of(report.plan) if model.status == "certified"]
     if certified and _passed(report, "certification.certified-for-another-version"):
         verb = "is" if len(certified) == 1 else "are"
-        yield f"{_names(certified)} {verb} certified for {version_name(certified[0].like.version)}."
+        certified_version = version_name(certified[0].devices.version)
+        yield f"{_names(certified)} {verb} certified for {certified_version}."
 
 
 def unchecked(plan: Plan) -> str:
@@ -182,7 +183,7 @@ def unchecked(plan: Plan) -> str:
 
 def _names(models: list[HardwareModel]) -> str:
     """Return the subject of a sentence, such as "The server and the HBA" or "3 models"."""
-    kinds = {model.like.kind for model in models}
+    kinds = {model.devices.kind for model in models}
     if len(kinds) < len(models):  # Models of the same kind have labels that are too long to list.
         return pluralize(len(models), "model")
     first, *others = [lower_first(model.label) for model in models]

@@ -125,7 +125,7 @@ class StepForm(forms.Form):
         return [name for name in self.initial_texts if name.startswith(SUGGEST_PREFIX)]
 
     @property
-    def handed_back(self) -> list[str]:
+    def answers_to_reset(self) -> list[str]:
         """Return the answers that are to get their defaults again."""
         return [
             name.removeprefix(SUGGEST_PREFIX)

@@ -117,7 +117,7 @@ class TrafficTable:
     @property
     def may_keep(self) -> bool:
         """Return whether the user may confirm the assumed layout, which needs an entered card."""
-        return any("card" not in card.suggested for card in self.card_table.cards)
+        return any("card" not in card.assumed for card in self.card_table.cards)
 
     @property
     def shown(self) -> str:

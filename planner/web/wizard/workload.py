@@ -159,15 +159,17 @@ class WorkloadForm(StepForm):
             elif texts.get("name", row.vm.name) != row.vm.name and not self._may_rename:
                 raise ValueError(f"would overwrite {row.vm.name}. Add a size, and paste it there")
             elif "disk_gib" in texts and "disk_gib" not in row.sizes:
-                pasted.said.append(f"{row.vm.name} keeps its disks. Edit them in the VM list.")
+                pasted.remarks.append(f"{row.vm.name} keeps its disks. Edit them in the VM list.")
             sent |= {row.field(column): text for column, text in texts.items()}
         self.sent = sent
         self.pasted_at = cell
         is_preview = "check" in sent
         if is_preview:
-            self.paste_remarks += pasted.said
-        elif pasted.said:  # Saving at once would hide them.
-            self.paste_errors[cell] = " ".join([*pasted.said, "Check the rows, and then continue"])
+            self.paste_remarks += pasted.remarks
+        elif pasted.remarks:  # Saving at once would hide them.
+            self.paste_errors[cell] = " ".join(
+                [*pasted.remarks, "Check the rows, and then continue"]
+            )
 
     def _ask_for_row(self, row: Row) -> None:
         name = row.vm.name if row.vm else "New size"
@@ -328,10 +330,10 @@ class WorkloadForm(StepForm):
             vms = tuple(self._vm(row) for row in self.rows if self._is_kept(row))
             answers = answers.given(vms=vms)
         elif self.is_changed(*TOTALS):  # The totals were cleared.
-            answers = answers.handed_back("vms")
+            answers = answers.with_defaults("vms")
         if self.is_changed(RATIO):
             ratio = self.value(RATIO)
-            answers = answers.given(**{RATIO: ratio}) if ratio else answers.handed_back(RATIO)
+            answers = answers.given(**{RATIO: ratio}) if ratio else answers.with_defaults(RATIO)
         if (growth := self.new_number("growth")) is not None:
             answers = answers.given(growth_percent=growth)
         if (failures := self.new_number("failures")) is not None:

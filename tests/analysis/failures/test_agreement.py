@@ -68,11 +68,11 @@ def check_agreement(seed):
     plan = random_plan(seed)
     if place_all(plan).not_placed:
         return set()
-    memory, data = SharedResults(plan), plan_data(plan)
+    cache, data = SharedResults(plan), plan_data(plan)
     nodes = [Component("node", (node.name,)) for node in plan.nodes]
     places = [(part,) for part in components_of(plan) if part.kind in ("rack", "chassis", "site")]
     cases = [*(c for n in range(1, min(4, len(nodes))) for c in combinations(nodes, n)), *places]
-    results = {parts: simulate_failure(plan, parts, memory=memory) for parts in cases}
+    results = {parts: simulate_failure(plan, parts, cache=cache) for parts in cases}
     with_quorum = {parts: each for parts, each in results.items() if each.keeps_quorum}
 
     if plan.storage.type == "storage_spaces_direct":

@@ -176,15 +176,15 @@ def compare(seeds):
 
 def worse_pairs(plan):
     """Return the effects of all component pairs that are worse than either failure alone."""
-    memory = SharedResults(plan)
+    cache = SharedResults(plan)
     ranks = list(EFFECTS)
     alone = {
-        part: ranks.index(simulate_failure(plan, [part], memory=memory).effect)
+        part: ranks.index(simulate_failure(plan, [part], cache=cache).effect)
         for part in components_of(plan)
     }
     found = set()
     for one, other in combinations(alone, 2):
-        effect = simulate_failure(plan, [one, other], memory=memory).effect
+        effect = simulate_failure(plan, [one, other], cache=cache).effect
         if ranks.index(effect) > max(alone[one], alone[other]):
             found.add(effect)
     return found

@@ -85,7 +85,7 @@ def test_standby_paths_count_only_after_a_takeover_that_restarts_no_vm(addresses
     plan = with_standby(addresses)
     takeover = fail(plan, ACTIVE)
 
-    assert intact_cluster(plan).views["eql-hv1"].ways["array", "ps6110"] == 4
+    assert intact_cluster(plan).views["eql-hv1"].path_counts["array", "ps6110"] == 4
     assert (takeover.label, takeover.restarted, takeover.paused) == ("failover", (), ("PS6110",))
     assert fail(plan, STANDBY).label == "unnoticed"
 

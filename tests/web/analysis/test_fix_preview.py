@@ -62,11 +62,11 @@ def test_fix_preview_shows_changes_and_saves_nothing(web, row, faulty):
         ("Power plan", "Balanced", "High performance", ("Host settings",)),
         ("Register in DNS", "Yes", "No", ("Heartbeat", "iSCSI")),
     ]
-    assert [fold.rule.id for fold in answer.context["outlook"].gone] == [
+    assert [fold.rule.id for fold in answer.context["outlook"].resolved] == [
         "routing.private-network-in-dns",
         "host.balanced-power-plan",
     ]
-    assert answer.context["outlook"].come == []
+    assert answer.context["outlook"].introduced == []
     assert now(row) == faulty
 
 

@@ -35,7 +35,7 @@ def send(sign_in, alice):
         web, address = sign_in(alice), reverse("plan-questions", args=[row.code])
         page = page or web.get(address, {"q": question})
         form = page.context["form"]
-        names = {info.label: inputs[0].field.html_name for info, inputs in form.asked}
+        names = {info.label: inputs[0].field.html_name for info, inputs in form.inputs_by_field}
         data = {names.get(name.replace("_", " "), name): each for name, each in values.items()}
         return web.post(address, {**form_data(page), **data}, follow=True)
 

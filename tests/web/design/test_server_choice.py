@@ -55,7 +55,7 @@ def test_best_server_choice_shows_cost_limiting_resource_and_failover(web, row):
     assert (best.choice.servers_cost, best.choice.licenses_cost) == (50_000, 5 * 2 * 6771)
     assert best.outcome[0] == "pass"
     assert [each.down for each in best.failures] == ["HV01", "HV02", "HV03", "HV04", "HV05"]
-    assert sum(len(each.found.restarted) for each in best.failures) == 40
+    assert sum(len(each.restarts.restarted) for each in best.failures) == 40
     assert "5 servers can run all 40 VMs with one server down" in page.text
     assert "not set: Unsized" in page.text
     assert PlanRow.objects.get(pk=row.pk).version == 1

@@ -31,7 +31,7 @@ def nodes_page(row):
 
 @pytest.mark.parametrize("spec", GRIDS, ids=lambda spec: spec.name)
 def test_grid_has_at_most_seven_default_columns(spec):
-    usual = [column for column in spec.columns if not column.more and column.when is None]
+    usual = [column for column in spec.columns if not column.optional and column.when is None]
 
     assert len(usual) <= 7
 

@@ -42,7 +42,7 @@ def status_field(page, word):
 def test_each_kind_of_hardware_has_one_row_with_its_own_label(plan, servers, cards):
     models = models_of(plan)
 
-    kinds = [each.like.kind.__name__ for each in models]
+    kinds = [each.devices.kind.__name__ for each in models]
     assert kinds == ["Node"] * servers + ["Nic"] * cards + ["StorageArray"]
     assert len({each.label for each in models}) == len(models)
 

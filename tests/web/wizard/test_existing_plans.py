@@ -48,7 +48,7 @@ def changes(page, plan):
         place = ("networks", plan.networks.index(lan), "gateway")
         return {"gateway": gateway}, replace_at(plan, place, gateway)
     if page.step == "certification":
-        first = models_of(plan)[0].like.parts
+        first = models_of(plan)[0].devices.parts
 
         def renamed(place, part):
             return replace(part, vendor="Dell", model="R770") if place in first else part

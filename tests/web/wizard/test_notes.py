@@ -54,6 +54,6 @@ def test_storage_step_names_the_capacity_that_is_left_unassigned():
 
 
 def test_importing_another_inventory_keeps_the_count_of_powered_off_vms(imported):
-    other = MergeResult(imported, lines=(), given=(), absent=(imported.vms[0].name,))
+    other = MergeResult(imported, lines=(), import_history=(), absent=(imported.vms[0].name,))
 
     assert with_powered_off(other).plan.powered_off_vms == 1

@@ -71,7 +71,7 @@ def when_one_fails(facts: Facts) -> str:
     if outcome.effect != FAILOVER or outcome.is_open or not outcome.restarted:
         return f"{impact}."
     when = f"but {MOVES}" if facts.needs_moves else SOON
-    if facts.systems == 1:
+    if facts.vm_count == 1:
         return f"{impact}, {when}. Any unsaved work is lost."
     other_vms = OUTGROWN if line and line.is_outgrown else "All other VMs keep running"
     return f"{impact}, {when}. Any unsaved work in those VMs is lost. {other_vms}."

@@ -21,7 +21,7 @@ SITE_DOWN = "One site down"
 
 def headroom(facts: Facts, accent: str) -> Iterator[Block]:
     """Yield the capacity chart with its heading, or nothing if sizes are missing."""
-    if not facts.loads or not facts.systems:
+    if not facts.loads or not facts.vm_count:
         return
     rows = [_row(STATES[load.down], load, facts) for load in facts.loads]
     if load := load_after_site_loss(facts.plan):
@@ -41,7 +41,9 @@ def headroom(facts: Facts, accent: str) -> Iterator[Block]:
 
 def capacity(facts: Facts) -> str:
     """Say what the servers and the storage are large enough for, if their sizes are known."""
-    servers = (_conclusion(facts), _site_conclusion(facts)) if facts.loads and facts.systems else ()
+    servers = (
+        (_conclusion(facts), _site_conclusion(facts)) if facts.loads and facts.vm_count else ()
+    )
     return " ".join(filter(None, (*servers, storage_warning(facts))))
 
 

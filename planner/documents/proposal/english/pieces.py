@@ -149,7 +149,7 @@ def open_price(offer: Offer, price: OpenPrice) -> str:
     For example: "Option A: Server X: 6 in the proposal but 5 in the plan".
     """
     name = price.name or (WORK if price.reason == "work" else "Day rate")
-    if (piece := price.piece) and (piece.lacks or price.was or not price.name):
+    if (piece := price.piece) and (piece.lacks or price.priced_piece or not price.name):
         name = price_name(piece)
     option = f"Option {price.key}: " if len(offer.keys) > 1 else ""
     return f"{option}{name}: {why_open(price) or NOT_PRICED}"
@@ -162,8 +162,8 @@ def why_open(price: OpenPrice) -> str:
         return "the proposal includes work, but no days or service fees have been entered"
     if piece and piece.lacks:
         return f"the plan does not specify {LACKS.get(piece.lacks, piece.lacks)}"
-    if piece and price.was:
-        return _describe_change(price.was, piece)
+    if piece and price.priced_piece:
+        return _describe_change(price.priced_piece, piece)
     if piece and price.reason == "configuration":
         planned = price_name(piece)
         return f"the price may be for a different configuration. The plan specifies {planned}"
