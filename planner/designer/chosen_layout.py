@@ -15,8 +15,8 @@ from planner.designer.port_layout import PATHS, Wiring, has_virtual_nics, with_s
 from planner.designer.port_traffic import (
     Ports,
     entered_ports,
+    fit_ports_to_plan,
     fits_one_table,
-    fitted,
     has_direct_nics,
     has_shared_subnet,
     is_storage_path,
@@ -81,7 +81,7 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     """Return the plan laid out as chosen. ``suggest`` returns it in the suggested layout."""
     is_direct = wants_direct_nics(plan, edit)
     has_one_subnet = _wants_one_subnet(plan) and not is_direct
-    ports = fitted(edit.answers.get("ports", entered_ports(edit.before)), plan)
+    ports = fit_ports_to_plan(edit.answers.get("ports", entered_ports(edit.before)), plan)
     if "ports" not in edit.answers and storage_kind(edit.before) != storage_kind(plan):
         ports = _adapt_to_storage(ports, plan)
     has_several_ports = len(ports) > 1

@@ -20,7 +20,8 @@ from planner.designer.reasons import REASONS, USUAL_NODE_COUNT
 from planner.schema import Node
 from planner.sizing.node_size import usual_node_count
 
-NAMES = "nodes/*/name"  # The number of nodes has no field, so this field's reason stands for it.
+# The number of nodes has no field, so this field's reason stands for it.
+NODE_NAME_FIELD = "nodes/*/name"
 
 
 def has_usual_count(plan: Plan) -> bool:
@@ -28,13 +29,13 @@ def has_usual_count(plan: Plan) -> bool:
 
     REST and imports can change the nodes without updating the reason, so the number is checked too.
     """
-    is_marked = has_reason(plan, NAMES, USUAL_NODE_COUNT)
+    is_marked = has_reason(plan, NODE_NAME_FIELD, USUAL_NODE_COUNT)
     return is_marked and (not plan.vms or len(plan.nodes) == usual_node_count(plan))
 
 
 def with_counted_nodes(plan: Plan) -> Plan:
     """Return the plan with its number of nodes marked as entered."""
-    return with_reason(plan, NAMES, REASONS[NAMES])
+    return with_reason(plan, NODE_NAME_FIELD, REASONS[NODE_NAME_FIELD])
 
 
 def with_node_count(
@@ -124,7 +125,9 @@ def _copied_values(before: Plan, after: Plan, *, assumed: bool) -> Iterator[tupl
         differences = _differences(original, node)
         for value in changes(None, node, prefix="nodes/*/"):  # all of the node's values
             # A copy always has another name, which is assumed if the original's name is.
-            is_copied = value.names not in differences or (assumed and value.field == NAMES)
+            is_copied = value.names not in differences or (
+                assumed and value.field == NODE_NAME_FIELD
+            )
             if is_copied and is_assumed(before, "nodes", original.name, *value.names) == assumed:
                 yield value.field, path("nodes", node.name, *value.names)
 

@@ -41,7 +41,7 @@ def has_virtual_nics(plan: Plan) -> bool:
     return at_least(plan.oldest_version, "2012")
 
 
-def wired(plan: Plan, wiring: Wiring) -> Plan:
+def with_port_layout(plan: Plan, wiring: Wiring) -> Plan:
     """Lay out a plan that has only the client's networks, and whose NICs are all free."""
     builder = _LayoutBuilder(plan, wiring)
     nics_by_traffic = by_key(

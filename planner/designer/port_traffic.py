@@ -60,7 +60,7 @@ def entered_ports(plan: Plan) -> Ports:
     return ()
 
 
-def fitted(ports: Ports, plan: Plan) -> Ports:
+def fit_ports_to_plan(ports: Ports, plan: Plan) -> Ports:
     """Adapt a table to the plan's NICs and storage. NICs that it does not list are spares."""
     possible_traffic = frozenset(traffic_types(plan))
     traffic_by_nic = {name.casefold(): traffic for name, traffic in ports}

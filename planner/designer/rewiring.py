@@ -19,7 +19,7 @@ from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references, without_broken_references
 from planner.designer.edit import Edit
 from planner.designer.mixed_speeds import wired_on_fast_ports, with_heartbeat_on_slow_port
-from planner.designer.port_layout import Wiring, wired
+from planner.designer.port_layout import Wiring, with_port_layout
 from planner.designer.port_patterns import ARRAY_PORTS, NICS
 from planner.designer.teaming import may_change_kind, usual_teaming, with_teaming
 from planner.designer.wiring import (
@@ -73,7 +73,9 @@ def apply_wiring(plan: Plan, edit: Edit, wiring: Wiring) -> Plan:
     """Return the plan with exactly the traffic on each port that ``wiring`` specifies."""
     plan = _without_host_switches(plan, edit)
     vms_share_management_port = any(traffic >= TO_CLIENTS for _, traffic in wiring.ports)
-    draft = wired(_without_layout(plan, edit, has_vm_network=not vms_share_management_port), wiring)
+    draft = with_port_layout(
+        _without_layout(plan, edit, has_vm_network=not vms_share_management_port), wiring
+    )
     draft = _restore_networks(draft, plan, edit, keep_unused=False)
     draft = _restore_teams(draft, plan, edit)
     draft = _reconnect_networks(draft, plan, free_nics=iter(()))

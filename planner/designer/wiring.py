@@ -9,7 +9,7 @@ from planner.analysis.network_layout.addresses import with_migration_networks
 from planner.analysis.network_layout.cables import STORAGE, port_groups
 from planner.analysis.network_layout.networks import with_weights
 from planner.analysis.network_layout.nics import nics_in_use
-from planner.analysis.network_layout.proposed_addresses import ENDS
+from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.analysis.network_layout.suggestion import suggest_wiring
 from planner.core.paths import Names, map_parts, parts_at, with_value
 from planner.core.plan import Plan
@@ -57,7 +57,7 @@ def is_named_after_vlan(network: Network) -> bool:
 
 
 def has_entered_addresses(plan: Plan, edit: Edit, network: Network) -> bool:
-    for pattern in ENDS:
+    for pattern in ENDPOINT_PATTERNS:
         for names, endpoint in parts_at(plan, pattern):
             if endpoint.network == network.name and edit.is_entered(*names, "address"):
                 return True

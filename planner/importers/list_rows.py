@@ -17,7 +17,7 @@ from planner.importers.left_out import hidden_rows_note, reasons_left_out
 from planner.importers.text_tables import unescape_formula
 from planner.importers.vms.workbook import Sheet
 
-LAST_HEAD = 10  # the header row must be within this many rows of the top
+MAX_HEADER_ROW = 10  # the header row must be within this many rows of the top
 LONGEST_QUOTE = 120  # characters of a row that a remark repeats
 COMMON = frozenset(map(plain_header, COMMON_HEADERS.split(",")))
 
@@ -32,7 +32,7 @@ class ListRows:
     def __init__(self, sheet: Sheet, count_known: Callable[[Sequence[str]], int]) -> None:
         self.sheet = sheet
         texts = [[unescape_formula(str(cell).strip()) for cell in row] for row in sheet.rows]
-        known_counts = [count_known(row) for row in texts[:LAST_HEAD]] or [0]
+        known_counts = [count_known(row) for row in texts[:MAX_HEADER_ROW]] or [0]
         header_index = known_counts.index(max(known_counts))
         self.titles = texts[:header_index]
         self.headers: Sequence[str] = texts[header_index] if texts else []

@@ -1,7 +1,7 @@
 """Calculates how many volumes a plan's VMs need, and how large each must be.
 
 A volume's *load* is what its VMs store today. Multiplying it by the ``size_factor`` from
-``volume_room`` adds growth and free space.
+``volume_size_factor`` adds growth and free space.
 """
 
 from collections.abc import Mapping
@@ -31,7 +31,7 @@ def volume_gib(disks_gib: float, state_gib: float, policy: CapacityPolicy) -> fl
     return grown_gib / (1 - free_percent / 100)
 
 
-def volume_room(plan: Plan) -> float:
+def volume_size_factor(plan: Plan) -> float:
     """Return the ratio of a volume's size to its load. Saved states grow with the memory."""
     growth = plan.capacity.growth
     state_share = 0.0  # matters only if memory and disks grow at different rates
@@ -58,7 +58,7 @@ def volumes_needed(plan: Plan, nodes: int) -> int:
     """
     is_local = plan.storage.type == "storage_spaces_direct"
     step = max(1, nodes if is_local else min(nodes, MAX_VOLUMES_AT_FIRST))
-    multiple = ceil(_load_gib(plan) * volume_room(plan) / step / LARGEST_VOLUME_GIB)
+    multiple = ceil(_load_gib(plan) * volume_size_factor(plan) / step / LARGEST_VOLUME_GIB)
     count = step * max(1, multiple)
     vm_count = sum(vm.count for vm in plan.vms)
     return max(1, min(count, vm_count))
@@ -112,7 +112,7 @@ def drives_for(plan: Plan, nodes: int) -> Drive:
     loads = {str(index): 0.0 for index in range(volume_count(plan, nodes))}
     place_vms(plan.vms, loads)  # fills in the loads
     pool = Pool(nodes, plan.windows_server)
-    size_factor = volume_room(plan)
+    size_factor = volume_size_factor(plan)
     resiliency = resiliency_for(pool, loads, size_factor, {})
     sizes = volume_sizes(loads, size_factor, {}, pool.max_volumes_gib(resiliency))
     return pool.drives(resiliency, sum(sizes.values()))

@@ -31,7 +31,7 @@ from planner.core.standby import dormant_ports, with_expected_standby
 from planner.schema import Hba, Interface
 
 # The patterns of the endpoints, which each have a ``network`` and an ``address``
-ENDS = ("nodes/*/interfaces/*", "storage/arrays/*/ports/*", "cluster/addresses/*")
+ENDPOINT_PATTERNS = ("nodes/*/interfaces/*", "storage/arrays/*/ports/*", "cluster/addresses/*")
 ROUTER_AT = 1
 ROUND_STEP = 10
 # The prefix length assumed for a BMC network that is not in the plan, by IP version.
@@ -92,7 +92,7 @@ def without_new_conflicts(before: Plan, after: Plan, others: Sequence[Plan]) -> 
         return None if address in conflicts else address
 
     cleared = after
-    for pattern in ENDS:
+    for pattern in ENDPOINT_PATTERNS:
         cleared = map_parts(cleared, f"{pattern}/address", clear_conflict)
     replacements = _propose(cleared, lambda position: part_at(after, position) in conflicts, others)
     return _with_values(after, replacements)

@@ -10,7 +10,7 @@ from itertools import count
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.analysis.network_layout.networks import free_name
-from planner.analysis.network_layout.proposed_addresses import ENDS
+from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list
 from planner.core.paths import Names, map_parts, parts_at, pattern_of
@@ -95,7 +95,7 @@ def _move_network(plan: Plan, network: Network, subnet: str) -> Plan:
 
 def _address_paths(plan: Plan, network: Network) -> Iterator[Names]:
     yield "networks", network.name, "gateway"
-    for pattern in (*ENDS, "nodes/*/hbas/*"):
+    for pattern in (*ENDPOINT_PATTERNS, "nodes/*/hbas/*"):
         for names, endpoint in parts_at(plan, pattern):
             if endpoint.network == network.name:
                 yield (*names, "address")
@@ -182,7 +182,9 @@ def _with_entered_subnet(plan: Plan, network: Network, entered: Numbering) -> Pl
     subnet_path = ("networks", network.name, "subnet")
     if not entered.subnet:
         return with_entered(plan, {subnet_path: None})
-    endpoints = [endpoint for pattern in ENDS for _, endpoint in parts_at(plan, pattern)]
+    endpoints = [
+        endpoint for pattern in ENDPOINT_PATTERNS for _, endpoint in parts_at(plan, pattern)
+    ]
     address_count = sum(endpoint.network == network.name for endpoint in endpoints)
     if message := subnet_fault(entered.subnet, address_count):
         raise AnswersError("networks", message, (entered.name, "subnet"))

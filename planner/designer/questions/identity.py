@@ -12,7 +12,7 @@ from planner.core.name_series import extend_names, free_names
 from planner.core.plan import Plan
 from planner.core.rename_detection import apply_renames
 from planner.designer.assumptions import assume_fields, with_entered
-from planner.designer.node_copies import NAMES
+from planner.designer.node_copies import NODE_NAME_FIELD
 from planner.sizing.node_size import FIRST_NODE
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ def node_names(plan: Plan) -> tuple[str, ...]:
 def with_node_names(plan: Plan, answers: Answers) -> Plan:
     """Give the first nodes the entered names, and the others assumed names that continue them."""
     names = _complete_names(answers.node_names, len(plan.nodes), answers.others)
-    plan = assume_fields(with_renamed_nodes(plan, names), NAMES)
+    plan = assume_fields(with_renamed_nodes(plan, names), NODE_NAME_FIELD)
     return with_entered(plan, {("nodes", name, "name"): name for name in answers.node_names})
 
 

@@ -13,7 +13,12 @@ from planner.designer.nic_cards import (
     nic_kind,
     with_spread_nics,
 )
-from planner.designer.port_traffic import fitted, missing_traffic, ports_of, traffic_types
+from planner.designer.port_traffic import (
+    fit_ports_to_plan,
+    missing_traffic,
+    ports_of,
+    traffic_types,
+)
 from planner.designer.teaming import usual_teaming, with_teaming
 
 if TYPE_CHECKING:
@@ -37,7 +42,7 @@ def check_ports(plan: Plan, answers: Answers) -> str | None:
             return f"The nodes have no port “{name}”. Their ports are {and_list(nic_names)}."
         if not traffic.issubset(traffic_types(plan)):
             return f"This storage runs over HBAs. Remove the storage traffic from {name}."
-    if missing := missing_traffic(fitted(answers.ports, plan), plan):
+    if missing := missing_traffic(fit_ports_to_plan(answers.ports, plan), plan):
         labels = ["VMs" if kind == "vm" else kind for kind in missing]
         return f"Select at least one port for {and_list(labels)}."
     return None
@@ -48,7 +53,7 @@ def unmet_ports(plan: Plan, answers: Answers) -> str | None:
 
     That happens if ports that share a network were given different traffic.
     """
-    entered_ports = fitted(answers.ports, plan)
+    entered_ports = fit_ports_to_plan(answers.ports, plan)
     for (_, entered), (_, designed) in zip(entered_ports, ports_of(plan), strict=True):
         if entered != designed:
             shared_kind = next(

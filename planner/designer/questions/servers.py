@@ -14,7 +14,7 @@ from planner.core.paths import Names, find_value, map_parts
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, with_entered, with_reason
 from planner.designer.node_copies import (
-    NAMES,
+    NODE_NAME_FIELD,
     with_copied_confirmations,
     with_counted_nodes,
     with_node_count,
@@ -68,7 +68,7 @@ def with_nodes(plan: Plan, answers: Answers) -> Plan:
     new_plan = with_copied_confirmations(plan, assume_changes(plan, new_plan))
     if answers.is_entered("nodes"):
         return with_counted_nodes(new_plan)
-    return with_reason(new_plan, NAMES, USUAL_NODE_COUNT)
+    return with_reason(new_plan, NODE_NAME_FIELD, USUAL_NODE_COUNT)
 
 
 def with_server_model(plan: Plan, answers: Answers) -> Plan:

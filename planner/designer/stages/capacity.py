@@ -19,7 +19,7 @@ from planner.designer.stages.storage import (
 from planner.schema import Drive, StorageArray, Volume
 from planner.sizing.pool import MIRROR_PERCENT, Pool, Resiliency
 from planner.sizing.vm_volumes import volume_loads
-from planner.sizing.volumes import Sizes, resiliency_for, volume_room, volume_sizes
+from planner.sizing.volumes import Sizes, resiliency_for, volume_size_factor, volume_sizes
 
 SMALL_VOLUMES_GIB = 2  # for the witness and for later cluster validation
 VM_SIZES = ("vms/*/count", "vms/*/memory_gib", "vms/*/disks/*/size_gib")
@@ -95,7 +95,7 @@ def _size_volumes(
 ) -> tuple[Plan, float]:
     """Return the plan with these volumes resized, and their total size in GiB."""
     loads = volume_loads(plan.vms, (volume.name for volume in volumes))
-    sizes = volume_sizes(loads, volume_room(plan), fixed_sizes(volumes, edit), limit_gib)
+    sizes = volume_sizes(loads, volume_size_factor(plan), fixed_sizes(volumes, edit), limit_gib)
     plan = edit.suggest(
         plan,
         "storage/volumes/*",
@@ -163,7 +163,7 @@ def _best_resiliency(plan: Plan, pool: Pool, edit: Edit) -> Resiliency:
     if len(pool.resiliencies) == 1 or not volumes:
         return pool.resiliencies[0]
     loads = volume_loads(plan.vms, (volume.name for volume in volumes))
-    return resiliency_for(pool, loads, volume_room(plan), fixed_sizes(volumes, edit))
+    return resiliency_for(pool, loads, volume_size_factor(plan), fixed_sizes(volumes, edit))
 
 
 def _suggest_drives(plan: Plan, edit: Edit, capacity_drives: Drive) -> Plan:

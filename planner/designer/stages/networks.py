@@ -13,7 +13,7 @@ from planner.analysis.network_layout.free_ranges import (
     overlaps,
 )
 from planner.analysis.network_layout.networks import NetworkDefaults, free_name
-from planner.analysis.network_layout.proposed_addresses import ENDS
+from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.core.paths import map_parts
 from planner.core.plan import Plan
 from planner.designer.assumptions import has_example_lan
@@ -190,7 +190,7 @@ def _without_addresses_on(network_names: set[str], plan: Plan, edit: Edit) -> Pl
     def values_to_clear(endpoint: Any) -> Values:
         return {"address": None} if endpoint.network in network_names else {}
 
-    for pattern in ENDS:
+    for pattern in ENDPOINT_PATTERNS:
         plan = edit.suggest(plan, pattern, values_to_clear)
     return plan
 

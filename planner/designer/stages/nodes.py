@@ -12,7 +12,7 @@ from planner.core.value_changes import changes
 from planner.designer.assumptions import has_reason
 from planner.designer.edit import Edit, Values, only_missing
 from planner.designer.nic_cards import cards_for, has_like_nics, nic_kind, usual_nics
-from planner.designer.node_copies import NAMES, has_usual_count, with_node_count
+from planner.designer.node_copies import NODE_NAME_FIELD, has_usual_count, with_node_count
 from planner.designer.reasons import REASONS, USUAL_NODE_COUNT
 from planner.designer.stage import stage
 from planner.schema import Nic, Node, Processor
@@ -34,7 +34,9 @@ FEATURES = {"x64": True, "hardware_virtualization": True, "slat": True, "dep": T
 @stage(reads=[*WORKLOAD])
 def count_nodes(plan: Plan, edit: Edit) -> Plan:
     """Add or remove nodes until somebody chooses their number or describes one of them."""
-    is_count_assumed = has_usual_count(edit.before) and has_reason(plan, NAMES, USUAL_NODE_COUNT)
+    is_count_assumed = has_usual_count(edit.before) and has_reason(
+        plan, NODE_NAME_FIELD, USUAL_NODE_COUNT
+    )
     has_owned_nodes = plan.is_existing or any(node.owned for node in plan.nodes)
     if not is_count_assumed or has_owned_nodes or not plan.vms:
         return plan

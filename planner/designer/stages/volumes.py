@@ -26,7 +26,7 @@ from planner.designer.stages.storage import (
 from planner.designer.stages.vms import completes_vms, placeholders
 from planner.schema import Vm, Volume
 from planner.sizing.vm_volumes import SIMILAR_LOAD, place_vms, volume_loads
-from planner.sizing.volumes import volume_count, volume_room
+from planner.sizing.volumes import volume_count, volume_size_factor
 
 
 @stage(reads=[*VM_SIZES, "capacity", "storage/type", "nodes/*"])
@@ -192,7 +192,7 @@ def _place_rows(
     sizes = fixed_sizes(volumes, edit)
     largest_gib = max(sizes.values(), default=0)
     for name, size_gib in sizes.items():
-        loads[name] += (largest_gib - size_gib) / volume_room(plan)
+        loads[name] += (largest_gib - size_gib) / volume_size_factor(plan)
 
     placed_vms = place_vms([vms[row] for row in rows], loads)  # This adds the VMs to the loads.
     all_vms = list(vms)

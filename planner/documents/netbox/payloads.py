@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from planner.documents.netbox.objects import Item, Value
 from planner.documents.netbox.rest import Row
-from planner.documents.netbox.rows import ENDS
+from planner.documents.netbox.rows import CABLE_END_FIELDS
 
 TYPES = {  # NetBox's model names for generic references
     "interfaces": "dcim.interface",
@@ -30,7 +30,7 @@ def to_payload(values: Mapping[str, Value], ids: Mapping[Item, int]) -> Row:
     for name, value in values.items():
         if any(item not in ids for item in _items(value)):
             continue
-        if name in ENDS:
+        if name in CABLE_END_FIELDS:
             payload[name] = [_generic_reference("object", item, ids) for item in _items(value)]
         elif name in ("assigned_object", "scope"):
             payload |= _generic_reference(name, value if isinstance(value, Item) else None, ids)

@@ -6,7 +6,7 @@ from typing import Any
 from planner.documents.netbox.objects import TAG_PREFIX, Item, slug
 from planner.documents.netbox.rest import Row
 
-ENDS = ("a_terminations", "b_terminations")  # the two ends of a cable
+CABLE_END_FIELDS = ("a_terminations", "b_terminations")  # the two ends of a cable
 
 
 def plan_tags(row: Row) -> set[str]:
@@ -36,16 +36,16 @@ def differences(row: Row, payload: Row) -> Row:
     for name, value in payload.items():
         if not _same(as_payload_value(row.get(name)), value):
             changes[name] = value
-    if any(name in changes for name in ENDS):
+    if any(name in changes for name in CABLE_END_FIELDS):
         existing_ends = _cable_ends(row)
         are_ends_only_swapped = all(end in existing_ends for end in _cable_ends(payload))
         if are_ends_only_swapped:
-            return {name: value for name, value in changes.items() if name not in ENDS}
+            return {name: value for name, value in changes.items() if name not in CABLE_END_FIELDS}
     return changes
 
 
 def _cable_ends(cable: Row) -> list[Row]:
-    return [end for name in ENDS for end in as_payload_value(cable[name])]
+    return [end for name in CABLE_END_FIELDS for end in as_payload_value(cable[name])]
 
 
 def _same(old: Any, new: Any) -> bool:
@@ -60,7 +60,7 @@ def lookup_keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:
     Yield nothing if one of those fields is empty. If the fields are a cable's ends, yield an
     (object type, object ID) key for each end instead.
     """
-    if fields[0] in ENDS:
+    if fields[0] in CABLE_END_FIELDS:
         for name in fields:
             yield from ((end["object_type"], end["object_id"]) for end in row.get(name) or ())
         return

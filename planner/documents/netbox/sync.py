@@ -21,7 +21,7 @@ from planner.documents.netbox.payloads import referenced_items, to_payload
 from planner.documents.netbox.rest import TAGS, NetBox, Row
 from planner.documents.netbox.result import ObjectChange, Result, describe_change
 from planner.documents.netbox.rows import (
-    ENDS,
+    CABLE_END_FIELDS,
     as_payload_value,
     differences,
     find_row,
@@ -33,7 +33,11 @@ from planner.documents.netbox.rows import (
 PRIMARY_IP_FIELDS = ("primary_ip4", "primary_ip6", "oob_ip")
 KINDS_WITH_PRIMARY_IP = ("devices", "virtual-machines")
 # The fields in which two objects of a kind must differ.
-UNIQUE_FIELDS = {"cables": ENDS, "devices": ("rack", "position"), "vlans": ("group", "name")}
+UNIQUE_FIELDS = {
+    "cables": CABLE_END_FIELDS,
+    "devices": ("rack", "position"),
+    "vlans": ("group", "name"),
+}
 COMMON_FIELDS = ("id", "display", "tags", "device")  # fields read for every object
 
 
@@ -138,7 +142,7 @@ class Sync:
             if key.own:
                 candidates = [row for row in candidates if self._is_own(row)]
             # An existing cable matches with either of its ends.
-            index = index_rows(candidates, ENDS if kind == "cables" else key.fields)
+            index = index_rows(candidates, CABLE_END_FIELDS if kind == "cables" else key.fields)
             for item, payload in payloads.items():
                 match = find_row(index, payload, key.fields)
                 if match and item not in row_by_item and match["id"] in unmatched:
@@ -288,7 +292,7 @@ class Sync:
         ``patches`` holds (planned item, update payload) pairs. Cables cannot swap ports through
         updates, because NetBox does not allow a cable to be disconnected temporarily.
         """
-        moved = [(item, patch) for item, patch in patches if patch.keys() & set(ENDS)]
+        moved = [(item, patch) for item, patch in patches if patch.keys() & set(CABLE_END_FIELDS)]
         if kind != "cables" or len(moved) < 2:
             return patches
         self.netbox.delete(KINDS[kind].path, [patch for _, patch in moved])

@@ -14,7 +14,7 @@ from planner.importers.vms.column_meanings import (
 from planner.importers.vms.list_columns import ListColumns
 from planner.importers.vms.workbook import Sheet
 
-LAST_HEAD = 10  # the header row must be within this many rows of the top
+MAX_HEADER_ROW = 10  # the header row must be within this many rows of the top
 ROWS_SEARCHED = 60
 HEADERS_QUOTED = 8
 MARKUP = ("{", "[", "<")  # JSON, XML or HTML
@@ -51,7 +51,7 @@ def likely_header_row(sheet: Sheet) -> int | None:
     rows = [texts_of(row) for row in sheet.rows[:ROWS_SEARCHED]]
     if _is_empty_or_markup(rows):
         return None
-    candidates = [row for row in rows[:LAST_HEAD] if not _has_number(row)]
+    candidates = [row for row in rows[:MAX_HEADER_ROW] if not _has_number(row)]
     if not candidates:
         return None
     headers = max(candidates, key=_count_filled)
@@ -71,8 +71,10 @@ def _cause(sheet: Sheet) -> str:
     # The header row is the one that names the most fields, preferably including a size.
     header_keys = max(keys_by_row, key=lambda keys: (bool(keys & SIZE_KEYS), len(keys)))
     header_index = keys_by_row.index(header_keys)
-    if _has_name_and_size(header_keys) and header_index >= LAST_HEAD:
-        return error_messages.LOW_HEADERS.format(row=sheet.first + header_index, most=LAST_HEAD)
+    if _has_name_and_size(header_keys) and header_index >= MAX_HEADER_ROW:
+        return error_messages.LOW_HEADERS.format(
+            row=sheet.first + header_index, most=MAX_HEADER_ROW
+        )
     if ColumnIndex(rows[header_index]).has("vm", "powerstate", "template"):
         return error_messages.OTHER_RVTOOLS_SHEET
 
@@ -116,7 +118,7 @@ def _keys(texts: Sequence[str]) -> set[str]:
 
 def _is_console_output(rows: Sequence[Sequence[str]]) -> bool:
     """Return whether the first cells of the rows are lines that a command printed for reading."""
-    lines = [row[0] for row in rows[:LAST_HEAD]]
+    lines = [row[0] for row in rows[:MAX_HEADER_ROW]]
     if any(CONSOLE_LINE.fullmatch(line) for line in lines):
         return True
     return any(_has_name_and_size(_keys(line.split())) for line in lines)

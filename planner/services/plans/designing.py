@@ -37,7 +37,7 @@ def is_committed(row: PlanRow) -> bool:
     return published.exists() or row.step_records.exists()
 
 
-def with_what_follows(row: PlanRow, before: Plan, after: Plan, user: User) -> tuple[Plan, bool]:
+def design_for_saving(row: PlanRow, before: Plan, after: Plan, user: User) -> tuple[Plan, bool]:
     """Return the plan to store for an edit, and whether anything was held back for review."""
     designed = design(before, after, other_clusters(row, user))
     if designed is after or not is_committed(row):

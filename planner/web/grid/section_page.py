@@ -16,7 +16,7 @@ from planner.designer.design import as_entered
 from planner.models import Action, Team
 from planner.rules import Level, Report
 from planner.schema import AcceptedFinding
-from planner.services.plans.designing import other_clusters, with_what_follows
+from planner.services.plans.designing import design_for_saving, other_clusters
 from planner.services.teams.teams import cable_pattern
 from planner.web.findings.change_preview import preview_changes
 from planner.web.findings.findings import fold_findings, level_counts
@@ -217,7 +217,7 @@ def findings_response(
     """
     is_valid = form.is_valid()
     edited = as_entered(opened.plan, form.apply_changes()) if is_valid else opened.plan
-    edited, _ = with_what_follows(opened.row, opened.plan, edited, request.user)
+    edited, _ = design_for_saving(opened.row, opened.plan, edited, request.user)
     plan = replace(edited, accepted=accepted)
     context = _findings_context(
         request, opened, location, plan, rules.check(plan, *opened.terms), form

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.network_layout.proposed_addresses import ENDS
+from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, choice, join_names, storage_size
 from planner.core.grouping import by_key
@@ -68,7 +68,7 @@ def _addresses_on(plan: Plan, network: Network) -> dict[Names, str]:
     addresses: dict[Names, str] = {}
     if network.gateway:
         addresses["networks", network.name, "gateway"] = network.gateway
-    for pattern in ENDS:
+    for pattern in ENDPOINT_PATTERNS:
         for names, end in parts_at(plan, pattern):
             if end.address and end.network == network.name:
                 addresses[*names, "address"] = end.address

@@ -13,7 +13,7 @@ from planner.core.formatting import pluralize
 from planner.core.grouping import by_key, common
 from planner.core.hardware import model_name, split_vendor
 from planner.core.plan import Plan
-from planner.designer.node_copies import NAMES, with_node_count
+from planner.designer.node_copies import NODE_NAME_FIELD, with_node_count
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.servers import Server
 from planner.schema import Node
@@ -101,7 +101,7 @@ class NodesForm(StepForm):
             "Another number of nodes", quantities.NODES.between(2, max_nodes), f"2 to {max_nodes}"
         )
         self.ask("nodes_other", other)
-        if NAMES in assumed_fields(plan) and len(self.nodes_by_row) == 1:
+        if NODE_NAME_FIELD in assumed_fields(plan) and len(self.nodes_by_row) == 1:
             self.ask_to_suggest("nodes", "Let the number of nodes follow the workload")
         vendors = [Option(value, label) for value, label in VENDORS.items()]
         vendors.append(Option("open", "Not decided"))
