@@ -99,7 +99,7 @@ def _switch_intent(plan: Plan, node: Node, switch: VirtualSwitch) -> Intent:
     management, storage = _switch_connections(plan, node, switch)
     return Intent(
         intent_name(switch),
-        tuple(nic.name for nic in plan.nics_below(node, switch.name)[0]),
+        tuple(nic.name for nic in plan.nics_below(node, switch.name).nics),
         switch,
         management[0].network if management else None,
         tuple(connection.network for connection in storage),

@@ -43,7 +43,7 @@ def _node_ports(plan: Plan, node: Node) -> Ports:
         for nic in connection.nics:
             traffic_by_nic[nic.name] |= host_traffic
     for switch in switches_open_to_vms(plan):
-        nics, _, _ = plan.nics_below(node, switch.name)
+        nics = plan.nics_below(node, switch.name).nics
         for nic in nics:
             traffic_by_nic[nic.name].add("vm")
     return tuple((nic.name, frozenset(traffic_by_nic[nic.name])) for nic in node.nics)

@@ -90,7 +90,7 @@ def _teammates(plan: Plan, node: Node, nics: Sequence[Nic]) -> list[Nic]:
     teammates = []
     for team in plan.teams:
         if team.kind == "set":
-            members = plan.nics_below(node, team.name)[0]
+            members = plan.nics_below(node, team.name).nics
             if any(member in nics for member in members):
                 teammates += [member for member in members if member not in nics]
     return teammates

@@ -77,7 +77,7 @@ def _node(plan, node):
             if c.virtual_switch and not old
         ),
         "teams": sorted(
-            f"{team.name}: {' '.join(nic.name for nic in plan.nics_below(node, team.name)[0])}"
+            f"{team.name}: {' '.join(nic.name for nic in plan.nics_below(node, team.name).nics)}"
             for team in by_windows
         ),
         "switches": sorted(_switch(plan, node, each) for each in plan.virtual_switches if not old),

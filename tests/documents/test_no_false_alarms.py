@@ -36,7 +36,7 @@ def test_node_that_receives_the_vms_is_not_named_as_affected():
     plan = plan_named("design:switchless_2022")
     first = plan.nodes[0]
     switch = next(each.name for each in plan.virtual_switches)
-    one, other = plan.nics_below(first, switch)[0]
+    one, other = plan.nics_below(first, switch).nics
     parts = [Component("nic", (first.name, one.name)), Component("switch", (other.switch,))]
 
     assert f"The VMs on {first.name} depend on" in simulate_failure(plan, parts).why

@@ -180,7 +180,7 @@ def _uses_by_port(plan: Plan, node: Node) -> dict[tuple[str, str], set[Use]]:
         for nic in connection.nics:
             uses[physical_port(nic)].add(("network", connection.network.name))
     for switch in plan.virtual_switches:
-        for nic in plan.nics_below(node, switch.name)[0]:
+        for nic in plan.nics_below(node, switch.name).nics:
             uses[physical_port(nic)].add(("virtual switch", switch.name))
     for hba in node.hbas:
         if hba.network:

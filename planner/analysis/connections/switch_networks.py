@@ -24,7 +24,7 @@ def network_nics(plan: Plan, network: Network) -> Iterator[Nic]:
     if "vm" in network.purposes:
         for switch in _virtual_switches(plan, network):
             for node in plan.nodes:
-                yield from plan.nics_below(node, switch.name)[0]
+                yield from plan.nics_below(node, switch.name).nics
 
 
 def _virtual_switches(plan: Plan, network: Network) -> list[VirtualSwitch]:

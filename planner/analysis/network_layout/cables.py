@@ -37,7 +37,7 @@ def port_groups(plan: Plan, node: Node) -> list[PortGroup]:
         networks.add(connection.network.name)
         purposes.update(connection.network.purposes)
     for switch in plan.virtual_switches:
-        nics, _, _ = plan.nics_below(node, switch.name)
+        nics = plan.nics_below(node, switch.name).nics
         _, purposes = uses_by_nics.setdefault(nics, (set(), set()))
         purposes.add("vm")
     return [

@@ -53,7 +53,7 @@ def _missing_cables(plan: Plan) -> Iterator[PlanField]:
             yield device_path(node), "interfaces" if node.nics else "nics"
         names = {interface.via for interface in node.interfaces}
         names |= {switch.name for switch in plan.virtual_switches}
-        used_nics = {nic.name for name in names for nic in plan.nics_below(node, name)[0]}
+        used_nics = {nic.name for name in names for nic in plan.nics_below(node, name).nics}
         for port in ports(node):
             is_used = port.name in used_nics or (port in node.hbas and port.kind == "fibre_channel")
             if is_used and not (port.switch or port.direct_cable):

@@ -147,8 +147,7 @@ def _is_gigabit(plan: Plan, team: NicTeam) -> bool:
 
 
 def _members(plan: Plan, node: Node, team: NicTeam) -> tuple[Nic, ...]:
-    nics, _, _ = plan.nics_below(node, team.name)
-    return nics
+    return plan.nics_below(node, team.name).nics
 
 
 def _virtual_sans(plan: Plan) -> Step:

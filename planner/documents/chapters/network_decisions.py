@@ -75,7 +75,7 @@ def _port_uses(plan: Plan, node: Node) -> dict[str, set[str]]:
         for nic in connection.nics:
             uses.setdefault(nic.name, set()).update(set(connection.network.purposes) - {"vm"})
     for switch in vm_switches(plan):
-        nics, _, _ = plan.nics_below(node, switch.name)
+        nics = plan.nics_below(node, switch.name).nics
         for nic in nics:
             uses.setdefault(nic.name, set()).add("vm")
     return {name: purposes for name, purposes in uses.items() if purposes}

@@ -126,7 +126,7 @@ def _node_port_uses(before: Plan, old_node: Node, after: Plan, node: Node) -> It
     old_cables = {(nic.name, nic.switch) for nic in old_node.nics}
     vm_uplinks = []
     for switch in switches_open_to_vms(after):
-        nics, *_ = after.nics_below(node, switch.name)
+        nics = after.nics_below(node, switch.name).nics
         vm_uplinks.append(nics)
 
     def describe_port(nic: Nic) -> str:

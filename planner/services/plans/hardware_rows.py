@@ -147,6 +147,6 @@ def _traffic_roles(plan: Plan, node: Node) -> set[tuple[str, Purpose]]:
             if role != "vm" or not plan.virtual_switches:
                 roles.update((nic.name, role) for nic in connection.nics)
     for switch in vm_switches(plan):
-        uplinks, _, _ = plan.nics_below(node, switch.name)
+        uplinks = plan.nics_below(node, switch.name).nics
         roles.update((nic.name, "vm") for nic in uplinks)
     return roles

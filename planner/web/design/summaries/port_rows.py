@@ -63,7 +63,7 @@ def _purposes(plan: Plan, node: Node, nic: Nic) -> set[str]:
         if nic in connection.nics:
             purposes.update(connection.network.purposes)
     for switch in plan.virtual_switches:
-        uplinks, *_ = plan.nics_below(node, switch.name)
+        uplinks = plan.nics_below(node, switch.name).nics
         if nic in uplinks:
             purposes.add("vm")
     return purposes
