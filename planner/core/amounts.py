@@ -15,7 +15,7 @@ from itertools import chain
 from planner.core.units import conversion_factor, vendor_factor
 
 LARGEST = 2.0**53
-SMALLER = {"GiB": ("MiB", "bytes"), "Gbit/s": ("Mbit/s", "bit/s")}  # common in exports
+SMALLER_UNITS = {"GiB": ("MiB", "bytes"), "Gbit/s": ("Mbit/s", "bit/s")}  # common in exports
 NO_AMOUNT = "must be a number that is 0 or greater, such as 1024 or 1.5"
 NOT_WHOLE = "must be a whole number, such as 12"
 
@@ -148,7 +148,7 @@ class AmountReader:
         cells = [text.translate(_FULL_WIDTH) for text in texts if text.strip()]
         decimal = self.decimal or decimal_separator(cells, several=several)
         reader = replace(self, header_unit=header_unit or self.header_unit, decimal=decimal)
-        if self.unit not in SMALLER or reader.header_unit:
+        if self.unit not in SMALLER_UNITS or reader.header_unit:
             return reader
         sizes = _sizes_without_unit(cells, decimal, several=several)
         return replace(reader, header_unit=self._plausible_unit(sizes)) if sizes else reader
@@ -156,11 +156,12 @@ class AmountReader:
     def _plausible_unit(self, sizes: list[float]) -> str:
         """Return the largest unit in which a column's sizes are plausible, or "" if none is."""
         usual_min, usual_max = self.usual
-        for unit in (self.unit, *SMALLER[self.unit]):
+        for unit in (self.unit, *SMALLER_UNITS[self.unit]):
             factor = conversion_factor(unit, self.unit) or 1
             smallest = min(sizes) * factor
             largest = max(sizes) * factor
-            if min(1, usual_min) <= smallest <= usual_max / 4 and largest <= usual_max:
+            starts_low_in_range = min(1, usual_min) <= smallest <= usual_max / 4
+            if starts_low_in_range and largest <= usual_max:
                 return unit
         return ""
 
@@ -237,22 +238,26 @@ class AmountReader:
         figures = match["figures"]
         factor = self._factor_from(match["unit"] or self.header_unit or self.unit)
 
-        numbers = self._single_numbers(figures, factor)
-        lists = self._lists(figures) if several else []
-        if numbers:
-            lists = [values for values in lists if self._is_usual(_scale(values, factor))]
-        if not lists:
-            self._check_numbers(numbers, factor)
-        elif "," in figures and self.decimal == "." and not _THOUSANDS.fullmatch(figures):
-            numbers = []  # 60,80 is a list where the decimal separator is a point.
-
-        candidates: list[Values] = [(number,) for number in numbers]
         suffix = f" {match['unit']}" if match["unit"] else ""
         readings = {}
-        for values in candidates + lists:
+        for values in self._interpretations(figures, factor, several=several):
             spelling = "; ".join(unambiguous_text(value) + suffix for value in values)
             readings[_scale(values, factor)] = spelling
         return readings
+
+    def _interpretations(self, figures: str, factor: float, *, several: bool) -> list[Values]:
+        """Return what numeric text can mean as one number, followed by what it can as a list."""
+        numbers = self._single_numbers(figures, factor)
+        as_one_number: list[Values] = [(number,) for number in numbers]
+        as_list = self._lists(figures) if several else []
+        if as_one_number:  # A list competes with a valid number only if its values are usual.
+            as_list = [values for values in as_list if self._is_usual(_scale(values, factor))]
+        if not as_list:
+            self._check_numbers(numbers, factor)
+            return as_one_number
+        if "," in figures and self.decimal == "." and not _THOUSANDS.fullmatch(figures):
+            return as_list  # 60,80 is a list where the decimal separator is a point.
+        return as_one_number + as_list
 
     def _factor_from(self, unit: str) -> float:
         """Return the factor that converts ``unit`` to the reader's unit."""
@@ -410,7 +415,8 @@ def _implied_separator(figures: str) -> str:
     separators = re.sub(r"[0-9]", "", figures)
     if len(possible_values(figures)) != 1 or not separators:
         return ""
-    if len(separators) > 1 and separators[0] == separators[-1]:
+    marks_only_thousands = len(separators) > 1 and separators[0] == separators[-1]
+    if marks_only_thousands:
         return "." if separators[0] == "," else ","
     return separators[-1]
 

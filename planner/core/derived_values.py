@@ -2,6 +2,9 @@
 
 Design decisions, such as the size of the servers, are not among them. Only the designer changes
 those.
+
+``DERIVATIONS`` has a ``follow`` function for each such field. It gets a ``ValuePair``, which holds
+one value and its *owner*, the object with the field, both before and after the edit.
 """
 
 import re
@@ -79,7 +82,7 @@ class Derivation(NamedTuple):
 
 
 def _by_formula(formula: Callable[[Plan, Any], Any]) -> Follow:
-    """Recompute a value with ``formula(plan, object with the field)`` if its result changes.
+    """Recompute a value with ``formula(plan, owner)`` if the edit changes the formula's result.
 
     A value stays as it is while the formula lacks an input, which it signals by returning None.
     """
@@ -96,8 +99,8 @@ def _by_formula_if_derived(formula: Callable[[Plan, Any], Any]) -> Follow:
     """Follow a formula only if the value came from it, because the field has other origins too."""
 
     def follow(edit: PlanEdit, pair: ValuePair) -> Any:
-        matched = pair.old_value == formula(edit.before, pair.old_owner)
-        return _by_formula(formula)(edit, pair) if matched else pair.old_value
+        came_from_formula = pair.old_value == formula(edit.before, pair.old_owner)
+        return _by_formula(formula)(edit, pair) if came_from_formula else pair.old_value
 
     return follow
 
@@ -120,7 +123,10 @@ def _share_on_file_server(plan: Plan, _: object) -> str | None:
 
 
 def _follow_witness_path(edit: PlanEdit, pair: ValuePair) -> Any:
-    if pair.old_owner.type == "file_share" and pair.owner.type not in ("file_share", "usb", None):
+    """Follow the names of the file server and the cluster, or clear a path that is now unused."""
+    was_file_share = pair.old_owner.type == "file_share"
+    may_have_path = pair.owner.type in ("file_share", "usb", None)
+    if was_file_share and not may_have_path:
         return None
     return _by_formula(_share_on_file_server)(edit, pair)
 
@@ -129,11 +135,8 @@ def _follow_vm_vlan(edit: PlanEdit, pair: ValuePair) -> Any:
     """Return the new VLAN of the VM network that a virtual NIC was on."""
     for network in edit.after.networks_for("vm"):
         old_network = edit.before.network_by_name.get(edit.former_name("networks", network.name))
-        if (
-            old_network is not None
-            and old_network.vlan == pair.old_value
-            and network.vlan is not None
-        ):
+        was_on_network = old_network is not None and old_network.vlan == pair.old_value
+        if was_on_network and network.vlan is not None:
             return network.vlan
     return pair.old_value
 

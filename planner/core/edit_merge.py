@@ -1,4 +1,9 @@
-"""Merges two people's edits of a plan, without asking them about values that were only assumed."""
+"""Merges two people's edits of a plan, without asking them about values that were only assumed.
+
+``base`` is the plan that both started from, and ``mine`` and ``theirs`` are the edited copies. The
+values are merged first. Each merged value is then marked as assumed or entered, as it was on the
+side that it came from.
+"""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -56,7 +61,7 @@ def _automatic_choices(
 
     A change is deliberate if the new value was entered, or if it replaces a value that was.
     """
-    base_values = _EnteredValues(base, base)
+    base_values = _EnteredValues(base, plan=base)
     my_values = _EnteredValues(base, mine)
     their_values = _EnteredValues(base, theirs)
 
@@ -73,10 +78,14 @@ def _automatic_choices(
 
 
 class _EnteredValues:
-    """The values that a person entered in ``plan``, looked up by their paths in ``base``."""
+    """The values that a person entered in ``plan``, looked up by their paths in ``base``.
+
+    A conflict with a ``field`` is about one value. Any other is about a whole list item, so each
+    changed value of that item counts.
+    """
 
     def __init__(self, base: Plan, plan: Plan) -> None:
-        self._assumed = {place.casefold() for place in assumed_places(plan)}
+        self._assumed = {value_path.casefold() for value_path in assumed_places(plan)}
         self._moves = moved_paths(base, plan)
 
     def includes(self, conflict: Conflict, new_value: object) -> bool:
@@ -101,8 +110,8 @@ class _EnteredValues:
 
     def _is_entered(self, names: Names) -> bool:
         # A conflict names an interface by its network and adapter, but a path only by the former.
-        place = path(*(name.partition("\n")[0] for name in names))
-        return follow_path(place, self._moves).casefold() not in self._assumed
+        base_path = path(*(name.partition("\n")[0] for name in names))
+        return follow_path(base_path, self._moves).casefold() not in self._assumed
 
 
 def _merge_assumptions(
@@ -118,30 +127,42 @@ def _merge_assumptions(
     edits = [PlanEdit(plan, merged) for plan in (base, mine, theirs)]
     assumptions = []
     for field, assumption in by_field.items():
-        assumed_by_place = _assumed_by_place(field, edits)
-        if any(assumed_by_place.values()):
-            settled = tuple(place for place, assumed in assumed_by_place.items() if not assumed)
+        assumed_by_path = _assumed_by_path(field, edits)
+        if any(assumed_by_path.values()):
+            settled = tuple(
+                value_path for value_path, assumed in assumed_by_path.items() if not assumed
+            )
             assumptions.append(replace(assumption, settled=settled))
     return tuple(assumptions)
 
 
-def _assumed_by_place(field: str, edits: list[PlanEdit]) -> dict[str, bool]:
+def _assumed_by_path(field: str, edits: list[PlanEdit]) -> dict[str, bool]:
     """Return whether each merged value of a field is assumed on the side that it came from.
 
     ``edits`` lead from the base, my plan and their plan to the merged plan.
     """
-    assumed_by_place = {}
+    assumed_by_path = {}
     for pairs in zip(*(edit.pairs(field) for edit in edits), strict=True):
         in_base, in_mine, in_theirs = map(_was_assumed, edits, pairs)
-        states = {in_mine, in_theirs} - {None}
-        if len(states) > 1:
-            states.discard(in_base)  # The sides disagree, so the one that changed the state wins.
-        assumed_by_place[pairs[0].place] = states == {True}
-    return assumed_by_place
+        assumed_by_path[pairs[0].path] = _is_assumed_after_merge(in_base, in_mine, in_theirs)
+    return assumed_by_path
+
+
+def _is_assumed_after_merge(
+    in_base: bool | None, in_mine: bool | None, in_theirs: bool | None
+) -> bool:
+    """Each argument says whether that plan assumed the value, or is None if it did not have it."""
+    if in_mine is None:
+        return bool(in_theirs)
+    if in_theirs is None or in_mine == in_theirs:
+        return in_mine
+    if in_base is None:  # Both sides added the value, and one of them entered it.
+        return False
+    return not in_base  # One side changed its state, and that change wins.
 
 
 def _was_assumed(edit: PlanEdit, pair: ValuePair) -> bool | None:
     """Return whether a merged value was assumed in an earlier plan, or None if it was not there."""
     if not edit.is_unchanged(pair):
         return None
-    return pair.old_place in assumed_places(edit.before)
+    return pair.old_path in assumed_places(edit.before)

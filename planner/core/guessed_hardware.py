@@ -1,6 +1,9 @@
 """Finds the hardware that the client already owns, but that the plan describes only by assumption.
 
 An assumed value for new hardware says what to order. For owned hardware, it may simply be wrong.
+
+A list has no value that could be marked as assumed, so one field stands for each item's existence:
+``kind`` for a switch or an HBA, and ``card`` for a NIC.
 """
 
 from collections.abc import Iterator
@@ -82,16 +85,22 @@ def _guesses(plan: Plan) -> Iterator[Guess]:
     for node in plan.nodes:
         if node.owned:
             yield from _server_guesses(plan, existing_server(node))
-    if _has_existing_network(plan) and any(
-        switch.kind == "ethernet" and is_assumed(plan, "switches", switch.name, "kind")
-        for switch in plan.switches
-        if switch.owned is not False
-    ):
+    if _has_existing_network(plan) and _has_guessed_switches(plan):
         yield Guess("switches", "", "switches")
     for array in plan.storage.arrays:
         names = ("storage", "arrays", array.name)
         if array.owned and array.usable_gib and is_assumed(plan, *names, "usable_gib"):
             yield Guess("capacity", path(*names), "usable_gib")
+
+
+def _has_guessed_switches(plan: Plan) -> bool:
+    for switch in plan.switches:
+        is_to_be_bought = switch.owned is False
+        if switch.kind != "ethernet" or is_to_be_bought:
+            continue
+        if is_assumed(plan, "switches", switch.name, "kind"):
+            return True
+    return False
 
 
 def _server_guesses(plan: Plan, node: Node) -> Iterator[Guess]:

@@ -71,6 +71,6 @@ def is_tied(plan: Plan, vm: Vm) -> bool:
     """Return whether the VM can only run on its own host because of a local device or file."""
     if vm.local_device is None:
         return False
-    return not (
-        uses_gpu(vm) and at_least(plan.oldest_version, "2025") and len(nodes_with_gpu(plan)) > 1
-    )
+    if uses_gpu(vm) and at_least(plan.oldest_version, "2025"):
+        return len(nodes_with_gpu(plan)) < 2
+    return True

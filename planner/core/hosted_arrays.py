@@ -118,22 +118,27 @@ def _hosts(plan: Plan) -> Mapping[str, Mapping[str, Node]]:
 def _is_evidently_hosted(plan: Plan, array: StorageArray) -> bool:
     """Return whether all ports of an array are interfaces of the nodes, on at least two nodes.
 
-    A port with a switch port of its own, or a controller whose addresses belong to different nodes,
-    indicates a physical array with wrong addresses instead. The address ranges may also just have
-    been mixed up, so the names must point to software, unless all nodes match an unnamed product.
+    A physical array with wrong addresses looks similar, so any sign of one decides against it.
     """
-    controllers: dict[str, str] = {}
+    node_by_controller: dict[str, str] = {}
     nodes = set()
     for port in array.ports:
         connection = _connection_by_address(plan).get(port.address or "")
         if connection is None or _has_own_cable(port, connection):
             return False
         name = connection.node.name
-        if port.controller and controllers.setdefault(port.controller.casefold(), name) != name:
-            return False
+        if port.controller:
+            first_node = node_by_controller.setdefault(port.controller.casefold(), name)
+            if name != first_node:
+                return False  # Software on one node cannot have the address of another.
         nodes.add(name)
-    is_unnamed = not (array.vendor or array.model) and len(nodes) == len(plan.nodes)
-    return len(nodes) > 1 and (is_unnamed or _is_named_as_software(array, nodes))
+    if len(nodes) < 2:
+        return False
+    # The user may just have mixed up two address ranges, so one more sign is required.
+    if _is_named_as_software(array, nodes):
+        return True
+    names_product = array.vendor or array.model
+    return len(nodes) == len(plan.nodes) and not names_product
 
 
 def _is_named_as_software(array: StorageArray, nodes: set[str]) -> bool:

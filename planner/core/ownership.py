@@ -1,4 +1,9 @@
-"""Tells the hardware that the client already has from the hardware that is to be bought."""
+"""Tells the hardware that the client already has from the hardware that is to be bought.
+
+``owned`` is True for the client's hardware, False for a purchase, and None if the plan does not
+say. A server or array with None counts as new, whereas a port or drive with None follows its
+device.
+"""
 
 from collections.abc import Iterable
 from dataclasses import replace

@@ -68,6 +68,7 @@ class Quantity:
         return self.amounts.one(text)
 
     def _refuse_spaced_values(self, text: str) -> None:
+        """Refuse a text such as "256 512", in which each group is a valid value by itself."""
         if spaced := SPACED.fullmatch(text.strip()):
             groups, unit = spaced[1].split(), spaced[2]
             if all(self.allows(self.amounts.one(group + unit)) for group in groups):
@@ -85,7 +86,8 @@ class Quantity:
         allowed = list(filter(self.allows, values))
         if len(allowed) != 1:
             raise error
-        if allowed[0] < max(values) and self._suggests_thousands(text):
+        is_decimal_reading = allowed[0] < max(values)  # such as 1.5 for "1,500"
+        if is_decimal_reading and self._suggests_thousands(text):
             raise error
         return allowed[0]
 

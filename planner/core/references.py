@@ -1,4 +1,10 @@
-"""Checks that names in a plan are unique within their list and that every reference resolves."""
+"""Checks that names in a plan are unique within their list and that every reference resolves.
+
+A reference is a field that holds the name of another object. Its annotation has a ``Ref``, whose
+``to`` gives the *kinds* of object allowed. A kind is the name of a list, such as ``networks``.
+There are two for NICs: ``nics`` means those of any node, and ``own_nics`` those of the referring
+node.
+"""
 
 from __future__ import annotations
 
@@ -109,6 +115,7 @@ def _names(plan: Plan, kind: str) -> dict[str, str]:
     if kind != "nics":
         return _index_names(list_of(plan, kind))
     nics: dict[str, str] = {}
+    # Nodes may spell a NIC's name differently. In reverse order, the first node's spelling wins.
     for node in reversed(plan.nodes):
         nics.update(_index_names(node.nics))
     return nics
@@ -254,6 +261,7 @@ def references_to(plan: Plan, kind: str, *names: str) -> tuple[Position, ...]:
     ``kind`` is the list that holds those objects, such as ``networks``. Each path is a tuple of
     field names and list indexes.
     """
+    # Hide the objects from the index, and see which references break.
     folded_names = set(map(str.casefold, names))
     names_left = {key: text for key, text in Targets(plan)[kind].items() if key not in folded_names}
     targets = Targets(plan, {kind: names_left})

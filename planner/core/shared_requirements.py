@@ -14,18 +14,18 @@ from planner.schema import Requirement
 
 
 def with_own_evidence(
-    demanded: Iterable[Requirement], own: Iterable[Requirement]
+    shared: Iterable[Requirement], own: Iterable[Requirement]
 ) -> tuple[Requirement, ...]:
-    """Return the requirements ``demanded`` with ``met`` and ``evidence`` taken from ``own``.
+    """Return the requirements ``shared`` with ``met`` and ``evidence`` taken from ``own``.
 
-    ``demanded`` holds the client requirements that several plans share, and ``own`` holds one
+    ``shared`` holds the client requirements that several plans share, and ``own`` holds one
     plan's copies of them, matched by name. A requirement without a copy in ``own`` has both fields
     cleared. As an exception, it keeps ``evidence`` if ``met`` is None, because that text then
     describes proof that is still to be provided.
     """
     copy_by_name = {requirement.name.casefold(): requirement for requirement in own}
     requirements = []
-    for requirement in demanded:
+    for requirement in shared:
         copy = copy_by_name.get(requirement.name.casefold())
         if copy is not None:
             requirements.append(replace(requirement, met=copy.met, evidence=copy.evidence))
@@ -37,14 +37,13 @@ def with_own_evidence(
 
 
 def follow_requirements(
-    plan: Plan, old: Plan, new: Plan, before: Iterable[Requirement] = ()
+    plan: Plan, old: Plan, new: Plan, restorable: Iterable[Requirement] = ()
 ) -> Plan:
     """Return ``plan`` with the changes that a related plan made to the client's requirements.
 
-    The related plan belongs to the same project and changed from ``old`` to
-    ``new``. Requirements that only ``plan`` has are kept. ``before`` holds requirements that
-    ``plan`` had earlier, so that a restored requirement gets its ``met`` and ``evidence`` values
-    back.
+    The related plan belongs to the same project and changed from ``old`` to ``new``. Requirements
+    that only ``plan`` has are kept. ``restorable`` holds requirements that ``plan`` had earlier, so
+    that a restored requirement gets its ``met`` and ``evidence`` values back.
     """
     moves = moved_paths(old, new)
     new_names = {}
@@ -53,7 +52,7 @@ def follow_requirements(
         new_names[requirement.name] = names_in(new_path)[-1]
     plan = apply_renames(plan, ("requirements",), "", new_names)
 
-    shared = with_own_evidence(new.requirements, (*before, *plan.requirements))
+    shared = with_own_evidence(new.requirements, (*restorable, *plan.requirements))
     shared_names = {
         requirement.name.casefold() for requirement in (*old.requirements, *new.requirements)
     }

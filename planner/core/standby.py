@@ -13,7 +13,8 @@ def standby_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
         return _implied_standby_ports(array) if is_equallogic_or_nimble(array) else ()
     controllers = _ports_by_controller(array)
     ports = controllers.pop(array.standby_controller.casefold(), ())
-    return tuple(ports) if controllers else ()
+    has_other_controller = bool(controllers)
+    return tuple(ports) if has_other_controller else ()
 
 
 def active_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
@@ -52,13 +53,9 @@ def twin_ports(array: StorageArray) -> dict[ArrayPort, ArrayPort]:
     """Map each standby port to the active port that it replaces after a link loss, if it does."""
     if not has_port_failover(array):
         return {}
-    return dict(
-        zip(
-            _sorted_by_name(standby_ports(array)),
-            _sorted_by_name(active_ports(array)),
-            strict=False,
-        )
-    )
+    standby = _sorted_by_name(standby_ports(array))
+    active = _sorted_by_name(active_ports(array))
+    return dict(zip(standby, active, strict=False))
 
 
 def _sorted_by_name(ports: tuple[ArrayPort, ...]) -> list[ArrayPort]:
@@ -75,11 +72,14 @@ def _inherits_address(standby: ArrayPort, active: ArrayPort) -> bool:
 def _implied_standby_ports(array: StorageArray) -> tuple[ArrayPort, ...]:
     """Return the ports of one of two controllers if they add no address to those of the other."""
     controllers = [ports for _, ports in sorted(_ports_by_controller(array).items())]
-    if len(controllers) == 2:
-        for active, standby in (controllers, controllers[::-1]):
-            addresses = {port.address for port in active}
-            if any(addresses) and {port.address for port in standby} <= {None, *addresses}:
-                return tuple(standby)
+    if len(controllers) != 2:
+        return ()
+    first, second = controllers
+    for active, standby in ((first, second), (second, first)):
+        active_addresses = {port.address for port in active}
+        extra_addresses = {port.address for port in standby} - active_addresses - {None}
+        if any(active_addresses) and not extra_addresses:
+            return tuple(standby)
     return ()
 
 

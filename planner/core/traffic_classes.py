@@ -79,12 +79,13 @@ def traffic_classes_text(plan: Plan) -> str:
     nodes_by_percent = by_key(
         (traffic_classes(plan, node).heartbeat.percent, node.name) for node in nodes
     )
-    share = " or ".join(
-        f"{percent}%"
-        if len(nodes_by_percent) == 1
-        else f"{percent}% ({', '.join(name_ranges(names))})"
-        for percent, names in nodes_by_percent.items()
-    )
+    if len(nodes_by_percent) == 1:
+        share = f"{heartbeat.percent}%"
+    else:
+        share = " or ".join(
+            f"{percent}% ({', '.join(name_ranges(names))})"
+            for percent, names in nodes_by_percent.items()
+        )
     return (
         f"SMB uses priority {smb.priority} with {smb.percent}% of the bandwidth, and the cluster "
         f"heartbeat uses priority {heartbeat.priority} with {share}"

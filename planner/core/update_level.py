@@ -89,4 +89,4 @@ def _find_updates(text: str, version: Version) -> Iterator[tuple[Form, int]]:
         for build in re.findall(rf"\b{BUILDS[version]}\.(\d{{1,5}})\b", text):
             yield "build", int(build)
     if _AS_RELEASED.search(text):
-        yield "month", 0
+        yield "month", 0  # older than any update
