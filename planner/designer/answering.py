@@ -65,13 +65,15 @@ def change_answers(plan: Plan, answers: Answers) -> Plan:
     """
     old_answers = answers_of(plan)
     changed_names = answers.changed_from(old_answers)
+    # A default that the caller replaced with a value is now an entered answer.
     changed_defaults = changed_names & old_answers.defaults
     newly_entered = {name for name in changed_defaults if getattr(answers, name) not in (None, "")}
     answers = replace(answers, defaults=answers.defaults - newly_entered)
 
     names_to_write = set(changed_names)
     for name, question in QUESTIONS.items():
-        if changed_names.intersection(question.rewrite_after) and answers.is_entered(name):
+        gets_overwritten = changed_names.intersection(question.rewrite_after)
+        if gets_overwritten and answers.is_entered(name):
             names_to_write.add(name)
     return _apply_answers(plan, answers, names_to_write)
 
@@ -149,19 +151,20 @@ def replaces_entered_values(before: Plan, after: Plan) -> bool:
 def _apply_answers(
     plan: Plan, answers: Answers, names: Collection[str], *, is_first_design: bool = False
 ) -> Plan:
-    """Write the answers with these names turn by turn, and design what follows from them.
+    """Write the answers with these names, and design what follows from them.
 
-    ``is_first_design`` means that the plan has no design yet.
+    Some answers are about parts that the designer must create first, such as a network's VLAN. They
+    are therefore written in *turns*, and the designer runs after each. ``is_first_design`` means
+    that the plan has no design yet.
     """
     for turn in Turn:
         due_names = [name for name in names if QUESTIONS[name].turn is turn]
-        if is_first_design and turn is not Turn.FIRST:
+        designs_everything = is_first_design and turn is Turn.FIRST
+        if is_first_design and not designs_everything:
             # The first turn has designed everything, so only entered answers can add anything.
             due_names = [name for name in due_names if answers.is_entered(name)]
         if due_names:
-            plan = _write_and_design(
-                plan, answers, due_names, is_first_design=is_first_design and turn is Turn.FIRST
-            )
+            plan = _write_and_design(plan, answers, due_names, is_first_design=designs_everything)
     if answers.teaming and "teaming" not in names and QUESTIONS["teaming"].is_assumed(plan):
         # A new layout has replaced the teams, so the entered kind of team is written again.
         plan = _write_and_design(plan, answers, ["teaming"])
@@ -174,7 +177,7 @@ def _write_and_design(
 ) -> Plan:
     """Write the answers with these names as one edit, and run the designer's stages on it."""
     questions = {name: question for name, question in QUESTIONS.items() if name in names}
-    fields_to_design = set() if before.nodes else {CORES, MEMORY}
+    fields_to_design = set() if before.nodes else {CORES, MEMORY}  # The first nodes need sizes.
     to_confirm_after_design = []
     plan = before
     for name, question in questions.items():

@@ -2,6 +2,9 @@
 
 ``Plan.assumed`` has one ``Assumption`` per field, such as ``nodes/*/memory_gib``. Every value of
 that field is assumed, except for the entered ones, whose paths it lists in ``settled``.
+
+``REASONS`` has the usual reason for each field that may be assumed. For the fields in
+``DECISIONS``, the reason depends on the chosen value, such as Standard or Datacenter edition.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -41,10 +44,8 @@ def assume(plan: Plan, paths_by_field: Mapping[str, Collection[str]]) -> Plan:
             assumption = _extend_assumption(plan, field, set(paths), by_field.pop(field, None))
             if assumption:
                 by_field[field] = assumption
-    is_unchanged = len(by_field) == len(plan.assumed) and all(
-        by_field.get(stored.field) == stored for stored in plan.assumed
-    )
-    if is_unchanged:
+    has_same_count = len(by_field) == len(plan.assumed)
+    if has_same_count and all(by_field.get(stored.field) == stored for stored in plan.assumed):
         return plan
     fields = sorted(by_field, key=lambda field: SCHEMA_ORDER.get(field, 0))
     return replace(plan, assumed=tuple(by_field[field] for field in fields))
@@ -55,6 +56,7 @@ def _extend_assumption(
 ) -> Assumption | None:
     """Make a field's assumption cover ``new_paths`` too. Return None if it covers no value."""
     all_paths = values_at(plan, field).keys()
+    # If the field had no assumption so far, all of its values were entered.
     entered_before = assumed_fields(plan).get(field, all_paths)
     still_entered = tuple(
         value_path
@@ -101,13 +103,11 @@ def has_reason(plan: Plan, field: str, reason: Reason) -> bool:
 
 def with_reason(plan: Plan, field: str, reason: Reason) -> Plan:
     """Return the plan with another reason for a field's assumed values."""
-    entries = tuple(
-        _assumption_with_reason(field, reason, assumption)
-        if assumption.field == field
-        else assumption
-        for assumption in plan.assumed
-    )
-    return plan if entries == plan.assumed else replace(plan, assumed=entries)
+    assumptions = list(plan.assumed)
+    for index, assumption in enumerate(assumptions):
+        if assumption.field == field:
+            assumptions[index] = _assumption_with_reason(field, reason, assumption)
+    return plan if tuple(assumptions) == plan.assumed else replace(plan, assumed=tuple(assumptions))
 
 
 def with_current_reasons(plan: Plan) -> Plan:

@@ -1,4 +1,8 @@
-"""Finds the best network layout for a plan's NICs, by trying each on a small sample cluster."""
+"""Finds the best network layout for a plan's NICs, by trying each on a small sample cluster.
+
+For each candidate, the designer's stages complete the sample, and the rules check it. The layout
+with the least ``Weakness`` wins. A *slot* is a NIC that every node has under the same name.
+"""
 
 from collections import Counter
 from functools import lru_cache

@@ -1,4 +1,8 @@
-"""The layouts that follow the user's choices: a table of ports, direct cables or one subnet."""
+"""The layouts that follow the user's choices: a table of ports, direct cables or one subnet.
+
+The table (``Ports``) lists each NIC with the traffic that it carries. The *suggested* layout is the
+one that the designer would choose by itself. It supplies the table if the user has entered none.
+"""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -56,9 +60,10 @@ def _needs_special_layout(plan: Plan) -> bool:
 
 def _has_port_table(edit: Edit) -> bool:
     """Return whether the user edits the table of ports, or an earlier table still applies."""
-    # A first design gets every answer, including the empty ones.
-    is_edited = edit.answers.get("ports") if edit.is_first_design else "ports" in edit.answers
-    if is_edited:
+    if edit.answers.get("ports"):
+        return True
+    # An empty table means that the user reset it, except in a first design, which gets all answers.
+    if "ports" in edit.answers and not edit.is_first_design:
         return True
     may_apply_earlier_table = edit.designs("networks/*/purposes") or "cards" in edit.answers
     return may_apply_earlier_table and bool(entered_ports(edit.before))
@@ -74,6 +79,7 @@ def follows_choices(plan: Plan, edit: Edit) -> bool:
     )
     if not (has_choices and plan.networks_for("management")):
         return False
+    # Judge the layout that would be replaced, if there was one.
     return fits_one_table(edit.before if edit.before.connections else plan)
 
 
@@ -90,7 +96,7 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     def suggestion() -> Plan | None:
         return suggest() if has_several_ports else None
 
-    if missing_traffic(ports, plan):
+    if missing_traffic(ports, plan):  # The table is empty or incomplete.
         ports = _suggested_ports(plan, suggestion(), is_direct=is_direct)
     wiring = Wiring(ports, _choose_teaming(plan, edit), is_direct, has_one_subnet)
     if _is_in_place(plan, edit, wiring):
@@ -117,9 +123,9 @@ def _adapt_to_storage(ports: Ports, plan: Plan) -> Ports:
             traffic_by_nic[nic.name] = STORAGE
     if storage_kind(plan) == "iscsi":
         storage_paths = [name for name, traffic in ports if is_storage_path(traffic)]
-        displaced_traffic = {
-            kind for name in storage_paths for kind in traffic_by_nic[name]
-        } - STORAGE
+        displaced_traffic: set[str] = set()  # which moves to the management ports
+        for name in storage_paths:
+            displaced_traffic |= traffic_by_nic[name] - STORAGE
         for name, traffic in ports:
             if name in storage_paths:
                 traffic_by_nic[name] = STORAGE
@@ -129,7 +135,7 @@ def _adapt_to_storage(ports: Ports, plan: Plan) -> Ports:
 
 
 def _suggested_ports(plan: Plan, suggested_plan: Plan | None, *, is_direct: bool) -> Ports:
-    if suggested_plan is None:
+    if suggested_plan is None:  # There are too few ports for a layout, so each carries everything.
         return tuple((nic.name, frozenset(traffic_types(plan))) for nic in plan.nodes[0].nics)
     if storage_kind(plan) == "smb" and (is_direct or storage_switches(plan)):
         peer_count = max(1, len(plan.nodes) - 1) if is_direct else 1
@@ -142,12 +148,16 @@ def _is_in_place(plan: Plan, edit: Edit, wiring: Wiring) -> bool:
     before = edit.before
     if edit.changed(plan, "storage/type") or (wiring.is_direct and edit.changed(plan, "nodes/*")):
         return False
-    return (
-        _used_ports(wiring.ports) == _used_ports(ports_of(plan)) == _used_ports(ports_of(before))
-        and has_virtual_nics(plan) == has_virtual_nics(before)
-        and has_direct_nics(plan) == wiring.is_direct
-        and wiring.has_one_subnet in (has_shared_subnet(plan), _wants_one_subnet(before))
-    )
+    wanted_ports = _used_ports(wiring.ports)
+    if any(_used_ports(ports_of(version)) != wanted_ports for version in (plan, before)):
+        return False
+    if has_virtual_nics(plan) != has_virtual_nics(before):
+        return False
+    if has_direct_nics(plan) != wiring.is_direct:
+        return False
+    has_wanted_subnets = wiring.has_one_subnet == has_shared_subnet(plan)
+    is_subnet_choice_unchanged = wiring.has_one_subnet == _wants_one_subnet(before)
+    return has_wanted_subnets or is_subnet_choice_unchanged
 
 
 def _used_ports(ports: Ports) -> Ports:

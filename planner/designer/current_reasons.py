@@ -1,6 +1,8 @@
 """The reason to show for an assumed value. Later edits to a plan can outdate the stored one.
 
 The edit pages use these conditions too, so none of them runs the failure analysis.
+
+For example, "With two power supplies, a server keeps running" is hidden once a node has only one.
 """
 
 from collections.abc import Callable, Iterable

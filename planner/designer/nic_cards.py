@@ -7,6 +7,7 @@ from itertools import count, cycle, islice
 from math import ceil
 from typing import Literal, cast
 
+from planner.core.grouping import by_key
 from planner.core.name_series import extend_names
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan, at_least
@@ -63,8 +64,9 @@ def with_spread_nics(plan: Plan, kinds: Sequence[NicKind]) -> Plan:
 def cards_for(kinds: Sequence[NicKind]) -> list[str]:
     """Return a card for each port, with the ports of one type on at least two cards.
 
-    A pair of ports fills only half of its two cards, so another pair takes the other half if one
-    card model can provide both.
+    Four 25 Gbit/s ports get the cards 1, 2, 1, 2. Two such ports also need two cards, but fill only
+    half of each. A pair of another type, such as 10 Gbit/s, takes the other halves if one card
+    model can provide both types.
     """
     card_numbers = count(1)
     cards_by_kind: dict[NicKind, list[int]] = {}
@@ -93,5 +95,5 @@ def _fit_one_card(*kinds: NicKind) -> bool:
 
 def has_mixed_cards(nics: Iterable[Nic]) -> bool:
     """Return whether ports of different types share a card."""
-    kinds = {(nic.card, nic.speed_gbps, nic.rdma) for nic in nics}
-    return len(kinds) > len({card for card, _, _ in kinds})
+    kinds_by_card = by_key((nic.card, (nic.speed_gbps, nic.rdma)) for nic in nics)
+    return any(len(set(kinds)) > 1 for kinds in kinds_by_card.values())

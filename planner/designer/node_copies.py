@@ -3,13 +3,13 @@
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from planner.analysis.network_layout.cables import is_cabled_directly
 from planner.analysis.several_clusters import names_in_use
 from planner.core.accepted_findings import remove_accepted
 from planner.core.assumptions import confirm, is_assumed
 from planner.core.copies import copy_as
-from planner.core.grouping import by_key
 from planner.core.name_series import next_name
 from planner.core.paths import Names, path
 from planner.core.plan import Plan
@@ -20,8 +20,18 @@ from planner.designer.reasons import REASONS, USUAL_NODE_COUNT
 from planner.schema import Node
 from planner.sizing.node_size import usual_node_count
 
-# The number of nodes has no field, so this field's reason stands for it.
+# The number of nodes has no field that could be marked as assumed. Instead, the assumption about
+# their names has the reason ``USUAL_NODE_COUNT`` for as long as nobody has entered a number.
 NODE_NAME_FIELD = "nodes/*/name"
+
+
+class _NewNodeValue(NamedTuple):
+    """A value of an added node, compared with the node that it was copied from."""
+
+    field: str
+    path: str
+    equals_original: bool
+    is_assumed_on_original: bool
 
 
 def has_usual_count(plan: Plan) -> bool:
@@ -99,24 +109,27 @@ def _copy_node(original: Node, name: str) -> Node:
 
 def with_copied_assumptions(before: Plan, after: Plan) -> Plan:
     """Mark the values of a copied node as assumed if they are assumed on the original."""
-    return assume(after, by_key(_copied_values(before, after, assumed=True)))
+    paths_by_field: dict[str, list[str]] = {}
+    for value in _values_of_new_nodes(before, after):
+        # A copy always has another name, which is assumed if the original's name is.
+        is_copied = value.equals_original or value.field == NODE_NAME_FIELD
+        if is_copied and value.is_assumed_on_original:
+            paths_by_field.setdefault(value.field, []).append(value.path)
+    return assume(after, paths_by_field)
 
 
 def with_copied_confirmations(before: Plan, after: Plan) -> Plan:
     """Mark the values of a copied node as entered if they are entered on the original."""
-    values = list(_copied_values(before, after, assumed=False))
-    if not values:
-        return after
-    fields = {field for field, _ in values}
-    paths = {value_path for _, value_path in values}
-    return confirm(after, paths, fields)
+    paths = set()
+    fields = set()
+    for value in _values_of_new_nodes(before, after):
+        if value.equals_original and not value.is_assumed_on_original:
+            paths.add(value.path)
+            fields.add(value.field)
+    return confirm(after, paths, fields) if paths else after
 
 
-def _copied_values(before: Plan, after: Plan, *, assumed: bool) -> Iterator[tuple[str, str]]:
-    """Yield the field and the path of the values that new nodes share with their originals.
-
-    ``assumed`` selects either the originals' assumed values or their entered ones.
-    """
+def _values_of_new_nodes(before: Plan, after: Plan) -> Iterator[_NewNodeValue]:
     for node in after.nodes[len(before.nodes) :]:
         is_new = node.name.casefold() not in before.node_by_name
         original = _find_original(node, before.nodes) if is_new else None
@@ -124,12 +137,12 @@ def _copied_values(before: Plan, after: Plan, *, assumed: bool) -> Iterator[tupl
             continue
         differences = _differences(original, node)
         for value in changes(None, node, prefix="nodes/*/"):  # all of the node's values
-            # A copy always has another name, which is assumed if the original's name is.
-            is_copied = value.names not in differences or (
-                assumed and value.field == NODE_NAME_FIELD
+            yield _NewNodeValue(
+                field=value.field,
+                path=path("nodes", node.name, *value.names),
+                equals_original=value.names not in differences,
+                is_assumed_on_original=is_assumed(before, "nodes", original.name, *value.names),
             )
-            if is_copied and is_assumed(before, "nodes", original.name, *value.names) == assumed:
-                yield value.field, path("nodes", node.name, *value.names)
 
 
 def _find_original(copy: Node, nodes: Sequence[Node]) -> Node | None:

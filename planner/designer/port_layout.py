@@ -86,7 +86,10 @@ class _LayoutBuilder:
         self.shared_paths: list[_Adapter] = []
 
     def add_group(self, traffic: Traffic, nics: Sequence[str]) -> None:
-        """Add the ports that carry the same traffic, as a team if there are several."""
+        """Add the ports that carry the same traffic, as a team if there are several.
+
+        The layers are NIC, team and virtual switch. The host connects ``via`` the topmost one.
+        """
         host_traffic = traffic - {"vm"}
         via = nics[0]
         if len(nics) > 1:
@@ -243,6 +246,7 @@ def with_storage_apart(plan: Plan, peers: int) -> Ports:
     """
     nics = plan.nodes[0].nics
     nics_by_card = by_key((nic.card, nic) for nic in nics)
+    # The first port of every card, then the second, so that neighbors are on different cards
     alternating_cards = sorted(nics, key=lambda nic: nics_by_card[nic.card].index(nic))
     ports_by_kind = by_key((nic_kind(nic), nic.name) for nic in alternating_cards)
     storage_ports = _choose_storage_ports(ports_by_kind, peers, max_count=len(nics) - 1)
@@ -281,9 +285,12 @@ def _choose_team_ports(
     def free_ports(kind: NicKind) -> list[str]:
         return [port for port in ports_by_kind[kind] if port not in storage_ports]
 
-    def suitability(kind: NicKind) -> tuple[int, float]:
+    def suitability(kind: NicKind) -> tuple[bool, bool, float]:
         speed_gbps, _ = kind
-        return min(len(free_ports(kind)), PATHS), speed_gbps
+        port_count = len(free_ports(kind))
+        is_usable = port_count > 0
+        is_redundant = port_count > 1
+        return is_usable, is_redundant, speed_gbps
 
     best_kind = max(ports_by_kind, key=suitability)
     speed_gbps, _ = best_kind

@@ -1,4 +1,8 @@
-"""The table of what each NIC port carries, as it is read from a plan."""
+"""The table of what each NIC port carries, as it is read from a plan.
+
+A table such as ``(("NIC1", {"management", "vm"}), ("NIC2", {"storage"}))`` applies to all nodes. VM
+traffic is read from the virtual switches, and all other traffic from the hosts' networks.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterator
@@ -97,7 +101,10 @@ def has_direct_nics(plan: Plan) -> bool:
 
 
 def has_shared_subnet(plan: Plan) -> bool:
-    """Return whether a node has several ports on one iSCSI network."""
+    """Return whether a node has several ports on one iSCSI network.
+
+    That network then has more connections than the cluster has nodes.
+    """
     return any(
         len(plan.connections_by_network[network.name.casefold()]) > len(plan.nodes)
         for network in plan.networks_for("iscsi")

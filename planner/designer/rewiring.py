@@ -2,6 +2,9 @@
 
 The plan is stripped of its layout and wired from scratch. The resulting draft then takes over the
 networks, teams, virtual switches and addresses of the original plan wherever it has a use for them.
+
+A *private* network carries only storage, heartbeat or live migration traffic, which is its *role*.
+It belongs to the layout, whereas the client's networks, such as the LAN, exist in every layout.
 """
 
 from collections.abc import Iterator
@@ -63,6 +66,7 @@ def apply_layout(plan: Plan, edit: Edit, layout: Layout) -> Plan | None:
     draft = _restore_teams(draft, plan, edit)
 
     used_nics = nics_in_use(draft)
+    # Both calls draw from this one iterator, so no NIC is given out twice.
     free_nics = (slot.name for slot in slots(draft) if slot.name.casefold() not in used_nics)
     draft = _reconnect_virtual_switches(draft, plan, free_nics)
     draft = _reconnect_networks(draft, plan, free_nics)
@@ -73,9 +77,8 @@ def apply_wiring(plan: Plan, edit: Edit, wiring: Wiring) -> Plan:
     """Return the plan with exactly the traffic on each port that ``wiring`` specifies."""
     plan = _without_host_switches(plan, edit)
     vms_share_management_port = any(traffic >= TO_CLIENTS for _, traffic in wiring.ports)
-    draft = with_port_layout(
-        _without_layout(plan, edit, has_vm_network=not vms_share_management_port), wiring
-    )
+    unwired_plan = _without_layout(plan, edit, has_vm_network=not vms_share_management_port)
+    draft = with_port_layout(unwired_plan, wiring)
     draft = _restore_networks(draft, plan, edit, keep_unused=False)
     draft = _restore_teams(draft, plan, edit)
     draft = _reconnect_networks(draft, plan, free_nics=iter(()))
@@ -86,7 +89,7 @@ def apply_wiring(plan: Plan, edit: Edit, wiring: Wiring) -> Plan:
 
 
 def _without_host_switches(plan: Plan, edit: Edit) -> Plan:
-    """Remove the further virtual switches that are assumed and that no VM uses."""
+    """Remove the virtual switches after the first, if they are assumed and no VM uses them."""
     removed_names = {
         switch.name
         for switch in plan.virtual_switches[1:]
@@ -212,9 +215,9 @@ def _restore_teams(draft: Plan, original: Plan, edit: Edit) -> Plan:
         new_team = draft.team_by_name.get((switch.via or "").casefold())
         if not (old_team and new_team) or edit.may_replace("teams", old_team.name):
             continue
-        is_name_taken = draft.team_by_name.get(old_team.name.casefold(), new_team) is not new_team
-        if is_name_taken:
-            continue
+        team_with_old_name = draft.team_by_name.get(old_team.name.casefold())
+        if team_with_old_name and team_with_old_name is not new_team:
+            continue  # The name now belongs to another team.
         kind = new_team.kind if may_change_kind(old_team, edit) else old_team.kind
         restored_team = replace(old_team, kind=kind)
         teams = tuple(restored_team if team is new_team else team for team in draft.teams)
@@ -241,9 +244,9 @@ def _reconnect_networks(draft: Plan, original: Plan, free_nics: Iterator[str]) -
     main_switch = next((switch.name for switch in draft.virtual_switches if switch.via), None)
     interfaces = []
     for network_key, original_connections in original.connections_by_network.items():
-        has_lost_hosts = (
-            original_connections and draft.connections_by_network.get(network_key) == ()
-        )
+        if network_key not in draft.network_by_name:
+            continue
+        has_lost_hosts = original_connections and not draft.connections_by_network[network_key]
         if has_lost_hosts and (via := next(free_nics, main_switch)):
             interfaces.append(Interface(network=draft.network_by_name[network_key].name, via=via))
 

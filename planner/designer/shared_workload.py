@@ -65,9 +65,10 @@ def differing_vms(plan: Plan, other: Plan) -> list[str]:
     """Return the names of the VM rows that only one of the plans has, or that differ in load."""
     if plan.vms == other.vms:
         return []
-    with_guest = plan.windows_server == other.windows_server  # the assumed guest OS follows it
-    loads = {vm.name: _vm_load(vm, with_guest) for vm in plan.vms}
-    other_loads = {vm.name: _vm_load(vm, with_guest) for vm in other.vms}
+    # An assumed guest OS follows the plan's version, so it may differ if the versions do.
+    compares_guest_os = plan.windows_server == other.windows_server
+    loads = {vm.name: _vm_load(vm, compares_guest_os) for vm in plan.vms}
+    other_loads = {vm.name: _vm_load(vm, compares_guest_os) for vm in other.vms}
     return [name for name in loads | other_loads if loads.get(name) != other_loads.get(name)]
 
 
@@ -120,10 +121,10 @@ def _workload_settings(plan: Plan) -> tuple[object, ...]:
     return (plan.powered_off_vms, *(getattr(plan.capacity, name) for name in GROWTH_FIELDS))
 
 
-def _vm_load(vm: Vm, with_guest: bool) -> tuple[object, ...]:
+def _vm_load(vm: Vm, compares_guest_os: bool) -> tuple[object, ...]:
     return (
         *(getattr(vm, name) for name in VM_FIELDS),
-        with_guest and vm.guest_os,
+        vm.guest_os if compares_guest_os else None,
         {disk.name: disk.size_gib for disk in vm.disks},
         {nic.name for nic in vm.nics},
     )
@@ -134,8 +135,8 @@ def _newly_confirmed(old: Plan, new: Plan) -> set[str]:
     if old.assumed == new.assumed:
         return set()
     assumed_before = {
-        place
-        for place, assumption in assumed_places(old).items()
+        value_path
+        for value_path, assumption in assumed_places(old).items()
         if assumption.field in SHARED_PATTERNS
     }
     return assumed_before - assumed_places(new).keys()
@@ -148,14 +149,19 @@ def _with_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
         updated = _copy_changes(updated, old, new, ["scenario"])
     capacity = _copy_changes(plan.capacity, old.capacity, new.capacity, GROWTH_FIELDS)
     updated = replace(updated, capacity=capacity)
+    return _mark_copied_values(updated, plan, old, new)
+
+
+def _mark_copied_values(updated: Plan, plan: Plan, old: Plan, new: Plan) -> Plan:
+    """Mark the values that ``updated`` took over as entered, unless ``new`` only assumes them."""
     # The assumptions list paths, which must follow the renamed VMs.
     updated = replace(updated, assumed=follow_assumed(plan, updated).assumed)
 
-    # A copied value counts as entered, unless the edited option only assumes it.
+    # ``confirm_edited`` confirms every changed value, so what it leaves assumed was not copied.
     untouched_paths = assumed_places(confirm_edited(plan, updated)).keys()
     copied_paths = assumed_places(updated).keys() - untouched_paths
     entered_paths = copied_paths - assumed_places(new).keys()
-    if has_same_workload(plan, old):
+    if has_same_workload(plan, old):  # Then confirming a value in one option confirms it in both.
         entered_paths |= _newly_confirmed(old, new)
     return confirm(updated, entered_paths) if entered_paths else updated
 
@@ -186,6 +192,7 @@ def _with_vm_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
     for key, new_vm in new_vms.items():
         vm, old_vm = vms.get(key), old_vms.get(key)
         if vm is not None and old_vm != new_vm:
+            # If the edited option added a VM that this one already has, all differences are copied.
             vms[key] = target.change_vm(vm, old_vm or vm, new_vm)
         elif vm is None and old_vm is None:
             vms[key] = target.add_vm(new_vm)
@@ -341,7 +348,8 @@ def _follow_parts(
 
     for key, new_part in new_parts.items():
         if key in parts:
-            parts[key] = change(parts[key], old_parts.get(key, parts[key]), new_part)
+            old_part = old_parts.get(key, parts[key])
+            parts[key] = change(parts[key], old_part, new_part)
         elif key not in old_parts:
             parts[key] = add(new_part)
 

@@ -238,12 +238,11 @@ def _drives(node: Node) -> str:
 def arrays(plan: Plan) -> str:
     storage_arrays = plan.storage.arrays
     feeds = {len(array.power_feeds) for array in storage_arrays} - {0}
+    has_reservations = any(array.persistent_reservations for array in storage_arrays)
     usable_gib = sum(array.usable_gib or 0 for array in storage_arrays)
     return _join_values(
         f"{gib(round(usable_gib))} usable" if usable_gib else "",
-        "SCSI-3 reservations"
-        if any(array.persistent_reservations for array in storage_arrays)
-        else "",
+        "SCSI-3 reservations" if has_reservations else "",
         pluralize(min(feeds), "power feed") if feeds else "",
     )
 
@@ -280,12 +279,11 @@ def volumes(plan: Plan) -> str:
     systems = {
         choice(volume.file_system, "Volume.file_system") for volume in shared if volume.file_system
     }
-    return _join_values(
-        join_names(
-            pluralize(count, "CSV") + (f" of {gib(size)}" if size else "") for size, count in sizes
-        ),
-        join_names(sorted(systems)),
-    )
+    groups = []
+    for size_gib, count in sizes:
+        csvs = pluralize(count, "CSV")
+        groups.append(f"{csvs} of {gib(size_gib)}" if size_gib else csvs)
+    return _join_values(join_names(groups), join_names(sorted(systems)))
 
 
 def virtual_disks(plan: Plan) -> str:

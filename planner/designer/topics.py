@@ -19,8 +19,9 @@ from planner.schema import Assumption
 class Topic:
     """A group of related assumed values that the user reviews together.
 
-    ``needed_for`` is the project stage by which the values must be confirmed. ``fields`` holds
-    their path prefixes, most relevant first.
+    ``sort`` says who can confirm them: the "client", whoever places the "order", or nobody for a
+    "design" choice. ``needed_for`` is the project stage by which they must be confirmed. ``fields``
+    holds their path prefixes, most relevant first, and the prefix "" takes all that remain.
     """
 
     title: str
@@ -216,12 +217,11 @@ def _describe_topic(
 
     assumptions = sorted(assumptions, key=rank)
     names = dict.fromkeys(label(None, names_in(assumption.field)[-1]) for assumption in assumptions)
+    reasons = (current_reason(plan, assumption) for assumption in assumptions)
     return AssumedTopic(
         topic=topic,
         value=topic.value(plan) if topic.value else ", ".join(names),
-        reason=next(
-            filter(None, (current_reason(plan, assumption) for assumption in assumptions)), ""
-        ),
+        reason=next(filter(None, reasons), ""),
         field=assumptions[0].field,
         places=tuple(place for assumption in assumptions for place in places[assumption.field]),
     )

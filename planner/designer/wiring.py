@@ -114,6 +114,7 @@ def extend_layout(plan: Plan, edit: Edit) -> Plan:
 
 def with_traffic_settings(plan: Plan, edit: Edit) -> Plan:
     """Work out the assumed bandwidth weights and live migration networks again."""
+    # Clear the assumed values, so that they are filled in again below. Entered ones stay.
     plan = edit.suggest(plan, "networks/*", {"bandwidth_weight": None})
     plan = edit.suggest(plan, "live_migration", {"networks": ()})
     plan = edit.suggest(plan, "virtual_switches/*", {"sr_iov": False})

@@ -203,8 +203,8 @@ def _with_first_address(plan: Plan, network: Network, entered: Numbering) -> Pla
     first_address = ip_address(_host_address(entered.first_address, subnet, "networks", cell))
     plan = with_entered(plan, {address_path: str(first_address)})
 
-    # A node's ports on one network share a path, so they all have that address now. The second
-    # port's address must come after those of all nodes' first ports.
+    # If the node has two ports on this network, both have that address now, because they share a
+    # path. With three nodes, they get .11 and .14, leaving .12 and .13 to the others.
     offsets = count(step=len(plan.nodes))
 
     def number_port(names: Names, address: str | None) -> str | None:
@@ -216,7 +216,10 @@ def _with_first_address(plan: Plan, network: Network, entered: Numbering) -> Pla
 
 
 def _match_numberings(plan: Plan, answers: Answers) -> list[tuple[Numbering, Numbering]]:
-    """Return the old and the new numbering of each network in the answer."""
+    """Return the old and the new numbering of each network in the answer.
+
+    An exact name takes precedence over one that differs in case or punctuation.
+    """
     old_numberings = numberings(plan)
     by_name = {name_key(numbering.name): numbering for numbering in old_numberings}
     by_name |= {numbering.name: numbering for numbering in old_numberings}
@@ -256,27 +259,30 @@ def with_vm_vlan(plan: Plan, answers: Answers) -> Plan:
     lan = lan_of(plan)
     if lan is None or answers.vm_vlan == vm_vlan(plan):
         return plan
-    is_entered = answers.vm_vlan is not None
+    wants_own_vlan = answers.vm_vlan is not None
     vm_network = _vm_network(plan)
     old_vlan = (vm_network or lan).vlan
-    new_vlan = answers.vm_vlan if is_entered else lan.vlan
+    new_vlan = answers.vm_vlan if wants_own_vlan else lan.vlan
     if vm_network is None:
         vm_network = Network(name=free_name(VM_NETWORK, plan.network_by_name), purposes=("vm",))
 
     host_purposes: Any = tuple(purpose for purpose in lan.purposes if purpose != "vm")
-    if is_entered or not _is_on_vm_switch(plan, lan):
+    # The VMs can share the LAN's network only if the hosts reach it through the same switch.
+    if wants_own_vlan or not _is_on_vm_switch(plan, lan):
         networks = [replace(lan, purposes=host_purposes), replace(vm_network, vlan=new_vlan)]
     else:
         networks = [replace(lan, purposes=(*host_purposes, "vm"))]
     networks += [network for network in plan.networks if network not in (lan, vm_network)]
     plan = assume_changes(plan, with_networks(plan, networks))
 
+    plan = _move_vms_to_vlan(plan, old_vlan, new_vlan)
     vlan_path = ("networks", vm_network.name, "vlan")
     plan = assume_values(plan, [vlan_path])
-    plan = map_parts(
-        plan, "vms/*/nics/*/vlan", lambda _, vlan: new_vlan if vlan == old_vlan else vlan
-    )
-    return with_entered(plan, {vlan_path: new_vlan}) if is_entered else plan
+    return with_entered(plan, {vlan_path: new_vlan}) if wants_own_vlan else plan
+
+
+def _move_vms_to_vlan(plan: Plan, old: int | None, new: int | None) -> Plan:
+    return map_parts(plan, "vms/*/nics/*/vlan", lambda _, vlan: new if vlan == old else vlan)
 
 
 def _is_on_vm_switch(plan: Plan, network: Network) -> bool:

@@ -53,9 +53,10 @@ def title(_: Plan, answers: Answers) -> str | None:
 def edition(plan: Plan, answers: Answers) -> str | None:
     if answers.storage == POOL and answers.edition not in (None, "datacenter"):
         return "Storage Spaces Direct requires the Datacenter edition. Select Datacenter."
-    name = version_name(plan.windows_server)
-    message = f"{name} is not available in an Enterprise edition. Select Datacenter."
-    return _require(answers.edition != "enterprise" or plan.windows_server == "2008r2", message)
+    if answers.edition == "enterprise" and plan.windows_server != "2008r2":
+        name = version_name(plan.windows_server)
+        return f"{name} is not available in an Enterprise edition. Select Datacenter."
+    return None
 
 
 def vms(_: Plan, answers: Answers) -> str | None:
@@ -85,18 +86,21 @@ def growth(_: Plan, answers: Answers) -> str | None:
     )
 
 
-def failures(plan: Plan, answers: Answers, nodes: int = 0) -> str | None:
-    limit = nodes or max_cluster_nodes(plan)
-    message = f"Enter a number from 0 to {limit - 1}. At least one node must keep running."
-    return _require(0 <= answers.failures < limit, message)
+def failures(plan: Plan, answers: Answers) -> str | None:
+    return _failures_fault(answers.failures, max_cluster_nodes(plan))
+
+
+def _failures_fault(failure_count: int, node_count: int) -> str | None:
+    message = f"Enter a number from 0 to {node_count - 1}. At least one node must keep running."
+    return _require(0 <= failure_count < node_count, message)
 
 
 def nodes(plan: Plan, answers: Answers) -> str | None:
     max_nodes = max_cluster_nodes(with_value(plan, "storage/type", answers.storage))
     if not 2 <= answers.nodes <= max_nodes:
         return f"Enter a number of nodes from 2 to {max_nodes}."
-    if message := failures(plan, answers, answers.nodes):
-        raise AnswersError("failures", message)
+    if message := _failures_fault(answers.failures, answers.nodes):
+        raise AnswersError("failures", message)  # A returned message would appear at "nodes".
     return None
 
 
@@ -113,11 +117,10 @@ def server(_: Plan, answers: Answers) -> str | None:
 
 def storage(plan: Plan, answers: Answers) -> str | None:
     kind, version = answers.storage, plan.windows_server
-    limit = (
-        "does not support Storage Spaces Direct"
-        if kind == POOL
-        else "cannot run VMs from SMB shares"
-    )
+    if kind == POOL:
+        limit = "does not support Storage Spaces Direct"
+    else:
+        limit = "cannot run VMs from SMB shares"
     message = (
         f"{version_name(version)} {limit}. Select {version_name(FIRST_VERSION[kind])} or later, or "
         "a different storage type."

@@ -1,4 +1,8 @@
-"""Reads the JSON file of the quick-start command."""
+"""Reads the JSON file of the quick-start command.
+
+One *key* of the file can hold several *answers*. For example, ``"storage": "iSCSI, 40 TB"`` gives
+both ``storage`` and ``usable_gib``.
+"""
 
 import json
 from collections.abc import Mapping
@@ -21,9 +25,8 @@ PARSERS = {question.key: question.parse for question in QUESTIONS.values() if qu
 JSON_TYPES = {question.key: question.json_type for question in QUESTIONS.values() if question.parse}
 ADDITIVE = {"networks", "warnings"}  # Several keys contribute to these.
 ALTERNATIVES = (("server", "servers"), ("nics", "cards"), ("layout", "ports"))
-ANSWERS = {
-    name: question.key for name, question in QUESTIONS.items() if question.key
-}  # for error messages
+# The file's key for each answer, for error messages
+ANSWERS = {name: question.key for name, question in QUESTIONS.items() if question.key}
 
 
 def read_answers(
@@ -86,11 +89,8 @@ def _with_implied_answers(answers: dict[str, Any]) -> dict[str, Any]:
         answers.setdefault("nodes", len(answers["node_names"]))
     if answers.get("switches") == 4:  # With Fibre Channel, the pair for storage are the fabrics.
         answers.setdefault("fabrics", 2)
-    if (
-        answers.get("storage") == POOL
-        and "owns_storage" in answers
-        and "owns_servers" not in answers
-    ):
+    owns_storage_only = "owns_storage" in answers and "owns_servers" not in answers
+    if owns_storage_only and answers.get("storage") == POOL:
         message = (
             "Storage Spaces Direct uses the servers' own drives. Add “servers”, or remove "
             "“storage”."

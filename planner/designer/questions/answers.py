@@ -477,9 +477,11 @@ class Answers:
         return replace(self, **empty_values, defaults=defaults)
 
     def changed_from(self, before: "Answers") -> frozenset[str]:
-        """Return the names of the answers that differ, or were entered or handed back since."""
+        """Return the names of the answers that differ, or were entered or reset since."""
         differing = {name for name in QUESTIONS if getattr(self, name) != getattr(before, name)}
-        return (before.defaults ^ self.defaults) | differing
+        newly_entered = before.defaults - self.defaults
+        newly_default = self.defaults - before.defaults
+        return newly_entered | newly_default | differing
 
     def is_entered(self, name: str) -> bool:
         """Return whether a person gave an answer, so that it is neither a default nor empty."""

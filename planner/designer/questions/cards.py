@@ -1,4 +1,9 @@
-"""Reads and writes the network cards that every node has."""
+"""Reads and writes the network cards that every node has.
+
+A plan has no card objects, only NICs (ports) that name their card. Reading groups the first node's
+NICs into rows. Writing matches each row with the NICs that it came from, so that they keep details
+such as their model.
+"""
 
 from __future__ import annotations
 
@@ -18,8 +23,8 @@ from planner.schema import Nic
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
 
-FACTS = ("card", "speed_gbps", "rdma")  # the fields of a NIC that a card gives
-FACT_PATTERNS = [f"nodes/*/nics/*/{fact}" for fact in FACTS]
+CARD_FIELDS = ("card", "speed_gbps", "rdma")  # the fields of a NIC that a card gives
+CARD_PATTERNS = [f"nodes/*/nics/*/{field}" for field in CARD_FIELDS]
 # The other fields of a NIC that all ports of a card have in common
 SHARED_FIELDS = ("model", "certification", "driver", "firmware", "sr_iov", "slot", "mtu", "owned")
 
@@ -27,14 +32,19 @@ SHARED_FIELDS = ("model", "certification", "driver", "firmware", "sr_iov", "slot
 class Card(NamedTuple):
     """A row in the table of cards. A card with two types of port has two rows.
 
-    ``assumed`` names the ``FACTS`` whose values are assumed.
+    ``assumed`` names the ``CARD_FIELDS`` whose values are assumed.
     """
 
     name: str
     ports: int
-    speed_gbps: float
+    speed_gbps: float  # 0 if it is not set
     rdma: Rdma = "none"
     assumed: frozenset[str] = frozenset()
+
+    @property
+    def is_entered(self) -> bool:
+        """Return whether the user confirmed that the card exists. Its speed may be assumed."""
+        return "card" not in self.assumed
 
 
 class CardPort(NamedTuple):
@@ -56,12 +66,12 @@ def cards(plan: Plan) -> tuple[Card, ...]:
 
 def _describe_card(plan: Plan, nics: Sequence[Nic]) -> Card:
     nic_paths = [("nodes", node.name, "nics", nic.name) for node in plan.nodes for nic in nics]
-    assumed_facts = set()
-    for fact in FACTS:
-        if any(is_assumed(plan, *nic_path, fact) for nic_path in nic_paths):
-            assumed_facts.add(fact)
+    assumed_fields = set()
+    for field in CARD_FIELDS:
+        if any(is_assumed(plan, *nic_path, field) for nic_path in nic_paths):
+            assumed_fields.add(field)
     speed_gbps, rdma = nic_kind(nics[0])
-    return Card(nics[0].card or "", len(nics), speed_gbps, rdma, frozenset(assumed_facts))
+    return Card(nics[0].card or "", len(nics), speed_gbps, rdma, frozenset(assumed_fields))
 
 
 def added_card(existing: Sequence[Card], ports: int) -> Card:
@@ -129,7 +139,10 @@ def _has_entered_port_details(plan: Plan) -> bool:
 
 
 def _has_these_cards(plan: Plan, new_cards: Sequence[Card]) -> bool:
-    """Return whether the cards are unchanged, or only confirm those of an existing layout."""
+    """Return whether the plan already has these cards, so that its ports keep their names.
+
+    If the plan has a layout, it makes no difference which of the cards' values are assumed.
+    """
     has_layout = bool(plan.nodes[0].interfaces)
     if not has_layout:  # An answer file counts on its ports being numbered in order.
         return tuple(new_cards) == cards(plan)
@@ -156,17 +169,17 @@ def with_cards(plan: Plan, answers: Answers) -> Plan:
         return tuple(new_nics)
 
     plan = assume_changes(plan, map_parts(plan, "nodes/*/nics", replace_nics))
-    return _mark_facts(plan, answers.cards, ports)
+    return _mark_entered_fields(plan, answers.cards, ports)
 
 
-def _mark_facts(plan: Plan, rows: Sequence[Card], ports: Sequence[CardPort]) -> Plan:
-    """Mark each port's ``FACTS`` as entered or assumed, as they are in its card's row."""
+def _mark_entered_fields(plan: Plan, rows: Sequence[Card], ports: Sequence[CardPort]) -> Plan:
+    """Mark each port's ``CARD_FIELDS`` as entered or assumed, as they are in its card's row."""
     entered_paths = set()
     for port in ports:
-        for fact in set(FACTS) - rows[port.row].assumed:
+        for field in set(CARD_FIELDS) - rows[port.row].assumed:
             for node in plan.nodes:
-                entered_paths.add(path("nodes", node.name, "nics", port.name, fact))
-    return confirm(assume_fields(plan, *FACT_PATTERNS), entered_paths, FACT_PATTERNS)
+                entered_paths.add(path("nodes", node.name, "nics", port.name, field))
+    return confirm(assume_fields(plan, *CARD_PATTERNS), entered_paths, CARD_PATTERNS)
 
 
 def _put_on_card(nic: Nic, card: Card, card_nics: Sequence[Nic]) -> Nic:

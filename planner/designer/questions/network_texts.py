@@ -156,7 +156,7 @@ def networks(texts: Mapping[str, str]) -> dict[str, Any]:
     for name, text in texts.items():
         numbering, gateway = _parse_numbering(name, text, "networks")
         if name_key(name) in ("lan", "management"):
-            answers |= lan(text, "networks")
+            answers |= lan(text, key="networks")
         elif gateway:
             raise AnswersError("networks", f"Only the LAN has a gateway. Remove it from {name}.")
         elif name_key(name) in ("vm", "vms"):

@@ -55,13 +55,17 @@ def unmet_ports(plan: Plan, answers: Answers) -> str | None:
     """
     entered_ports = fit_ports_to_plan(answers.ports, plan)
     for (_, entered), (_, designed) in zip(entered_ports, ports_of(plan), strict=True):
-        if entered != designed:
-            shared_kind = next(
-                (kind for kind in ("management", "vm") if kind in entered), "storage"
-            )
-            names = and_list(name for name, traffic in entered_ports if shared_kind in traffic)
-            label = "VM" if shared_kind == "vm" else shared_kind
-            return f"{names} share {label} traffic, so select the same traffic for them."
+        if entered == designed:
+            continue
+        if "management" in entered:
+            shared_kind = "management"
+        elif "vm" in entered:
+            shared_kind = "vm"
+        else:
+            shared_kind = "storage"
+        names = and_list(name for name, traffic in entered_ports if shared_kind in traffic)
+        label = "VM" if shared_kind == "vm" else shared_kind
+        return f"{names} share {label} traffic, so select the same traffic for them."
     return None
 
 

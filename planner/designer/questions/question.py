@@ -1,4 +1,8 @@
-"""The declaration of a question, and the error for an invalid answer."""
+"""The declaration of a question, and the error for an invalid answer.
+
+Answers are not stored. They are read from a plan and written back to it, after which the designer's
+*stages* fill in what follows. The plan records each value as *entered* by a person or as *assumed*.
+"""
 
 from __future__ import annotations
 
@@ -47,32 +51,48 @@ class Turn(Enum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Question:
-    """How an answer gets into a plan and out of it again. A plain value needs only ``patterns``."""
+    """How an answer gets into a plan and out of it again.
 
-    # The fields that the answer marks as entered or assumed. The first, the main field, holds the
-    # answer itself. Here, ``networks/*`` means only the LAN, and ``drives/*`` only the capacity
+    ``question("nodes/*/vendor")`` is a complete declaration: it reads the nodes' vendor, writes the
+    answer to every node and marks those values as entered. Each further option covers one way in
+    which a question can differ from that.
+    """
+
+    # Where the answer is in the plan
+
+    # The first pattern, the *main field*, holds the answer. All are marked as entered or assumed
+    # along with it. Here, ``networks/*`` means only the LAN, and ``drives/*`` only the capacity
     # drives. A question without patterns marks its values in ``write``.
     patterns: tuple[str, ...] = ()
     # Returns the answer to assume if none is entered. Without it, the answer is empty.
     default: Callable[[Plan], Any] | None = None
-    # These replace reading and writing the main field.
+    # For an answer that is not simply the main field's value, such as the number of nodes.
     read: Callable[[Plan], Any] | None = None
     write: Callable[[Plan, Answers], Plan] | None = None
+    # True if the answer counts the main field's distinct values. For example, an array has two
+    # controllers if its ports name the controllers A and B.
+    is_count: bool = False
+
+    # How it is checked
+
     # These return an error message or None. ``check`` runs before the answer is written, and
     # ``check_design`` verifies that the finished design has what was entered.
     check: Callable[[Plan, Answers], str | None] | None = None
     check_design: Callable[[Plan, Answers], str | None] | None = None
 
+    # How it works with the designer's stages
+
     turn: Turn = Turn.FIRST
     # The patterns of the fields that the stages fill in after this answer, even if they are empty.
+    # Listing ``WIRING``, the layout of the NICs, also lets the answer replace an entered layout.
     needs_design: tuple[str, ...] = ()
     # The names of the answers that overwrite this one's fields, so that it must be written again.
     rewrite_after: tuple[str, ...] = ()
-    # Whether the stages, which find the answer in ``Edit.answers``, write its fields.
+    # True if the answer is an instruction that the stages find in ``Edit.answers`` and carry out,
+    # such as the traffic on each port. Such a question needs ``read``.
     is_applied_by_stages: bool = False
-    # Whether the answer is the number of distinct values in the main field, such as the number of
-    # controllers. It stays entered when the designer adds items that repeat those values.
-    is_count: bool = False
+
+    # How an answer file gives it
 
     # The key in an answer file. Questions can share a key. One of them then has ``parse``, which
     # returns all answers in the key's value, and that value's ``json_type``: str, list or dict.
@@ -93,19 +113,26 @@ class Question:
     def is_assumed(self, plan: Plan) -> bool:
         """Return whether the plan's answer depends on an assumed value."""
         values = self.main_values(plan)
-        if self.is_count:
+        if self.is_count:  # An assumed port on an entered controller does not affect the count.
             entered = {value for names, value in values if not is_assumed(plan, *names)}
             return any(value not in entered for _, value in values)
         return any(is_assumed(plan, *names) for names, _ in values)
 
     def read_from(self, plan: Plan) -> Any:
         """Return the plan's answer, or None if it has none."""
-        must_be_entered = not self.default and not self.is_applied_by_stages
-        if must_be_entered and self.is_assumed(plan):
+        if self._is_left_to_designer(plan):
             return None
         if self.read:
             return self.read(plan)
         return next((value for _, value in self.main_values(plan)), None)
+
+    def _is_left_to_designer(self, plan: Plan) -> bool:
+        """Return whether the plan's value is just the designer's choice for an empty answer."""
+        if self.default:
+            return False  # An assumed value is the default answer.
+        if self.is_applied_by_stages:
+            return False  # Only ``read`` can tell what was asked of the stages.
+        return self.is_assumed(plan)
 
     def write_to(self, plan: Plan, answers: Answers, value: Any) -> Plan:
         if self.write:

@@ -54,6 +54,7 @@ def _parse_server(text: str, reader: ValueReader) -> dict[str, Any]:
     values: dict[str, Any] = {}
     for part in split_parts(text):
         counts, name = _processor_counts(part, reader)
+        # Counts without a model must be clear: "32 cores" could be per socket or per server.
         if counts and not name:
             values |= counts
             may_be_total_cores = "sockets" not in counts and part.lower().endswith("cores")

@@ -41,7 +41,8 @@ def with_array(plan: Plan, answers: Answers) -> Plan:
 def with_storage(plan: Plan, answers: Answers) -> Plan:
     """Change the storage type, removing what only the former type could use, even if entered."""
     old_type, new_type = plan.storage.type, answers.storage
-    if new_type == old_type and (plan.storage.volumes or plan.storage.arrays):
+    has_storage_design = plan.storage.volumes or plan.storage.arrays
+    if new_type == old_type and has_storage_design:
         return plan
     with_type = with_value(plan, "storage/type", new_type)
     if not storage.has_simple_storage(plan):
@@ -51,7 +52,7 @@ def with_storage(plan: Plan, answers: Answers) -> Plan:
         before=plan,
         after=with_type,
         others=answers.others,
-        is_first_design=new_type == old_type,
+        is_first_design=new_type == old_type,  # The plan named its type, but had no design for it.
         overrides_entered=True,
     )
     new_plan = edit.suggest(with_type, "storage/arrays/*", _array_values_to_clear)
@@ -69,6 +70,7 @@ def with_storage(plan: Plan, answers: Answers) -> Plan:
 
 
 def _array_values_to_clear(array: StorageArray) -> dict[str, Any]:
+    """Clear what depends on the storage type. A certification stays if it is for a named model."""
     certification = array.certification if array.model else None
     return {"type": None, "target": None, "single_subnet": None, "certification": certification}
 
@@ -140,6 +142,7 @@ def ports_for_controllers(ports: Sequence[ArrayPort], count: int) -> tuple[Array
     """Return an array's ports for one or two controllers. An added one copies the first."""
     if not ports:
         ports = [ArrayPort(name=f"A{index}", controller="A") for index in range(len(SIDES))]
+    # If no port names a controller, divide the ports evenly: A, A, B, B.
     if not any(port.controller for port in ports):
         per_controller = ceil(len(ports) / count)
         ports = [

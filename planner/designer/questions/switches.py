@@ -77,8 +77,10 @@ def _with_switch_count(
         return plan
     switches = _switches_to_keep(plan, old_switches, count=min(len(templates), PAIR))
 
-    # Correcting an assumed number describes what the client owns. Raising an entered one buys more.
-    is_owned = any(switch.owned for switch in old_switches) and not entered_count(plan, kind)
+    # If the client owns the switches and their number was only assumed, the user is correcting that
+    # guess, so the added ones are the client's too. Raising an entered number means buying more.
+    was_count_assumed = entered_count(plan, kind) is None
+    is_owned = was_count_assumed and any(switch.owned for switch in old_switches)
     used_names = [switch.name for cluster in (plan, *others) for switch in cluster.switches]
     for template in templates[len(switches) :]:
         name = free_name(template.name, used_names)

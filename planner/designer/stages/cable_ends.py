@@ -1,4 +1,8 @@
-"""Names the port at the far end of each cable, on a switch, an array or another node."""
+"""Names the port at the far end of each cable, on a switch, an array or another node.
+
+That name is stored in ``switch_port``, even for a direct cable: "12" on a switch, or "HV02 NIC3" on
+another device. A cable is identified by the path of the port at its near end.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterator
@@ -47,7 +51,8 @@ def plug_direct_hbas(plan: Plan, edit: Edit) -> Plan:
 
 
 def _may_recable(hba_names: Names, edit: Edit) -> bool:
-    is_designed = edit.may_write(*hba_names, "name") or "storage_cabling" in edit.answers
+    is_assumed_hba = edit.may_write(*hba_names, "name")
+    is_designed = is_assumed_hba or "storage_cabling" in edit.answers
     return is_designed and not edit.is_entered(*hba_names, "switch_port")
 
 
@@ -108,7 +113,7 @@ def _far_ends_of_direct_cables(plan: Plan) -> dict[tuple[str, str], str]:
 
 
 class Claim(IntEnum):
-    """A cable's claim to its switch port. If two cables have the same port, the lower one wins."""
+    """A cable's claim to its switch port, strongest first. It settles who keeps a shared port."""
 
     ENTERED = auto()
     ALREADY_ON_SWITCH = auto()
@@ -125,8 +130,10 @@ def number_switch_ports(plan: Plan, edit: Edit) -> Plan:
     taken_by_switch, displaced_cables = _settle_claims(plan, edit, moved_cables)
 
     def needs_first_number(names: Names, port: Any) -> bool:
-        if port.switch_port or names[0] != "nodes":
+        is_array_port = names[0] != "nodes"
+        if port.switch_port or is_array_port:
             return False
+        # An entered number can be empty here only because an earlier stage unplugged the cable.
         was_dropped_with_layout = edit.is_entered(*names, "switch_port")
         return (
             names in moved_cables
@@ -134,6 +141,7 @@ def number_switch_ports(plan: Plan, edit: Edit) -> Plan:
             or edit.may_write(*names, "switch_port")
         )
 
+    # A displaced cable loses its number, and gets another below if it is still on a switch.
     new_numbers: dict[Names, str | None] = dict.fromkeys(displaced_cables)
     for names, port in _all_ports(plan):
         if port.switch and (names in displaced_cables or needs_first_number(names, port)):

@@ -31,9 +31,12 @@ def _needs_switch(names: Names, port: Nic | Hba | ArrayPort, plan: Plan, edit: E
     """Return whether a port has no cable, and the designer may choose its switch."""
     if has_cable(port):
         return False
+    # ``edit`` describes the plan as the user left it. If a switch was entered there but is empty
+    # now, an earlier stage unplugged the cable along with the old layout.
     was_dropped_with_layout = edit.is_entered(*names, "switch")
     if edit.may_write(*names, "switch") or was_dropped_with_layout:
         return True
+    # Otherwise, it needs one only if its switch was removed from the plan.
     former_switch = edit.former(*names, "switch")
     return bool(former_switch) and former_switch.casefold() not in plan.switch_by_name
 
@@ -61,7 +64,7 @@ def _nic_names_per_card(plan: Plan) -> list[list[str]]:
 
 
 def _nics_to_cable(plan: Plan, edit: Edit, node: Node) -> set[str]:
-    """Return the uncabled NICs that need a switch, or that the layout has given a new duty."""
+    """Return the uncabled NICs that need a switch, or whose *duty* (team and networks) changed."""
     uncabled_nics = [nic for nic in node.nics if not has_cable(nic)]
     nic_names = {
         nic.name
@@ -91,8 +94,12 @@ def _switches_for_nics(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> 
     return [switch for switch in switches if switch in suitable_switches] or switches
 
 
-def _switches_with_same_traffic(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> set[str]:
-    """Infer what each switch is for from its uplinks and from the node's former cables."""
+def _infer_switch_roles(plan: Plan, edit: Edit, node: Node) -> tuple[set[str], set[str]]:
+    """Return the switches that lead to the clients, and those that carry storage traffic.
+
+    A switch with uplinks leads to the clients. If some have none, the node's cables before the edit
+    show what each switch is for. A switch can have both roles.
+    """
     switches = set(ethernet_switches(plan, node))
     for_clients = {switch.name for switch in plan.switches if switch.uplink_cables}
     for_storage: set[str] = set()
@@ -104,12 +111,18 @@ def _switches_with_same_traffic(plan: Plan, edit: Edit, node: Node, group: PortG
                 for_clients |= former_switches
             if former_group.is_for_storage:
                 for_storage |= former_switches
+    return for_clients, for_storage
+
+
+def _switches_with_same_traffic(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> set[str]:
+    """Return the switches that already carry the kind of traffic that a NIC or a team has."""
+    for_clients, for_storage = _infer_switch_roles(plan, edit, node)
 
     if group.purposes & TO_CLIENTS:
         return for_clients
     if not group.is_for_storage:
         only_for_storage = for_storage - for_clients
-        return switches - only_for_storage
+        return set(ethernet_switches(plan, node)) - only_for_storage
     entered_array_switches = {
         port.switch
         for names, port in parts_at(plan, ARRAY_PORTS)
@@ -149,7 +162,8 @@ def _has_new_fabric_paths(plan: Plan, before: Plan) -> bool:
     if fabric_count > 1 and len(switch_names(before, "fibre_channel")) == 1:
         return True
     hba_counts = {len(node.hbas) for node in plan.nodes}
-    return hba_counts.isdisjoint(len(node.hbas) for node in before.nodes)
+    former_hba_counts = {len(node.hbas) for node in before.nodes}
+    return hba_counts.isdisjoint(former_hba_counts)
 
 
 def _has_port_failover(plan: Plan) -> bool:
@@ -171,6 +185,7 @@ def _cable_array(plan: Plan, edit: Edit, names: Names, array: StorageArray) -> S
         port_names = (*names, "ports", port.name)
         switches = _switches_for_storage_port(plan, port, plan.type_of(array), array.site)
         if switches and _needs_storage_cable(port_names, port, switches, plan, edit):
+            # Balance within the controller. Its first port is balanced against the whole array.
             cabled_neighbors = [
                 other for other in ports if other.controller == port.controller and other.switch
             ]
@@ -200,7 +215,8 @@ def _needs_storage_cable(
         return port.switch not in switches and edit.may_write(*names, "switch")
     if has_new_type(plan, edit) or _needs_switch(names, port, plan, edit):
         return True
-    is_newly_designed = edit.may_write(*names, "name") and edit.former(*names) != port
+    is_assumed_port = edit.may_write(*names, "name")
+    is_newly_designed = is_assumed_port and edit.former(*names) != port
     return is_newly_designed and edit.changed(plan, "storage/type", HBAS, ARRAY_PORTS)
 
 

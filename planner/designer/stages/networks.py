@@ -1,4 +1,9 @@
-"""Designs the VLANs and subnets of the networks."""
+"""Designs the VLANs and subnets of the networks.
+
+A network's VLAN and subnet are its *numbers*. The LAN is the first management network. A *private*
+network carries only storage, heartbeat or live migration traffic, and its assumed numbers follow
+those of the LAN. ``edit.suggest`` writes only the values that the designer may change.
+"""
 
 from dataclasses import replace
 from ipaddress import ip_network
@@ -72,8 +77,9 @@ def complete_lan(plan: Plan, edit: Edit) -> Plan:
     names = ("networks", lan.name)
 
     must_keep_subnet = edit.is_entered(*names, "gateway") or has_entered_addresses(plan, edit, lan)
-    must_avoid_vms = not must_keep_subnet and example_subnet(plan) != example_subnet(edit.before)
-    if must_avoid_vms or not lan.subnet:
+    # The example changes when the addresses of imported VMs begin or cease to occupy it.
+    has_new_example = not must_keep_subnet and example_subnet(plan) != example_subnet(edit.before)
+    if has_new_example or not lan.subnet:
         lan = edit.suggest_for(names, lan, {"subnet": example_subnet(plan)})
 
     first_host = str(next(iter(ip_network(lan.subnet).hosts()))) if lan.subnet else None
@@ -110,7 +116,7 @@ def number_networks(plan: Plan, edit: Edit) -> Plan:
         ranges = FreeRanges(
             draft, supernet, first_vlan, len(names_without_subnet), others=edit.others
         )
-        return NetworkDefaults(draft, ranges, names_to_complete, set()).apply_to_plan()
+        return NetworkDefaults(draft, ranges, names_to_complete, new_names=set()).apply_to_plan()
     except RangeTooSmallError:  # The rules ask for the missing subnets, and report collisions.
         return plan
 

@@ -34,9 +34,8 @@ FEATURES = {"x64": True, "hardware_virtualization": True, "slat": True, "dep": T
 @stage(reads=[*WORKLOAD])
 def count_nodes(plan: Plan, edit: Edit) -> Plan:
     """Add or remove nodes until somebody chooses their number or describes one of them."""
-    is_count_assumed = has_usual_count(edit.before) and has_reason(
-        plan, NODE_NAME_FIELD, USUAL_NODE_COUNT
-    )
+    is_still_marked_as_assumed = has_reason(plan, NODE_NAME_FIELD, USUAL_NODE_COUNT)
+    is_count_assumed = has_usual_count(edit.before) and is_still_marked_as_assumed
     has_owned_nodes = plan.is_existing or any(node.owned for node in plan.nodes)
     if not is_count_assumed or has_owned_nodes or not plan.vms:
         return plan
@@ -68,27 +67,33 @@ def complete_new_nodes(plan: Plan, edit: Edit) -> Plan:
 
 
 def _fill_from_template(part: Any, template: Any, pattern: str) -> Any:
-    """Copy the values that a part lacks, if they can be assumed. Facts like the model cannot."""
+    """Copy the values that a part lacks from the same part of another node.
+
+    Only the fields in ``REASONS`` may be assumed, so facts such as the model are not copied.
+    """
     values = {}
     for field, nested in shape_of(type(part)).items():
         value = getattr(part, field)
         template_value = getattr(template, field)
         field_pattern = f"{pattern}/{field}"
-        if field == "interfaces":
+        if nested is None:  # a plain value, such as the memory
+            if value in UNSET and field_pattern in REASONS:
+                values[field] = template_value
+        elif field == "interfaces":  # These have no names, and are copied whole.
             values[field] = value or template_value
-        elif nested:
-            if nested.is_list and not value:
-                values[field] = tuple(
-                    _fill_from_template(
-                        nested.part_class(name=item.name), item, f"{field_pattern}/*"
-                    )
-                    for item in template_value
-                )
-            elif not nested.is_list and value and template_value:
-                values[field] = _fill_from_template(value, template_value, field_pattern)
-        elif value in UNSET and field_pattern in REASONS:
-            values[field] = template_value
+        elif nested.is_list:  # such as the NICs
+            values[field] = value or _items_like(template_value, f"{field_pattern}/*")
+        elif value and template_value:  # an object, such as the processor
+            values[field] = _fill_from_template(value, template_value, field_pattern)
     return replace(part, **values)
+
+
+def _items_like(templates: tuple[Any, ...], pattern: str) -> tuple[Any, ...]:
+    items = []
+    for template in templates:
+        blank_item = type(template)(name=template.name)
+        items.append(_fill_from_template(blank_item, template, pattern))
+    return tuple(items)
 
 
 @stage(

@@ -81,6 +81,7 @@ def _suggest_size(
     *part_steps, field = names_in(size_pattern)
     part_pattern = path(*part_steps)
     plan = edit.suggest(plan, part_pattern, {field: size})
+    # ``size`` was calculated for identical nodes, so it is enough if no node is smaller.
     if all(node_size >= size for node_size in values_at(plan, size_pattern).values()):
         return plan
     for larger_size in available_sizes:

@@ -78,12 +78,12 @@ def volume_format(plan: Plan) -> Values:
 
 
 def has_new_type(plan: Plan, edit: Edit) -> bool:
-    """Return whether the storage type changed, and the designer should provide its hardware.
-
-    In a plan that had no type yet, the user may be about to enter the storage by hand.
-    """
-    is_designed = edit.designs(WHOLE_PLAN if edit.before.storage.type else "storage")
-    return is_designed and edit.changed(plan, "storage/type")
+    """Return whether the storage type changed, and the designer should provide its hardware."""
+    if not edit.changed(plan, "storage/type"):
+        return False
+    if edit.before.storage.type is None:  # The user may be about to enter the storage by hand.
+        return edit.designs("storage")
+    return edit.designs(WHOLE_PLAN)
 
 
 @stage(reads=["storage/type"])
@@ -153,9 +153,9 @@ def _arrays_for_new_type(plan: Plan, edit: Edit) -> tuple[StorageArray, ...]:
     # An array that the user described keeps its name, even when the storage is overridden.
     if replace(edit, overrides_entered=False).may_replace(*names):
         array = replace(array, name=_array_name(plan, edit))
-    has_former_ports = any(array.ports == former.ports for former in edit.before.storage.arrays)
+    are_ports_unedited = any(array.ports == former.ports for former in edit.before.storage.arrays)
     may_replace_ports = all(edit.may_replace(*names, "ports", port.name) for port in array.ports)
-    if not array.ports or (has_former_ports and may_replace_ports):
+    if not array.ports or (are_ports_unedited and may_replace_ports):
         array = _with_unconnected_ports(array)
     return (array,)
 
@@ -196,11 +196,12 @@ def has_direct_hbas(plan: Plan) -> bool:
 
 
 def _fabric_count(plan: Plan) -> int:
-    ports = (
+    """Return how many fabrics the nodes can use: one for each switched HBA port, up to two."""
+    port_counts = (
         sum(hba.kind == "fibre_channel" and not hba.direct_cable for hba in node.hbas)
         for node in plan.nodes
     )
-    return min(len(SIDES), max(ports, default=0))
+    return min(len(SIDES), max(port_counts, default=0))
 
 
 @stage(reads=["nodes/*/hbas/*/kind", "nodes/*/hbas/*/direct_cable"])

@@ -1,4 +1,7 @@
-"""Designs the links and settings of the Ethernet switches."""
+"""Designs the links and settings of the Ethernet switches.
+
+The first pair serves the LAN. A second pair without uplinks is dedicated to storage.
+"""
 
 from planner.core.plan import Plan
 from planner.designer.edit import Edit, Values
@@ -48,7 +51,7 @@ def configure_switches(plan: Plan, edit: Edit) -> Plan:
     )
 
     def switch_values(switch: Switch) -> Values:
-        if switch.name in storage_pair:  # Separate storage networks need no link.
+        if switch.name in storage_pair:  # These need a link only if one iSCSI subnet spans both.
             links = _partners(switch, storage_pair) if has_shared_subnet(plan) else ()
         elif switch.name in lan_switches[:PAIR]:
             links = _partners(switch, lan_switches) if is_new_pair else switch.connected_to
@@ -63,9 +66,9 @@ def configure_switches(plan: Plan, edit: Edit) -> Plan:
             "uplink_cables": 1 if switch.name in lan_switches else 0,
         }
 
-    storage_link_changes = bool(storage_pair) and has_shared_subnet(plan) != has_shared_subnet(
-        edit.before
-    )
+    storage_link_changes = False
+    if storage_pair:
+        storage_link_changes = has_shared_subnet(plan) != has_shared_subnet(edit.before)
     fill_empty = is_new_pair or storage_link_changes or "switches" in edit.answers
     plan = edit.suggest(plan, "switches/*", switch_values, fill_empty=fill_empty)
     return unplug(plan, edit, "nodes/*/nics/*") if is_new_pair else plan

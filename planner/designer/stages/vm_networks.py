@@ -20,7 +20,7 @@ def provide_vm_networks(plan: Plan, edit: Edit) -> Plan:
     if not edit.designs("networks/*/purposes"):
         return plan
     lan = lan_of(plan)
-    if lan:
+    if lan:  # The default VM network is on the LAN's VLAN until the user enters another.
         plan = edit.suggest(
             plan,
             "networks/*",
@@ -34,29 +34,44 @@ def provide_vm_networks(plan: Plan, edit: Edit) -> Plan:
         for network in plan.networks
         if network.name in needed_names or not _is_generated(network, edit)
     ]
-    # If a network's VLAN changed, ``connect_vms`` moves its VMs, so the old VLAN needs no network.
-    former_vlans = {network.vlan for network in edit.before.networks_for("vm")}
-    if lan and edit.former("networks", lan.name, "vlan") != lan.vlan:
-        former_vlans -= _entered_vm_vlans(plan, edit)  # These VMs stay behind.
+    former_vlans = _former_vlans_to_skip(plan, edit, lan)
     for network in needed_networks:
         if network.vlan not in former_vlans and network.name.casefold() not in plan.network_by_name:
             networks.append(network)
     return plan if tuple(networks) == plan.networks else with_networks(plan, networks)
 
 
+def _former_vlans_to_skip(plan: Plan, edit: Edit, lan: Network | None) -> set[int | None]:
+    """Return the VLANs that had a VM network before the edit, and do not get another.
+
+    If the LAN moves from VLAN 10 to 20, its VMs are still on 10 at this point, but ``connect_vms``
+    moves them later. VLAN 10 needs a network only if the user entered it for a VM.
+    """
+    vlans = {network.vlan for network in edit.before.networks_for("vm")}
+    if lan and edit.former("networks", lan.name, "vlan") != lan.vlan:
+        vlans -= _entered_vm_vlans(plan, edit)
+    return vlans
+
+
 def _is_generated(network: Network, edit: Edit) -> bool:
+    """Return whether this is a network such as VM-20, with nothing entered about it."""
     return is_named_after_vlan(network) and edit.may_replace("networks", network.name)
 
 
 def _networks_for_vm_vlans(plan: Plan, edit: Edit) -> tuple[Network, ...]:
-    """Return a network for each VLAN that VMs use, unless a network already has it for good."""
+    """Return a network for each VLAN that VMs use and that no fixed network has.
+
+    A network is not fixed if this stage generated it, or if a later one may give it another VLAN.
+    """
     fixed_networks = []
     for network in plan.networks:
         has_entered_vlan = edit.is_entered("networks", network.name, "vlan")
         can_be_renumbered = private_role(network, plan) and not has_entered_vlan
         if not (can_be_renumbered or _is_generated(network, edit)):
             fixed_networks.append(network)
-    extended_plan, _ = with_vm_vlans(replace(plan, networks=tuple(fixed_networks)), [])
+    extended_plan, _ = with_vm_vlans(
+        replace(plan, networks=tuple(fixed_networks)), added_networks=[]
+    )
     return extended_plan.networks[len(fixed_networks) :]
 
 

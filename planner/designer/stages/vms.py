@@ -3,7 +3,7 @@
 from dataclasses import replace
 from functools import lru_cache, partial
 
-from planner.core.assumptions import confirm, is_assumed
+from planner.core.assumptions import is_assumed, without_stale_assumptions
 from planner.core.guest_os import parse_guest_os
 from planner.core.labels import version_name
 from planner.core.paths import Names, map_parts
@@ -52,7 +52,7 @@ def without_placeholders(plan: Plan) -> Plan:
     if not (names := placeholders(plan)):
         return plan
     vms = tuple(vm for vm in plan.vms if vm.name not in names)
-    return confirm(without_broken_references(replace(plan, vms=vms), plan), ())
+    return without_stale_assumptions(without_broken_references(replace(plan, vms=vms), plan))
 
 
 def completes_vms(plan: Plan, edit: Edit) -> bool:

@@ -108,9 +108,11 @@ def complete_volumes(plan: Plan, edit: Edit) -> Plan:
     fills=VM_VOLUMES,
 )
 def assign_vm_volumes(plan: Plan, edit: Edit) -> Plan:
-    """Give new VMs a volume. The others move only to even out the volumes.
+    """Give new VMs a volume, and move the others only if that is worth it.
 
-    They also move if the storage would otherwise get other sizes than in a new plan.
+    Two placements are compared. The *stable* one leaves every VM where it is, and the *balanced*
+    one places all movable VMs afresh, as in a new plan. The stable one wins unless its fullest
+    volume is much fuller, or it needs other storage sizes.
     """
     volume_names = {volume.name for volume in shared_volumes(plan)}
     if not (volume_names and completes_vms(plan, edit)):
@@ -122,15 +124,15 @@ def assign_vm_volumes(plan: Plan, edit: Edit) -> Plan:
     else:
         unplaced_rows = [row for row in movable_rows if not _is_stored_on(vms[row], volume_names)]
 
-    stable_plan, stable_peak = _place_rows(plan, edit, vms, unplaced_rows)
+    stable_plan, stable_max_load = _place_rows(plan, edit, vms, unplaced_rows)
     if unplaced_rows == movable_rows or not edit.changed(plan, *VM_SIZES, "capacity"):
         return stable_plan
-    balanced_plan, balanced_peak = _place_rows(plan, edit, vms, movable_rows)
-    if edit.changed(plan, *VM_SIZES) and stable_peak > SIMILAR_LOAD * balanced_peak:
+    balanced_plan, balanced_max_load = _place_rows(plan, edit, vms, movable_rows)
+    if edit.changed(plan, *VM_SIZES) and stable_max_load > SIMILAR_LOAD * balanced_max_load:
         return balanced_plan
-    if size_storage.run(stable_plan, edit).storage != size_storage.run(balanced_plan, edit).storage:
-        return balanced_plan
-    return stable_plan
+    stable_storage = size_storage.run(stable_plan, edit).storage
+    balanced_storage = size_storage.run(balanced_plan, edit).storage
+    return stable_plan if stable_storage == balanced_storage else balanced_plan
 
 
 def _is_stored_on(vm: Vm, volume_names: set[str]) -> bool:
@@ -146,7 +148,8 @@ def _starts_placement_over(plan: Plan, edit: Edit) -> bool:
         names = ("storage", "volumes", volume_name)
         if edit.is_new(*names) and edit.may_write(*names, "size_gib"):
             return True
-    had_only_examples = 0 < len(placeholders(edit.before)) == len(edit.before.vms)
+    example_count = len(placeholders(edit.before))
+    had_only_examples = example_count > 0 and example_count == len(edit.before.vms)
     return had_only_examples and edit.changed(plan, *VM_SIZES)
 
 
@@ -166,12 +169,14 @@ def _with_disks_together(vm: Vm, edit: Edit) -> Vm:
 
 
 def _is_movable(vm: Vm, plan: Plan, edit: Edit) -> bool:
+    """Return whether the designer may choose a VM's volume."""
     has_physical_disk = any(disk.format == "pass_through" for disk in vm.disks)
     if not vm.disks or has_physical_disk or _is_pinned(vm, edit):
         return False
     disk_names = ("vms", vm.name, "disks", vm.disks[0].name)
     if vm.disks[0].volume or edit.may_write(*disk_names, "volume"):
         return True
+    # The VM has no volume, and an empty value normally stays empty. The exceptions follow.
     for volume in shared_volumes(plan):
         if edit.may_write("storage", "volumes", volume.name, "size_gib"):
             return True  # Volumes that follow the workload must hold all of it.

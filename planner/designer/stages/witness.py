@@ -44,9 +44,9 @@ def provide_witness(plan: Plan, edit: Edit) -> Plan:
         return plan
     # Either the user has just chosen a disk witness, or removed its disk, which the rules report.
     lacks_disk = plan.quorum.witness == Witness(type="disk") and plan.storage.type in BLOCK_STORAGE
-    wants_disk = lacks_disk and edit.changed(plan, "quorum/witness/type")
-    chooses_witness = not lacks_disk and _may_choose_witness(plan, edit)
-    if chooses_witness:
+    user_chose_disk = lacks_disk and edit.changed(plan, "quorum/witness/type")
+    designer_chooses = not lacks_disk and _may_choose_witness(plan, edit)
+    if designer_chooses:  # Clear the assumed witness, so that its disk counts as unused.
         plan = edit.suggest(plan, "quorum/witness", asdict(Witness()))
     elif plan.quorum.witness.type not in ("disk", "disk_only"):
         plan = edit.suggest(plan, "quorum/witness", {"volume": None})
@@ -54,19 +54,24 @@ def provide_witness(plan: Plan, edit: Edit) -> Plan:
     assumed_disks = [disk for disk in _unused_small_disks(plan) if _may_replace(disk, edit)]
     other_volumes = tuple(volume for volume in plan.storage.volumes if volume not in assumed_disks)
     draft = _with_lun_ids(with_value(plan, "storage/volumes", other_volumes), edit)
-    if chooses_witness:
+    if designer_chooses:
         draft = _with_usual_witness(draft)
-    elif wants_disk and has_simple_storage(plan):
+    elif user_chose_disk and has_simple_storage(plan):
         draft = propose_witness(draft, "quorum") or draft
     if _needs_validation_disk(plan, edit):
         draft = volume_for_validation(draft, "storage") or draft
 
-    volumes = list(draft.storage.volumes[: len(other_volumes)])
-    for added_disk in draft.storage.volumes[len(other_volumes) :]:
-        volumes.append(replace(added_disk, **PLAIN_VOLUME))
-    if set(volumes) == set(plan.storage.volumes):  # Nothing changed, so the order stays too.
+    draft = _format_added_disks(draft, first_added=len(other_volumes))
+    if set(draft.storage.volumes) == set(plan.storage.volumes):
+        # The same disks came back, so they keep their order too.
         return with_value(draft, "storage/volumes", plan.storage.volumes)
-    return with_value(draft, "storage/volumes", tuple(volumes))
+    return draft
+
+
+def _format_added_disks(plan: Plan, first_added: int) -> Plan:
+    volumes = plan.storage.volumes
+    added_disks = [replace(disk, **PLAIN_VOLUME) for disk in volumes[first_added:]]
+    return with_value(plan, "storage/volumes", (*volumes[:first_added], *added_disks))
 
 
 def _may_choose_witness(plan: Plan, edit: Edit) -> bool:
@@ -95,6 +100,7 @@ def _needs_validation_disk(plan: Plan, edit: Edit) -> bool:
     if plan.storage.type not in BLOCK_STORAGE:
         return False
     spare_disks = [disk for disk in _unused_small_disks(plan) if disk.purpose == "disk"]
+    # ``provide_witness`` removes the assumed ones, so they must be added again.
     if spare_disks:
         return all(_may_replace(disk, edit) for disk in spare_disks)
     return edit.is_first_design or edit.before.storage.type not in BLOCK_STORAGE

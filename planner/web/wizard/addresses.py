@@ -59,7 +59,7 @@ class AddressesForm(StepForm):
 
     board_template = "wizard/_addresses.html"
     columns = COLUMNS
-    implied_gateway = ""
+    implied_gateway = ""  # ``clean`` sets this if the LAN's subnet was typed as 10.1.2.254/24.
 
     def questions(self) -> None:
         answers = self.answers
@@ -101,6 +101,8 @@ class AddressesForm(StepForm):
         self.cells: dict[str, dict[str, str]] = {}  # the field names, by network and column
         for network, values in entered_values.items():
             self._ask_for_network(network, values, is_lan=network == lan.name)
+        # On the page with all steps, other answers can add networks that the stored plan lacks. The
+        # page sends their names back in ``new_networks``, so that their rows can be read.
         self.unsaved: list[str] = []
         self._ask_for_unsaved(self.sent.get("new_networks", "").splitlines()[:MAX_NEW_NETWORKS])
 
@@ -183,9 +185,10 @@ class AddressesForm(StepForm):
             if name not in QUESTIONS:
                 continue
             value = self.value(name)
-            answers = (
-                answers.with_defaults(name) if value is None else answers.given(**{name: value})
-            )
+            if value is None:
+                answers = answers.with_defaults(name)
+            else:
+                answers = answers.given(**{name: value})
         if self.implied_gateway:
             answers = answers.given(gateway=self.implied_gateway)
 
@@ -237,11 +240,8 @@ class AddressesForm(StepForm):
         self.rows = []
         for network, cells in self.cells.items():
             is_lan = "gateway" in cells
-            if (
-                is_lan
-                or network.casefold() in result.network_by_name
-                or self.is_changed(*cells.values())
-            ):
+            is_in_result = network.casefold() in result.network_by_name
+            if is_lan or is_in_result or self.is_changed(*cells.values()):
                 fields = {column: self[name] for column, name in cells.items()}
                 self.rows.append(
                     Row(network, [(column, fields.get(column.name)) for column in COLUMNS])

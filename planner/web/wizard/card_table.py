@@ -8,7 +8,7 @@ from typing import Any
 from planner.core import quantities
 from planner.core.formatting import choice, plain_text, pluralize
 from planner.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, usual_nics
-from planner.designer.questions.cards import FACTS, Card, added_card
+from planner.designer.questions.cards import CARD_FIELDS, Card, added_card
 from planner.web.wizard.fields import AmountField, TextField, select
 from planner.web.wizard.row_table import Column, RowTable, Values
 from planner.web.wizard.step_form import StepForm
@@ -19,12 +19,17 @@ MAX_CARDS = 8
 
 
 class CardTable(RowTable):
-    """One row for each card. A card counts as entered once anything is typed in its row."""
+    """One row for each card, identified by a numeric key.
+
+    A value is either *entered* by the user or *assumed* by the designer. The cell of an assumed
+    value is empty, and shows it as a placeholder. A card is entered once anything is typed in its
+    row.
+    """
 
     def __init__(self, form: StepForm, stored_cards: Sequence[Card]) -> None:
         self.stored_cards = dict(enumerate(stored_cards, 1))  # by row key
         speed_gbps, rdma = usual_nics(form.plan)[0]
-        self.default_card = Card("", PORTS_PER_CARD, speed_gbps, rdma, frozenset(FACTS))
+        self.default_card = Card("", PORTS_PER_CARD, speed_gbps, rdma, frozenset(CARD_FIELDS))
         rdma_labels = dict(RDMA)
         for card in stored_cards:
             if card.rdma not in rdma_labels:
@@ -35,7 +40,10 @@ class CardTable(RowTable):
             Column("speed", AmountField("Gbit/s", quantities.SPEED), "s"),
             Column("rdma", select("RDMA", rdma_labels.items()), "m", initial=rdma),
         )
-        form.sent = {**_input_for_link(stored_cards, form.sent.get("nics", "")), **form.sent}
+        # A link such as "?nics=6" asks for more ports. Fill in a row for the missing card, as if
+        # the user had typed it.
+        for name, text in _input_for_link(stored_cards, form.sent.get("nics", "")).items():
+            form.preset_input(name, text)
         stored_rows = [_cells(card) for card in stored_cards]
         super().__init__(form, "card", columns, stored_rows, max_rows=MAX_CARDS)
 
@@ -45,38 +53,52 @@ class CardTable(RowTable):
         cards = [self._read_card(key) for key in self.keys]
         for index, key in enumerate(self.keys):
             card = cards[index]
-            if not card.name and card != self.stored_cards.get(key):
+            is_new_or_changed = card != self.stored_cards.get(key)
+            if is_new_or_changed and not card.name:
                 cards[index] = card._replace(name=_free_name(index + 1, cards))
         return tuple(cards)
 
     def _read_card(self, key: int) -> Card:
         old_card = self.stored_cards.get(key, self.default_card)
-        cells = self.values(key)
         changed_columns = self.changed_columns(key)
-        # Adding a row confirms that its card exists, and removing one confirms all the others.
-        has_removed_row = not set(self.keys).issuperset(self.stored_cards)
-        is_confirmed = has_removed_row or key not in self.stored_cards
-        if not changed_columns and not is_confirmed:
+        if not changed_columns and not self._is_entered_by_button(key):
             return old_card
+        cells = self.values(key)
 
-        def fallback(column: str) -> Card:
-            """Return the card that fills an empty cell. Clearing a cell restores its default."""
-            return self.default_card if column in changed_columns else old_card
+        def read_cell(column: str, old_value: Any, default: Any) -> Any:
+            if cells[column]:
+                return cells[column]
+            was_cleared = column in changed_columns
+            return default if was_cleared else old_value
 
         rdma = cells["rdma"] or old_card.rdma
-        is_entered = {
-            "card": is_confirmed or cells["name"] or cells["ports"] or cells["speed"],
-            "speed_gbps": cells["speed"],
-            "rdma": cells["speed"] or rdma != self.default_card.rdma,
-        }
-        assumed_facts = frozenset(fact for fact in FACTS if not is_entered[fact])
         return Card(
-            cells["name"] or fallback("name").name,
-            cells["ports"] or fallback("ports").ports,
-            cells["speed"] or fallback("speed").speed_gbps,
-            rdma,
-            assumed_facts,
+            name=read_cell("name", old_card.name, self.default_card.name),
+            ports=read_cell("ports", old_card.ports, self.default_card.ports),
+            speed_gbps=read_cell("speed", old_card.speed_gbps, self.default_card.speed_gbps),
+            rdma=rdma,
+            assumed=self._assumed_fields(key, rdma),
         )
+
+    def _is_entered_by_button(self, key: int) -> bool:
+        """Adding a row says that its card exists, and removing one says that all the others do."""
+        is_added = key not in self.stored_cards
+        has_removed_row = any(stored_key not in self.keys for stored_key in self.stored_cards)
+        return is_added or has_removed_row
+
+    def _assumed_fields(self, key: int, rdma: str) -> frozenset[str]:
+        """Return the fields of the card's NICs that its row leaves to the designer."""
+        cells = self.values(key)
+        assumed_fields = set()
+        has_typed_cell = cells["name"] or cells["ports"] or cells["speed"]
+        if not has_typed_cell and not self._is_entered_by_button(key):
+            assumed_fields.add("card")
+        if not cells["speed"]:
+            assumed_fields.add("speed_gbps")
+            # The RDMA list cannot be left empty, so its default is assumed as long as the speed is.
+            if rdma == self.default_card.rdma:
+                assumed_fields.add("rdma")
+        return frozenset(assumed_fields)
 
     def check(self) -> None:
         """Add an error to each row that repeats a card, and to the first with too many ports."""
@@ -134,10 +156,11 @@ def _input_for_link(cards: Sequence[Card], requested_ports: str) -> dict[str, st
 
 def _cells(card: Card) -> Values:
     """Return a card's row, in which the text cells of assumed values are empty."""
-    is_entered = "card" not in card.assumed
+    has_entered_name = card.is_entered and not DEFAULT_NAME.fullmatch(card.name)
+    has_entered_speed = card.speed_gbps and "speed_gbps" not in card.assumed
     return {
-        "name": card.name if is_entered and not DEFAULT_NAME.fullmatch(card.name) else None,
-        "ports": card.ports if is_entered else None,
-        "speed": None if "speed_gbps" in card.assumed else card.speed_gbps or None,
+        "name": card.name if has_entered_name else None,
+        "ports": card.ports if card.is_entered else None,
+        "speed": card.speed_gbps if has_entered_speed else None,
         "rdma": card.rdma,
     }

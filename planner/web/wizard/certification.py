@@ -64,10 +64,9 @@ class HardwareModel:
 
     def _status(self, part: Any) -> str:
         certification = part.certification
-        if certification is None or certification.windows_server not in (
-            None,
-            self.devices.version,
-        ):
+        if certification is None:
+            return "unknown"
+        if certification.windows_server not in (None, self.devices.version):
             return "unknown"
         if certification.status == "certified" and certification.windows_server is None:
             return "unknown"
@@ -85,13 +84,11 @@ class HardwareModel:
         if self.status is None:
             return "The status differs between these components."
         certification = self.devices.first.certification
-        if certification and certification.windows_server not in (None, self.devices.version):
+        if certification is None:
+            return ""
+        if certification.windows_server not in (None, self.devices.version):
             return f"It was checked only for {version_name(certification.windows_server)}."
-        if (
-            certification
-            and certification.status == "certified"
-            and certification.windows_server is None
-        ):
+        if certification.status == "certified" and certification.windows_server is None:
             return "It is marked as certified, but the Windows Server version is not set."
         return ""
 
@@ -149,15 +146,15 @@ class CertificationForm(StepForm):
 
     def questions(self) -> None:
         self.models = models_of(self.plan)
-        self.status_fields: dict[str, str] = {}  # by row, for those that ``_ask_again`` renamed
+        self.renamed_status_fields: dict[str, str] = {}  # by row key
         statuses = self._statuses_for_new_version()
         for model in self.models:
             status = statuses.get(model.key, model.status)
             if status != model.status:
-                self._ask_again(model)
+                self._rename_status_field(model)
             self._ask_for(model.key, model.label, model_name(model.devices.first), status)
         is_page_with_all_steps = "storage" in self.sent
-        if is_page_with_all_steps:
+        if is_page_with_all_steps:  # It may have rows for hardware that is not saved yet.
             for key in self._sent_row_keys():
                 if f"{key}_model" not in self.fields:
                     self._ask_for(key, "Added hardware", None, "unknown")
@@ -173,15 +170,20 @@ class CertificationForm(StepForm):
         models = models_of(replace(self.plan, windows_server=self.version))
         return {model.key: model.status for model in models}
 
-    def _ask_again(self, model: HardwareModel) -> None:
-        """Give a row a new field, so that an answer for the former version is not carried over."""
-        entered = self.sent.get(self._status_field(model.key), model.status)
-        self.status_fields[model.key] = f"{model.key}_status{self.version}"
-        if entered != model.status:
-            self.sent = {self._status_field(model.key): entered, **self.sent}
+    def _rename_status_field(self, model: HardwareModel) -> None:
+        """Rename a field such as ``nic_1_status`` to ``nic_1_status2025`` for a new version.
+
+        The browser still sends the "certified" that was preselected for the former version, which
+        must not count as an answer for this one. A status that the user changed is carried over.
+        """
+        new_name = f"{model.key}_status{self.version}"
+        self.renamed_status_fields[model.key] = new_name
+        sent_status = self.sent.get(f"{model.key}_status", model.status)
+        if sent_status != model.status:
+            self.preset_input(new_name, sent_status)
 
     def _status_field(self, key: str) -> str:
-        return self.status_fields.get(key, f"{key}_status")
+        return self.renamed_status_fields.get(key, f"{key}_status")
 
     def _ask_for(self, key: str, label: str, model: str | None, status: str | None) -> None:
         model_field = TextField(f"{label}: model", placeholder="Model (optional)")
@@ -224,7 +226,7 @@ class CertificationForm(StepForm):
 
     def edit(self, plan: Plan) -> Plan:
         """Apply each row to the model in its position, since other steps may have changed it."""
-        self.models = models_of(plan)
+        self.models = models_of(plan)  # The page shows these rows too, even if none was changed.
         if not self.changed_names:
             return plan
         model_by_part = {key: model for model in self.models for key in model.devices.parts}

@@ -35,13 +35,14 @@ FIELDS_WITH_PHRASES = re.compile(  # Any other field is described by its label.
 )
 
 
-def describe_changes(draft: Draft, after: Answers, *, is_first: bool) -> list[str]:
+def describe_changes(draft: Draft, after: Answers, *, is_unused_plan: bool) -> list[str]:
     """Return a phrase for each answer that the user changed, such as "4 nodes instead of 3".
 
-    With ``is_first``, VMs that replace the example VMs are counted in full.
+    ``is_unused_plan`` means that nobody relies on the plan yet. VMs that replace its example VMs
+    are then simply counted, instead of being compared with the examples.
     """
-    is_first = is_first and len(placeholders(draft.base)) == len(draft.base.vms)
-    phrases = [*_about_workload(draft.before, after, is_first=is_first)]
+    replaces_examples = is_unused_plan and len(placeholders(draft.base)) == len(draft.base.vms)
+    phrases = [*_about_workload(draft.before, after, replaces_examples=replaces_examples)]
     phrases += _about_hardware(draft.before, after)
     if (nodes := draft.form(NodesForm)) and nodes.table.is_changed:
         phrases += _about_servers(draft.base, draft.plan or draft.base)
@@ -73,19 +74,19 @@ def _about_field(form: StepForm, name: str) -> str:
     return f"{label} changed"
 
 
-def _about_vms(before: Answers, after: Answers, *, is_first: bool) -> list[str]:
-    if is_first:
+def _about_vms(before: Answers, after: Answers, *, replaces_examples: bool) -> list[str]:
+    if replaces_examples:
         return [pluralize(sum(vm.count for vm in after.vms), "VM")]
     return [*describe_vms(before.vms, tuple(named_vms(after.vms)))] or ["VM list changed"]
 
 
-def _about_workload(before: Answers, after: Answers, *, is_first: bool) -> Iterator[str]:
+def _about_workload(before: Answers, after: Answers, *, replaces_examples: bool) -> Iterator[str]:
     changed = after.changed_from(before)
     if after.windows_server != before.windows_server:
         old_version = version_name(before.windows_server)
         yield f"{version_name(after.windows_server)} instead of {old_version}"
     if "vms" in changed:
-        yield from _about_vms(before, after, is_first=is_first)
+        yield from _about_vms(before, after, replaces_examples=replaces_examples)
     if "growth_percent" in changed:
         yield describe_growth(before.growth_percent, after.growth_percent)
     if "failures" in changed:

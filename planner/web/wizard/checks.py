@@ -1,4 +1,8 @@
-"""Selects what the rules say about one step: its worst problems, and then what has passed."""
+"""Selects what the rules say about one step: its worst problems, and then what has passed.
+
+A *problem* groups the findings that have one cause. It is a *fault* if it is a risk or worse, and
+then gets a numbered *pin* in the drawing. A *question* groups the findings about one missing value.
+"""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
@@ -97,9 +101,8 @@ def _pinned_lines(faults: Iterable[Problem]) -> Iterator[Check]:
 def _problem_line(problem: Problem, pin: Pin | None = None) -> Check:
     first = problem.findings[0]
     plan = problem.plan
-    text = first.message + _other_subjects_text(
-        [finding for finding in problem.findings if finding.rule is first.rule]
-    )
+    same_rule_findings = [finding for finding in problem.findings if finding.rule is first.rule]
+    text = first.message + _other_subjects_text(same_rule_findings)
     headline, *others = dict.fromkeys(finding.rule.title for finding in problem.findings)
     if others and headline != problem.title:  # One message would tell only part of the problem.
         text = f"{'; '.join([headline, *map(lower_first, others)])}."

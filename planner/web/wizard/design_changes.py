@@ -37,10 +37,10 @@ def _networks(before: Plan, after: Plan) -> Iterator[str]:
         old = before.network_by_name.get(new.name.casefold())
         is_lan = "management" in new.purposes or "vm" in new.purposes
         if old is None:
-            numbers = f" on {_numbers(new)}" if new.vlan or new.subnet else ""
+            numbers = f" on {_vlan_and_subnet(new)}" if new.vlan or new.subnet else ""
             yield f"Add the network {new.name}{numbers}."
-        elif not is_lan and old.subnet and _numbers(old) != _numbers(new):
-            yield f"Renumber {new.name} from {_numbers(old)} to {_numbers(new)}."
+        elif not is_lan and old.subnet and _vlan_and_subnet(old) != _vlan_and_subnet(new):
+            yield f"Renumber {new.name} from {_vlan_and_subnet(old)} to {_vlan_and_subnet(new)}."
     old_names = [network.name for network in before.networks]
     if removed := [name for name in old_names if name.casefold() not in after.network_by_name]:
         yield f"Remove the {_noun_for(removed, 'network')} {and_list(removed)}."
@@ -57,10 +57,11 @@ def _moved_addresses(before: Plan, after: Plan) -> Iterator[str]:
         if not (former and network.subnet) or former.subnet == network.subnet:
             continue
         new_addresses = _addresses_on(after, network).values()
-        if any(
-            address not in new_addresses and not is_assumed(before, *names)
-            for names, address in _addresses_on(before, former).items()
-        ):
+        old_addresses = _addresses_on(before, former)
+        moved_paths = [
+            names for names in old_addresses if old_addresses[names] not in new_addresses
+        ]
+        if any(not is_assumed(before, *names) for names in moved_paths):
             yield f"Move the addresses that were entered for {network.name} to {network.subnet}."
 
 
@@ -102,7 +103,7 @@ def _use_by_nic(plan: Plan) -> dict[str, str]:
     }
 
 
-def _numbers(network: Network) -> str:
+def _vlan_and_subnet(network: Network) -> str:
     if not network.subnet:
         return f"VLAN {network.vlan}" if network.vlan else "no subnet"
     subnet = network.subnet

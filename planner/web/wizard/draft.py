@@ -61,6 +61,7 @@ class Draft:
 
     @cached_property
     def _result(self) -> tuple[Answers | None, Plan | None]:
+        """Validate the forms and design the plan, once. This also adds the errors to the forms."""
         invalid_forms = [form for form in self.forms if not form.is_valid()]  # validates them all
         if invalid_forms:
             return None, None
@@ -83,9 +84,8 @@ class Draft:
         if answers.growth_percent != self.before.growth_percent:
             requested_plan = with_growth(requested_plan, answers)
         if message := limit_fault(self.base, requested_plan):
-            raise AnswersError(
-                "growth_percent" if answers.vms == self.before.vms else "vms", message
-            )
+            answer_to_correct = "growth_percent" if answers.vms == self.before.vms else "vms"
+            raise AnswersError(answer_to_correct, message)
 
     def _add_error(self, error: AnswersError) -> None:
         """Show an error at the answer's field, or else at the first field that was changed."""

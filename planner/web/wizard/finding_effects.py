@@ -52,7 +52,7 @@ def finding_effects(preview: ChangePreview) -> FindingEffects:
         old_findings = old_groups.get(cause)
         if not old_findings or worst.level.rank < old_findings[0].level.rank:
             new.append(worst)
-        elif _count_by_rule(findings) - _count_by_rule(old_findings):
+        elif _has_more_faults(findings, old_findings):
             spread.append(worst)
     vanished_groups = [
         findings for cause, findings in old_groups.items() if cause not in new_groups
@@ -84,6 +84,11 @@ def _questions(report: Report) -> set[tuple[str, str]]:
         for finding in report.all_findings
         if finding.subject and finding.missing
     }
+
+
+def _has_more_faults(findings: list[Finding], old_findings: list[Finding]) -> bool:
+    old_counts = _count_by_rule(old_findings)
+    return any(count > old_counts[rule] for rule, count in _count_by_rule(findings).items())
 
 
 def _count_by_rule(findings: Iterable[Finding]) -> Counter[str]:

@@ -1,4 +1,8 @@
-"""Translates the wizard's fields of version 1.1.0 to the fields that replaced them."""
+"""Translates the wizard's fields of version 1.1.0 to the fields that replaced them.
+
+The helpers change ``fields`` in place, and remove each former field that they translate. Any that
+remain are shown to the user as left over.
+"""
 
 from collections.abc import Mapping
 
@@ -67,7 +71,11 @@ def _translate_servers(fields: dict[str, str], form: NodesForm) -> None:
 
 
 def _translate_ports(fields: dict[str, str], plan: Plan) -> None:
-    """Apply one type of port to all cards. Several types cannot be assigned to cards."""
+    """Turn the former number and type of ports into rows of the card table.
+
+    The former page had ``nics``, ``speed`` and ``rdma`` for the first type of port, and the
+    suffixes ``_2`` and ``_3`` for further types. Only a single type can be applied to the cards.
+    """
     for name in ("nics", "speed"):
         fields[name] = _pop_number(fields, name)
     for number in (2, 3):
@@ -89,6 +97,7 @@ def _translate_ports(fields: dict[str, str], plan: Plan) -> None:
     }
     for column, values in stored.items():
         text = fields.pop(column, "")
+        # Filling in a value that all cards already have would turn it from assumed into entered.
         if text and values != {text}:
             fields.update({table.field(key, column): text for key in table.keys})
 

@@ -18,7 +18,6 @@ from planner.core.formatting import (
     storage_size,
     tb,
 )
-from planner.core.grouping import by_key
 from planner.core.hardware import model_name
 from planner.core.plan import Plan
 from planner.documents.proposal.english.pieces import SWITCHES, price_name
@@ -124,7 +123,8 @@ def _server_changes(before: Plan, after: Plan) -> Iterator[str]:
         names = and_list(node.name for node in removed)
         yield f"Remove {pluralize(len(removed), 'server')} ({names})."
 
-    def describe(old: Node, new: Node, count: int = 1, servers: str = "") -> Iterator[str]:
+    def describe(old: Node, new: Node, count: int, servers: str) -> Iterator[str]:
+        """Describe a change to ``count`` servers, which the phrase ``servers`` names."""
         yield from _change(f"the model of {servers}", model_name(old), model_name(new))
         yield from _change(f"the processors in {servers}", _processors(old), _processors(new))
         verb = _resize_verb(old.memory_gib, new.memory_gib)
@@ -142,8 +142,11 @@ def _server_changes(before: Plan, after: Plan) -> Iterator[str]:
     else:
         all_servers = f"the {len(pairs)} servers"
 
-    # Servers that change in the same way are described together.
-    pairs_by_change = by_key((tuple(describe(old, new)), (old, new)) for old, new in pairs)
+    # Servers are described together if their descriptions are equal apart from the name.
+    pairs_by_change: dict[tuple[str, ...], list[tuple[Node, Node]]] = {}
+    for old, new in pairs:
+        anonymous_description = tuple(describe(old, new, count=1, servers="a server"))
+        pairs_by_change.setdefault(anonymous_description, []).append((old, new))
     for group in pairs_by_change.values():
         old, new = group[0]
         if len(group) == 1:

@@ -68,6 +68,7 @@ class NetworkingForm(StepForm):
         options = [Option(str(count), SWITCHES.get(count, str(count))) for count in sorted(counts)]
         field = Choice("Ethernet switches" if has_hbas else "Switches", options)
         is_guess = "switches" in guessed_topics(self.plan)
+        # A guess about the client's switches is not preselected, so that the user has to answer.
         self.ask("switches", field, None if is_guess else stored_count)
         owned = owned_checkbox("Already owned", self.plan.switches)
         self.ask("owns_switches", owned, self.answers.owns_switches)
@@ -86,6 +87,7 @@ class NetworkingForm(StepForm):
     def layout(self) -> Layout:
         if not self.has_tables:
             return stacked(note(TOO_SPECIAL, "networks/nics/", "Edit the NICs"), MoreOptions())
+        has_unusual_teaming = self.answers.teaming not in (None, usual_teaming(self.plan))
         return stacked(
             rows(self.cards, "Network cards in each node", "Add a card"),
             Live("ports", Include("wizard/_ports.html", "ports", table=self.traffic)),
@@ -94,13 +96,14 @@ class NetworkingForm(StepForm):
                 self.teaming.layout(),
                 side_by_side(checkbox("stacked"), only="if-two-switches"),
                 *self.suggest_fields,
-                is_answered=self.answers.stacked
-                or self.answers.teaming not in (None, usual_teaming(self.plan)),
+                is_answered=self.answers.stacked or has_unusual_teaming,
             ),
         )
 
     def is_asked(self, name: str) -> bool:
-        return name != "stacked" or self.data["switches"] != "1"
+        if name == "stacked":
+            return bool(self.data["switches"] != "1")
+        return True
 
     def describe(self, name: str, text: str) -> str:
         if name == "ports":
@@ -125,6 +128,7 @@ class NetworkingForm(StepForm):
             changes["ports"] = self.traffic.ports
         if self.is_changed("owns_switches"):
             changes["owns_switches"] = self.value("owns_switches") or None
+        # Saying that the switches are owned or stacked also confirms their preselected number.
         if self.is_changed("switches", "owns_switches", "stacked") and self.value("switches"):
             changes["switches"] = int(self.value("switches"))
         return answers.given(**changes)

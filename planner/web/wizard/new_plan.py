@@ -77,6 +77,7 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     sent = read_input(request)
     team_by_id = {str(team.pk): team for team in teams}
     team = team_by_id.get(sent.get("team", ""), teams[0])
+    # The page was filled with this team's defaults, so the user's changes are relative to them.
     shown_team = team_by_id.get(sent.get("defaults_of", ""), teams[0])
     base = _default_plan(team)
     shown_plan = base if team == shown_team else _default_plan(shown_team)

@@ -32,6 +32,7 @@ def counts_to_offer(plan: Plan, answers: Answers) -> list[int]:
     max_nodes = max_cluster_nodes(plan)
     middle = min(_best_count(plan, answers), max_nodes - increment)
     smallest = max(middle - increment, min_nodes)
+    # Round up to a multiple of the number of sites.
     smallest = increment * ceil(smallest / increment)
     counts = range(smallest, max_nodes + 1, increment)[:3]
     return sorted({*counts, answers.nodes})

@@ -78,6 +78,7 @@ class NodesForm(StepForm):
         self.nodes_by_row = dict(enumerate(nodes_by_cells.values(), 1))
         self.has_mixed_servers = len(self.nodes_by_row) > 1
 
+        # The processor vendor does not count as a detail, because "sized" asks for it too.
         has_entered_details = any(
             server != Server(processor_vendor=server.processor_vendor) for server in servers
         )
@@ -116,7 +117,8 @@ class NodesForm(StepForm):
             count = len(names) if shows_counts else None
             stored_rows.append({"count": count, **server_cells(self._stored_server(key))})
         self.table = RowTable(self, "server", COLUMNS, stored_rows, max_rows=MAX_ROWS)
-        if "servers" not in self.sent and self.initial_texts["servers"] == "known":
+        is_submitted = "servers" in self.sent
+        if not is_submitted and self.initial_texts["servers"] == "known":
             self._preset_quantity(self.sent.get("nodes", ""))
 
         owned = owned_checkbox("The client already owns these servers", self.plan.nodes)
@@ -132,7 +134,7 @@ class NodesForm(StepForm):
         return self.server_by_node[names[0]] if names else Server()
 
     def _preset_quantity(self, total: str) -> None:
-        """Make the last row add up to the number of nodes that a link asks for."""
+        """Make the rows add up to the number in a link such as "?nodes=4", by changing the last."""
         *others, last = self.table.keys
         if total.isdecimal() and len(total) <= 2 and total != self.initial_texts["nodes"]:
             count = int(total) - sum(len(self.nodes_by_row.get(key, ())) for key in others)
@@ -184,6 +186,10 @@ class NodesForm(StepForm):
             return answers
         if self.is_known:
             return self._with_known_servers(answers)
+        return self._with_servers_to_size(answers)
+
+    def _with_servers_to_size(self, answers: Answers) -> Answers:
+        """Apply the number of nodes. Switching to "sized" clears all but the processor vendor."""
         if count := self.new_number("nodes"):
             answers = answers.given(nodes=int(count))
         if not self.is_changed("servers", "processor_vendor"):
@@ -231,8 +237,10 @@ class NodesForm(StepForm):
     def _resulting_nodes(self) -> list[tuple[int, Server]]:
         """Return the row key and the stored server for each node that the plan will have.
 
-        An existing node stays in its row while that has a vacancy. The remaining vacancies then go
-        to the other nodes, in order.
+        A row has as many *vacancies* as its quantity. Existing nodes fill those of their own row
+        first, and the other nodes take what is left. If a row of three is reduced to two and a
+        second row is added, HV01 and HV02 stay in the first, and HV03 becomes the new kind of
+        server.
         """
         vacancies = self._quantities()
         total = vacancies.total()
@@ -288,9 +296,8 @@ class NodesForm(StepForm):
     def show_result(self, result: Plan) -> None:
         super().show_result(result)
         if not self.is_known:
-            cast(Choice, self.fields["nodes"]).options = [
-                count_card(result, count) for count in self.counts
-            ]
+            field = cast(Choice, self.fields["nodes"])
+            field.options = [count_card(result, count) for count in self.counts]
 
 
 def server_cells(server: Server) -> Values:
@@ -314,6 +321,8 @@ def _read_processor(text: str | None, old_server: Server) -> tuple[str | None, s
 
 def _with_servers(answers: Answers, servers: list[Server]) -> Answers:
     """Give like servers as one description, so that their number can still follow the workload."""
-    if len(set(servers)) == 1 and len(set(answers.servers)) <= 1:
+    are_alike = len(set(servers)) == 1
+    were_alike = len(set(answers.servers)) <= 1
+    if are_alike and were_alike:
         return answers.given(**servers[0]._asdict())
     return answers.given(nodes=len(servers), servers=tuple(servers))

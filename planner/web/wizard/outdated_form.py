@@ -89,6 +89,7 @@ def _unread_fields(draft: Draft, sent: Mapping[str, str]) -> set[str]:
     read_fields = set(CONTROLS)
     for form in draft.forms:
         for name, stored_text in form.initial_texts.items():
+            # A hidden field is ignored, but that loses nothing if it is unchanged.
             if form.is_asked(name) or form.data[name] == stored_text:
                 read_fields.add(name)
             read_fields.add(f"{name}_suggested")

@@ -38,9 +38,10 @@ NAME_RULES = (
 
 
 def _passed(report: Report, *rules: str) -> bool:
-    """Return whether these rules, or the rules of these modules, ran and found nothing.
+    """Return whether at least one of these rules passed, and none has a finding.
 
-    An open question counts against them, because an empty value is never a pass.
+    A module's name, such as "quorum", stands for all of its rules. An open question counts as a
+    finding, because an empty value is never a pass.
     """
     rule_ids = {
         rule_id for rule_id in RULES if rule_id in rules or rule_id.partition(".")[0] in rules
@@ -131,9 +132,9 @@ def of_networking(report: Report) -> Iterator[str]:
 def _is_iscsi_dedicated(report: Report) -> bool:
     ports = (port for node in report.plan.nodes for port in node_ports(report.plan, node, None))
     sharing = ("traffic.iscsi-with-heartbeat", "traffic.iscsi-with-other-traffic")
-    return _passed(report, *sharing, "network.no-iscsi-network") and all(
-        port.traffic == {"iscsi"} for port in ports if "iscsi" in port.traffic
-    )
+    if not _passed(report, *sharing, "network.no-iscsi-network"):
+        return False
+    return all(port.traffic == {"iscsi"} for port in ports if "iscsi" in port.traffic)
 
 
 def _is_redundant(report: Report) -> bool:

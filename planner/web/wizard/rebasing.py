@@ -30,12 +30,13 @@ class Rebased(NamedTuple):
         phrases = self.conflicts + self.lost
         if not phrases:
             return ""
-        advice = (
-            "Answers for what is no longer in the plan cannot be saved. Check the answers below, "
-            "and submit them again to save them as shown."
-            if self.lost
-            else "Your answers are still below. Submit them again to use them instead."
-        )
+        if self.lost:
+            advice = (
+                "Answers for what is no longer in the plan cannot be saved. Check the answers "
+                "below, and submit them again to save them as shown."
+            )
+        else:
+            advice = "Your answers are still below. Submit them again to use them instead."
         listing = and_list(phrases)
         return f"While you were editing, {author} changed the same answers: {listing}. {advice}"
 

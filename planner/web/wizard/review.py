@@ -1,4 +1,8 @@
-"""The preview of a change to a plan that people already rely on, before the change is saved."""
+"""The preview of a change to a plan that people already rely on, before the change is saved.
+
+An *option* is an alternative plan in the same project, such as Option B. The options share one
+workload, so a change to the VMs is carried over to the others.
+"""
 
 from dataclasses import dataclass
 from functools import cached_property
@@ -58,8 +62,8 @@ class Review:
 
     @cached_property
     def phrases(self) -> list[str]:
-        is_first = self.has_nothing_to_lose and not self.opened.row.letter
-        return describe_changes(self.draft, self.answers, is_first=is_first)
+        is_unused_plan = self.has_nothing_to_lose and not self.opened.row.letter
+        return describe_changes(self.draft, self.answers, is_unused_plan=is_unused_plan)
 
     @cached_property
     def preview(self) -> ChangePreview:

@@ -88,6 +88,7 @@ def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: st
     opened = review.opened
     # On the first run, a message at every step would only push the form down.
     is_quiet = first_run.is_on(request, opened.row) and review.has_nothing_to_lose
+    # The user is asked what a new client name means. The reply counts only for that very name.
     client_change = CHOICES.get(request.POST.get("client-change", ""))
     is_answered = client_change and request.POST.get("client-asked") == plan.client.name
     saved = save_with_others(

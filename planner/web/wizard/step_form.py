@@ -102,6 +102,11 @@ class StepForm(forms.Form):
         """Treat a field as if it had been sent with this text. Call this from ``questions``."""
         self.sent = {**self.sent, name: text}
 
+    def preset_input(self, name: str, text: str) -> None:
+        """Do the same as ``override_input``, unless the request has a text for the field."""
+        if name not in self.sent:
+            self.override_input(name, text)
+
     def bind_added_fields(self) -> None:
         """Give their initial texts to the fields that were added after ``questions``."""
         self.data = {**self.initial_texts, **self.data}
@@ -115,10 +120,10 @@ class StepForm(forms.Form):
     def version(self) -> Version:
         """Return the Windows Server version, which the page with all steps can change."""
         selected_version = self.sent.get("windows_server")
-        return next(
-            (version for version in VERSIONS if version == selected_version),
-            self.plan.windows_server,
-        )
+        for version in VERSIONS:
+            if version == selected_version:
+                return version
+        return self.plan.windows_server
 
     @property
     def suggest_fields(self) -> list[str]:

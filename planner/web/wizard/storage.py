@@ -90,6 +90,11 @@ FIXED_TYPE_NOTE = (
 
 
 class StorageForm(StepForm):
+    """Has the fields for all storage types, and shows those for the selected ``storage_type``.
+
+    That can differ from the plan's stored type. ``POOL`` is Storage Spaces Direct.
+    """
+
     field_of_answer: ClassVar = {
         "usable_gib": "capacity",
         "drives": "drive_count",
@@ -151,6 +156,7 @@ class StorageForm(StepForm):
         else:
             count = str(controllers(self.plan) or "")
         reasons = {}
+        # A file server has no standby controller, but what the plan already says stays selectable.
         is_stored_with_standby = self.answers.standby and self.plan.storage.type == "smb"
         if self.storage_type == "smb" and not is_stored_with_standby:
             reasons["standby"] = "A standby controller requires a storage array."
@@ -173,6 +179,7 @@ class StorageForm(StepForm):
     def _ask_for_hbas(self) -> None:
         """Preselect the stored numbers. For the client's servers, preselect only entered ones."""
         plan = self.plan
+        # Two is the default for a change to such storage. If the plan has it without HBAs, none is.
         lacks_hbas = plan.storage.type in OVER_HBAS and not hba_ports(plan)
         default_count = None if lacks_hbas else 2
         for name, label, usual_counts, stored_count in (

@@ -18,10 +18,12 @@ def describe_need(plan: Plan) -> str:
         return ""
     free = min(plan.capacity.volume_free_percent, 99) / 100
     needed_gib = sum(space.taken_gib + space.growth_gib for space in spaces) / (1 - free)
-    return (
-        f"The VMs need {storage_size(needed_gib)}, including growth and free space."
-        f"{_describe_resiliency(plan)}{''.join(map(_describe_spare, array_spaces(plan)))}"
-    )
+    sentences = [
+        f"The VMs need {storage_size(needed_gib)}, including growth and free space.",
+        _describe_resiliency(plan),
+        *map(_describe_spare, array_spaces(plan)),
+    ]
+    return " ".join(filter(None, sentences))
 
 
 def _describe_spare(space: ArraySpace) -> str:
@@ -31,11 +33,11 @@ def _describe_spare(space: ArraySpace) -> str:
         return ""
     share = percent(round(100 * spare_gib / usable_gib))
     return (
-        f" On {space.array.name}, {storage_size(spare_gib)} ({share}) "
+        f"On {space.array.name}, {storage_size(spare_gib)} ({share}) "
         "is left unassigned for snapshots and later volumes."
     )
 
 
 def _describe_resiliency(plan: Plan) -> str:
     resiliency = common(volume.resiliency for volume in plan.storage.volumes)
-    return f" The volumes use {RESILIENCY_WORDS[resiliency]}." if resiliency else ""
+    return f"The volumes use {RESILIENCY_WORDS[resiliency]}." if resiliency else ""

@@ -6,9 +6,10 @@ from planner.web.wizard.step_form import StepForm
 
 
 class SuggestedChoice:
-    """Adds a choice to ``form``, whose value is empty for as long as the suggestion is selected.
+    """Adds a choice to ``form`` that counts as unanswered while the suggestion is selected.
 
-    The page sends back what it suggested, because that can differ from the stored plan's value.
+    A browser sends a preselected radio button just like one that the user selected. To tell them
+    apart, the page also sends its suggestion, in the hidden field ``NAME_suggested``.
     """
 
     def __init__(self, form: StepForm, name: str, field: Choice, entered: str | None) -> None:
@@ -16,14 +17,18 @@ class SuggestedChoice:
         self.name = name
         self.suggestion = ""
         form.ask(name, field, entered)
-        if name in form.sent and form.sent[name] == form.sent.get(f"{name}_suggested"):
+        kept_suggestion = name in form.sent and form.sent[name] == form.sent.get(
+            f"{name}_suggested"
+        )
+        if kept_suggestion:
             form.override_input(name, "")
 
     def suggest(self, value: str | None) -> None:
         """Preselect the designer's value, unless the user has selected an option."""
         form = self.form
         if not form.text(self.name):
-            form.initial_texts[self.name] = self.suggestion = value or ""
+            self.suggestion = value or ""
+            form.initial_texts[self.name] = self.suggestion  # so that it is not seen as a change
             form.data = {**form.data, self.name: self.suggestion}
 
     def layout(self) -> Live:

@@ -75,12 +75,17 @@ class TrafficTable:
         )
         form.ask("ports", field, _join_boxes(self._stored_boxes()))
 
+        button = form.sent.get("check")
+        self.has_focus = button in (RESET_BUTTON, KEEP_BUTTON)
+        self._copy_boxes_to_field(button)
+
+    def _copy_boxes_to_field(self, button: str | None) -> None:
+        """Update ``ports`` if the user changed a box, or chose to keep or reset the layout."""
+        form = self.form
         checked_boxes = _join_boxes(
             name for name, value in form.sent.items() if name.startswith(BOX_PREFIX) and value
         )
-        has_changed_boxes = checked_boxes != form.sent.get("ports_shown", checked_boxes)
-        button = form.sent.get("check")
-        self.has_focus = button in (RESET_BUTTON, KEEP_BUTTON)
+        has_changed_boxes = "ports_shown" in form.sent and checked_boxes != form.sent["ports_shown"]
         if button == RESET_BUTTON:
             form.override_input("ports", "")
         elif button == KEEP_BUTTON or has_changed_boxes:
@@ -117,7 +122,7 @@ class TrafficTable:
     @property
     def may_keep(self) -> bool:
         """Return whether the user may confirm the assumed layout, which needs an entered card."""
-        return any("card" not in card.assumed for card in self.card_table.cards)
+        return any(card.is_entered for card in self.card_table.cards)
 
     @property
     def shown(self) -> str:

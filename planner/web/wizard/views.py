@@ -85,6 +85,7 @@ def _read_draft(
 
     base = base_for(opened.plan)
     version = version_seen(request, row, sent.get("version", ""))
+    # If a colleague has saved since the page was rendered, the input refers to an older revision.
     shown_plan = base if version == row.version else base_for(plan_as_of(row, version, opened.plan))
     if outdated := read_outdated_form(request, steps, shown_plan, sent):
         steps = outdated.steps

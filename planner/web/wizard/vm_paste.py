@@ -54,11 +54,13 @@ def read_rows(text: str, start: str, quantities: Mapping[str, Quantity]) -> Past
 def _with_line_breaks(text: str, column_count: int) -> str:
     """Restore the line breaks that a browser without JavaScript has replaced with spaces.
 
-    The last cell of each row has then run together with the first cell of the next.
+    The last cell of each row has then run together with the first cell of the next. With "|" for a
+    tab, two rows of three columns arrive as "2|8|100 4|16|200".
     """
     cells = text.split("\t")
     tabs_per_row = column_count - 1
-    for index in range(tabs_per_row, len(cells) - 1, max(1, tabs_per_row)):
+    joined_cell_indexes = range(tabs_per_row, len(cells) - 1, max(1, tabs_per_row))
+    for index in joined_cell_indexes:
         match = ROW_END.fullmatch(cells[index])
         if not match:
             raise ValueError("does not match the table's columns. Paste rows with the same columns")

@@ -34,7 +34,10 @@ def average_vms(totals: VmTotals) -> tuple[Vm, ...]:
 
 
 def _split(total: float, count: int) -> list[float]:
-    """Split a total into equal whole shares, and hand out the remainder one unit at a time."""
+    """Split a total into equal whole shares, and hand out the remainder one unit at a time.
+
+    For example, 10 splits into 4, 3 and 3, and 10.5 into 4, 3.5 and 3.
+    """
     share, remainder = divmod(total, count)
     extras = (min(1, max(0, remainder - index)) for index in range(count))
     return [round(share + extra, 2) for extra in extras]

@@ -81,7 +81,7 @@ class WorkloadForm(StepForm):
     """
 
     field_of_answer: ClassVar = {"growth_percent": "growth"}
-    pasted_at = ""
+    pasted_at = ""  # the field that rows were pasted into, which gets the focus back
 
     def questions(self) -> None:
         answers = self.answers
@@ -154,7 +154,7 @@ class WorkloadForm(StepForm):
                 f"has {len(pasted.rows):,} rows, but only {len(rows)} fit here. Import it as a list"
             )
         for row, texts in zip(rows, pasted.rows, strict=False):
-            if row.vm is None:
+            if row.vm is None:  # ``_new_rows`` shows a row only if its name field was sent.
                 sent.setdefault(row.field("name"), "")
             elif texts.get("name", row.vm.name) != row.vm.name and not self._may_rename:
                 raise ValueError(f"would overwrite {row.vm.name}. Add a size, and paste it there")
@@ -167,9 +167,8 @@ class WorkloadForm(StepForm):
         if is_preview:
             self.paste_remarks += pasted.remarks
         elif pasted.remarks:  # Saving at once would hide them.
-            self.paste_errors[cell] = " ".join(
-                [*pasted.remarks, "Check the rows, and then continue"]
-            )
+            remarks = " ".join(pasted.remarks)
+            self.paste_errors[cell] = f"{remarks} Check the rows, and then continue"
 
     def _ask_for_row(self, row: Row) -> None:
         name = row.vm.name if row.vm else "New size"
