@@ -41,7 +41,10 @@ def _is_new_address(old_parts: PartIndex, plan: Plan, position: Position) -> boo
 
 
 def _is_new_interface(old_parts: PartIndex, plan: Plan, position: Position) -> bool:
-    """Return whether an interface is beyond the number that its node had on the same network."""
+    """Return whether an interface is beyond the number that its node had on the same network.
+
+    Interfaces have no names, so they are counted. If a node had one on iSCSI, its second is new.
+    """
     list_position = position[:-1]
     index = int(position[-1])
     interfaces = part_at(plan, list_position)

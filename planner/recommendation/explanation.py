@@ -2,6 +2,10 @@
 
 Both follow from replaying the steps with one of them left out: the faults that return are those
 that it resolves, and the steps that then do something else depend on it.
+
+A *step* makes one change, and a *trial* is the checked plan after some steps. A *problem* groups
+the faults that have one cause. Its *rank* is its position among the original plan's problems, with
+0 for the worst.
 """
 
 from collections import Counter
@@ -35,6 +39,8 @@ def explain_changes(
     ranks_by_step = {}
     step_count_by_rank: Counter[int] = Counter()
     for step in final.changes:
+        # A step may only prevent a side effect of others. It is then credited with its option's
+        # work.
         faults = _returning_faults(start, final, trial_without[step]) or option_faults[step]
         faults_by_step[step] = faults
         ranks_by_step[step] = {rank_by_fault[fault_key(fault)] for fault in faults}
@@ -47,7 +53,8 @@ def explain_changes(
         # The most specific reason is the problem that the fewest other changes address.
         best_rank = min(ranks_by_step[step], key=lambda rank: (step_count_by_rank[rank], rank))
         reason = ranked_problems[best_rank]
-        if not any(fault_key(fault) in trial_without[step].faults for fault in faults):
+        resolves_by_itself = any(fault_key(fault) in trial_without[step].faults for fault in faults)
+        if not resolves_by_itself:
             reason = _prevented_problem(final, trial_without[step], ranked_problems) or reason
         changes[step] = replace(
             final.changes[step],
@@ -88,7 +95,9 @@ def _prerequisites_first(
         if step in ordered_steps:
             return
         for other in final.steps_except(step):
-            if not _is_same_work(final.changes[step], trial_without[other].changes.get(step)):
+            change_without_other = trial_without[other].changes.get(step)
+            depends_on_other = not _is_same_work(final.changes[step], change_without_other)
+            if depends_on_other:
                 add(other)
         ordered_steps.append(step)
 

@@ -94,6 +94,7 @@ class Recommendation:
             check_choice("change", key, all_keys)
         if all(key in keys for key in all_keys):
             return self
+        # Replay the steps in the order of the search, which differs from the order of the list.
         steps = [step for step in self._after.changes if self._changes[step].key in keys]
         trial = self._before.without_cache().after(steps)
 

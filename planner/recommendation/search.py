@@ -1,4 +1,9 @@
-"""Tries each remedy in turn, and then drops the changes that others have made unnecessary."""
+"""Tries each remedy in turn, and then drops the changes that others have made unnecessary.
+
+A *remedy* responds to certain faults with alternative *options*, such as more memory or another
+node. An option is a list of *steps*, each of which makes one change. A *trial* is the plan after
+some steps, which the rules check to see which faults remain.
+"""
 
 from collections.abc import Sequence
 from functools import partial
@@ -80,6 +85,7 @@ class _Search:
                     continue
                 used_remedies.add(remedy)
                 resolved_faults = trial.faults_not_in(improved)
+                # The steps of earlier remedies keep the faults that were recorded for them.
                 for step in improved.changes:
                     self.option_faults.setdefault(step, resolved_faults)
                 trial = improved

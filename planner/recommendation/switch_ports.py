@@ -21,8 +21,9 @@ Port = Nic | Hba | ArrayPort
 def with_switch_ports(original: Plan, plan: Plan) -> Plan:
     """Return the changed plan with no cable on a switch port that another one originally used.
 
-    A cable that stays on its switch keeps its port. If that port was empty, the cable gets the
-    number that the original build plan printed, so that it does not shift into a gap.
+    A cable that stays on its switch keeps its number. If the plan stores none for it, the build
+    plan prints a suggested one. That number is now stored, because the suggestion could otherwise
+    change when a neighboring cable moves away.
     """
     original_ports = _ports_on_switches(original)
     if not any(port.switch_port for port in original_ports.values()):
@@ -39,6 +40,7 @@ def with_switch_ports(original: Plan, plan: Plan) -> Plan:
         if not port.switch or port.switch_port:
             return port
         used_numbers = numbers_by_switch[port.switch]
+        # Continue the switch's series, such as "Eth1/1", or else start at 1.
         number = next_name(used_numbers[0] if used_numbers else "0", used_numbers)
         used_numbers.append(number)
         return replace(port, switch_port=number)

@@ -107,7 +107,7 @@ class Trial:
         newly_open_rules = self._open_rules - other._open_rules
         if resolved_rules & newly_open_rules:
             return False
-        return self.faults.keys() < other.faults.keys()
+        return bool(resolved_rules) and not self.faults_not_in(other)
 
     @property
     def _open_rules(self) -> set[str]:

@@ -1,4 +1,8 @@
-"""Adds memory, cores or nodes, whichever is the smaller purchase."""
+"""Adds memory, cores or nodes, whichever is the smaller purchase.
+
+A *step* is a function that makes one such change, and an *option* is a list of steps. A step does
+nothing if the nodes are already large enough. An *upgrade* adds memory and cores, but no node.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -67,7 +71,7 @@ CORE_COST = 40
 
 
 def _options(others: Sequence[Plan], plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
-    """Yield the cheapest combinations that resolve everything, and then those without a node."""
+    """Yield the cheapest combinations that resolve everything, followed by two fallbacks."""
     if not plan.nodes or "memory" in guessed_topics(plan):
         return
     failed_rules = {fault.rule.id for fault in faults}
@@ -75,6 +79,7 @@ def _options(others: Sequence[Plan], plan: Plan, faults: Sequence[Finding]) -> I
     cheapest_first = sorted(options, key=lambda option: _cost(apply_steps(plan, option)))
     yield from cheapest_first[:MAX_PROPOSED_OPTIONS]
 
+    # Upgrade the present nodes even if that replaces their processors, or else add only memory.
     yield from _upgrades(plan, failed_rules, CORES_PER_SOCKET)[:1]
     for memory_step in _memory_steps(plan, failed_rules):
         yield [memory_step]
@@ -89,7 +94,9 @@ def _complete_options(
     )
     core_counts = () if has_fixed_processors else CORES_PER_SOCKET
     max_added = min(MAX_ADDED_NODES, max_cluster_nodes(plan) - len(plan.nodes))
-    if max_added >= 0 and failed_rules.isdisjoint(NODE_RULES):
+    has_too_many_nodes = max_added < 0
+    has_enough_nodes = failed_rules.isdisjoint(NODE_RULES)
+    if has_enough_nodes and not has_too_many_nodes:
         yield from _upgrades(plan, failed_rules, core_counts)
 
     site_count = len({node.site for node in plan.nodes})  # Every site grows by the same number.
@@ -101,7 +108,8 @@ def _complete_options(
 
 def _upgrades(plan: Plan, failed_rules: set[str], core_counts: Sequence[int]) -> list[Option]:
     """Combine the smallest sufficient processors with sufficient amounts of memory."""
-    steps = [partial(_add_cores, cores) for cores in (0, *core_counts)]  # 0 changes nothing
+    keep_processors = partial(_add_cores, 0)  # No node has fewer cores than that.
+    steps = [keep_processors, *(partial(_add_cores, cores) for cores in core_counts)]
     core_steps = _sufficient_steps(plan, steps, failed_rules.intersection(PROCESSOR_RULES))
     if not core_steps:
         return []
@@ -109,9 +117,12 @@ def _upgrades(plan: Plan, failed_rules: set[str], core_counts: Sequence[int]) ->
 
 
 def _memory_steps(plan: Plan, failed_rules: set[str]) -> Sequence[Step]:
-    """Return the two smallest sufficient sizes. With the first, the VMs may not be placeable."""
+    """Return steps to the two smallest memory sizes that satisfy the rules.
+
+    The second is for VMs that fit the first in total, but cannot be divided among the nodes.
+    """
     rules = set(MEMORY_RULES)
-    if plan.environment == "lab":
+    if plan.environment == "lab":  # A lab is sized only for the rules that it fails now.
         rules &= failed_rules
     installed_sizes = {node.memory_gib or 0 for node in plan.nodes}
     larger_sizes = {size for size in MEMORY_GIB if min(installed_sizes) < size <= USUAL_MAX_GIB}

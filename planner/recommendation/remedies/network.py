@@ -50,6 +50,7 @@ PORT_RULES = (
 
 
 def _options(others: Sequence[Plan], plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
+    """Yield lists of steps to try: first only switches and cables, and then new port layouts."""
     cabling: Option = [
         unstack_switches,
         partial(spread_cables, "ethernet"),

@@ -2,6 +2,9 @@
 
 The draft's ports are grouped into needs, such as a team. A backtracking search gives each need real
 ports of one kind, and the assignment that moves the fewest cables wins.
+
+For example, a draft may team NIC1 with a placeholder. If NIC1 and NIC2 share a card and NIC3 is
+free on another, the assignment maps NIC1 to itself and the placeholder to NIC3.
 """
 
 from collections import Counter
@@ -61,7 +64,10 @@ class Need(NamedTuple):
         return port.speed_gbps >= self.speed_gbps and self.has_rdma in (None, port_has_rdma)
 
     def port_count(self, speed_gbps: float) -> int:
-        """Return the number of ports needed at a speed. Two are enough for a team if fast."""
+        """Return the number of ports needed at a speed.
+
+        A larger team may shrink to two ports, if those are fast or match its total bandwidth.
+        """
         drafted_gbps = sum(port.speed_gbps for port in self.ports)
         are_two_enough = speed_gbps >= FAST_GBPS or 2 * speed_gbps >= drafted_gbps
         if self.is_team and are_two_enough:
@@ -81,6 +87,7 @@ def needs_of(plan: Plan, node: Node, spread: Spread) -> tuple[Need, ...]:
             needs.append(_need(plan, group.nics, spread.team_cards, is_smb="smb" in group.purposes))
     for protocol, nics in storage_nics.items():
         needs.insert(0, _need(plan, nics, spread.storage_cards, is_smb=protocol == "smb"))
+    # Groups of ports come before single ones, fast before slow, and storage first among equals.
     return tuple(sorted(needs, key=lambda need: (len(need.ports) == 1, -need.speed_gbps)))
 
 
@@ -120,16 +127,22 @@ def _count_moves(assignment: Assignment) -> int:
 
 
 def _spare_members(need: Need, ports: Sequence[Port], assignment: Assignment) -> list[Port]:
-    """Return the further members that a large team can keep, because nothing else needs them."""
+    """Return the members that a team lost by shrinking to two ports, but can keep after all.
+
+    These are the ports that no other need took, if they are like the remaining members.
+    """
     member_names = {assignment.get(port.name) for port in need.ports}
     member_kinds = {port.kind for port in ports if port.name in member_names}
-    assigned_names = {*assignment, *assignment.values()}
+    assigned_names = {*assignment.keys(), *assignment.values()}
     idle_ports = [port for port in ports if port.name not in assigned_names]
     return [port for port in need.ports if port in idle_ports and port.kind in member_kinds]
 
 
 def _attempts(needs: Sequence[Need], free_ports: Sequence[Port]) -> Iterator[Assignment | None]:
-    """Yield each complete assignment, and None for each dead end so that those count too."""
+    """Yield each complete assignment, and None each time that the search backtracks.
+
+    The None values let ``assign`` limit the work even if there is no solution.
+    """
     if not needs:
         yield {}
         return
@@ -157,7 +170,9 @@ def _choices(need: Need, free_ports: Sequence[Port], needed_later: set[Port]) ->
     """Return the sets of like ports that meet a need, the least disruptive first."""
 
     def disruption(port: Port) -> tuple[bool, bool]:
-        return port not in need.ports, port in needed_later
+        moves_cable = port not in need.ports
+        displaces_other_need = port in needed_later
+        return moves_cable, displaces_other_need
 
     suitable_ports = sorted(filter(need.accepts, free_ports), key=disruption)
     choices: list[list[Port]] = []

@@ -168,16 +168,18 @@ def _teams(before: Plan, after: Plan) -> Iterator[str]:
 
 def cable_instructions(plan: Plan, switch_by_port: Mapping[Names, str]) -> Iterator[str]:
     """Say which ports to connect to which switch. Devices with the same moves share a sentence."""
-    port_names: dict[tuple[bool, str, str], list[str]] = {}
+    # First collect each device's ports for one switch, as in "NIC2 and NIC4".
+    ports_by_device: dict[tuple[bool, str, str], list[str]] = {}
     for port_path, switch in sorted(switch_by_port.items()):
         *_, device_list, device, _port_list, port = port_path
         is_node = device_list == "nodes"
-        port_names.setdefault((is_node, device, switch), []).append(port)
+        ports_by_device.setdefault((is_node, device, switch), []).append(port)
 
-    device_names: dict[tuple[bool, str, str], list[str]] = {}
-    for (is_node, device, switch), names in port_names.items():
-        device_names.setdefault((is_node, and_list(names), switch), []).append(device)
+    # Then collect the devices that move the same ports to it, keeping nodes and arrays apart.
+    devices_by_move: dict[tuple[bool, str, str], list[str]] = {}
+    for (is_node, device, switch), names in ports_by_device.items():
+        devices_by_move.setdefault((is_node, and_list(names), switch), []).append(device)
 
-    for (is_node, ports, switch), names in device_names.items():
+    for (is_node, ports, switch), names in devices_by_move.items():
         devices = nodes_text(plan, names) if is_node else and_list(names)
         yield f"Connect {ports} on {devices} to {switch}."

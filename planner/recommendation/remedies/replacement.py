@@ -124,6 +124,7 @@ def _replace_cards(faulty_paths: set[Names], plan: Plan) -> Outcome | None:
         first_path = next(iter(ports))
         text_by_first_port[first_path] = card_text(new_ports[first_path], len(ports))
     for pattern in CARD_PORTS:
+        # This calls ``get(path, port)``, so all other ports stay as they are.
         plan = map_parts(plan, pattern, new_ports.get)
 
     node_names = list(dict.fromkeys(node_name for node_name, _ in faulty_cards))

@@ -2,13 +2,16 @@
 
 ``layout`` drafts which ports a node needs, and ``port_assignment`` maps those to its real NICs.
 This module tries that with more and more expensive cards, and moves the traffic and the cables.
+
+A *spread* says how many cards each team and the storage paths must span. The more cards, the more
+robust the layout.
 """
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import combinations_with_replacement, product
+from itertools import combinations_with_replacement
 from typing import Any, NamedTuple
 
 from planner.analysis.network_layout.cables import port_groups
@@ -74,6 +77,10 @@ class Rewiring:
             new_plan, Edit(plan, new_plan, overrides_entered=True)
         )
 
+        return new_plan, self._describe(plan, new_plan)
+
+    def _describe(self, plan: Plan, new_plan: Plan) -> RecommendedChange:
+        nodes = new_plan.nodes
         nodes_with_cards = [
             new for old, new in zip(plan.nodes, nodes, strict=True) if len(new.nics) > len(old.nics)
         ]
@@ -84,7 +91,7 @@ class Rewiring:
             title = "Reassign the network ports"
         cards_per_node = [card_text(card.template, card.port_count) for card in self.cards]
         affected_nodes = nodes_with_cards or nodes
-        return new_plan, RecommendedChange(
+        return RecommendedChange(
             key="ports",
             title=title,
             actions=instructions(plan, new_plan),
@@ -123,22 +130,29 @@ class Rewiring:
 
 def rewirings(plan: Plan, others: Sequence[Plan], *, isolates_iscsi: bool) -> Iterator[Rewiring]:
     """Yield the most robust layout for each purchase, unless a cheaper one was as robust."""
-    drafts = []
+    # A step keeps the function that makes its draft, because it may later run on a changed plan.
+    draft_by_function: dict[Callable[[Plan], Plan | None], Plan] = {}
     for converged in _convergence_levels(plan):
         draft_layout = partial(
             _draft_layout, converged=converged, others=others, isolates_iscsi=isolates_iscsi
         )
         if draft := draft_layout(plan):
-            drafts.append((draft_layout, draft))
+            draft_by_function[draft_layout] = draft
 
-    better_spreads = list(SPREADS)
+    def first_feasible(cards: tuple[NewCard, ...], spreads: Sequence[Spread]) -> Rewiring | None:
+        for spread in spreads:
+            for make_draft, drafted_plan in draft_by_function.items():
+                rewiring = Rewiring(cards, spread, make_draft)
+                if rewiring.rewire_nodes(plan, drafted_plan):
+                    return rewiring
+        return None
+
+    spreads_to_try: Sequence[Spread] = SPREADS
     for cards in _card_purchases(plan):
-        for spread, (draft_layout, draft) in product(better_spreads, drafts):
-            step = Rewiring(cards, spread, draft_layout)
-            if step.rewire_nodes(plan, draft):
-                yield step
-                better_spreads = better_spreads[: better_spreads.index(spread)]
-                break
+        if step := first_feasible(cards, spreads_to_try):
+            yield step
+            # A more expensive purchase is worth it only for a more robust spread.
+            spreads_to_try = SPREADS[: SPREADS.index(step.spread)]
 
 
 def _convergence_levels(plan: Plan) -> list[frozenset[str]]:
@@ -178,6 +192,7 @@ def _card_purchases(plan: Plan) -> list[tuple[NewCard, ...]]:
 def _nic_types_to_buy(node: Node) -> list[Nic]:
     """Return the node's fast types of NIC. If it has none, return its slow ones and a fast one."""
     no_wiring: dict[str, Any] = dict.fromkeys((*WIRING_FIELDS, "port", "slot"))
+    # One NIC of each kind serves as the template for a new card.
     nic_by_kind = {Port.from_nic(nic).kind: nic for nic in node.nics if nic.speed_gbps}
     nics = [replace(to_buy(nic), **no_wiring) for nic in nic_by_kind.values()]
     if fast_nics := [nic for nic in nics if (nic.speed_gbps or 0) >= FAST_GBPS]:

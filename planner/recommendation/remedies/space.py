@@ -51,7 +51,7 @@ def _options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     if any(fault.rule.id in MIRROR_RULES for fault in faults):
         yield [partial(_add_space, faulty_names), use_best_resiliency]
     yield [partial(_add_space, faulty_names)]
-    yield [partial(_add_space, ())]
+    yield [partial(_add_space, ())]  # Only buy capacity, and extend no volume.
 
 
 def _add_space(volume_names: Collection[str], plan: Plan) -> Outcome | None:
@@ -173,7 +173,8 @@ def _describe_added_drives(
 def _with_added_drives(plan: Plan, node: Node, count: int) -> Node:
     """Add drives to the last row of capacity drives, or in a new row if the client owns those."""
     last_row = _capacity_drives(node)[-1]
-    is_owned = (node.owned or plan.is_existing) and last_row.owned is not False
+    is_row_to_be_bought = last_row.owned is False  # With None, the drives go with their server.
+    is_owned = (node.owned or plan.is_existing) and not is_row_to_be_bought
     if count and is_owned:
         name = free_name(last_row.name, (row.name for row in node.drives))
         return replace(node, drives=(*node.drives, replace(last_row, name=name, count=count)))

@@ -1,4 +1,8 @@
-"""Drafts the storage networks of a redundant layout: dedicated iSCSI ports and a second path."""
+"""Drafts the storage networks of a redundant layout: dedicated iSCSI ports and a second path.
+
+A *path* is one connection of a node to a storage network. New ports are *placeholder* NICs, for
+which ``port_assignment`` later finds real ones.
+"""
 
 from dataclasses import replace
 from itertools import combinations
@@ -123,6 +127,7 @@ def _double_paths(plan: Plan, network: Network, paths: list[Connection]) -> Plan
         name = network.name
     else:
         name = second_name(network.name, list(plan.network_by_name))
+        # The network is numbered later, but an untagged direct cable must stay untagged.
         vlan = None if switch else network.vlan
         second_network = replace(network, name=name, vlan=vlan, subnet=None, gateway=None)
         arrays = tuple(

@@ -67,6 +67,7 @@ def _add_second_hba(plan: Plan) -> Outcome | None:
         return None
 
     def install_card(_: Names, node: Node) -> Node:
+        # A port that moves to the new card keeps its name, so it replaces the old one.
         hba_by_name = {hba.name: hba for hba in node.hbas}
         hba_by_name |= {hba.name: hba for hba in new_ports_by_node.get(node.name, ())}
         return replace(node, hbas=tuple(hba_by_name.values()))
@@ -169,6 +170,7 @@ def with_direct_cables(before: Plan, plan: Plan) -> Plan | None:
         return plan
     plan = array_ports.provide_array_ports.run(plan, Edit(before, plan))
     plan = cable_ends.plug_direct_hbas.run(plan, Edit(before, plan, overrides_entered=True))
+    # If the array has too few ports, that stage unplugs all direct cables.
     return plan if has_direct_hbas(plan) else None
 
 

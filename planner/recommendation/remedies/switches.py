@@ -1,4 +1,8 @@
-"""Spreads cables that back each other up over two independent switches, called partners."""
+"""Spreads cables that back each other up over two independent switches, called partners.
+
+A *group* is a set of ports that should not fail together, such as a team's members or a node's
+storage paths. ``kind`` is the kind of switch: "ethernet" or "fibre_channel".
+"""
 
 import re
 from collections.abc import Mapping, Sequence
@@ -55,7 +59,7 @@ def _choose_moves(plan: Plan, kind: str, partner_names: Mapping[str, str | None]
     """
     switch_by_network = {}
     for group in redundant_groups(plan):
-        if len(group.switches) > 1:
+        if len(group.switches) > 1:  # A group that is already spread shows where networks belong.
             switch_by_network.update({port.network: port.switch for port in group.ports})
 
     moves = {}
@@ -66,7 +70,7 @@ def _choose_moves(plan: Plan, kind: str, partner_names: Mapping[str, str | None]
         for group in groups:
             for index, port in enumerate(group.ports):
                 target: str | None = partner if index % 2 else switch.name
-                if group.has_several_networks:
+                if group.has_several_networks:  # A network's first port decides for all the others.
                     target = switch_by_network.setdefault(port.network, target)
                 if target == partner:
                     moves[port.path] = partner
@@ -115,6 +119,7 @@ def add_partner_switches(kind: str, others: Sequence[Plan], plan: Plan) -> Outco
     names_elsewhere = [switch.name for cluster in others for switch in cluster.switches]
     partners = {}  # by the name of the existing switch
     for switch, groups in groups_on_one_switch(plan, kind).items():
+        # The two need a link only if one Ethernet network will span both.
         has_separate_networks = all(group.has_several_networks for group in groups)
         is_linked = kind == "ethernet" and not has_separate_networks
         local_names = [other.name for other in switches]
