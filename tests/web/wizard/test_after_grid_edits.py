@@ -263,7 +263,10 @@ def test_suggested_changes_add_up_until_they_are_applied_or_declined(web, row, a
     web.post(review.url, {"version": 3, "keep": ""})
 
     assert (memory(row)[0], lan_addresses(row)[0]) == (384, "10.0.0.11")
-    assert review.path not in web.get(overview).text
+    overview_text = web.get(overview).text
+    assert review.path not in overview_text
+    assert "Suggested changes applied" not in overview_text
+    assert row.revisions.count() == 3
 
 
 @pytest.mark.parametrize("removed", [{}, {"nodes-2-gone": "1"}])
