@@ -7,11 +7,10 @@ from planner.core.formatting import join_names, pluralize
 from planner.core.paths import Position, part_at, path, replace_at
 from planner.core.plan import Plan
 from planner.web.grid.blocks import BoundBlock
-from planner.web.grid.fill_actions import FillAction
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.lists import INTERFACES
 from planner.web.grid.network_matrix import NetworkMatrix
-from planner.web.grid.page_form import PageForm
+from planner.web.grid.page_form import ExtraAction, PageForm
 from planner.web.grid.shown_grid import ShownGrid
 
 FILL = "addresses"  # name of the submit button
@@ -35,11 +34,9 @@ def show_free_addresses(form: PageForm, grids: Sequence[ShownGrid], others: Sequ
     for grid in grids:
         _show_in_grid(grid, addresses)
     for part_form in form.block_forms():
-        for key in FIELDS & part_form.fields.keys():
-            if id(part_form.original) in addresses:
-                part_form.fields[key].widget.attrs["placeholder"] = addresses[
-                    id(part_form.original)
-                ]
+        if address := addresses.get(id(part_form.original)):
+            for key in FIELDS & part_form.fields.keys():
+                part_form.fields[key].widget.attrs["placeholder"] = address
     return len(_suggest_page_addresses(form, free_addresses))
 
 
@@ -56,27 +53,22 @@ def _show_in_grid(grid: ShownGrid, addresses: Mapping[int, str]) -> None:
                 cell.hint = addresses.get(id(line.row.original), cell.hint)
 
 
-def fill_empty_addresses(form: PageForm, others: Sequence[Plan]) -> FillAction:
+def fill_empty_addresses(form: PageForm, others: Sequence[Plan]) -> ExtraAction:
     """Return an action that fills the page's empty address fields with free IP addresses.
 
     The addresses are chosen after the posted values have been applied to the plan.
     """
 
-    def act(plan: Plan) -> Plan:
+    def fill(plan: Plan) -> tuple[Plan, str]:
         addresses = _suggest_page_addresses(form, proposed_addresses(plan, others))
-        for place, address in addresses.items():
-            plan = replace_at(plan, place, address)
-        names = join_names(addresses.values(), MAX_LISTED)
+        if not addresses:
+            return plan, "There are no empty address fields on this page."
+        for position, address in addresses.items():
+            plan = replace_at(plan, position, address)
         count = pluralize(len(addresses), "address", "addresses")
-        action.message = (
-            f"Assigned {count}: {names}."
-            if addresses
-            else "There are no empty address fields on this page."
-        )
-        return plan
+        return plan, f"Assigned {count}: {join_names(addresses.values(), MAX_LISTED)}."
 
-    action = FillAction(act)
-    return action
+    return fill
 
 
 def _has_addresses(form: PageForm, grids: Sequence[ShownGrid]) -> bool:
@@ -107,6 +99,7 @@ def _is_on_page(form: PageForm, place: Position) -> bool:
 
 
 def _is_in_grid(spec: ListSpec, place: Position) -> bool:
+    # ("nodes", 0, "hbas", 1, "address") is in the "address" column of the list "nodes/hbas".
     *list_steps, key = (step for step in place if isinstance(step, str))
     return path(*list_steps) == spec.list_path and key in spec.keys
 

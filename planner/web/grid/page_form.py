@@ -1,7 +1,6 @@
 """Combines all forms on a plan page, including its grids and nested rows, into a single form."""
 
-from collections.abc import Iterator, Sequence
-from typing import Protocol
+from collections.abc import Callable, Iterator, Sequence
 
 from django.http import QueryDict
 from django.utils.functional import cached_property
@@ -39,13 +38,9 @@ class ExtraActionError(ValueError):
     """
 
 
-class ExtraAction(Protocol):
-    """An action that a button applies to the posted plan, with the message to show afterward."""
-
-    message: str
-
-    def __call__(self, plan: Plan) -> Plan:
-        """Return the plan with the action applied."""
+# A further change that is saved with the posted values, such as filling a value down a column.
+# It returns the changed plan and a message for the user, which may be empty.
+ExtraAction = Callable[[Plan], tuple[Plan, str]]
 
 
 class PageForm:
@@ -73,7 +68,8 @@ class PageForm:
         self.plan = plan
         self.ref_kind = ref_kind
         self.is_bound = data is not None
-        self.actions: list[ExtraAction] = []
+        self.actions: list[ExtraAction] = []  # the view adds these before it validates the form
+        self.action_messages: list[str] = []
         self.created: list[tuple[str, str]] = []  # pairs such as ("nodes", "HV03")
         self.page_errors: list[PageError] = []
         self.offers: list[CreateOffer] = []  # for names that have no field on this page
@@ -180,6 +176,10 @@ class PageForm:
 
     @cached_property
     def _updated_plan(self) -> Plan:
+        """Apply the posted values and the actions, and record what the user has to be told.
+
+        This fills ``created``, ``action_messages`` and the tables' ``dangling_references``.
+        """
         plan = self.plan
         for block in self.blocks:
             plan = block.apply_to_plan(plan, self.ref_kind)
@@ -191,12 +191,12 @@ class PageForm:
         for grid in self.grids:
             plan = grid.follow_removals(plan)
         plan, created = create_referenced(plan, self.new_names, self.plan)
-        self.created = [
-            *(kind_and_name for table in self.tables for kind_and_name in table.created),
-            *created,
-        ]
+        created_by_tables = [pair for table in self.tables for pair in table.created]
+        self.created = [*created_by_tables, *created]
         for action in self.actions:
-            plan = action(plan)
+            plan, message = action(plan)
+            if message:
+                self.action_messages.append(message)
         return plan
 
     def apply_changes(self) -> Plan:

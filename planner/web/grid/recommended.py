@@ -10,7 +10,7 @@ from planner.rules.fixes import ChosenFix, Fix, apply_fixes
 from planner.services.plans.verdicts import Terms
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import Question, questions_of
-from planner.web.grid.fill_actions import FillAction
+from planner.web.grid.page_form import ExtraAction
 from planner.web.grid.sections import PlanSection
 
 
@@ -23,37 +23,26 @@ def with_recommendation(questions: Iterable[Question]) -> list[tuple[Question, F
     return [(question, offers[0].fix) for question, offers in offered if len(offers) == 1]
 
 
-def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> FillAction:
+def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> ExtraAction:
     """Return an action that fills a plan section's missing values with recommended values.
 
     A value is filled only if exactly one automatic fix applies to it. ``code`` is the plan's UUID,
     and ``terms`` holds the team policy, date and project stage for checking the rules.
     """
 
-    def act(plan: Plan) -> Plan:
+    def fill(plan: Plan) -> tuple[Plan, str]:
         links = PlanLinks(plan, code)
-        report = rules.check(plan, *terms)
-        findings = (
-            finding
-            for finding in report.all_findings
-            if links.section(finding).page == section.page
-        )
-        questions = questions_of(findings, links)
-        fixed = apply_fixes(
-            plan,
-            [
-                ChosenFix(fix, place.subject)
-                for question, fix in with_recommendation(questions)
-                for place in question.places
-            ],
-        )
+        findings = rules.check(plan, *terms).all_findings
+        page_findings = [
+            finding for finding in findings if links.section(finding).page == section.page
+        ]
+        fixes = []
+        for question, fix in with_recommendation(questions_of(page_findings, links)):
+            fixes += [ChosenFix(fix, place.subject) for place in question.places]
+        fixed = apply_fixes(plan, fixes)
+        if not fixed.done:
+            return fixed.plan, "There are no recommended values to apply on this page."
         titles = join_names(chosen_fix.fix.title for chosen_fix in fixed.done)
-        action.message = (
-            f"Applied the recommended values: {titles}."
-            if titles
-            else "There are no recommended values to apply on this page."
-        )
-        return fixed.plan
+        return fixed.plan, f"Applied the recommended values: {titles}."
 
-    action = FillAction(act)
-    return action
+    return fill

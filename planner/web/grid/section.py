@@ -15,7 +15,7 @@ from planner.schema.fields import same_name
 from planner.services.plans.designing import other_clusters
 from planner.web.grid.blocks import Block
 from planner.web.grid.empty_addresses import FILL, fill_empty_addresses
-from planner.web.grid.fill_actions import BUTTONS, find_fill_action
+from planner.web.grid.fill_actions import ADD_COPIES, BUTTONS, find_fill_action
 from planner.web.grid.list_pages import ListPage, page_of_list
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.new_names import CREATE_BUTTON, format_created_message
@@ -113,9 +113,8 @@ def posted_blocks(tab: Tab, plan: Plan, data: QueryDict | None) -> tuple[Block, 
 
 
 def announce_changes(request: PageRequest, form: PageForm) -> None:
-    for action in form.actions:
-        if action.message:
-            messages.success(request, action.message)
+    for message in form.action_messages:
+        messages.success(request, message)
     if form.created:
         messages.success(request, format_created_message(form.created))
 
@@ -146,7 +145,7 @@ def redirect_after_tab_save(request: PageRequest, code: UUID, form: PageForm) ->
     query = request.GET.copy()
     for table in form.grids:
         spec = table.spec
-        is_copied = request.POST.get("like") == spec.name
+        is_copied = request.POST.get(ADD_COPIES) == spec.name
         added = is_copied or any(row.original is None for row in table.grid.kept)
         if (
             added
