@@ -56,6 +56,7 @@ class Meter:
 
     @property
     def is_short(self) -> bool:
+        """Return whether the demand exceeds what is available after the planned growth."""
         return self._exceeds(self.grown)
 
     @property
@@ -99,10 +100,7 @@ class CapacityAnswer:
 def capacity_answer(plan: Plan) -> CapacityAnswer:
     """Say whether the VMs fit after the node failures that the plan must tolerate."""
     tolerated = plan.capacity.node_failures_to_tolerate
-    state = next(
-        (nodes_down for nodes_down in capacity_by_nodes_down(plan) if nodes_down.down == tolerated),
-        None,
-    )
+    state = next((state for state in capacity_by_nodes_down(plan) if state.down == tolerated), None)
     scenario = f"With {pluralize(tolerated, 'node')} down" if tolerated else "With all nodes up"
     if state is None:
         reason = (
@@ -110,10 +108,11 @@ def capacity_answer(plan: Plan) -> CapacityAnswer:
             f"{pluralize(len(plan.nodes), 'node')}."
         )
         return CapacityAnswer("fail", "No nodes would remain", scenario, (reason,))
-    meters = (_memory_meter(state), _processor_meter(state), _storage_meter(plan))
+    storage = _storage_meter(plan)
+    meters = (_memory_meter(state), _processor_meter(state), storage)
     unplaced = _describe_unplaced_vms(plan, state)
     shortage = _shortage(plan, state, meters, is_placed=not unplaced)
-    outcome, title = shortage or _without_shortage(plan, state, meters[-1])
+    outcome, title = shortage or _without_shortage(plan, state, storage)
     sentences = (unplaced, pool_warning(plan, [tolerated]), growth_answer(plan), site_answer(plan))
     return CapacityAnswer(outcome, title, scenario, tuple(filter(None, sentences)), meters)
 
@@ -171,9 +170,9 @@ def _processor_meter(state: NodesDown) -> Meter:
 
 def _storage_meter(plan: Plan) -> Meter:
     """Measure the fullest volume, because a VM cannot use the free space of another one."""
-    spaces = [
-        space for space in (*volume_spaces(plan), *unplaced_spaces(plan)[1:]) if space.taken_gib
-    ]
+    # Disks without a volume must fit somewhere, so the total of all volumes is then measured too.
+    overall_total = unplaced_spaces(plan)[1:]
+    spaces = [space for space in (*volume_spaces(plan), *overall_total) if space.taken_gib]
     known_spaces = [space for space in spaces if space.room_gib and not space.undecided]
     fullest = max(known_spaces, key=_fullness, default=None)
     # A volume with missing values may be fuller still, so only a shortfall is then certain.
@@ -209,7 +208,8 @@ def _is_overallocated(plan: Plan) -> bool:
 
 def _describe_unplaced_vms(plan: Plan, state: NodesDown) -> str:
     """Return a sentence on the VMs that find no node although the totals suffice, or ""."""
-    if state.fits is False or state.memory.spare_gib is None:
+    totals_fall_short = state.fits is False  # None means that a value is missing
+    if totals_fall_short or state.memory.spare_gib is None:
         return ""
     tolerance = placement_tolerance(plan)
     if not tolerance.placement.not_placed:

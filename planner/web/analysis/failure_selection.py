@@ -80,35 +80,36 @@ class PartLinks:
 
 
 def read_selection(plan: Plan, query: QueryDict) -> Selection:
-    """Parse the repeatable ``lose`` query parameter and ``how`` into a ``Selection``.
-
-    URLs from earlier versions are also accepted. They use ``node`` for a drain, and ``past`` and
-    ``then`` for the quorum simulator.
-    """
-    how = query.get("how", AT_ONCE)
-    texts = query.getlist("lose")
-    if "node" in query:
-        how = DRAIN
-        texts = [f"node:{name}" for name in query.getlist("node") if name]
-    elif "past" in query or "then" in query:
-        texts, how = _parse_legacy_events(plan, query)
-    parts: dict[Component, None] = {}
-    errors: dict[str, str] = {}
-    for text in texts[:MAX_SELECTED]:
-        text = text[:LONGEST].replace("\0", "").strip(", ")
+    """Parse the repeatable ``lose`` query parameter and ``how`` into a ``Selection``."""
+    texts, how = _read_parameters(plan, query)
+    cleaned_texts = [text[:LONGEST].replace("\0", "").strip(", ") for text in texts[:MAX_SELECTED]]
+    parts: list[Component] = []
+    errors = []
+    for text in dict.fromkeys(filter(None, cleaned_texts)):
         try:
-            parts |= dict.fromkeys(_resolve_components(plan, text) if text else ())
+            parts += _resolve_components(plan, text)
         except UnknownComponentError as error:
-            errors[text] = str(error)
+            errors.append(str(error))
+
+    parts = list(dict.fromkeys(parts))
     if how == DRAIN:
-        parts = {part: None for part in parts if part.kind == "node"}
+        parts = [part for part in parts if part.kind == "node"]
     if len(parts) > MAX_SELECTED or len(texts) > MAX_SELECTED:
-        errors[""] = f"You can select up to {MAX_SELECTED} components."
-    return Selection(
-        tuple(parts)[:MAX_SELECTED],
-        how if how in MODES else AT_ONCE,
-        " ".join(errors.values()),
-    )
+        errors.append(f"You can select up to {MAX_SELECTED} components.")
+    return Selection(tuple(parts[:MAX_SELECTED]), how, " ".join(errors))
+
+
+def _read_parameters(plan: Plan, query: QueryDict) -> tuple[list[str], str]:
+    """Return the values of ``lose`` and ``how``, translating URLs from earlier versions.
+
+    Those use ``node`` for a drain, and ``past`` and ``then`` for the quorum simulator.
+    """
+    if "node" in query:
+        return [f"node:{name}" for name in query.getlist("node") if name], DRAIN
+    if "past" in query or "then" in query:
+        return _parse_legacy_events(plan, query)
+    how = query.get("how", AT_ONCE)
+    return query.getlist("lose"), how if how in MODES else AT_ONCE
 
 
 def _parse_legacy_events(plan: Plan, query: QueryDict) -> tuple[list[str], str]:
@@ -162,21 +163,16 @@ def component_choices(plan: Plan, selection: Selection) -> list[tuple[str, list[
         for part in components_of(plan)
         if part not in selection.parts and (selection.how != DRAIN or part.kind == "node")
     ]
-    groups = (
-        (
-            title,
-            [
-                (str(part), components_title(part))
-                for part in selectable_parts
-                if part.kind in kinds
-            ],
-        )
-        for title, kinds in GROUPS.items()
-    )
-    return [(title, choices) for title, choices in groups if choices]
+    groups = []
+    for title, kinds in GROUPS.items():
+        parts = [part for part in selectable_parts if part.kind in kinds]
+        if parts:
+            groups.append((title, [(str(part), components_title(part)) for part in parts]))
+    return groups
 
 
 def components_title(*parts: Component) -> str:
     """Name the components at the start of a sentence, keeping the spelling of their own names."""
-    text, first = components_text(parts), parts[0]
-    return text if first.names and text.startswith(first.last) else text[0].upper() + text[1:]
+    text = components_text(parts)
+    starts_with_own_name = parts[0].names and text.startswith(parts[0].last)
+    return text if starts_with_own_name else text[0].upper() + text[1:]

@@ -55,11 +55,10 @@ def accept_finding(request: PageRequest, code: UUID) -> HttpResponse:
         if finding.subject in posted_subjects and finding.missing is None
     ]
     # If an object has several findings, the level of its first one counts.
-    levels = {
-        finding.subject: finding.level
-        for finding in reversed(findings)
-        if finding.level in ACCEPTABLE
-    }
+    levels: dict[str, Level] = {}
+    for finding in findings:
+        if finding.level in ACCEPTABLE:
+            levels.setdefault(finding.subject, finding.level)
     subjects = sorted(levels)
     if not subjects:
         return _nothing_to_accept(request, code, findings)
@@ -79,10 +78,10 @@ def accept_finding(request: PageRequest, code: UUID) -> HttpResponse:
     problem = _save_accepted_findings(
         request, opened, (*_other_acceptances(opened.plan, rule, subjects), *accepted)
     )
-    success_message = (
-        "Finding accepted." if len(subjects) == 1 else f"{len(subjects)} findings accepted."
-    )
-    return _respond(request, code, problem, success_message)
+    if problem:
+        return _error_response(request, code, problem)
+    message = "Finding accepted." if len(subjects) == 1 else f"{len(subjects)} findings accepted."
+    return _success_response(request, code, message)
 
 
 def _nothing_to_accept(
@@ -105,7 +104,7 @@ def _nothing_to_accept(
         )
     else:
         message = "This finding has already been resolved, so you don't need to accept it."
-    return _respond(request, code, message, "")
+    return _error_response(request, code, message)
 
 
 @plan_page
@@ -117,7 +116,9 @@ def withdraw_acceptance(request: PageRequest, code: UUID) -> HttpResponse:
     if len(others) == len(opened.plan.accepted):
         raise Http404
     problem = _save_accepted_findings(request, opened, others)
-    return _respond(request, code, problem, "Acceptance withdrawn.")
+    if problem:
+        return _error_response(request, code, problem)
+    return _success_response(request, code, "Acceptance withdrawn.")
 
 
 def _other_acceptances(
@@ -156,21 +157,20 @@ def _save_accepted_findings(
     return ""
 
 
-def _respond(request: PageRequest, code: UUID, problem: str, success_message: str) -> HttpResponse:
-    """Show the error ``problem``, or else the success message, and redirect the user back.
-
-    For an htmx request, show the error in the findings panel or, on success, make the page's form
-    refresh its findings.
-    """
+def _error_response(request: PageRequest, code: UUID, message: str) -> HttpResponse:
+    """Redirect back with the message or, for htmx, show it in the findings panel."""
     if wants_fragment(request):
-        if problem:
-            return panel_response([problem])
+        return panel_response([message])
+    messages.warning(request, message)
+    return redirect(read_back_url(request.POST, code))
+
+
+def _success_response(request: PageRequest, code: UUID, message: str) -> HttpResponse:
+    """Redirect back with the message or, for htmx, make the page's form refresh its findings."""
+    if wants_fragment(request):
         check_again = json.dumps({"change": {"target": "#answers"}})
         return HttpResponse(status=204, headers={"HX-Trigger": check_again})
-    if problem:
-        messages.warning(request, problem)
-    else:
-        messages.success(request, success_message)
+    messages.success(request, message)
     return redirect(read_back_url(request.POST, code))
 
 
