@@ -31,9 +31,7 @@ from planner.web.http import PageRequest, read_integer, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
 MAX_SHOWN = 200  # deviations listed on the page; the rest are only counted
-OLD_REPORT_AGE = datetime.timedelta(
-    days=45
-)  # beyond this age, the page points out that a report is old
+OLD_REPORT_AGE = datetime.timedelta(days=45)  # the page points out that an older report is old
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,15 +39,15 @@ class ShownDeviation:
     """A difference between the running cluster and the plan, prepared for the as-built page.
 
     ``number`` is its index in the list of all deviations. ``script`` is the build kit file that
-    corrects the cluster. ``is_taken`` means that the affected values have changed in the plan since
-    the plan was released.
+    corrects the cluster. ``is_changed_in_plan`` means that the affected values have been edited
+    since the revision that the cluster was compared with.
     """
 
     number: int
     deviation: Deviation
     is_new: bool
     script: str
-    is_taken: bool
+    is_changed_in_plan: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,14 +90,14 @@ def _comparison_context(opened: OpenedPlan, report: ClusterReport) -> dict[str, 
     result = cluster_reports.result_of(report)
     release = cluster_reports.latest_build_release(row)
     number = report.compared_with or row.version
-    released_plan = plan_as_of(row, number, opened.plan)
+    compared_plan = plan_as_of(row, number, opened.plan)
     read_at = datetime.datetime.fromisoformat(result.read_at)
     return {
         "result": result,
         "read_at": read_at,
         "is_old": datetime.datetime.now(datetime.UTC) - read_at > OLD_REPORT_AGE,
         "summary": summary(result),
-        "groups": list(_groups(opened, result, released_plan)),
+        "groups": list(_groups(opened, result, compared_plan)),
         "urgent": sum(deviation.needs_action for deviation in result.deviations),
         "harmless": sum(not deviation.needs_action for deviation in result.deviations),
         "more": max(0, len(result.deviations) - MAX_SHOWN),
@@ -112,20 +110,22 @@ def _comparison_context(opened: OpenedPlan, report: ClusterReport) -> dict[str, 
     }
 
 
-def _groups(opened: OpenedPlan, result: AsBuilt, released_plan: Plan) -> Iterator[DeviationGroup]:
+def _groups(opened: OpenedPlan, result: AsBuilt, compared_plan: Plan) -> Iterator[DeviationGroup]:
     """Yield the deviations from the plan in two groups: those that need action, then the rest.
 
-    ``result`` compares the running cluster with ``released_plan``. An empty group is skipped.
+    ``result`` compares the running cluster with ``compared_plan``. An empty group is skipped.
     """
     scripts = _scripts(opened, result.deviations)
     urgent_rows = []
     harmless_rows = []
     for number, deviation in enumerate(result.deviations[:MAX_SHOWN]):
-        is_taken = bool(deviation.values) and all(
-            differs(released_plan, opened.plan, value) for value in deviation.values
+        is_changed_in_plan = bool(deviation.values) and all(
+            differs(compared_plan, opened.plan, value) for value in deviation.values
         )
         script = scripts.get(deviation.script, "")
-        row = ShownDeviation(number, deviation, result.is_new(deviation), script, is_taken)
+        row = ShownDeviation(
+            number, deviation, result.is_new(deviation), script, is_changed_in_plan
+        )
         if deviation.needs_action:
             urgent_rows.append(row)
         else:
@@ -165,19 +165,23 @@ def take_over(request: PageRequest, code: UUID, cluster_report: UUID) -> HttpRes
     result = cluster_reports.result_of(report)
     selection = request.POST.get("deviation", "")
     number = read_integer(selection, -1)
-    if not (selection == "all" or 0 <= number < len(result.deviations)):
+    if selection == "all":
+        values = None  # ``plan_after`` then copies everything
+        scope = "all values"
+    elif 0 <= number < len(result.deviations):
+        values = result.deviations[number].values
+        scope = "1 difference"
+    else:
         messages.error(
             request,
             "The plan was not updated because the selected difference is not in the report.",
         )
         return redirect(report)
-    values = None if selection == "all" else result.deviations[number].values
     try:
         plan = cluster_reports.plan_after(opened.plan, report, values)
     except RefusedReportError as error:
         messages.error(request, f"The plan was not updated. {error}")
         return redirect(report)
-    scope = "all values" if values is None else "1 difference"
     description = f"Updated the plan with {scope} from cluster {result.cluster}"
     row = save_from_button(request, opened, plan, summary=description, save=save_plan)
     if row is not None:

@@ -1,6 +1,6 @@
 """The form that asks which hardware is being ordered: a known model or values entered by hand."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
@@ -8,11 +8,12 @@ from django import forms
 from django.utils import timezone
 
 from planner.core.formatting import and_list
-from planner.core.hardware import HardwareKey, LikeParts, change_parts, with_model
+from planner.core.hardware import HardwareKey, HardwareModel, LikeParts, change_parts, with_model
 from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.schema import Certification, Nic, Node
 from planner.schema.field_info import FieldInfo
+from planner.schema.fields import Version
 from planner.services.known_models import KnownModel
 from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_field
 from planner.web.findings.question_list import OpenQuestion
@@ -118,6 +119,7 @@ class HardwareForm(QuestionForm):
         if not values.get("status") and (day or values.get("catalog_url")):
             self.add_error("status", "Select a certification result, or clear the date and URL.")
         model_key = next(key for key, question in self.values.items() if question.field == "model")
+        # An invalid entry is absent from the cleaned data, and already has its own error.
         is_model_blank = model_key in values and values[model_key] is None
         if values.get("status") and is_model_blank:
             self.add_error(model_key, "Enter the model that you looked up.")
@@ -134,14 +136,13 @@ class HardwareForm(QuestionForm):
 
         def update_part(key: HardwareKey, part: Any) -> Any:
             if isinstance(part, Nic) and not part.model and self._covers_node_of(key):
-                for nic_model in nic_models:
-                    if nic_model.part.speed_gbps == part.speed_gbps:
-                        return with_model(part, nic_model, version)
-            elif key in self.hardware.parts:
-                if model:
-                    part = with_model(part, model, version)
-                if self.is_looked_up:
-                    part = replace(part, certification=self._build_certification(part))
+                return _with_model_of_same_speed(part, nic_models, version)
+            if key not in self.hardware.parts:
+                return part
+            if model:
+                part = with_model(part, model, version)
+            if self.is_looked_up:
+                part = replace(part, certification=self._build_certification(part))
             return part
 
         return super().apply_to_plan(change_parts(plan, update_part))
@@ -158,6 +159,13 @@ class HardwareForm(QuestionForm):
             return Certification(note=old.note) if old.note else None
         new["checked_on"] = new["checked_on"] or timezone.localdate().isoformat()
         return replace(old, windows_server=self.hardware.version, **new)
+
+
+def _with_model_of_same_speed(nic: Nic, models: Iterable[HardwareModel], version: Version) -> Any:
+    for model in models:
+        if model.part.speed_gbps == nic.speed_gbps:
+            return with_model(nic, model, version)
+    return nic
 
 
 def _sizes(part: object) -> list[tuple[float | None, str]]:

@@ -1,4 +1,9 @@
-"""Forms for answering an open question and for sending questions to someone by link."""
+"""Forms for answering an open question and for sending questions to someone by link.
+
+An ``OpenQuestion`` asks for one or more values. Each value is an instance of the ``Question``
+model, which names a field and the paths of the objects (``places``) that one answer applies to. It
+has a primary key only if it was sent by link. A custom question is free text and has no places.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -118,6 +123,7 @@ class QuestionForm(forms.Form):
             uses_suggestion = FILL in self.data and answer is None and key in self.free_addresses
             if uses_suggestion:
                 answer = self.free_addresses[key]
+            # An answer from a link is prefilled, so it must be applied even if nobody edited it.
             is_from_link = bool(value.pk)
             if is_from_link or uses_suggestion or key in self.changed_data:
                 for place in value.places:
@@ -206,7 +212,7 @@ def _value_field(value: Question, plan: Plan | None) -> forms.Field:
     if value.value is not None:
         annotation = field_annotations(part_class)[value.field]
         original = plan_json.part_from_document(annotation, value.value)
-    # A value that is already in the plan takes precedence over the answer.
+    # The plan takes precedence over the answer. If its objects disagree, the field starts empty.
     if plan and (plan_values := _values_in_plan(plan, value)):
         original = plan_values.pop() if len(plan_values) == 1 else None
     return wizard_field(part_class, value.field, original, plan)
@@ -300,15 +306,10 @@ class QuestionLinkForm(PublicLinkForm):
         super().__init__(data, initial={"label": recipient, "picked": picked})
         self.questions = {question.slug: question for question in questions if question.values}
         choices: forms.MultipleChoiceField = self.fields["picked"]  # type: ignore[assignment]
-        choices.choices = [
-            (
-                slug,
-                f"{question.title} (sent to {sent_to[slug]})"
-                if slug in sent_to
-                else question.title,
-            )
-            for slug, question in self.questions.items()
-        ]
+        labels = {slug: question.title for slug, question in self.questions.items()}
+        for slug in labels.keys() & sent_to.keys():
+            labels[slug] += f" (sent to {sent_to[slug]})"
+        choices.choices = list(labels.items())
         if not self.questions:
             choices.widget = forms.MultipleHiddenInput()
 

@@ -30,6 +30,7 @@ def select_report(newest_first: Sequence[Report], code: UUID | None) -> Report |
 def _report_or_404(
     opened: OpenedPlan, report: UUID | None = None, cluster_report: UUID | None = None
 ) -> ValidationFile | ClusterReport:
+    """Load the report that the URL names: ``report`` for validation, or ``cluster_report``."""
     if report:
         return get_object_or_404(
             opened.filter_visible(opened.row.validation_files.all()), code=report
@@ -59,7 +60,7 @@ def remove(request: PageRequest, /, code: UUID, **report: UUID) -> HttpResponse:
     if not opened.editable:
         raise Http404
     file = _report_or_404(opened, **report)
-    page = "plan-validation" if "report" in report else "plan-validation-as-built"
+    page = "plan-validation" if isinstance(file, ValidationFile) else "plan-validation-as-built"
     if request.method == "POST":
         validation.remove_report(file=file, by=request.user)
         messages.success(request, f"{file.file_name} removed.")

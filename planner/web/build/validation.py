@@ -77,6 +77,16 @@ ICONS = {
     ReportedOutcome.OTHER: ExpectedOutcome.UNDECIDED,
     ReportedOutcome.SUCCESS: ExpectedOutcome.PASS,
 }
+FORECAST_LABELS = {
+    ExpectedOutcome.FAIL: "will fail",
+    ExpectedOutcome.WARN: "will warn",
+    ExpectedOutcome.PASS: "will pass",
+}
+RESULT_LABELS = {
+    ExpectedOutcome.FAIL: "failed",
+    ExpectedOutcome.WARN: "with warnings",
+    ExpectedOutcome.PASS: "passed",
+}
 NOT_RUN = ExpectedOutcome.NOT_RUN
 NO_RESULTS = ValidationReport(machines=(), started="", completed="", results=())
 
@@ -99,8 +109,9 @@ class ShownTest:
 
     @property
     def sign(self) -> ExpectedOutcome:
+        """Return the icon for the test's reported result."""
         result = self.test.result
-        return ICONS.get(result.outcome if result else ReportedOutcome.NOT_RUN, NOT_RUN)
+        return ICONS.get(result.outcome, NOT_RUN) if result else NOT_RUN
 
     @property
     def notes(self) -> list[str]:
@@ -196,7 +207,8 @@ def _groups(
     tests: defaultdict[str | None, list[ShownTest]] = defaultdict(list)
     for compared_test in compare_with_forecast(expected, results or NO_RESULTS):
         shown_test = ShownTest(compared_test, links)
-        tests[compared_test.match if results else shown_test.forecast].append(shown_test)
+        group_key = compared_test.match if results else shown_test.forecast
+        tests[group_key].append(shown_test)
     return [
         TestGroup(key, title, meaning, tests[key])
         for key, (title, meaning) in GROUPS.items()
@@ -208,14 +220,8 @@ def _figures(groups: list[TestGroup], *, has_results: bool) -> list[tuple[str, s
     """Return the outcome, label and number of the tests that fail, warn and pass."""
     tests = (test for group in groups for test in group.tests)
     counts = Counter(test.sign if has_results else test.forecast for test in tests)
-    return [
-        (outcome, reported if has_results else predicted, counts[outcome])
-        for outcome, predicted, reported in (
-            (ExpectedOutcome.FAIL, "will fail", "failed"),
-            (ExpectedOutcome.WARN, "will warn", "with warnings"),
-            (ExpectedOutcome.PASS, "will pass", "passed"),
-        )
-    ]
+    labels = RESULT_LABELS if has_results else FORECAST_LABELS
+    return [(outcome, text, counts[outcome]) for outcome, text in labels.items()]
 
 
 def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport) -> tuple[str, ...]:
