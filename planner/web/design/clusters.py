@@ -63,6 +63,7 @@ class SplitForm(forms.Form):
         values = self.cleaned_data
         entered = {group: values[field] for field, group in self.groups.items()}
         names = {group: name for group, name in entered.items() if name and name != group}
+        # Keep the stored names of groups that the form did not show.
         others = {group: name for group, name in self.split.names.items() if group not in entered}
         return ClusterSplit(by=values["by"], names={**others, **names})
 
@@ -79,18 +80,12 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         split = form.get_split()
         change_settings(opened.row, lambda settings: replace(settings, clusters=split))
         return redirect(request.path)
+    clusters = overview.clusters.apart
     context = {
         **page_context(opened, overview),
         "form": form,
         "currency": overview.settings.costs.currency,
-        "databases": next(
-            (
-                sized_cluster
-                for sized_cluster in overview.clusters.apart
-                if DATABASES in sized_cluster.groups
-            ),
-            None,
-        ),
+        "databases": next((cluster for cluster in clusters if DATABASES in cluster.groups), None),
         "can_create": opened.editable and 1 < len(overview.parts) <= MAX_CLUSTERS,
     }
     return render(request, "design/clusters.html", context)

@@ -44,7 +44,7 @@ class HardwareLine:
     number: int
     devices: ModelGroup
     offers: list[tuple[LibraryItem, str]]  # with certification status for the plan's version
-    is_kept: bool  # the library already has everything that the plan says about this model
+    is_in_library: bool  # with everything that the plan says about this model
 
     @property
     def name(self) -> str:
@@ -76,40 +76,39 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     """
     opened = _open_editable_plan_or_404(request, code)
     if request.method != "POST":
-        return _render_page(request, opened, only=request.GET.get("of", ""))
+        return _render_page(request, opened, owner_name=request.GET.get("of", ""))
 
-    only = request.POST.get("of", "")
+    owner_name = request.POST.get("of", "")
     version = read_version(request, opened.row)
     opened = replace(opened, plan=plan_as_of(opened.row, version, opened.plan))
-    lines, _ = _hardware_lines(opened, only, data=request.POST)
+    lines, _ = _hardware_lines(opened, owner_name, data=request.POST)
     if "keep" in request.POST:
         _save_to_library(request, opened, lines)
     else:
-        _apply_from_library(request, opened, lines, only)
-    return redirect(
-        reverse("plan-servers-library", args=[code], query={"of": only} if only else None)
-    )
+        _apply_from_library(request, opened, lines, owner_name)
+    query = {"of": owner_name} if owner_name else None
+    return redirect(reverse("plan-servers-library", args=[code], query=query))
 
 
 def _render_page(
     request: PageRequest,
     opened: OpenedPlan,
-    only: str = "",
+    owner_name: str = "",
     keep_form: TemplateForm | None = None,
     add_form: AddTemplateForm | None = None,
 ) -> HttpResponse:
     search = request.GET.get("library", "")
-    lines, library_size = _hardware_lines(opened, only, search)
+    lines, library_size = _hardware_lines(opened, owner_name, search)
     entries = _team_templates(opened)
     vm = request.GET.get("vm", "")
-    first = f"vm/{vm}" if vm else f"node/{only}"
+    preselected_part = f"vm/{vm}" if vm else f"node/{owner_name}"
     context = {
-        "keep_form": keep_form or TemplateForm(plan=opened.plan, first=first),
+        "keep_form": keep_form or TemplateForm(plan=opened.plan, first=preselected_part),
         "add_form": add_form or AddTemplateForm(entries=entries),
         "can_add": entries.exists(),
         "row": opened.row,
         "lines": lines,
-        "only": only,
+        "only": owner_name,
         "search": search,
         "library_size": library_size,
         "can_take": any(line.offers for line in lines),
@@ -180,15 +179,15 @@ def add_template(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _hardware_lines(
-    opened: OpenedPlan, only: str, search: str = "", data: Mapping[str, Any] | None = None
+    opened: OpenedPlan, owner_name: str, search: str = "", data: Mapping[str, Any] | None = None
 ) -> tuple[list[HardwareLine], int]:
     """Return a ``HardwareLine`` for each hardware model in the plan, and the library's size.
 
-    The size is the number of entries in the team's hardware library, and is given only if there are
-    too many to list. ``search`` is the text to search the library for, and ``data`` holds the
-    submitted choice of library entry for each line.
+    The size is 0 unless the library has too many entries to list. ``owner_name`` optionally limits
+    the lines to one node or array. ``search`` is the text to search the library for, and ``data``
+    holds the submitted choice of library entry for each line.
     """
-    groups = group_by_model(opened.plan, only)
+    groups = group_by_model(opened.plan, owner_name)
     lookups = []
     for number, devices in enumerate(groups):
         device_class, _, model = devices.group
@@ -229,18 +228,17 @@ def _certification_text(library_item: LibraryItem, version: str | None) -> str:
 
 
 def _save_to_library(request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine]) -> None:
-    selected_lines = [
-        line for line in lines if str(line.number) == request.POST["keep"] and line.name
-    ]
-    models = [model_of(line.devices.first).without_notes() for line in selected_lines]
-    if not models:
+    line_by_number = {str(line.number): line for line in lines}
+    line = line_by_number.get(request.POST["keep"])
+    if line is None or not line.name:
         raise Http404
-    library.save_hardware_models(team=opened.row.team, models=models, by=request.user)
-    messages.success(request, f"{selected_lines[0].name} was saved to the team library.")
+    model = model_of(line.devices.first).without_notes()
+    library.save_hardware_models(team=opened.row.team, models=[model], by=request.user)
+    messages.success(request, f"{line.name} was saved to the team library.")
 
 
 def _apply_from_library(
-    request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine], only: str
+    request: PageRequest, opened: OpenedPlan, lines: list[HardwareLine], owner_name: str
 ) -> None:
     item_by_group = {}
     for line in lines:
@@ -251,7 +249,7 @@ def _apply_from_library(
         messages.error(request, "Select hardware from the library first.")
         return
     models = {group: item.model for group, item in item_by_group.items()}
-    plan = replace_models(opened.plan, models, only)
+    plan = replace_models(opened.plan, models, owner_name)
     row = save_from_button(request, opened, plan, "Applied hardware models from the library")
     if row is None:
         return

@@ -117,12 +117,13 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         pools=stored.settings.pools,
         vms=overview.existing.counted,
     )
+    has_team_price_list = len(overview.servers) > len(stored.settings.servers)
     servers = ServersForm(
         server_data,
         posted_files(request) if is_posted else None,
         settings=stored.settings,
         currency=overview.settings.costs.currency,
-        is_optional=len(overview.servers) > len(stored.settings.servers),
+        is_optional=has_team_price_list,
     )
     if is_posted and sizing_data is not None and sizing.is_valid():
         return _save_sizing(request, opened, sizing)
@@ -192,14 +193,10 @@ def _build_shown_choices(overview: MoveOverview) -> Iterator[ShownChoice]:
         with_names = rank == RANKS[0] and len(plan.vms) <= MAX_NAMED
         chart = failure_chart(failures[0], plan) if failures else SafeString("")
         outcomes = tuple(_show_failure(restarts, with_names=with_names) for restarts in failures)
-        shown_choice = ShownChoice(rank, choice, outcomes, chart)
         has_pool = overview.to_size.storage.type == "storage_spaces_direct"
         has_drives = has_pool and is_bare(overview.plan)
-        yield (
-            replace(shown_choice, drives=(drives_for(plan, choice.nodes),))
-            if has_drives
-            else shown_choice
-        )
+        drives = (drives_for(plan, choice.nodes),) if has_drives else ()
+        yield ShownChoice(rank, choice, outcomes, chart, drives)
 
 
 def _show_failure(outcome: Restarts, *, with_names: bool) -> ShownFailure:

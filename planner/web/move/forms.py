@@ -97,7 +97,8 @@ class SizingForm(forms.Form):
         edited that ratio in the plan, the form starts from the edited value instead.
         """
         plan_ratio = self.policy.vcpus_per_core_limit or USUAL_RATIOS["general"]
-        follows_pools = plan_ratio in (pools.given, self._overall_ratio(plan, pools))
+        last_saved_ratio = pools.given
+        follows_pools = plan_ratio in (last_saved_ratio, self._overall_ratio(plan, pools))
         self.fields["ratio"] = ParsedField(
             read=partial(parse_positive_number, words=VCPUS_PER_CORE.amounts.words),
             show=show_number,
@@ -328,7 +329,7 @@ class ServersForm(UploadForm):
         return replace(current, servers=self.servers, servers_on=today, costs=costs)
 
     def _read_price_list(self) -> tuple[ServerOffer, ...]:
-        """Return the servers from the uploaded file or the pasted rows."""
+        """Return the servers from the uploaded file or the pasted rows, and set ``report``."""
         file: UploadedFile[Any] | None = self.cleaned_data.get("file")
         rows = self.cleaned_data.get("rows", "")
         field = "file" if file else "rows"
@@ -336,7 +337,8 @@ class ServersForm(UploadForm):
             return ()
         try:
             servers, report = read_servers(file.read() if file else rows.encode())
-            if file or rows.split() != self.initial["rows"].split():
+            is_new_or_edited = file or rows.split() != self.initial["rows"].split()
+            if is_new_or_edited:
                 self.report = report
             return servers
         except FaultyListError as error:

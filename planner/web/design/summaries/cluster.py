@@ -77,7 +77,11 @@ def tolerated_node_failures(plan: Plan) -> int | None:
 
 
 def _rate_outcomes(plan: Plan, outcomes: Table) -> Iterator[list[tuple[str, TableCell, str]]]:
-    """Yield each row of outcomes as the label, content and rating of its cells."""
+    """Yield each row of outcomes as the label, content and rating of its cells.
+
+    The table has one row for each of the ``vote_failures``. The first cell says what fails and has
+    no rating. The others give the outcome if that happens all at once, and one after another.
+    """
     for cells, row in zip(outcomes.labeled_rows, vote_failures(plan), strict=False):
         ratings = [
             "warn" if _keeps_quorum_only(plan, row.max_nodes, fate) else RATINGS[fate]
@@ -87,6 +91,7 @@ def _rate_outcomes(plan: Plan, outcomes: Table) -> Iterator[list[tuple[str, Tabl
 
 
 def _keeps_quorum_only(plan: Plan, down: int, fate: ClusterFate) -> bool:
+    """Return whether the cluster runs with ``down`` nodes failed, but its volumes may not."""
     return fate is ClusterFate.RUNS and loses_pool_volumes(plan, down)
 
 
@@ -103,15 +108,20 @@ def _explain_outcomes(plan: Plan, outcomes: Table) -> Iterator[str]:
         yield "“Keeps quorum only” means that the cluster runs, but its VMs can lose their storage."
     yield outcomes.note
     sentences = list(vote_tables(plan).sentences)
-    counting = initial_votes(plan).counting
-    one_left = LostVotes(len(counting.may_vote) - 1, witness=True)
-    if dynamic_witness(plan) and successive_failures(counting).get(one_left) is ClusterFate.CHANCE:
+    if dynamic_witness(plan) and _fate_of_last_node(plan) is ClusterFate.CHANCE:
         sentences.append(
             "One node can outlast the witness only if the witness fails while at least two nodes "
             "are up. The cluster then gives the vote to one of the last two nodes, and keeps "
             "running if the other one fails."
         )
     yield " ".join(sentences)
+
+
+def _fate_of_last_node(plan: Plan) -> ClusterFate | None:
+    """Return the outcome if the witness and all nodes but one fail, one after another."""
+    counting = initial_votes(plan).counting
+    lost_votes = LostVotes(len(counting.may_vote) - 1, witness=True)
+    return successive_failures(counting).get(lost_votes)
 
 
 def _witness(plan: Plan, votes: VoteTable) -> tuple[str, str] | None:

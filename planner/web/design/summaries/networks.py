@@ -39,6 +39,12 @@ def _figures(plan: Plan) -> Iterator[Figure]:
     )
     if fibre_channel_count:
         yield count_figure(fibre_channel_count, "Fibre Channel switch", "Fibre Channel switches")
+    yield _nic_speeds(plan), "NIC speed"
+
+
+def _nic_speeds(plan: Plan) -> str:
+    """List the distinct speeds, provided that every NIC has one."""
     speeds = sorted({nic.speed_gbps or 0 for node in plan.nodes for nic in node.nics})
-    text = and_list(f"{speed:g}" for speed in speeds)
-    yield f"{text}\u202fGbit/s" if speeds and all(speeds) else NOT_KNOWN, "NIC speed"
+    if not speeds or 0 in speeds:
+        return NOT_KNOWN
+    return and_list(f"{speed:g}" for speed in speeds) + "\u202fGbit/s"

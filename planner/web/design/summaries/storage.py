@@ -51,18 +51,15 @@ def summarize(plan: Plan) -> Summary:
         return Summary()
     spaces = {space.volume.name: space for space in volume_spaces(plan)}
     rows = [_volume_row(plan, volume, spaces.get(volume.name)) for volume in storage.volumes]
-    paths = (
-        iscsi_sessions.expected_paths(plan)
-        if any(array.ports for array in storage.arrays)
-        else None
-    )
-    space = (*_pool_panels(plan), *_array_panels(plan))
+    has_ports = any(array.ports for array in storage.arrays)
+    paths = iscsi_sessions.expected_paths(plan) if has_ports else None
+    capacity_panels = (*_pool_panels(plan), *_array_panels(plan))  # shown on two tabs
     return Summary(
         tuple(_figures(plan)),
         (
             Panel("Storage paths", "ports", tables=tidy(paths) if paths else ()),
-            *space,
-            *(replace(panel, tab="volumes") for panel in space),
+            *capacity_panels,
+            *(replace(panel, tab="volumes") for panel in capacity_panels),
         ),
         {"volumes": rows, "volume_note": _volume_note(plan)},
     )
@@ -80,7 +77,8 @@ def _size_text(size_gib: float | None, otherwise: str = NOT_SET, *, with_gib: bo
 
 def _figures(plan: Plan) -> Iterator[Figure]:
     volumes = plan.storage.volumes
-    spaces = [*volume_spaces(plan), *unplaced_spaces(plan)[:1]]
+    disks_without_volume = unplaced_spaces(plan)[:1]
+    spaces = [*volume_spaces(plan), *disks_without_volume]
     used_gib = _total(None if space.undecided else space.taken_gib for space in spaces)
     for_vms = [space for space in spaces if space.volume.purpose == "csv" or space.taken_gib]
     capacity_gib = _total(volume_space.volume.size_gib for volume_space in for_vms)
@@ -168,9 +166,9 @@ def _pool_panels(plan: Plan) -> Iterator[Panel]:
             ]
             note = "Usable and unassigned capacity assume the current resiliency of the volumes."
         table = pool_table(pool)
-        raw = replace(table.headings[-1], label="Raw GiB")
-        tables = (replace(table, headings=(*table.headings[:-1], raw)),)
-        yield Panel("Storage pool", "storage", tuple(facts), tables, note=note)
+        item_heading, size_heading = table.headings
+        table = replace(table, headings=(item_heading, replace(size_heading, label="Raw GiB")))
+        yield Panel("Storage pool", "storage", tuple(facts), (table,), note=note)
 
 
 def _drives(node: Node) -> Iterator[Setting]:
@@ -199,6 +197,7 @@ def _array_panels(plan: Plan) -> Iterator[Panel]:
         array, spare_gib = space.array, space.spare_gib
         controllers = len({port.controller for port in array.ports} - {None})
         controller_text = f" on {pluralize(controllers, 'controller')}" if controllers else ""
+        # The panel leaves out facts without a text, such as a size of 0.
         facts = (
             ("Ports", f"{len(array.ports)}{controller_text}" if array.ports else None),
             ("Usable capacity", _size_text(array.usable_gib, with_gib=True)),
