@@ -88,12 +88,14 @@ class PlanLinks:
         field = names_in(missing) if missing else []
         for spec in section.lists:
             depth = len(spec.place)
-            if tuple(names[:depth]) != spec.place or len(names) <= depth:
+            is_within_list = tuple(names[:depth]) == spec.place and len(names) > depth
+            if not is_within_list:
                 continue
-            index = self._index_by_name[spec.place].get(names[depth].casefold())
+            item_name, *nested_names = names[depth:]
+            index = self._index_by_name[spec.place].get(item_name.casefold())
             if index is not None:
                 url = reverse("plan-item", args=[self.code, section.page, spec.slug, index + 1])
-                anchor = self._item_anchor(spec, index, names[depth + 1 :], field)
+                anchor = self._item_anchor(spec, index, nested_names, field)
                 return f"{url}{anchor}"
         return _url_in_section(self.code, section, names, field)
 
@@ -103,6 +105,8 @@ class PlanLinks:
         A pattern looks like ``nodes/*/nics/*/model``. The URL leads to the value's grid cell or, if
         no grid has a column for it, to its field on the item's page.
         """
+        # In the example, the item pattern is "nodes/*/nics/*" and the field is "model". The subject
+        # is the first NIC whose model is assumed, such as "nodes/HV01/nics/NIC1".
         pattern_steps = names_in(pattern)
         last_wildcard = max(index for index, step in enumerate(pattern_steps) if step == "*")
         item_depth = last_wildcard + 1
@@ -111,9 +115,9 @@ class PlanLinks:
         subject = path(*names_in(self._first_assumed[pattern])[:item_depth])
         section = section_of(subject, field)
         for spec in section.grids:
-            if spec.pattern == item_pattern and (
-                url := self._cell_url(section, spec, subject, field)
-            ):
+            if spec.pattern != item_pattern:
+                continue
+            if url := self._cell_url(section, spec, subject, field):
                 return url
         return self.url_of(subject, field)
 
@@ -149,7 +153,10 @@ class PlanLinks:
         return reverse("plan", args=[self.code])
 
     def _item_anchor(self, spec: ListSpec, index: int, names: list[str], field: list[str]) -> str:
-        """Return the URL fragment on an item's page. ``names`` may lead to a nested item."""
+        """Return the URL fragment for a field on an item's page, such as that of a node.
+
+        ``names`` leads to a nested item, as in ``["nics", "NIC1"]``, or is empty.
+        """
         nested_lists = [nested_spec.name for nested_spec in spec.rows]
         if len(names) > 1 and names[0] in nested_lists:
             list_name, name = names[:2]

@@ -95,10 +95,12 @@ def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[Question
     for finding in findings:
         if finding.missing is None:
             continue
-        section, part, name = key = question_key(finding.subject, finding.missing)
+        key = question_key(finding.subject, finding.missing)
         if key not in questions:
-            rank = _rank(BY_SLUG[section], finding.subject, part, name)
-            questions[key] = Question(label(part, name), BY_SLUG[section], rank)
+            section_slug, class_name, field_name = key
+            section = BY_SLUG[section_slug]
+            rank = _rank(section, finding.subject, class_name, field_name)
+            questions[key] = Question(label(class_name, field_name), section, rank)
         question = questions[key]
         question.grave = question.grave or finding.rule.worst in GRAVE
         question.findings.append(finding)
@@ -138,18 +140,18 @@ class OpenField:
     more: int
 
 
-def open_fields(places: Iterable[tuple[str, str]], links: PlanLinks) -> list[OpenField]:
-    """Return one ``OpenField`` for each distinct unset field in ``places``.
+def open_fields(missing_values: Iterable[tuple[str, str]], links: PlanLinks) -> list[OpenField]:
+    """Group missing values, each an (object path, field name) pair, by their field."""
+    values_by_field: dict[tuple[str, str], list[tuple[str, str]]] = {}
+    for subject, name in dict.fromkeys(missing_values):
+        values_by_field.setdefault(field_at(subject, name), []).append((subject, name))
 
-    ``places`` holds a (plan object path, field name) pair for each missing value.
-    """
-    objects: dict[tuple[str, str], list[tuple[str, str]]] = {}
-    for subject, name in dict.fromkeys(places):
-        objects.setdefault(field_at(subject, name), []).append((subject, name))
-    return [
-        OpenField(label(*key), _place(*pairs[0], links), len(pairs) - 1)
-        for key, pairs in objects.items()
-    ]
+    fields = []
+    for (class_name, field_name), values in values_by_field.items():
+        subject, name = values[0]
+        first = _place(subject, name, links)
+        fields.append(OpenField(label(class_name, field_name), first, more=len(values) - 1))
+    return fields
 
 
 def _place(subject: str, field: str, links: PlanLinks) -> QuestionPlace:

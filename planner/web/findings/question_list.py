@@ -76,11 +76,8 @@ class OpenQuestion:
     @property
     def answered_by(self) -> str:
         """Return who gave the answers that await review, or "" if there are none."""
-        return (
-            format_answer_author(self.values[0])
-            if self.values and self.values[0].answered_at
-            else ""
-        )
+        has_answer = self.values and self.values[0].answered_at
+        return format_answer_author(self.values[0]) if has_answer else ""
 
     @property
     def is_answered(self) -> bool:
@@ -96,6 +93,7 @@ class OpenQuestion:
 
     @property
     def stage(self) -> Stage:
+        """Return the earliest project stage that needs one of the missing values."""
         missing = [value.field for value in self.values if value.value is None]
         missing += [place.missing or "" for _, place in self.lists]
         if self.hardware and self.hardware.first.certification is None:
@@ -151,7 +149,9 @@ class _Gaps:
 
     def __init__(self, plan: Plan) -> None:
         self.plan = plan
-        # The paths of the objects that one answer applies to, by (what they share, field name).
+        # Each entry is one value to ask for, with the paths of the objects that it applies to. For
+        # example, ("nics/NIC1", "mtu") lists that NIC on every node, while ("nodes/HV01", "serial")
+        # lists only that node.
         self.values: dict[tuple[str, str], list[str]] = {}
         self.lists_by_slug: dict[str, list[tuple[str, QuestionPlace]]] = {}
         self.findings_by_slug: dict[str, list[Finding]] = {}
@@ -160,10 +160,12 @@ class _Gaps:
 
     def add(self, label: str, place: QuestionPlace, findings: list[Finding]) -> None:
         """Record something that ``findings`` report as missing."""
+        # "processor/model" of "nodes/HV01" is the field "model" of "nodes/HV01/processor".
         *nested_steps, field = names_in(place.missing or "")
         subject = "/".join(filter(None, (place.subject, *nested_steps)))
         slug = question_text(*field_at(subject, field)).slug
-        if slug in HARDWARE.values() or "certification" in (*nested_steps, field):
+        is_about_model = slug in HARDWARE.values() or "certification" in (*nested_steps, field)
+        if is_about_model:
             self.findings_by_device.setdefault(place.subject, []).extend(findings)
             return
         self.findings_by_slug.setdefault(slug, []).extend(findings)
@@ -270,6 +272,9 @@ def place_text(places: list[str]) -> str:
 
     Return "" if the paths lead to a group of settings that has no name of its own.
     """
-    first = names_in(places[0]) if places else [""]
-    is_named = first[0] in LISTS or len(first) > 2
+    if not places:
+        return ""
+    # "nodes/HV01" and "storage/volumes/CSV1" have names, but "quorum/witness" does not.
+    steps = names_in(places[0])
+    is_named = steps[0] in LISTS or len(steps) > 2
     return subjects_label(places) if is_named else ""
