@@ -18,19 +18,22 @@ class FieldGroup:
 def arrange_fields(keys: Sequence[str], groups: Sequence[FieldGroup]) -> list[FieldGroup]:
     """Distribute a form's field ``keys`` over ``groups``, leaving out groups without fields.
 
-    Fields that no group names are folded in the first group, unless they are too few.
+    Fields that no group names go to the first group. They are folded, unless they are too few to be
+    worth a fold of their own.
     """
     grouped_keys = {key for group in groups for key in (*group.shown, *group.folded)}
-    ungrouped_keys = (key for key in keys if key not in grouped_keys)
-    always_folded = {key for group in groups for key in group.folded}
-    arranged = []
-    first_group = replace(groups[0], folded=(*groups[0].folded, *ungrouped_keys))
-    for group in (first_group, *groups[1:]):
-        visible_keys = tuple(key for key in group.shown if key in keys)
-        folded = tuple(key for key in group.folded if key in keys)
-        if len(folded) < MIN_FOLDED and always_folded.isdisjoint(folded):
-            visible_keys += folded
-            folded = ()
-        if visible_keys or folded:
-            arranged.append(FieldGroup(group.title, visible_keys, folded))
-    return arranged
+    ungrouped_keys = tuple(key for key in keys if key not in grouped_keys)
+    first, *others = [_limit_to_keys(group, keys) for group in groups]
+    if first.folded or len(ungrouped_keys) >= MIN_FOLDED:
+        first = replace(first, folded=first.folded + ungrouped_keys)
+    else:
+        first = replace(first, shown=first.shown + ungrouped_keys)
+    return [group for group in (first, *others) if group.shown or group.folded]
+
+
+def _limit_to_keys(group: FieldGroup, keys: Sequence[str]) -> FieldGroup:
+    return FieldGroup(
+        group.title,
+        shown=tuple(key for key in group.shown if key in keys),
+        folded=tuple(key for key in group.folded if key in keys),
+    )
