@@ -35,7 +35,7 @@ def places_on_page(plan: Plan, section: PlanSection, subject: str) -> dict[str, 
     """
     if not plan.assumed:
         return {}
-    kinds = {
+    section_patterns = {
         assumption.field
         for assumption in plan.assumed
         if section_of(assumption.field, None) is section
@@ -43,7 +43,7 @@ def places_on_page(plan: Plan, section: PlanSection, subject: str) -> dict[str, 
     return {
         place: assumption
         for place, assumption in assumed_places(plan).items()
-        if assumption.field in kinds and _lies_below(place, subject)
+        if assumption.field in section_patterns and _lies_below(place, subject)
     }
 
 
@@ -53,8 +53,10 @@ def _lies_below(place: str, pattern: str) -> bool:
         return True
     if "*" not in pattern:
         return f"{place}/".startswith(f"{pattern}/")
-    steps = zip_longest(names_in(place), names_in(pattern))
-    return all(pattern_name in (None, "*", name) for name, pattern_name in steps)
+    pattern_names = names_in(pattern)
+    leading_names = names_in(place)[: len(pattern_names)]
+    steps = zip_longest(leading_names, pattern_names)
+    return all(pattern_name in ("*", name) for name, pattern_name in steps)
 
 
 def mark_assumed(
@@ -65,49 +67,49 @@ def mark_assumed(
     Return whether anything was marked. Values that have been edited but not yet saved are not.
     """
     subject = form.subject(plan)
-    places = _with_current_reasons(plan, places_on_page(plan, section, subject))
-    if not places:
+    assumptions = _with_current_reasons(plan, places_on_page(plan, section, subject))
+    if not assumptions:
         return False
-    _mark_fields(form, subject, places)
+    _mark_fields(form, subject, assumptions)
     if form.matrix:
-        _mark_matrix(form.matrix, places)
+        _mark_matrix(form.matrix, assumptions)
         return any(cell.assumed for _, cells in form.matrix for cell in cells)
 
     grid_cells = []
     for grid in grids:
         for common_form in grid.page.common.forms():
-            _mark_common(common_form, grid.spec, places)
+            _mark_common(common_form, grid.spec, assumptions)
         for line in grid.rows:
             if line.row.original is not None:
-                _mark_cells(grid, line, places)
+                _mark_cells(grid, line, assumptions)
                 grid_cells += line.cells
     has_marked_cell = any(cell.assumed for cell in grid_cells)
     return has_marked_cell or any(part_form.assumed for part_form in form.forms())
 
 
-def _with_current_reasons(plan: Plan, places: AssumptionsByPath) -> AssumptionsByPath:
+def _with_current_reasons(plan: Plan, assumptions: AssumptionsByPath) -> AssumptionsByPath:
     """Update the stored reasons. Many paths share an assumption, so each is updated only once."""
-    by_field = {assumption.field: assumption for assumption in places.values()}
+    by_field = {assumption.field: assumption for assumption in assumptions.values()}
     for field, assumption in by_field.items():
         by_field[field] = replace(assumption, reason=current_reason(plan, assumption))
-    return {place: by_field[assumption.field] for place, assumption in places.items()}
+    return {place: by_field[assumption.field] for place, assumption in assumptions.items()}
 
 
-def _mark_fields(form: PageForm, subject: str, places: AssumptionsByPath) -> None:
+def _mark_fields(form: PageForm, subject: str, assumptions: AssumptionsByPath) -> None:
     for block in form.blocks:
         part_path = subject or path(*map(str, block.spec.place))
-        _mark_form(block.form, part_path, places)
+        _mark_form(block.form, part_path, assumptions)
         for rows in block.rows:
             for row in rows:
                 if row.form.original is not None:
                     row_path = path(rows.spec.name, member_name(row.form.original))
-                    _mark_form(row.form, f"{part_path}/{row_path}", places)
+                    _mark_form(row.form, f"{part_path}/{row_path}", assumptions)
 
 
-def _mark_form(form: PartForm, part_path: str, places: AssumptionsByPath) -> None:
+def _mark_form(form: PartForm, part_path: str, assumptions: AssumptionsByPath) -> None:
     for key, leaf in form.leaves.items():
         place = "/".join(filter(None, (part_path, *leaf.path)))
-        assumption = places.get(place)
+        assumption = assumptions.get(place)
         if assumption is None or _is_edited(form, key):
             continue
         _mark_field(form, key, assumption)
@@ -127,27 +129,29 @@ def _mark_field(form: PartForm, key: str, assumption: Assumption) -> None:
     form.assumed.add(key)
 
 
-def _mark_common(form: PartForm, spec: ListSpec, places: AssumptionsByPath) -> None:
+def _mark_common(form: PartForm, spec: ListSpec, assumptions: AssumptionsByPath) -> None:
     """Mark each field of the form above a grid if its value is assumed in any row."""
     for key, leaf in form.leaves.items():
         if _is_edited(form, key):
             continue
         pattern = f"{spec.pattern}/{path(*leaf.path)}"
-        for place, assumption in places.items():
+        for place, assumption in assumptions.items():
             if _lies_below(place, pattern):
                 _mark_field(form, key, assumption)
                 break
 
 
-def _mark_cells(grid: ShownGrid, line: ShownRow, places: AssumptionsByPath) -> None:
+def _mark_cells(grid: ShownGrid, line: ShownRow, assumptions: AssumptionsByPath) -> None:
     spec, row = grid.spec, line.row
     part_path = spec.subject(row.saved_owner, row.saved_name)
     for column, cell in zip(grid.columns, line.cells, strict=True):
         if cell.kind != "fixed":
-            cell.assumed = _note_for_cell(row, column, part_path, places)
+            cell.assumed = _note_for_cell(row, column, part_path, assumptions)
 
 
-def _note_for_cell(row: GridRow, column: Column, row_path: str, places: AssumptionsByPath) -> str:
+def _note_for_cell(
+    row: GridRow, column: Column, row_path: str, assumptions: AssumptionsByPath
+) -> str:
     """Return the "Assumed" note for a grid cell, or "" if it is not assumed or has been edited."""
     item_paths = [row_path]
     if column.child_list:
@@ -158,21 +162,21 @@ def _note_for_cell(row: GridRow, column: Column, row_path: str, places: Assumpti
     form = row.form_for(column)
     field_path = path(*form.leaves[column.field_key].path)
     for item_path in item_paths:
-        assumption = places.get(f"{item_path}/{field_path}")
+        assumption = assumptions.get(f"{item_path}/{field_path}")
         if assumption is not None and not _is_edited(form, column.field_key):
             return _note(assumption)
     return ""
 
 
-def _mark_matrix(matrix: NetworkMatrix, places: AssumptionsByPath) -> None:
+def _mark_matrix(matrix: NetworkMatrix, assumptions: AssumptionsByPath) -> None:
     for _, cells in matrix:
         for cell in cells:
             if cell.original is None:
                 continue
-            if cell.via == cell.original.via and f"{cell.subject}/via" in places:
+            if cell.via == cell.original.via and f"{cell.subject}/via" in assumptions:
                 cell.assumed.add("via")
             saved_address = cell.original.address or ""
-            if cell.address == saved_address and f"{cell.subject}/address" in places:
+            if cell.address == saved_address and f"{cell.subject}/address" in assumptions:
                 cell.assumed.add("address")
 
 

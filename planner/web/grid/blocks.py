@@ -61,7 +61,9 @@ class Block:
 
     @property
     def prefix(self) -> str:
-        return str(self.place[-1]) if self.place and isinstance(self.place[-1], str) else "item"
+        """Return the form prefix, such as "quorum". It is "item" for list items and the plan."""
+        last_step = self.place[-1] if self.place else None
+        return last_step if isinstance(last_step, str) else "item"
 
     @property
     def asks(self) -> bool:
@@ -92,8 +94,8 @@ class BoundBlock:
     ) -> None:
         self.spec = spec
         self.original = part_at(plan, spec.place)  # None for a new item
-        form = partial(PartForm, plan=plan, readonly=readonly, pending_names=pending_names)
-        self.form = form(
+        make_form = partial(PartForm, plan=plan, readonly=readonly, pending_names=pending_names)
+        self.form = make_form(
             data,
             kind=spec.kind,
             original=self.original,
@@ -103,13 +105,13 @@ class BoundBlock:
         )
         self.form.block_title = spec.title
         self.form.groups = spec.groups
-        card = partial(form, own_nics=_own_nics(self.original, data), in_row=True)
+        make_card_form = partial(make_form, own_nics=_own_nics(self.original, data), in_row=True)
         self.rows = [
             Grid(
                 data,
                 spec=list_spec,
                 plan=plan,
-                form=partial(card, common=list_spec.usual_keys(plan)),
+                form=partial(make_card_form, common=list_spec.usual_keys(plan)),
                 members=getattr(self.original, list_spec.name, ()),
             )
             for list_spec in spec.rows
@@ -145,7 +147,8 @@ class BoundBlock:
         for rows in self.rows:
             rows.check_names()
         place = self.spec.place
-        if place and isinstance(place[-1], int) and "name" in self.form.fields:
+        is_list_item = place and isinstance(place[-1], int)
+        if is_list_item and "name" in self.form.fields:
             others = (
                 sibling for sibling in part_at(plan, place[:-1]) if sibling is not self.original
             )
@@ -235,6 +238,7 @@ def _with_row(data: QueryDict, spec: ListSpec, copied_index: str | None) -> Quer
     unique = {leaf.key for leaf in leaves(spec.kind) if leaf.path[0] in unique_fields}
     for key in [key for key in data if key.startswith(copied_prefix)]:
         field = key.removeprefix(copied_prefix)
+        # "was" ties a row to its saved item, and "gone" marks it for removal.
         if field not in ("was", "gone", *unique):
             new_data.setlist(f"{name}-{total}-{field}", data.getlist(key))
     if copied_name := data.get(f"{copied_prefix}name"):

@@ -16,7 +16,7 @@ from planner.core.plan import Plan
 from planner.core.structure import field_annotations, part_of
 from planner.core.subject_labels import field_at, subject_label
 from planner.models import Comment
-from planner.rules import RULES, Report
+from planner.rules import RULES, Finding, Report
 from planner.web.findings.fix_links import PlanLinks, section_of
 from planner.web.forms.part_form import posted_name
 from planner.web.grid.sections import BY_SLUG, PlanSection
@@ -72,16 +72,15 @@ class CommentTarget:
         """Return a message if the target no longer exists, or else ""."""
         if self.subject and find_value(plan, names_in(self.subject)) is None:
             return "This item is no longer in the plan."
-        if self.rule and not any(
-            self._matches_finding(finding.rule.id, finding.subject)
-            for finding in report.all_findings
-        ):
+        if self.rule and not any(map(self._matches_finding, report.all_findings)):
             return "This finding no longer applies."
         return ""
 
-    def _matches_finding(self, rule: str, subject: str) -> bool:
-        is_same_subject = not self.subject or self.subject.casefold() == subject.casefold()
-        return rule == self.rule and is_same_subject
+    def _matches_finding(self, finding: Finding) -> bool:
+        """Return whether the target is this finding. Without a subject, the rule decides."""
+        if finding.rule.id != self.rule:
+            return False
+        return not self.subject or self.subject.casefold() == finding.subject.casefold()
 
     def url(self, links: PlanLinks) -> str:
         if self.subject or self.field:
@@ -112,7 +111,8 @@ def _read_target(query: QueryDict, plan: Plan) -> CommentTarget:
     section_slug = posted_name(query, "on")
     subject = posted_name(query, "subject")
     field = posted_name(query, "field")
-    if section_slug in BY_SLUG and "at" in query:
+    names_focused_input = "at" in query
+    if section_slug in BY_SLUG and names_focused_input:
         subject, field = _locate_focused_input(BY_SLUG[section_slug], plan, subject, query)
     if subject or field:
         section_slug = section_of(subject, field or None).slug

@@ -38,6 +38,8 @@ def with_common_values_in_rows(data: QueryDict, spec: ListSpec, plan: Plan) -> Q
     A cell of a pinned column keeps what the user entered in it. Use this before the page changes
     its columns or rows.
     """
+    # The common input "all-nodes-model" fills the cells "nodes-0-model", "nodes-1-model" and so on.
+    # The bare prefix is posted as a marker whenever the page has the form for common values.
     prefix = f"all-{spec.name}"
     if prefix not in data:
         return data

@@ -96,16 +96,22 @@ class GridRow:
         """
         part = self.form.part(current)
         for list_name, form in self.children.items():
-            members = getattr(part, list_name)
-            if len(members) > 1:
-                shared_values = {key: form.cleaned_data[key] for key in form.fields}
-                members = tuple(replace(member, **shared_values) for member in members)
-            elif members:
-                members = _expand_amounts(form.part(members[0]))
-            elif form.has_changed():
-                members = _expand_amounts(form.part())
+            members = _apply_child_form(form, getattr(part, list_name))
             part = replace(part, **{list_name: members})
         return part
+
+
+def _apply_child_form(form: PartForm, members: tuple[Any, ...]) -> tuple[Any, ...]:
+    """Apply a row's cells to one of its item's own lists, such as a VM's disks.
+
+    The cells create the first disk, edit the only one, or set the values that several disks share.
+    """
+    if not members:
+        return _expand_amounts(form.part()) if form.has_changed() else ()
+    if len(members) == 1:
+        return _expand_amounts(form.part(members[0]))
+    shared_values = {key: form.cleaned_data[key] for key in form.fields}
+    return tuple(replace(member, **shared_values) for member in members)
 
 
 def _expand_amounts(member: Any) -> tuple[Any, ...]:
@@ -150,10 +156,10 @@ class Grid:
         """
         self.spec = spec
         self.plan = plan
-        cells = partial(
+        make_compact_form = partial(
             PartForm, plan=plan, pending_names=pending_names, compact=True, keys=spec.keys
         )
-        self._make_form = form or cells
+        self._make_form = form or make_compact_form
         if members is None:
             entries = spec.entries(plan)
             page_size = spec.page_size
@@ -290,16 +296,16 @@ class Grid:
         new = self._merge_into_owners(items) if self.spec.nested_list else self.merge_rows(items)
         return self.spec.with_items(plan, new)
 
-    def _merge_into_owners(self, holders: tuple[Any, ...]) -> tuple[Any, ...]:
+    def _merge_into_owners(self, owners: tuple[Any, ...]) -> tuple[Any, ...]:
         list_name = self.spec.nested_list
         by_owner = by_key((row.owner.casefold(), row) for row in self.rows)
         new = []
-        for index, holder in enumerate(holders):
-            rows = by_owner.get(holder.name.casefold())
+        for index, owner in enumerate(owners):
+            rows = by_owner.get(owner.name.casefold())
             if rows:
-                members = self.merge_rows(getattr(holder, list_name), (index,), rows)
-                holder = replace(holder, **{list_name: members})
-            new.append(holder)
+                members = self.merge_rows(getattr(owner, list_name), (index,), rows)
+                owner = replace(owner, **{list_name: members})
+            new.append(owner)
         return tuple(new)
 
     def merge_rows(
@@ -338,7 +344,8 @@ class Grid:
 
         The parent is the node or array that the item belongs to, if the list is nested.
         """
-        if not self.spec.grows or self.spec.name in KEYS:
+        has_unnamed_items = self.spec.name in KEYS
+        if not self.spec.grows or has_unnamed_items:
             return []
         renames = []
         for row in self.kept:

@@ -148,6 +148,7 @@ def copy_network_layout(plan: Plan, index: int) -> Plan:
         position_in_node = place[2:]
         return is_node_address and bool(part_at(source, position_in_node))
 
+    # All nodes now list their adapters in the same order, so positions within a node correspond.
     return with_addresses(replace(plan, nodes=nodes), source_has_address)
 
 

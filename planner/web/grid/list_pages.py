@@ -61,7 +61,8 @@ def page_of_list(plan: Plan, spec: ListSpec, query: QueryDict) -> Pager:
     The network matrix is paginated by node.
     """
     if spec.matrix:
-        size = max(1, MAX_CELLS // max(1, 2 * len(plan.networks)))
+        cells_per_node = 2 * len(plan.networks)  # an adapter and an address for each network
+        size = max(1, MAX_CELLS // max(1, cells_per_node))
         return _pager(spec, query, range(len(plan.nodes)), size, "nodes")
     entries = spec.entries(plan)
     find = query.get(f"find-{spec.name}", "").strip()[:200]

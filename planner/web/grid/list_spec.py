@@ -154,6 +154,7 @@ class ListSpec:
 
     @cached_property
     def _resolved_path(self) -> _ResolvedPath:
+        """Split the path after its outer list: ``nodes/nics`` gives ("nodes",), "nics" and Nic."""
         steps = tuple(names_in(self.list_path))
         item_class: type = Plan
         outer_list = steps
@@ -263,7 +264,8 @@ class ListSpec:
         columns = tuple(
             column for column in self.columns if self._is_column_needed(column, plan, items)
         )
-        if self.when is not None and not self.when(plan) and not self._has_values(columns, items):
+        is_needed = self.when is None or self.when(plan) or self._has_values(columns, items)
+        if not is_needed:
             return None
         if not columns or (not self.grows and len(columns) == 1):  # only the name column is left
             return None
@@ -286,6 +288,7 @@ class ListSpec:
 
     @property
     def keys(self) -> tuple[str, ...]:
+        """Return the item's own fields that a row edits. Only a list that grows allows renaming."""
         direct_keys = tuple(column.key for column in self.columns if "." not in column.key)
         return direct_keys if self.grows else tuple(key for key in direct_keys if key != "name")
 

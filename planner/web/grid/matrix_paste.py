@@ -63,8 +63,9 @@ def _locate_cells(
 
     row_by_node = _index_by_name(data, NODE_INPUT)
     has_node_names = any(texts[0].casefold() in row_by_node for texts in rows)
+    # ``columns`` needs a gap for the node names, unless the header row has a cell above them.
     if has_node_names and columns[0] is not None:
-        columns.insert(0, None)  # The values start after the node's name.
+        columns.insert(0, None)
 
     for offset, texts in enumerate(rows):
         row = row_by_node.get(texts[0].casefold()) if has_node_names else start_row + offset

@@ -247,15 +247,16 @@ def _parse_cell(plan: Plan, cell: MatrixCell, read_adapter: Callable[[str], str]
 
 
 def _apply_cells_to_node(node: Node, cells: list[MatrixCell]) -> Node:
-    by_network = {cell.network.casefold(): cell for cell in cells if not cell.several}
+    """Update a node's interfaces in their order, drop the emptied ones and append the new ones."""
+    remaining_cells = {cell.network.casefold(): cell for cell in cells if not cell.several}
     interfaces = []
     for interface in node.interfaces:
-        cell = by_network.pop(interface.network.casefold(), None)
+        cell = remaining_cells.pop(interface.network.casefold(), None)
         if cell is None:
             interfaces.append(interface)
         elif cell.cleaned is not None:
             interfaces.append(
                 replace(interface, via=cell.cleaned.via, address=cell.cleaned.address)
             )
-    interfaces += [cell.cleaned for cell in by_network.values() if cell.cleaned is not None]
+    interfaces += [cell.cleaned for cell in remaining_cells.values() if cell.cleaned is not None]
     return replace(node, interfaces=tuple(interfaces))

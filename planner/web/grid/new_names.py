@@ -114,8 +114,10 @@ def _read_confirmed_names(data: QueryDict) -> dict[str, list[str]]:
 
 def _select_name(data: QueryDict, field: str, name: str, *, several: bool) -> None:
     """Select a new name in a posted field, replacing its value or adding to a multiple choice."""
-    if f"{field}_0" in data:  # one select per rank
-        rank = next(index for index in range(len(data)) if not data.get(f"{field}_{index}"))
+    if f"{field}_0" in data:  # An ordered list has one select per rank. Use the first empty one.
+        rank = 0
+        while data.get(f"{field}_{rank}"):
+            rank += 1
         data[f"{field}_{rank}"] = name
     elif several:
         data.appendlist(field, name)

@@ -56,7 +56,9 @@ class PageGrid(PageTable):
         )
 
     def _handle_grid_buttons(self, data: QueryDict) -> QueryDict:
+        """Return the POST data after a click that toggles the columns, adds a row or pastes."""
         spec = self.spec
+        pastes_into_cell = f"{spec.name}-at" in data
         if f"columns-{spec.name}" in data:
             self.only_redisplays = True
             data = with_common_values_in_rows(data, spec, self.plan)
@@ -65,7 +67,7 @@ class PageGrid(PageTable):
             total = row_count(data, spec.name, MAX_ROWS)
             data = data.copy()
             data[f"{spec.name}-total"] = str(min(total + 1, MAX_ROWS))
-        elif f"paste-{spec.name}" in data and (spec.grows or f"{spec.name}-at" in data):
+        elif f"paste-{spec.name}" in data and (spec.grows or pastes_into_cell):
             self.only_redisplays = True
             data = with_common_values_in_rows(data, spec, self.plan)
             data, self.remarks = paste_into_grid(data, spec, self.plan)
@@ -81,16 +83,17 @@ class PageGrid(PageTable):
             yield from row.forms()
 
     def is_valid(self) -> bool:
+        """Check that each new row's owner, such as a NIC's node, exists or is being created."""
         plan, _ = self._with_new_owners(self.plan)
         orphan_rows = self.grid.find_orphan_rows(plan)
         owner_noun = self.spec.owner.lower()
         for row in orphan_rows:
-            missing = f"There is no {owner_noun} named “{row.owner}” in this plan."
-            row.owner_error = (
-                missing
-                if row.owner
-                else f"Enter the {owner_noun} that this {self.spec.item_noun} belongs to."
-            )
+            if row.owner:
+                row.owner_error = f"There is no {owner_noun} named “{row.owner}” in this plan."
+            else:
+                row.owner_error = (
+                    f"Enter the {owner_noun} that this {self.spec.item_noun} belongs to."
+                )
             row.owner_offers = create_offers(plan, row.owner, self.spec.place[-1:])
         return not orphan_rows
 

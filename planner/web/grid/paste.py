@@ -41,9 +41,10 @@ def paste_into_grid(data: QueryDict, spec: ListSpec, plan: Plan) -> tuple[QueryD
     except ValueError as error:
         return new_data, [f"The pasted text {error}."]
 
+    has_name_header = pasted.named and pasted.has_headers
     if not pasted.rows:
         messages = ["There is nothing to paste."]
-    elif start_cell and not (pasted.named and pasted.has_headers):
+    elif start_cell and not has_name_header:
         messages = target.paste_rows(pasted.rows, start_index=int(start_cell["row"]))
     elif pasted.named:
         messages = target.paste_rows(pasted.rows)
@@ -102,13 +103,15 @@ class PasteTarget:
         self.remarks: list[str] = []
 
     def field_for_column(self, column: str) -> Any:
-        """Return the form field that edits ``column``, or None if the grid has no such column."""
+        """Return the form field that edits ``column``, or None if the grid has no such column.
+
+        A read-only name has no field but still identifies rows, so its key is returned instead.
+        """
         name, dot, key = column.partition(".")
         if dot:
             form = self.model.children.get(name)
             return form.fields.get(key) if form else None
         if column == "name":
-            # The name is read-only in a list that cannot grow, so it has no form field.
             return self.model.form.fields.get("name") or column
         return self.model.form.fields.get(column)
 
@@ -135,22 +138,34 @@ class PasteTarget:
         key = (owner.casefold(), name.casefold())
         index = self.index_by_key.get(key) if name else None
         if index is None:
-            saved_names = self.saved_names_by_key.get(key)
-            if self.blank_indexes and self.spec.grows:
-                index = self.blank_indexes.pop(0)
-            elif self.total < MAX_ROWS and (self.spec.grows or saved_names):
-                index = self._append_row()
-            else:
-                return False
-            row = self.unbound_grid.unbound_row(*saved_names) if saved_names else self.model
-            self._initialize_row(index, row)
-            self.index_by_key[key] = index
+            index = self._add_row_for(key)
+        if index is None:
+            return False
         if index in self.pasted_indexes:
             title = f"{owner} {name}" if owner else name
             self.remarks.append(f"“{title}” is listed more than once, so its last row was used.")
         self.pasted_indexes.add(index)
         self._set_cells(index, values)
         return True
+
+    def _add_row_for(self, key: tuple[str, str]) -> int | None:
+        """Give a row to a new item, or to a saved one from another page, and return its index.
+
+        Return None if the page is full, or if the item is new and the list cannot grow.
+        """
+        saved_names = self.saved_names_by_key.get(key)
+        if not saved_names and not self.spec.grows:
+            return None
+        if self.blank_indexes and self.spec.grows:
+            index = self.blank_indexes.pop(0)
+        elif self.total < MAX_ROWS:
+            index = self._append_row()
+        else:
+            return None
+        row = self.unbound_grid.unbound_row(*saved_names) if saved_names else self.model
+        self._initialize_row(index, row)
+        self.index_by_key[key] = index
+        return index
 
     def paste_at_index(self, index: int, values: dict[str, str]) -> bool:
         """Write the values to the row at ``index``, adding a row if that is past the end.
@@ -167,33 +182,23 @@ class PasteTarget:
         self._set_cells(index, values)
         return True
 
-    def summarize(self, count: int, rows: int) -> list[str]:
-        """Return the messages that tell the user the outcome of a paste.
-
-        ``rows`` is the number of pasted rows, and ``count`` is how many of them were written to the
-        grid.
-        """
-        messages = [
-            (
-                f"{count} row{' was' if count == 1 else 's were'} pasted. Review the changes, then "
-                "save."
-            )
-        ]
-        if count < rows and self.total >= MAX_ROWS:
-            messages = [
-                (
-                    f"Only {count} of {rows} rows were pasted because a page is limited to "
-                    f"{MAX_ROWS} rows. Save your changes, then paste the remaining rows."
-                )
-            ]
-        elif count < rows:
-            skipped_count = rows - count
+    def summarize(self, pasted_count: int, total_count: int) -> list[str]:
+        """Return the messages that say how many rows were pasted, and why others were not."""
+        skipped_count = total_count - pasted_count
+        messages = []
+        if skipped_count and self.total >= MAX_ROWS:
             messages.append(
-                f"{skipped_count} row{' was' if skipped_count == 1 else 's were'} skipped "
-                "because this page has no "
-                "more rows. To update rows on other pages, include the column headers and the "
-                "name column when you paste."
+                f"Only {pasted_count} of {total_count} rows were pasted because a page is limited "
+                f"to {MAX_ROWS} rows. Save your changes, then paste the remaining rows."
             )
+        else:
+            messages.append(f"{_rows_were(pasted_count)} pasted. Review the changes, then save.")
+            if skipped_count:
+                messages.append(
+                    f"{_rows_were(skipped_count)} skipped because this page has no more rows. To "
+                    "update rows on other pages, include the column headers and the name column "
+                    "when you paste."
+                )
         if self.skipped_vms:
             suffix = " and others" if len(self.skipped_vms) > MAX_NAMED else ""
             names = ", ".join(self.skipped_vms[:MAX_NAMED]) + suffix
@@ -251,7 +256,8 @@ class PasteTarget:
     def _set_input(self, input_name: str, form_field: forms.Field, text: str) -> None:
         values = _as_posted(form_field, text)
         label = form_field.label
-        if isinstance(form_field, forms.BooleanField) and values == [""]:
+        is_unchecked_box = isinstance(form_field, forms.BooleanField) and values == [""]
+        if is_unchecked_box:
             self.data.pop(input_name, None)
             if text and text.casefold() not in NO:
                 self.remarks.append(f"“{text}” was interpreted as “No” for “{label}”.")
@@ -261,6 +267,10 @@ class PasteTarget:
             for value in values:
                 if value and not form_field.valid_value(value):
                     self.remarks.append(f"“{value}” is not a valid choice for “{label}”.")
+
+
+def _rows_were(count: int) -> str:
+    return "1 row was" if count == 1 else f"{count} rows were"
 
 
 def _as_posted(form_field: forms.Field, text: str) -> list[str]:
@@ -273,7 +283,8 @@ def _as_posted(form_field: forms.Field, text: str) -> list[str]:
         return [_choice_value(form_field, text)]
     if isinstance(form_field, forms.BooleanField):
         return ["on" if text.casefold() in YES else ""]
-    separator = ", " if isinstance(form_field, ParsedField) and form_field.empty == () else " "
+    holds_list = isinstance(form_field, ParsedField) and form_field.empty == ()
+    separator = ", " if holds_list else " "
     return [re.sub(r"\s*\n\s*", separator, text)]
 
 

@@ -1,4 +1,7 @@
-"""Recognizes the header row of pasted text and matches its columns to a grid's fields."""
+"""Recognizes the header row of pasted text and matches its columns to a grid's fields.
+
+A ``ColumnHeader``'s key names the field that its column fills. A column without a key is ignored.
+"""
 
 import re
 from collections.abc import Callable, Mapping, Sequence
@@ -71,6 +74,7 @@ def with_vcpus(
     vcpu_column = columns.places["vcpus"][0]
     socket_column = next(iter(columns.places["sockets"]), None)
 
+    # Only the column that the VM importer would pick supplies the vCPUs.
     headers = [replace(header, key="") if header.key == "vcpus" else header for header in headers]
     headers[vcpu_column] = replace(headers[vcpu_column], key="vcpus")
     if socket_column is not None:
@@ -95,11 +99,8 @@ def is_header_row(headers: Sequence[ColumnHeader], below: Sequence[Texts], spec:
     name = next((header.text for header in headers if header.key == "name"), "")
     if known_count == 1 and name[-1:].isdigit():  # "Server1" and "Requirement 1" are values
         return False
-    if (
-        known_count >= MIN_KNOWN_HEADERS
-        or known_count * 2 > len(texts)
-        or looks_like_headers(headers)
-    ):
+    most_are_known = known_count > len(texts) / 2
+    if known_count >= MIN_KNOWN_HEADERS or most_are_known or looks_like_headers(headers):
         return True
     if name and spec.kind is Requirement:  # no requirement consists of a word such as "Description"
         return True
@@ -132,9 +133,8 @@ def without_unusable_columns(
     checked_headers: list[ColumnHeader] = []
     for header in headers:
         is_known = header.key == OWNER or field_of(header.key) is not None
-        is_repeated = header.key != SIZES and any(
-            header.key == column_header.key for column_header in checked_headers
-        )
+        used_keys = {earlier_header.key for earlier_header in checked_headers}
+        is_repeated = header.key in used_keys and header.key != SIZES  # each disk can have a column
         reader = getattr(field_of(header.key), "amounts", None)
         if not is_known or is_repeated:
             checked_headers.append(ColumnHeader(header.text))

@@ -53,10 +53,8 @@ class PastedRows:
         """Return the report on the pasted text, with ``more`` remarks added."""
         remarks = [*dict.fromkeys([*self.remarks, *more]), *self.invalid[:MAX_INVALID]]
         if (hidden_count := len(self.invalid) - MAX_INVALID) > 0:
-            remarks.append(
-                f"{hidden_count} similar message{' is' if hidden_count == 1 else 's are'} not "
-                "shown."
-            )
+            messages_are = "message is" if hidden_count == 1 else "messages are"
+            remarks.append(f"{hidden_count} similar {messages_are} not shown.")
         return replace(self.columns, remarks=tuple(map(ImportRemark, remarks)))
 
     @property
@@ -141,9 +139,10 @@ class _PasteReader:
         skip_reasons = reasons_left_out(rows, header_row, name_column)  # such as a row of totals
         for cells, values, reason in zip(rows, converted_rows, skip_reasons, strict=True):
             label = row_label(cells, name_column)
+            name = values.get("name", label)  # without a name column, the label stands in
             if reason:
                 remarks.append(f"“{label}” was skipped because it is a {reason.casefold()}.")
-            elif not values.get("name", label):
+            elif not name:
                 remarks.append(f"The row {quote_row(cells)} was skipped because it has no name.")
             else:
                 self._add_row(values)

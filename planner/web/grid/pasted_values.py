@@ -90,6 +90,7 @@ class ColumnConverter:
                 values = _guess_integer_values(error)
                 if not values:
                     self.invalid.append(f"{self._quote(cell)} {error}.")
+                    # The cell is not converted, so it has to state the column's unit itself.
                     lacks_unit = cell[-1].isdigit()
                     texts.append(f"{cell} {column_unit}".strip() if lacks_unit else cell)
                     continue

@@ -68,8 +68,10 @@ def tab_page(
     for ``facts`` and ``follow``.
     """
     opened = open_plan(request, code)
-    section, tab = location = tab_or_404(page, slug)
-    accepted = opened.plan.accepted
+    location = tab_or_404(page, slug)
+    section, tab = location
+    # Read these first, because ``submission`` rewinds ``opened.plan`` to the form's revision.
+    latest_acceptances = opened.plan.accepted
     submitted = submission(request, opened)
     lists = [
         ListPage(
@@ -87,12 +89,12 @@ def tab_page(
     if form.blocks and follow is not None:
         form.actions.append(follow(opened.plan))
     if wants_fragment(request):
-        return findings_response(request, opened, location, form, accepted)
+        return findings_response(request, opened, location, form, latest_acceptances)
     if "recommended" in request.POST:
         form.actions.append(use_recommended(section, code, opened.terms))
     elif FILL in request.POST:
         form.actions.append(fill_empty_addresses(form, other_clusters(opened.row, request.user)))
-    elif not BUTTONS.isdisjoint(request.POST):
+    elif any(button in request.POST for button in BUTTONS):
         others = other_clusters(opened.row, request.user)
         actions = (find_fill_action(request.POST, grid.spec, others) for grid in lists)
         form.actions += filter(None, actions)
@@ -169,7 +171,8 @@ def item(
     opened = open_plan(request, code)
     section, spec = list_or_404(page, kind)
     location = (section, section.list_tab(spec))
-    accepted = opened.plan.accepted
+    # Read these first, because ``submission`` rewinds ``opened.plan`` to the form's revision.
+    latest_acceptances = opened.plan.accepted
     submitted = submission(request, opened)
     items = spec.items(opened.plan)
     is_new = number is None
@@ -184,7 +187,7 @@ def item(
         readonly=not opened.editable,
     )
     if wants_fragment(request):
-        return findings_response(request, opened, location, form, accepted)
+        return findings_response(request, opened, location, form, latest_acceptances)
     if FILL in request.POST:
         form.actions.append(fill_empty_addresses(form, other_clusters(opened.row, request.user)))
     if request.method == "POST" and save_section(request, opened, form, submitted):
@@ -194,15 +197,16 @@ def item(
         saved_index = saved_item_position(submitted, spec, name)
         return redirect_after_item_save(request, code, (section, spec), saved_index, total)
     original = items[index] if index < len(items) else None
+    number = index + 1  # URLs count from 1
     extra = {
         "spec": spec,
         "was": original.name if original else "",
-        "number": index + 1,
+        "number": number,
         "is_new": is_new,
         "action": reverse("plan-item-new", args=[code, page, kind]) if is_new else request.path,
         "heading": original.name if original else f"New {spec.item_noun}",
-        "previous": index if index else None,
-        "following": index + 2 if index + 1 < len(items) else None,
+        "previous": number - 1 if number > 1 else None,
+        "following": number + 1 if number < len(items) else None,
         "total": len(items),
         "list_url": section.list_url(code, spec),
         "tabs": tab_links(opened.plan, code, page, section.list_tab(spec)),
@@ -233,10 +237,13 @@ def item_position(data: QueryDict | None, items: tuple[Any, ...], index: int) ->
     items in the meantime.
     """
     original_name = read_original_name(data)
-    if original_name and not (index < len(items) and items[index].name == original_name):
-        index = next(
-            (position for position, item in enumerate(items) if item.name == original_name), -1
-        )
+    if original_name:
+        names = [item.name for item in items]
+        if original_name not in names:
+            raise Http404
+        is_still_there = index < len(names) and names[index] == original_name
+        if not is_still_there:
+            return names.index(original_name)
     if not 0 <= index < len(items):
         raise Http404
     return index

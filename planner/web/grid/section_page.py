@@ -67,7 +67,11 @@ def findings_panel(
     ]
     subject_findings = [finding for finding in page_findings if is_about(finding.subject, subject)]
     questions = questions_of(subject_findings, links)
-    later = (finding for finding in report.later if links.section(finding).page == section.page)
+    later_stage_findings = [
+        finding
+        for finding in report.later
+        if links.section(finding).page == section.page and is_about(finding.subject, subject)
+    ]
     memory_findings = [
         finding
         for finding in report.findings
@@ -86,9 +90,7 @@ def findings_panel(
         "folds": fold_findings(findings, links),
         "questions": questions[:QUESTIONS_SHOWN],
         "more_questions": questions[QUESTIONS_SHOWN:],
-        "later": questions_of(
-            (finding for finding in later if is_about(finding.subject, subject)), links
-        ),
+        "later": questions_of(later_stage_findings, links),
         "elsewhere": len(page_findings) - len(subject_findings),
         "section_url": section.url(links.code),
         "judged": plan,
@@ -119,6 +121,7 @@ def render_tab(
     others = other_clusters(opened.row, request.user)
     context = _form_context(request, opened, location, form, submitted) | extra
     context["heading"], context["lead"] = INTRODUCTIONS[tab.slug]
+    # The form has a grid for each list, or none if the page is read-only or shows the matrix.
     grids = [
         show_grid(code, section, table, list_page.pager, all_columns=list_page.all_columns)
         for table, list_page in zip(form.grids, lists, strict=False)
@@ -172,9 +175,8 @@ def _form_context(
 ) -> dict[str, Any]:
     section, tab = location
     is_latest_revision = submitted.version == opened.row.version
-    merged_plan = (
-        submitted.conflict.plan if submitted.conflict else None
-    )  # both users' changes, merged
+    # After a conflict, the findings are those of both users' changes together.
+    merged_plan = submitted.conflict.plan if submitted.conflict else None
     plan = merged_plan or opened.plan
     report = opened.report if is_latest_revision else rules.check(plan, *opened.terms)
     findings = _findings_context(request, opened, location, plan, report, form)
@@ -271,11 +273,9 @@ def _propose_cables(grid: ShownGrid, team: Team) -> None:
             if value is None:
                 continue
             if cell.kind == "select":
+                # A drop-down has no placeholder, so its empty first option carries the hint.
+                hint = f"{choices('Cable', leaf.name)[value]} (suggested)"
                 _, _, is_selected = cell.options[0]
-                cell.options[0] = (
-                    "",
-                    f"{choices('Cable', leaf.name)[value]} (suggested)",
-                    is_selected,
-                )
+                cell.options[0] = ("", hint, is_selected)
             else:
                 cell.hint = show_number(value) if isinstance(value, int | float) else value

@@ -64,9 +64,8 @@ class ShownGrid:
     @property
     def is_unused(self) -> bool:
         """Return whether the list is one that few plans need, and nothing is entered in it."""
-        return self.spec.rare and not (
-            self.rows or self.page.grid.total or self.page.only_redisplays
-        )
+        is_in_use = self.rows or self.page.grid.total or self.page.only_redisplays
+        return self.spec.rare and not is_in_use
 
     @property
     def differs(self) -> bool:
@@ -183,7 +182,11 @@ def _limit_columns(
 
 
 def _deserves_room(column: Column, cells: Sequence[GridCell]) -> bool:
-    return not column.rare and (not column.on_site or any(cell.value for cell in cells))
+    if column.rare:
+        return False
+    if column.on_site:  # filled in late in a project, such as a serial number
+        return any(cell.value for cell in cells)
+    return True
 
 
 def _referable_names(plan: Plan, kinds: tuple[str, ...]) -> list[str]:
@@ -215,23 +218,12 @@ def show_table(
     rows = []
     for owner, item in page:
         name = owner or item.name
-        url = item_url(
-            code,
-            section,
-            spec,
-            position_by_name[name],
-            _card_index(spec, plan, position_by_name[name], item),
-        )
+        position = position_by_name[name]
+        url = item_url(code, section, spec, position, _card_index(spec, plan, position, item))
         rows.append((name, url, [spec.value(column, item) for column in columns]))
     headers = [spec.owner if spec.nested_list else "Name", *map(spec.label, columns)]
     common = []
     if shared:
         _, first_item = page[0]
         common = [spec.value(column, first_item) for column in shared if not column.optional]
-    return ShownTable(
-        spec,
-        page,
-        headers,
-        rows,
-        [labelled_value for labelled_value in common if labelled_value.decided],
-    )
+    return ShownTable(spec, page, headers, rows, [value for value in common if value.decided])

@@ -1,4 +1,7 @@
-"""Success messages with an Undo button for saved changes, and the view that performs the undo."""
+"""Success messages with an Undo button for saved changes, and the view that performs the undo.
+
+A message's ``extra_tags`` describe its button: the action, the plan, the revision and the label.
+"""
 
 from collections.abc import Sequence
 from uuid import UUID
@@ -28,7 +31,7 @@ from planner.services.plans.shared_changes import (
     saved_together,
 )
 from planner.services.plans.stored_plan import load_stored_plan
-from planner.services.plans.undo import CannotUndoError, undo_save
+from planner.services.plans.undo import CannotUndoError, Undone, undo_save
 from planner.web.grid.sections import list_on_page
 from planner.web.http import PageRequest
 from planner.web.plan_access import may_see_revision, open_plan, plan_page, read_version
@@ -74,23 +77,35 @@ def message_saved(request: PageRequest, saved: Saved) -> None:
 
 
 def message_done(
-    request: PageRequest, row: PlanRow, message: str, undo: str = "", plan: Plan | None = None
+    request: PageRequest, row: PlanRow, message: str, plan: Plan | None = None
 ) -> None:
     """Add a success message with a button that undoes the newest revision of the plan ``row``.
 
     The message adds what the designer changed as a result, and which other options changed. Further
     messages offer to review changes that the designer held back, and to repeat any renames in the
-    other options. ``undo`` labels the button after an undo or a redo.
+    other options.
     """
     plan = plan or load_stored_plan(row)
-    is_edit = not undo and row.version > max(1, row.client_since)
-    before = plan_as_of(row, row.version - 1, plan) if is_edit and plan.assumed else plan
-    if followed := describe_followed(before, plan):
-        message = f"{message.removesuffix('.')}. {followed}"
-    message_with_undo(request, row, with_changed_options(request, row, message), undo or "Undo")
-    if is_edit:
+    has_earlier_revision = row.version > max(1, row.client_since)  # for the current client
+    if has_earlier_revision and plan.assumed:
+        before = plan_as_of(row, row.version - 1, plan)
+        if designer_changes := describe_followed(before, plan):
+            message = f"{message.removesuffix('.')}. {designer_changes}"
+    message_with_undo(request, row, with_changed_options(request, row, message))
+    if has_earlier_revision:
         for saved_row in (row, *saved_together(row, request.user)):
             _offer_held_back(request, saved_row)
+    _offer_renames(request, row)
+
+
+def _message_undone(request: PageRequest, undone: Undone) -> None:
+    """Report an undo or a redo, with a button that reverses it."""
+    row = undone.row
+    back = request.POST.get("back")
+    is_on_other_option = back and row.letter and str(row.code) not in back
+    text = f"{undone.summary} ({row.part})" if is_on_other_option else undone.summary
+    button = "Undo" if undone.again else "Redo"
+    message_with_undo(request, row, with_changed_options(request, row, text), button)
     _offer_renames(request, row)
 
 
@@ -168,18 +183,15 @@ def undo(request: PageRequest, code: UUID) -> HttpResponse:
         )
     else:
         row = undone.row
-        back = request.POST.get("back")
-        is_elsewhere = back and row.letter and str(code) not in back  # on another option's page
-        text = f"{undone.summary} ({row.part})" if is_elsewhere else undone.summary
-        message_done(request, row, text, "Undo" if undone.again else "Redo")
+        _message_undone(request, undone)
     return go_back(request, row)
 
 
 def _join_reasons(reasons: Sequence[str]) -> str:
-    unlisted_count = len(reasons) - MAX_REASONS
-    return "; ".join(reasons[:MAX_REASONS]) + (
-        f" and {unlisted_count:,} more" if unlisted_count > 0 else ""
-    )
+    text = "; ".join(reasons[:MAX_REASONS])
+    if len(reasons) > MAX_REASONS:
+        text += f" and {len(reasons) - MAX_REASONS:,} more"
+    return text
 
 
 def go_back(request: PageRequest, row: PlanRow) -> HttpResponse:
