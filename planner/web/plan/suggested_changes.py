@@ -12,6 +12,7 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
 from planner.comparison.changed_values import changed_values
+from planner.models import Plan as PlanRow
 from planner.rules import check
 from planner.services.plans.designing import held_back, set_held_since
 from planner.services.plans.saving import save_derived_plan
@@ -19,7 +20,7 @@ from planner.web.findings.change_preview import preview_changes
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
-from planner.web.plan_access import open_plan, plan_page, read_version
+from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version
 
 
 @plan_page
@@ -28,24 +29,44 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     """Show the changes that the designer suggests. POST applies or declines them."""
     opened = open_plan(request, code)
     row = opened.row
-    plan = held_back(row, request.user) or opened.plan
-    if request.method == "POST":
-        if read_version(request, row) != row.version:
-            text = "Nothing was applied because the plan was saved again. Review the changes below."
-            messages.warning(request, text)
-            return redirect(request.path)
-        summary = "Suggested changes applied"
-        plan = opened.plan if "keep" in request.POST else plan
-        saved = save_from_button(request, opened, plan, summary, save_derived_plan)
-        if saved:
-            set_held_since(saved, None)
-        if saved and saved.version != row.version:
-            message_done(request, saved, f"{summary}.")
-        return redirect(row)
+    if request.method != "POST":
+        return _render_page(request, opened)
+    if read_version(request, row) != row.version:
+        text = "Nothing was applied because the plan was saved again. Review the changes below."
+        messages.warning(request, text)
+        return redirect(request.path)
+
+    keeps_design = "keep" in request.POST
+    if keeps_design:
+        _clear_suggestions(row)
+    else:
+        _apply_suggestions(request, opened)
+    return redirect(row)
+
+
+def _render_page(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
+    suggested_plan = held_back(opened.row, request.user) or opened.plan
+    suggested_report = check(suggested_plan, *opened.terms)
     context = {
-        "row": row,
+        "row": opened.row,
         "editable": opened.editable,
-        "differences": changed_values(opened.plan, plan),
-        "outlook": preview_changes(opened.report, check(plan, *opened.terms), code),
+        "differences": changed_values(opened.plan, suggested_plan),
+        "outlook": preview_changes(opened.report, suggested_report, opened.row.code),
     }
     return render(request, "plan/suggested_changes.html", context)
+
+
+def _apply_suggestions(request: PageRequest, opened: OpenedPlan) -> None:
+    suggested_plan = held_back(opened.row, request.user) or opened.plan
+    summary = "Suggested changes applied"
+    saved_row = save_from_button(request, opened, suggested_plan, summary, save_derived_plan)
+    if saved_row is None:  # The user has been told about the conflict.
+        return
+    _clear_suggestions(saved_row)
+    if saved_row.version != opened.row.version:
+        message_done(request, saved_row, f"{summary}.")
+
+
+def _clear_suggestions(row: PlanRow) -> None:
+    """Forget since which revision changes were held back, so that none are suggested."""
+    set_held_since(row, None)
