@@ -50,13 +50,8 @@ def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     action = request.POST.get("do", "")
     mail_form = MailLinkForm(request.POST if action == "mail" else None)
     password_form = NewPasswordForm(request.POST if action == "password" else None)
-    is_usable = address and link_row.state == "open"
-    if (
-        is_usable
-        and settings.MAIL_LEAVES
-        and mail_form.is_valid()
-        and may_email(request, mail_form)
-    ):
+    can_mail = address and link_row.state == "open" and settings.MAIL_LEAVES
+    if can_mail and mail_form.is_valid() and may_email(request, mail_form):
         recipient = mail_form.cleaned_data["email"]
         mail_link(link=link_row, to=recipient, address=address, by=request.user)
         messages.success(request, f"Link sent to {recipient}.")
@@ -86,8 +81,9 @@ def settle_reply(request: PageRequest, code: UUID, clientreply: int) -> HttpResp
     reply = option_reply or get_object_or_404(
         unread_replies(opened.row.proposal_plan), pk=clientreply
     )
-    answer = "" if "read" in request.POST else request.POST.get("answer", "").strip()[:LONGEST]
-    if reply.kind == reply.Kind.QUESTION and not answer and "read" not in request.POST:
+    is_answering = "read" not in request.POST  # "read" is the button that only marks it as read
+    answer = request.POST.get("answer", "").strip()[:LONGEST] if is_answering else ""
+    if is_answering and not answer and reply.kind == reply.Kind.QUESTION:
         messages.error(request, "Enter a reply, or mark the question as read.")
         return redirect(opened.row)
     client_replies.settle_reply(

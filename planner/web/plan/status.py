@@ -67,7 +67,8 @@ def _describe_order(row: PlanRow, status: ProjectStatus, user: User) -> str:
         details.append(f"option {letter}")
     value = offer_value(row, status, user)
     if value and value.cents is not None:
-        is_option_unknown = not letter and row.proposal_plan.letter
-        if not is_option_unknown:
+        # If there are several options, the price is known only once the accepted one is recorded.
+        has_options = bool(row.proposal_plan.letter)
+        if letter or not has_options:
             details.append(f"{money(value.cents, value.currency)} excluding VAT")
     return f" ({', '.join(details)})" if details else ""

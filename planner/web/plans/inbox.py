@@ -48,12 +48,16 @@ def inbox_of(user: User) -> list[InboxItem]:
 
 def _client_questions(user: User) -> Iterator[InboxItem]:
     """Yield the unanswered questions on the user's projects and on links that the user sent."""
-    projects = PlanRow.objects.filter(team__in=Team.objects.editable_by(user), deleted_at=None)
+    editable_plans = PlanRow.objects.filter(
+        team__in=Team.objects.editable_by(user), deleted_at=None
+    )
     # Looking up each question's plan keeps SQLite from scanning the plans of all teams.
-    project = PlanRow.objects.filter(IS_FIRST, pk=OuterRef("link__plan"))
+    proposal_plan = PlanRow.objects.filter(IS_FIRST, pk=OuterRef("link__plan"))
+    is_on_own_project = Exists(proposal_plan.assigned_to(user))
+    is_on_own_link = Exists(proposal_plan) & Q(link__made_by=user)
     questions = ClientReply.objects.filter(
-        Exists(project.assigned_to(user)) | (Exists(project) & Q(link__made_by=user)),
-        link__plan__in=projects,
+        is_on_own_project | is_on_own_link,
+        link__plan__in=editable_plans,
         kind=ClientReply.Kind.QUESTION,
         read_at=None,
     )

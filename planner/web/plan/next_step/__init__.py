@@ -40,7 +40,7 @@ def next_step(
     project awaits the approval of ``user``, the step asks for it.
     """
     row = row.chosen_option
-    if status.questions:
+    if status.questions:  # from the client
         return NextStep(f"Reply to {status.who}")
     if status.unconfirmed:
         title = (
@@ -54,7 +54,7 @@ def next_step(
         return NextStep(
             "Record which option the client accepted", "The other options will become read-only."
         )
-    if status.answers:
+    if status.answers:  # to the team's questions
         return answers_step(row, status)
     if step := sale.approval_step(row, status, value, user):
         return step
@@ -72,7 +72,8 @@ def _step_when_draft(row: PlanRow, status: ProjectStatus, value: OfferValue | No
         return step
     step = sale.step_when_designed(row, status, value)
     # Risks come first only until work on the proposal has begun.
-    return step if value else after_risks(step, row)
+    has_proposal = value is not None
+    return step if has_proposal else after_risks(step, row)
 
 
 def whose_turn(row: PlanRow, status: ProjectStatus) -> str:
@@ -83,4 +84,6 @@ def whose_turn(row: PlanRow, status: ProjectStatus) -> str:
         return "Awaiting approval"
     if status.stage == "sent":
         return f"Waiting on {row.client_name or 'the client'}"
-    return "Waiting on the vendor" if row.counts["due"]["build"] else "Waiting on the engineer"
+    # The questions for the build are answered once the hardware has arrived.
+    awaits_delivery = row.counts["due"]["build"] > 0
+    return "Waiting on the vendor" if awaits_delivery else "Waiting on the engineer"

@@ -43,7 +43,8 @@ def step_when_ordered(row: PlanRow, status: ProjectStatus) -> NextStep:
         return step
     if step := questions_step(row, "build", "Answer the open questions once the hardware arrives"):
         return step
-    if not status.purpose:
+    is_published_for_build = bool(status.purpose)
+    if not is_published_for_build:
         text = "Publish the build plan first so that everyone works from the same revision."
         url = _publish_url(row, Release.Status.CONSTRUCTION)
         return NextStep(BUILD, text, "Publish build plan", url, builds_cluster=True)
@@ -54,7 +55,7 @@ def step_when_ordered(row: PlanRow, status: ProjectStatus) -> NextStep:
 
 def step_when_built(row: PlanRow, status: ProjectStatus) -> NextStep:
     url = reverse("plan-validation", args=[row.code])
-    if status.failed is None:
+    if status.failed is None:  # There is no validation report to count failed tests in.
         text = "Microsoft supports a cluster only if it has passed validation."
         return NextStep("Import the validation report", text, "Import report", url)
     if status.failed:

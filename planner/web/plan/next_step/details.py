@@ -28,23 +28,29 @@ def with_details(step: NextStep, report: Report, links: PlanLinks) -> NextStep:
         return replace(step, text=_describe_findings(report))
     if not step.asks:
         return step
-    stages = STAGES[: STAGES.index(step.asks[-1]) + 1]
+    due_stage = step.asks[-1]  # the latest stage whose questions the step asks for
+    stages = STAGES[: STAGES.index(due_stage) + 1]
     questions = questions_of(report.all_findings, links)
     due = [question for question in questions if question.stage in stages]
+    # The Questions page groups related values into topics, and starts with the first topic.
     topics = open_questions(report.plan, report.all_findings, links)
     if not (due and topics):
         return step
-    count = f"Of the {len(questions)} open questions, {len(due)} {'is' if len(due) == 1 else 'are'}"
-    if len(questions) == 1:
-        count = "The only open question is"
-    elif len(due) == len(questions):
-        count = "Both open questions are" if len(due) == 2 else f"All {len(due)} open questions are"
+    questions_are = _count_due_questions(len(due), len(questions))
     names = join_names(map(_name_value, due), MAX_NAMED)
-    text = f"{count} due by the {step.asks[-1]} stage. Still missing: {names}."
+    text = f"{questions_are} due by the {due_stage} stage. Still missing: {names}."
     if topics[0].hardware:
         url = reverse("plan-questions-hardware", args=[links.code])
         return replace(step, text=text, button="Enter hardware details", url=url)
     return replace(step, text=text)
+
+
+def _count_due_questions(due_count: int, total: int) -> str:
+    if due_count < total:
+        return f"Of the {total} open questions, {due_count} {'is' if due_count == 1 else 'are'}"
+    if total == 1:
+        return "The only open question is"
+    return "Both open questions are" if total == 2 else f"All {total} open questions are"
 
 
 def _name_value(question: Question) -> str:

@@ -39,6 +39,8 @@ def approval_step(
     text = (
         f"The {document} was approved by {approval.who}. Any further change needs a new approval."
     )
+    # Setting ``publishes`` makes ``with_approval`` check whether the user needs an approval. That
+    # is still necessary if only editors have approved, which is advisory.
     if status.offer:
         publishes = "proposal" if approval.is_advisory else ""
         title = "Approved: send the proposal"
