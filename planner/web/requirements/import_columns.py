@@ -49,7 +49,7 @@ class ColumnsForm(forms.Form):
     """A meaning and a unit for each column. A field that was not sent keeps its value."""
 
     def __init__(self, form_data: Mapping[str, Any], inventory: Inventory) -> None:
-        super().__init__({})
+        super().__init__({})  # The data is set below, once the fields have their initial values.
         self.has_no_vms = not inventory.machines
         self.is_submitted = bool(form_data)
         # Each uploaded list gets a table, with one row for each of the list's columns.
@@ -78,7 +78,9 @@ class ColumnsForm(forms.Form):
     @property
     def needs_reading(self) -> bool:
         """Return whether the upload has to be read again with the submitted columns."""
-        return self.has_changed() or (self.is_submitted and self.has_no_vms and bool(self.tables))
+        # If detection found no VMs, submitting its guesses unchanged confirms them.
+        confirms_guesses = self.is_submitted and self.has_no_vms and bool(self.tables)
+        return self.has_changed() or confirms_guesses
 
     @property
     def changes_only_sizes(self) -> bool:
@@ -115,8 +117,10 @@ class ColumnsForm(forms.Form):
     def _check_complete(self, keys: set[str]) -> None:
         if "name" not in keys:
             self.add_error(None, "Select Name for the column that contains the VM names.")
-        factors = keys & VCPU_FACTORS
-        if factors and ("vcpus" in keys or factors != VCPU_FACTORS):
+        factor_count = len(keys & VCPU_FACTORS)
+        lacks_other_factor = factor_count == 1
+        counts_vcpus_twice = factor_count > 0 and "vcpus" in keys
+        if lacks_other_factor or counts_vcpus_twice:
             self.add_error(None, "Select either vCPUs, or both Processors and Cores per processor.")
         elif keys.isdisjoint(SIZE_KEYS | VCPU_FACTORS):
             self.add_error(None, "Select vCPUs, Memory or Disks for at least one column.")

@@ -167,7 +167,9 @@ class ImportChoicesForm(forms.Form):
         self.inventory = inventory
         self.plan = plan
         self.lists = _checkbox_lists(inventory)
-        is_complete = "chosen" in submitted  # so a missing checkbox was cleared by the user
+        # The rendered form sends the marker "chosen", so a checkbox that is missing from it was
+        # cleared. Any other query overrides only the defaults that it names.
+        is_complete = "chosen" in submitted
         if is_complete:
             form_data = submitted
         else:
@@ -245,6 +247,7 @@ class ImportChoicesForm(forms.Form):
         if not self.errors:
             exclusion_reason = exclusion_check(self.choices())
             count = sum(vm.count for vm in self.inventory.machines if not exclusion_reason(vm))
+            # A plan that already exceeds the limit may keep its size.
             if count > max(MAX_VMS, sum(vm.count for vm in self.plan.vms)):
                 raise forms.ValidationError(
                     f"The selection has {count:,} VMs, but the limit for one plan is {MAX_VMS:,}. "

@@ -56,6 +56,7 @@ def build_preview_context(
     it. The context counts the rows for each outcome, such as new or changed. ``only`` limits the
     rows to one outcome, and an empty string shows all rows.
     """
+    # A line has a name in the plan only if its VM is selected for the import.
     selected_lines = [line for line in merge.lines if line.name]
     lines_by_filter: dict[str, list[ImportRow]] = {outcome: [] for outcome in RowOutcome}
     for line in merge.lines:
@@ -66,6 +67,7 @@ def build_preview_context(
     filtered_lines = lines_by_filter.get(only, selected_lines + skipped_lines)
     current_page = Paginator(filtered_lines, LINES_PER_PAGE).get_page(page)
 
+    # The plan's VMs that are not among the selected lines are either kept or removed.
     matched_names = {line.old_name for line in selected_lines}
     unmatched_vms = [vm for vm in before.vms if vm.name not in matched_names]
     remaining_names = {vm.name for vm in merge.plan.vms}

@@ -1,4 +1,7 @@
-"""Lays out the chart that shows each VM of the current environment as a small square."""
+"""Lays out the chart that shows each VM of the current environment as a small square.
+
+A column of squares is a single thick line, which the style sheet draws with square dashes.
+"""
 
 import math
 from collections.abc import Iterator

@@ -70,7 +70,8 @@ class TotalsForm(forms.Form):
                 self.add_error(
                     part, f"This value cannot exceed the total for all VMs ({values[total]:,})."
                 )
-        other_vm_count = values["vms"] - 1 if values["largest_memory_gib"] else values["vms"]
+        has_largest_vm = bool(values["largest_memory_gib"])  # an empty field counts as 0
+        other_vm_count = values["vms"] - 1 if has_largest_vm else values["vms"]
         if values["vcpus"] - values["largest_vcpus"] < other_vm_count:
             self.add_error("vcpus", "Increase the total so that each VM has at least one vCPU.")
         return values

@@ -61,6 +61,7 @@ def _set_in_list(members: list[Any], steps: list[str], value: Any) -> None:
         for member in matches:
             _set_value(member, later_steps, value)
         return
+    # The matches are one item, the whole list or nothing, so they always form a single slice.
     index = members.index(matches[0]) if matches else len(members)
     del members[index : index + len(matches)]
     if value is not None:
