@@ -58,9 +58,10 @@ def read_interfaces(reading: Reading) -> None:
     for network in reading.plan["networks"]:
         subject = path("networks", network["name"])
         for field, node_values in settings_by_network[network["name"]].items():
+            compared = node_values
             if field == "dns_servers":
-                _ignore_dns_order(reading, network, node_values)
-            reading.put_common(network, field, node_values, subject=subject, kind="Network")
+                compared = _in_planned_dns_order(reading, network, node_values)
+            reading.put_common(network, field, compared, subject=subject, kind="Network")
 
 
 def _reported_interfaces(
@@ -84,21 +85,26 @@ def _reported_interfaces(
     return list(interfaces.values())
 
 
-def _ignore_dns_order(reading: Reading, network: Part, pairs: NodeValues) -> None:
-    """Put the DNS servers in each (node, servers) pair in the planned order, if only that differs.
+def _in_planned_dns_order(reading: Reading, network: Part, reported: NodeValues) -> NodeValues:
+    """Return each node's DNS servers, in the planned order if only their order differs.
 
-    Administrators often vary the preferred server to spread the load.
+    Administrators often vary the preferred server to spread the load, so this is only a remark.
     """
     planned = list(network.get("dns_servers") or ())
-    nodes = []
-    for index, (node, servers) in enumerate(pairs):
+    node_values = []
+    reordered_nodes = []
+    for node, servers in reported:
         if servers != planned and sorted(servers) == sorted(planned):
-            pairs[index] = node, planned
-            nodes.append(node)
-    if nodes:
+            node_values.append((node, planned))
+            reordered_nodes.append(node)
+        else:
+            node_values.append((node, servers))
+    if reordered_nodes:
         name = network["name"]
-        text = f"The DNS servers for {name} are in a different order on {join_names(nodes)}."
+        nodes = join_names(reordered_nodes)
+        text = f"The DNS servers for {name} are in a different order on {nodes}."
         reading.remark(RemarkKind.NORMAL, path("networks", name), "DNS order", text)
+    return node_values
 
 
 def listed_addresses(reading: Reading, node: str) -> list[str]:

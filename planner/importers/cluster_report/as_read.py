@@ -120,9 +120,10 @@ def _read(reading: Reading, before: Plan) -> ClusterAsRead:
         guess_purposes(reading)
         add_vm_networks(reading)
         _copy_dns_servers(reading)
+        _unset_majority_fields(reading)
         write_notes(reading)
     _note_unread(reading)
-    plan = _without_dangling(reading.plan)
+    plan = _repaired_plan(reading.plan)
     remarks = tuple(dict.fromkeys(reading.remarks))
     uneven = tuple(reading.uneven)
     return ClusterAsRead(
@@ -149,6 +150,12 @@ def _copy_dns_servers(reading: Reading) -> None:
             return
 
 
+def _unset_majority_fields(reading: Reading) -> None:
+    """Unset the settings that differ between nodes, as no single value is true of the cluster."""
+    for part, field in reading.majority_fields:
+        part[field] = None
+
+
 def _note_unread(reading: Reading) -> None:
     for name, message in reading.report.unreachable.items():
         text = f"{name} did not respond: {message}"
@@ -164,10 +171,11 @@ def _note_unread(reading: Reading) -> None:
 
 def without_dangling(plan: Plan) -> Plan:
     """Return the plan with all references to nonexistent objects removed."""
-    return _without_dangling(plan_json.document(plan)) if reference_faults(plan) else plan
+    return _repaired_plan(plan_json.document(plan)) if reference_faults(plan) else plan
 
 
-def _without_dangling(document: Part) -> Plan:
+def _repaired_plan(document: Part) -> Plan:
+    """Build a ``Plan`` after removing invalid values and dangling references from ``document``."""
     for _ in range(MAX_REPAIRS):  # each removal may leave new dangling references
         plan = _valid_plan(document)
         faults = reference_faults(plan)
@@ -186,11 +194,11 @@ def _valid_plan(document: Part) -> Plan:
         try:
             return plan_json.part_from_document(Plan, document)
         except plan_json.InvalidPlanError as error:
-            _remove(document, [tuple(_steps(fault.place)) for fault in error.errors])
+            _remove(document, [tuple(_parse_position(fault.place)) for fault in error.errors])
     raise NotAClusterReportError(IMPOSSIBLE)
 
 
-def _steps(place: str) -> Iterator[str | int]:
+def _parse_position(place: str) -> Iterator[str | int]:
     """Yield the keys and list indexes of a path such as ``nodes[0].nics[2].speed_gbps``."""
     for key, position in re.findall(r"(\w+)|\[(\d+)\]", place):
         yield key or int(position)

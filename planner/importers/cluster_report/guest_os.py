@@ -19,8 +19,9 @@ def read_guest_os(reading: Reading, vm: Part, values: Values) -> None:
     build = values.integer("OSBuildNumber")
     if reported_os.version == WINDOWS_10:
         if build is None and parse_guest_os(planned).version == WINDOWS_11:
-            return
-        if build and build >= WINDOWS_11[-1]:
+            return  # Without a build number, the report cannot contradict the plan.
+        first_windows_11_build = WINDOWS_11[-1]
+        if build and build >= first_windows_11_build:
             name = name.replace("10", "11", 1)
     elif not reported_os.is_windows and not any(map(str.isdigit, name)):
         name = f"{name} {values.text('OSMajorVersion') or ''}".strip()
@@ -29,6 +30,11 @@ def read_guest_os(reading: Reading, vm: Part, values: Values) -> None:
 
 
 def _is_same_system(planned: str, reported: str) -> bool:
+    """Return whether the planned text describes the reported OS, even if it is less exact.
+
+    For example, "Linux" matches any distribution. Versions are compared only as far as both texts
+    state them.
+    """
     if planned.casefold() in reported.casefold():
         return True
     if planned.casefold().startswith(("linux", "other")) and is_linux(planned):

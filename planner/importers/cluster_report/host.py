@@ -56,15 +56,12 @@ def read_host(reading: Reading) -> None:
     def put(field: str, read: Callable[[Answers], Any]) -> None:
         reading.put_from_nodes(host, field, read, subject="host", kind="Host")
 
-    put(
-        "system_drive",
-        _from_command("Win32_OperatingSystem", lambda values: values.text("SystemDrive")),
-    )
-    put("vm_path", _from_command("Get-VMHost", lambda values: values.text("VirtualMachinePath")))
-    put(
-        "time_zone",
-        _from_command("TimeZoneInformation", lambda values: values.text("TimeZoneKeyName")),
-    )
+    def put_text(field: str, command: str, name: str) -> None:
+        put(field, _from_command(command, lambda values: values.text(name)))
+
+    put_text("system_drive", "Win32_OperatingSystem", "SystemDrive")
+    put_text("vm_path", "Get-VMHost", "VirtualMachinePath")
+    put_text("time_zone", "TimeZoneInformation", "TimeZoneKeyName")
     put("locale", lambda answers: answers.text("Get-WinSystemLocale"))
     put("memory_dump", _from_command("CrashControl", _memory_dump))
     put("power_plan", _power_plan)
@@ -75,7 +72,7 @@ def read_host(reading: Reading) -> None:
     put("remote_registry", _runs_remote_registry)
     addresses = _addresses_for_cluster_traffic(reading)
     put("smb_bindings", lambda answers: _has_smb_bindings(answers, addresses))
-    put("antivirus", lambda answers: _service_has(answers, "WinDefend", "State", "running") or None)
+    put("antivirus", _has_antivirus)
     if host.get("firewall") != "third_party":  # a third-party firewall turns Windows Firewall off
         put("firewall", _firewall)
     if not host.get("other_roles"):
@@ -98,8 +95,8 @@ def _read_traffic_classes(reading: Reading, host: Part) -> None:
     ]
     for field, defaults in DCB_DEFAULTS.items():
         values = [(name, settings.get(field)) for name, settings in settings_by_node]
-        implied = (None,) if reading.is_new else (None, *defaults)
-        if host.get(field) is not None or any(value not in implied for _, value in values):
+        uses_defaults = all(value is None or value in defaults for _, value in values)
+        if reading.is_new or host.get(field) is not None or not uses_defaults:
             reading.put_common(host, field, values, subject="host", kind="Host")
 
 
@@ -168,6 +165,11 @@ def _service_has(answers: Answers, name: str, field: str, wanted: str) -> bool |
         if service.text("Name") == name:
             return (service.text(field) or "").casefold() == wanted
     return None
+
+
+def _has_antivirus(answers: Answers) -> bool | None:
+    """Return True if Defender is running, or else None, because other products are not checked."""
+    return True if _service_has(answers, "WinDefend", "State", "running") else None
 
 
 def _runs_remote_registry(answers: Answers) -> bool | None:

@@ -52,26 +52,33 @@ def read_live_migration(reading: Reading) -> None:
 def _read_networks(reading: Reading, vm_settings: Values) -> None:
     """Read the networks that live migration may use, in order of preference."""
     live_migration = reading.plan["live_migration"]
-    # A direct cable between two nodes may not be listed as a cluster network.
+    # A direct cable between two nodes may not be a cluster network, so it stays as planned.
     planned = [name for name in live_migration["networks"] if name in reading.networks.values()]
-    unlisted = [name for name in live_migration["networks"] if name not in planned]
+    unverifiable = [name for name in live_migration["networks"] if name not in planned]
+
+    # A network that the cluster does not use counts only if it was planned for live migration.
     uses = {network["name"]: network.get("cluster_use") for network in reading.plan["networks"]}
+    allowed = _allowed_networks(reading, vm_settings)
+    reported = [name for name in allowed if name in planned or uses.get(name) != "none"]
+
+    states_order = any(_network_ids(vm_settings, "MigrationNetworkOrder"))
+    is_as_planned = reported == planned if states_order else set(reported) == set(planned)
+    if is_as_planned:
+        reading.count_value()
+    else:
+        reading.put(live_migration, "networks", reported + unverifiable)
+
+
+def _allowed_networks(reading: Reading, vm_settings: Values) -> list[str]:
+    """Return the names of all cluster networks that are not excluded, the preferred ones first."""
+    name_by_id = reading.networks
     excluded_ids = _network_ids(vm_settings, "MigrationExcludeNetworks")
     preferred_ids = _network_ids(vm_settings, "MigrationNetworkOrder")
-
-    reported = []
-    for network_id in dict.fromkeys([*preferred_ids, *reading.networks]):
-        name = reading.networks.get(network_id)
-        if name is None or network_id in excluded_ids:
-            continue
-        if name in planned or uses.get(name) != "none":
-            reported.append(name)
-
-    has_other_order = any(preferred_ids) and reported != planned
-    if set(reported) != set(planned) or has_other_order:
-        reading.put(live_migration, "networks", reported + unlisted)
-    else:
-        reading.count_value()
+    return [
+        name_by_id[network_id]
+        for network_id in dict.fromkeys([*preferred_ids, *name_by_id])
+        if network_id in name_by_id and network_id not in excluded_ids
+    ]
 
 
 def _network_ids(vm_settings: Values, name: str) -> list[str]:

@@ -26,27 +26,35 @@ USES: dict[str | int, str] = {
 def read_networks(reading: Reading) -> None:
     """Read the cluster networks, matching them to the plan by subnet since names often differ."""
     reading.section = "networks"
-    networks = reading.plan["networks"]
     for reported in reading.cluster.rows("Get-ClusterNetwork") or ():
         subnet = _subnet(reported)
         name = reported.text("Name") or "Cluster network"
         if subnet is None:
             continue
-        network = next(
-            (network for network in networks if network.get("subnet") == str(subnet)), None
-        )
-        if network is None:
-            network = find_by_name(networks, name)
-            if network is not None and network.get("subnet") is None:
-                network["subnet"] = str(subnet)
-            else:
-                network = {"name": free_name(name, networks), "subnet": str(subnet), "purposes": []}
-                networks.append(network)
-        elif network["name"].casefold() != name.casefold():
-            text = f"The network planned as {network['name']} is named “{name}” on the cluster."
-            reading.remark(RemarkKind.NORMAL, path("networks", network["name"]), "name", text)
+        network = _find_or_add_network(reading, name, str(subnet))
         reading.put(network, "cluster_use", reported.choice("Role", USES))
         reading.networks[identifier(reported.text("Id"))] = network["name"]
+
+
+def _find_or_add_network(reading: Reading, name: str, subnet: str) -> Part:
+    """Return the network with this subnet, or one of this name that has none, or else a new one."""
+    networks: list[Part] = reading.plan["networks"]
+    for network in networks:
+        if network.get("subnet") != subnet:
+            continue
+        if network["name"].casefold() != name.casefold():
+            text = f"The network planned as {network['name']} is named “{name}” on the cluster."
+            reading.remark(RemarkKind.NORMAL, path("networks", network["name"]), "name", text)
+        return network
+
+    namesake = find_by_name(networks, name)
+    if namesake is not None and namesake.get("subnet") is None:
+        namesake["subnet"] = subnet
+        return namesake
+
+    new_network: Part = {"name": free_name(name, networks), "subnet": subnet, "purposes": []}
+    networks.append(new_network)
+    return new_network
 
 
 def _subnet(reported: Values) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:

@@ -175,8 +175,9 @@ def _read_sr_iov(reading: Reading, nic: Part, name: str, answers: Answers, subje
     sr_iov = answers.find_row("Get-NetAdapterSriov", name)
     is_used = any(switch.flag("IovEnabled") for switch in _switches_on(answers, name))
     if sr_iov is None:  # Windows lists only the adapters that are capable of SR-IOV
-        is_listed = answers.rows("Get-NetAdapterSriov") is not None
-        if is_used and is_listed and answers.has_read("Get-NetAdapterSriov"):
+        has_output = answers.rows("Get-NetAdapterSriov") is not None
+        is_known_incapable = has_output and answers.has_read("Get-NetAdapterSriov")
+        if is_used and is_known_incapable:
             reading.put(nic, "sr_iov", False)
         return
     if is_used or nic.get("sr_iov") is None:
@@ -227,7 +228,10 @@ def _uses_rdma(reading: Reading, answers: Answers, adapter: str) -> bool:
 
 
 def _mtu(jumbo_packet: str | None) -> int | None:
-    """Return the MTU for a jumbo packet setting, in which most drivers count the frame header."""
+    """Return the MTU for a jumbo packet setting, in which most drivers count the frame header.
+
+    Both 9014 and 9000 mean an MTU of 9000.
+    """
     if not re.fullmatch(r"[1-9][0-9]{3,4}", jumbo_packet or ""):
         return None
     size = int(jumbo_packet or 0)

@@ -80,7 +80,8 @@ def read_hardware(reading: Reading) -> None:
     reading.section = "nodes"
     builds = set(filter(None, map(_build, reading.report.nodes)))
     # A rolling upgrade mixes two Windows versions, so compare update levels only within a version.
-    levels_differ = len(builds) > len({build.partition(".")[0] for build in builds})
+    levels_per_version = Counter(build.partition(".")[0] for build in builds)
+    levels_differ = any(count > 1 for count in levels_per_version.values())
     for node, answers in reading.nodes:
         _read_server(reading, node, answers)
         # Plans name an update, but Windows reports a build number. Overwrite a planned value only
@@ -90,6 +91,7 @@ def read_hardware(reading: Reading) -> None:
 
 
 def _build(answers: Answers) -> str | None:
+    """Return a build such as "20348.2700": the Windows version, followed by its update level."""
     version = answers.one("CurrentVersion") or Values({})
     build = version.text("CurrentBuild")
     revision = version.text("UBR")
@@ -138,6 +140,11 @@ def _is_flash_chip(module: Values) -> bool:
 
 
 def _has_ecc(answers: Answers, modules: list[Values]) -> bool | None:
+    """Return whether a node has ECC memory, or None if that is unknown.
+
+    A memory array that reports error correction is trusted. Otherwise, the widths of the modules
+    decide, and an array's denial counts only if those are unknown.
+    """
     arrays = answers.rows("Win32_PhysicalMemoryArray") or ()
     corrections = {array.choice("MemoryErrorCorrection", CORRECTS_ERRORS) for array in arrays}
     if True in corrections:
@@ -145,7 +152,9 @@ def _has_ecc(answers: Answers, modules: list[Values]) -> bool | None:
     ecc_flags = [_is_ecc_module(module) for module in modules]
     if ecc_flags and None not in ecc_flags:
         return all(ecc_flags)
-    return False if False in corrections else None
+    if False in corrections:
+        return False
+    return None
 
 
 def _is_ecc_module(module: Values) -> bool | None:
@@ -248,21 +257,24 @@ def _check_health(reading: Reading, node: Part, disk: Values) -> None:
 
 
 def _update_drives(reading: Reading, node: Part, kinds: Counter[_DriveKind]) -> None:
-    """Count the drives of each planned group, and add a group for each other kind in ``kinds``.
+    """Update a node's drive groups from ``kinds``, the number of reported drives of each kind.
 
-    Planned boot drives are not counted, because a RAID controller usually hides them.
+    Each planned group claims the kinds that match it, starting with the groups in the pool. The
+    unclaimed kinds become new groups. Boot drives keep their planned count, because a RAID
+    controller usually hides them.
     """
     planned = reading.planned.node_by_name.get(node["name"].casefold())
     pooled_names = {drive.name for drive in pool_drives(planned)} if planned else set()
     pooled_first = sorted(node["drives"], key=lambda drive: drive["name"] not in pooled_names)
+    unclaimed = dict(kinds)
     for drive in pooled_first:
         if not drive.get("media") or not drive.get("size_gib"):
             continue
-        matching_kinds = [kind for kind in kinds if kind.matches(drive)]
-        count = sum(kinds.pop(kind) for kind in matching_kinds)
+        matching_kinds = [kind for kind in unclaimed if kind.matches(drive)]
+        count = sum(unclaimed.pop(kind) for kind in matching_kinds)
         if drive["name"] in pooled_names:
             reading.put(drive, "count", count)
-    for (media, size, role), count in kinds.items():
+    for (media, size, role), count in unclaimed.items():
         name = free_name(f"{choice(media, 'Drive.media')} {size:,.0f} GiB", node["drives"])
         drive = {"name": name, "media": media, "size_gib": size, "role": role, "count": count}
         node["drives"].append(drive)

@@ -21,12 +21,7 @@ OTHER_ROLES = frozenset(
 
 
 def write_notes(reading: Reading) -> None:
-    """Note the date of the report and what it shows beyond the configuration, one item per line.
-
-    A setting that differs is left unset, because no single value would be true of the cluster.
-    """
-    for part, field in reading.most_common:
-        part[field] = None
+    """Note the date of the report and what it shows beyond the configuration, one per line."""
     notes = list(dict.fromkeys(_notes(reading)))
     if len(notes) > MAX_NOTES:
         notes[MAX_NOTES:] = ["To see the rest, compare the plan with the cluster report."]

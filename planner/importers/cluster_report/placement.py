@@ -1,4 +1,8 @@
-"""Reads the clustered roles, anti-affinity and start order of VMs from a cluster report."""
+"""Reads the clustered roles, anti-affinity and start order of VMs from a cluster report.
+
+Windows has two ways to keep VMs apart: affinity rules, and anti-affinity classes, which are labels
+on the VMs' roles. The plan has anti-affinity groups for both.
+"""
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
@@ -35,10 +39,9 @@ class Placement:
         anti-affinity class on the cluster still keeps all of the group's VMs apart.
         """
         labels = [label for label, members in self.apart.items() if name in members]
-        if planned is not None and any(
-            self.planned_apart[planned] <= self.apart[label] for label in labels
-        ):
-            return planned
+        for label in labels:
+            if planned is not None and self.planned_apart[planned] <= self.apart[label]:
+                return planned
         return labels[0] if labels else None
 
 
@@ -75,9 +78,8 @@ def read_placement(reading: Reading) -> Placement:
     members = vm_names(reading.plan["vms"])
     for vm in reading.plan["vms"]:
         if vm.get("anti_affinity"):
-            clustered_vms = {
-                name.casefold() for name in members[vm["name"]]
-            } & placement.roles.keys()
+            names = {name.casefold() for name in members[vm["name"]]}
+            clustered_vms = names & placement.roles.keys()
             placement.planned_apart.setdefault(vm["anti_affinity"], set()).update(clustered_vms)
     for resource in cluster.rows("Get-ClusterResource") or ():
         owner = vm_by_role.get(resource.folded("OwnerGroup"))
@@ -89,6 +91,7 @@ def read_placement(reading: Reading) -> Placement:
 
 
 def _separating_rules(reading: Reading) -> list[Values]:
+    """Return the affinity rules that keep roles apart, except those reported as disabled."""
     return [
         rule
         for rule in reading.cluster.rows("Get-ClusterAffinityRule") or ()
@@ -97,37 +100,42 @@ def _separating_rules(reading: Reading) -> list[Values]:
 
 
 def read_enforcement(reading: Reading) -> None:
-    """Read whether anti-affinity is enforced, by the cluster property or by affinity rules.
-
-    A rule is enforced unless SoftAntiAffinity is set. Version 1.0 of the script did not collect
-    that property, so its reports leave the question open.
-    """
+    """Read whether anti-affinity is enforced, by the cluster property or by affinity rules."""
     reading.section = "platform"
     properties = reading.plan["cluster"]["properties"]
     planned = properties.get("enforced_anti_affinity")
     cluster = reading.cluster.one("Get-Cluster") or Values({})
+    rules = [rule for rule in _separating_rules(reading) if len(rule.texts("Groups")) > 1]
+
     enforced = cluster.flag("ClusterEnforcedAntiAffinity")
-    rules = []
-    if not enforced:
-        rules = [rule for rule in _separating_rules(reading) if len(rule.texts("Groups")) > 1]
-    unknown = [rule.text("Name") or "" for rule in rules if "SoftAntiAffinity" not in rule]
-    if unknown:
-        text = (
-            f"The report does not say whether the affinity rules ({join_names(unknown)}) are "
-            "enforced."
-        )
-        advice = "Run the current version of Get-ClusterReport.ps1."
-        reading.remark(RemarkKind.UNREAD, "cluster", "SoftAntiAffinity", text, advice=advice)
-        return
-    soft_rules = [rule for rule in rules if rule.flag("SoftAntiAffinity")]
-    if rules and planned:  # One soft rule or class breaks the planned guarantee.
-        groups = reading.cluster.rows("Get-ClusterGroup") or ()
-        has_classes = any(group.texts("AntiAffinityClassNames") for group in groups)
-        enforced = not soft_rules and not has_classes
-    elif rules:  # One enforced rule can keep a VM off.
-        enforced = len(soft_rules) < len(rules)
+    if rules and not enforced:
+        enforced = _is_enforced_by_rules(reading, rules, is_planned=bool(planned))
     if enforced or planned is not None:
         reading.put(properties, "enforced_anti_affinity", enforced)
+
+
+def _is_enforced_by_rules(
+    reading: Reading, rules: list[Values], *, is_planned: bool
+) -> bool | None:
+    """Return whether affinity rules enforce anti-affinity, or None with a remark if unknown.
+
+    A rule is enforced unless SoftAntiAffinity is set, which version 1.0 of the script did not
+    collect. A mix of soft and enforced rules always counts as the opposite of what was planned.
+    """
+    unknown = [rule.text("Name") or "" for rule in rules if "SoftAntiAffinity" not in rule]
+    if unknown:
+        names = join_names(unknown)
+        text = f"The report does not say whether the affinity rules ({names}) are enforced."
+        advice = "Run the current version of Get-ClusterReport.ps1."
+        reading.remark(RemarkKind.UNREAD, "cluster", "SoftAntiAffinity", text, advice=advice)
+        return None
+
+    enforced_flags = [not rule.flag("SoftAntiAffinity") for rule in rules]
+    if is_planned:  # One soft rule or class breaks the planned guarantee.
+        roles = reading.cluster.rows("Get-ClusterGroup") or ()
+        has_classes = any(role.texts("AntiAffinityClassNames") for role in roles)
+        return all(enforced_flags) and not has_classes
+    return any(enforced_flags)  # One enforced rule is enough to keep a VM from starting.
 
 
 def _vms_by_role(reading: Reading) -> dict[str, str]:
@@ -146,13 +154,14 @@ def _vms_by_role(reading: Reading) -> dict[str, str]:
         role: name_by_id[vm_id] for role, vm_id in id_by_role.items() if name_by_id.get(vm_id)
     }
 
-    identified_vms = set(vm_by_role.values())
-    # An unclustered VM can be a copy of a clustered one on a node whose VMs were not read.
+    taken_names = set(vm_by_role.values())
+    # An unclustered VM has no role. But if a node's VMs were not read, the role of that name may
+    # belong to a clustered copy of the VM on that node.
     if lists_all_vms(reading):
-        identified_vms |= {vm.folded("Name") for vm in vms if vm.flag("IsClustered") is False}
+        taken_names |= {vm.folded("Name") for vm in vms if vm.flag("IsClustered") is False}
     for role in id_by_role:
         guessed_name = VMM_ROLE.sub(r"\1", role)
-        if role not in vm_by_role and guessed_name not in identified_vms:
+        if role not in vm_by_role and guessed_name not in taken_names:
             vm_by_role[role] = guessed_name
     return vm_by_role
 

@@ -146,7 +146,7 @@ def _read_directory(reading: Reading, cluster: Values) -> None:
     if domain_flags == {False}:
         reading.put(directory, "mode", "workgroup")
         return
-    if domain_flags != {True}:
+    if domain_flags != {True}:  # The nodes disagree, or their membership was not read.
         return
     access_point = cluster.folded("AdministrativeAccessPoint")
     modes = {
@@ -166,9 +166,8 @@ def _read_directory(reading: Reading, cluster: Values) -> None:
 
 def _read_updating(reading: Reading) -> None:
     groups = reading.cluster.rows("Get-ClusterGroup") or ()
-    if reading.is_new and any(
-        group.text("GroupType") == "ClusterAwareUpdating" for group in groups
-    ):
+    has_updating_role = any(group.text("GroupType") == "ClusterAwareUpdating" for group in groups)
+    if reading.is_new and has_updating_role:
         reading.put(reading.plan["operations"], "updating", "cluster_aware")
 
 

@@ -71,7 +71,7 @@ class Reading:
         self.answers = {answers.name.casefold(): answers for answers in report.nodes}
         self.remarks: list[Remark] = []
         self.uneven: list[UnevenValue] = []
-        self.most_common: list[tuple[Part, str]] = []  # fields that hold only some nodes' value
+        self.majority_fields: list[tuple[Part, str]] = []  # set to the most common value
         self.counts = Counter[str](dict.fromkeys(TITLES, 0))
         self.section = ""  # the key in ``counts`` for the values that are being read
         self.planned_vms: list[Part] = self.plan["vms"]
@@ -161,7 +161,7 @@ class Reading:
             self.uneven.append(UnevenValue(subject, kind, field, planned, by_value))
             if planned is None:
                 part[field] = _most_common(nodes_by_value)
-                self.most_common.append((part, field))
+                self.majority_fields.append((part, field))
 
 
 def _same_text(planned: object, value: object) -> bool:

@@ -178,19 +178,16 @@ def read_cluster_report(data: bytes) -> ClusterReport:
     content = _parse_json(data)
     cluster = _answers(content.get("cluster"))
     collected = _answers(content.get("collected"))
+    nodes = [answers for answers in map(_answers, _list(content.get("nodes"))) if answers.name]
     report = ClusterReport(
         read_at=_parse_timestamp(collected.text("at")),
-        has_vm_names=collected.flag("vm_names") is not False,
+        has_vm_names=collected.flag("vm_names") is not False,  # true if the report does not say
         cluster=cluster,
-        nodes=tuple(
-            answers
-            for answers in map(_answers, _list(content.get("nodes")))
-            if answers.name and "unreachable" not in answers
-        ),
+        nodes=tuple(answers for answers in nodes if "unreachable" not in answers),
         unreachable={
             answers.name: answers.text("unreachable") or "no reason was given"
-            for answers in map(_answers, _list(content.get("nodes")))
-            if answers.name and "unreachable" in answers
+            for answers in nodes
+            if "unreachable" in answers
         },
     )
     if not report.name or not report.node_names:
@@ -218,16 +215,12 @@ def check_size_and_format(data: bytes) -> None:
     """
     if len(data) > MAX_BYTES:
         raise NotAClusterReportError(TOO_LARGE)
-    if not looks_like_report(data):
-        other = next(
-            (
-                text
-                for format_name, text in OTHER_FORMATS.items()
-                if _mentions_format(data, format_name)
-            ),
-            "",
-        )
-        raise NotAClusterReportError(other or OTHER_FILE)
+    if looks_like_report(data):
+        return
+    for format_name, message in OTHER_FORMATS.items():
+        if _mentions_format(data, format_name):
+            raise NotAClusterReportError(message)
+    raise NotAClusterReportError(OTHER_FILE)
 
 
 def looks_like_report(data: bytes) -> bool:
@@ -237,7 +230,8 @@ def looks_like_report(data: bytes) -> bool:
 
 def _mentions_format(data: bytes, format_name: str) -> bool:
     """Search the whole file, because other tools may have sorted its keys or escaped slashes."""
-    return f'"{format_name}'.encode() in data.translate(None, b"\0\\")
+    plain_data = data.translate(None, delete=b"\0\\")  # UTF-16 has a NUL in every ASCII character
+    return f'"{format_name}'.encode() in plain_data
 
 
 def _parse_json(data: bytes) -> dict[str, Any]:

@@ -42,10 +42,11 @@ def _enclosing_domains(
 
 
 def _put_sites(reading: Reading, sites: Mapping[str, str]) -> None:
-    """Store the site of each node in ``sites``.
+    """Store each node's site, given the reported site by node name.
 
-    Windows Server 2019 or later can create sites by itself. A site with an unplanned name therefore
-    counts as the planned site that has the same nodes, and one site for all nodes counts as none.
+    Windows Server 2019 or later can create sites by itself, and those are ignored. In a new plan,
+    that is a single site with a generated name. In an existing plan, it is an unplanned site whose
+    nodes are exactly those of a planned site, or exactly those without a site.
     """
     nodes = reading.plan["nodes"]
     planned = by_key(((node.get("site") or "").casefold(), node["name"]) for node in nodes)
@@ -53,10 +54,10 @@ def _put_sites(reading: Reading, sites: Mapping[str, str]) -> None:
     for site, members in reported.items():
         if find_by_name(reading.plan["sites"], site) is None:
             if reading.is_new:
-                is_implied = len(reported) == 1 and bool(AUTOMATIC_SITE.search(site))
+                is_automatic = len(reported) == 1 and bool(AUTOMATIC_SITE.search(site))
             else:
-                is_implied = any({*members} == {*names} for names in planned.values())
-            if is_implied:
+                is_automatic = any({*members} == {*names} for names in planned.values())
+            if is_automatic:
                 continue
             reading.plan["sites"].append({"name": site})
         for node in nodes:

@@ -1,4 +1,9 @@
-"""Compares VMs that the plan spreads across volumes with the volume where each one belongs."""
+"""Compares VMs that the plan spreads across volumes with the volume where each one belongs.
+
+A VM entry in the plan stands for several identical VMs. If it spreads them across volumes, they
+differ in their volume by design. ``planned_by_name`` therefore gives each VM its own volume before
+the comparison, and ``undo_spreading`` removes that difference afterward.
+"""
 
 import json
 from collections import Counter
@@ -10,52 +15,53 @@ from planner.plan_json import part_from_document
 from planner.schema import Vm
 
 
-def planned_by_name(row: Part, names: Iterable[str]) -> dict[str, Part]:
-    """Return a copy of the VM entry ``row`` for each of its VMs, with that VM's volume.
+def planned_by_name(entry: Part, names: Iterable[str]) -> dict[str, Part]:
+    """Return a copy of the VM entry ``entry`` for each of its VMs, with that VM's volume.
 
     An entry with ``more_volumes`` assigns its VMs to volumes round-robin: WEB-1 to the first, WEB-2
     to the second, and so on. The number in the name decides, so a missing VM shifts no others.
     """
-    if not row.get("more_volumes"):
-        return dict.fromkeys(names, row)
-    disk_layouts = [row["disks"]]
-    for volume in additional_volumes(part_from_document(Vm, row)):
-        disk_layouts.append([disk | {"volume": volume} for disk in row["disks"]])
+    if not entry.get("more_volumes"):
+        return dict.fromkeys(names, entry)
+    disk_layouts = [entry["disks"]]
+    for volume in additional_volumes(part_from_document(Vm, entry)):
+        disk_layouts.append([disk | {"volume": volume} for disk in entry["disks"]])
     planned = {}
     for name in names:
-        number = 1 if name == row["name"] else int(name.rpartition("-")[2])
+        number = 1 if name == entry["name"] else int(name.rpartition("-")[2])
         disks = disk_layouts[(number - 1) % len(disk_layouts)]
-        planned[name] = row | {"disks": disks, "more_volumes": []}
+        planned[name] = entry | {"disks": disks, "more_volumes": []}
     return planned
 
 
 def undo_spreading(
-    row: Part, planned: Mapping[str, Part], actual: dict[str, Part]
+    entry: Part, planned: Mapping[str, Part], actual: dict[str, Part]
 ) -> dict[str, Part]:
     """Reverse ``planned_by_name`` for the ``actual`` VMs, so that they can share one entry again.
 
-    Each VM that is on its planned volume gets the volumes of ``row`` back.
+    Each VM that is on its planned volume gets the volumes of ``entry`` back.
     """
-    if not row.get("more_volumes"):
+    if not entry.get("more_volumes"):
         return actual
-    restored = {name: _with_volumes_of(row, planned[name], vm) for name, vm in actual.items()}
+    restored = {name: _with_volumes_of(entry, planned[name], vm) for name, vm in actual.items()}
+    # If more VMs were identical as reported, the cluster does not spread them. For example, they
+    # are all on the first volume.
     if _count_identical(restored) < _count_identical(actual):
-        return actual  # The cluster does not spread these VMs.
+        return actual
     return restored
 
 
-def _with_volumes_of(row: Part, planned: Part, actual: Part) -> Part:
-    """Return ``actual`` with the volumes of ``row``, unless a disk is not where it was planned."""
-    expected = _volume_by_disk(planned)
-    row_volumes = _volume_by_disk(row)
-    if any(
-        expected.get(disk["name"], disk["volume"]) != disk["volume"] for disk in actual["disks"]
-    ):
-        return actual
-    disks = [
-        disk | {"volume": row_volumes.get(disk["name"], disk["volume"])} for disk in actual["disks"]
-    ]
-    return actual | {"disks": disks, "more_volumes": row["more_volumes"]}
+def _with_volumes_of(entry: Part, planned: Part, actual: Part) -> Part:
+    """Return ``actual`` with the entry's volumes, unless a disk is not where it was planned."""
+    planned_volumes = _volume_by_disk(planned)
+    entry_volumes = _volume_by_disk(entry)
+    disks = []
+    for disk in actual["disks"]:
+        name = disk["name"]
+        if name in planned_volumes and disk["volume"] != planned_volumes[name]:
+            return actual
+        disks.append(disk | {"volume": entry_volumes.get(name, disk["volume"])})
+    return actual | {"disks": disks, "more_volumes": entry["more_volumes"]}
 
 
 def _volume_by_disk(vm: Part) -> dict[str, str | None]:

@@ -86,9 +86,10 @@ def _read_mpio(reading: Reading) -> None:
         # The rest of the name depends on the language of Windows.
         return "microsoft" if all("Microsoft" in str(name) for name in names) else "vendor"
 
-    for field, read_setting in (("enabled", is_installed), ("policy", policy), ("dsm", dsm)):
-        if field == "enabled" or mpio.get("enabled"):
-            reading.put_from_nodes(mpio, field, read_setting, subject="storage/mpio", kind="Mpio")
+    reading.put_from_nodes(mpio, "enabled", is_installed, subject="storage/mpio", kind="Mpio")
+    if mpio.get("enabled"):
+        reading.put_from_nodes(mpio, "policy", policy, subject="storage/mpio", kind="Mpio")
+        reading.put_from_nodes(mpio, "dsm", dsm, subject="storage/mpio", kind="Mpio")
 
 
 def _read_policy(reading: Reading, answers: Answers, planned: str) -> str | None:
@@ -230,25 +231,22 @@ def _read_paths(reading: Reading) -> None:
     """
     if reading.plan["storage"].get("type") not in ("fibre_channel", "sas"):
         return
-    paths: dict[str, dict[str, int]] = {}
+    counts_by_disk: dict[str, dict[str, int]] = {}
     for answers in reading.report.nodes:
         for disk in answers.rows("MPIO_DISK_INFO") or ():
             count = disk.integer("NumberPaths")
             serial = disk.text("SerialNumber")
             if count and serial:
-                paths.setdefault(serial, {})[answers.name] = count
-    worst_by_node: dict[str, tuple[int, int]] = {}
-    for counts in paths.values():
-        max_paths = max(counts.values())
-        for name, count in counts.items():
+                counts_by_disk.setdefault(serial, {})[answers.name] = count
+    shortfalls_by_node: dict[str, list[tuple[int, int]]] = {}
+    for count_by_node in counts_by_disk.values():
+        max_paths = max(count_by_node.values())
+        for name, count in count_by_node.items():
             if count < max_paths:
-                worst_by_node[name] = min(
-                    (count, max_paths), worst_by_node.get(name, (count, max_paths))
-                )
-    for name, (count, max_paths) in worst_by_node.items():
-        text = (
-            f"Only {count} of {max_paths} storage paths {'is' if count == 1 else 'are'} available "
-            f"on {name}."
-        )
+                shortfalls_by_node.setdefault(name, []).append((count, max_paths))
+    for name, shortfalls in shortfalls_by_node.items():
+        count, max_paths = min(shortfalls)  # the disk with the fewest paths
+        verb = "is" if count == 1 else "are"
+        text = f"Only {count} of {max_paths} storage paths {verb} available on {name}."
         advice = "Check for a faulty cable, port or zone."
         reading.remark(RemarkKind.FAULT, path("nodes", name), "paths", text, advice=advice)

@@ -1,6 +1,6 @@
 """Reads the virtual switches from a cluster report into the plan."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from planner.core.paths import path
@@ -56,9 +56,9 @@ def read_switches(reading: Reading) -> None:
             name = reported.text("Name") or "Virtual switch"
             if name.casefold() in reading.switches:
                 continue
-            switch = find_by_name(switches, name) or _find_renamed_switch(
-                reading, answers, reported, name
-            )
+            switch = find_by_name(switches, name)
+            if switch is None:
+                switch = _find_renamed_switch(reading, answers, reported, name)
             if switch is None:
                 switch = {"name": free_name(name, switches)}
                 switches.append(switch)
@@ -114,42 +114,33 @@ def _read_switch(reading: Reading, switch: Part, responding_nodes: Iterable[Answ
     subject = path("virtual_switches", switch["name"])
     values_by_node = _switch_values_by_node(reading, switch, "Get-VMSwitch")
     advice = "VMs that use this virtual switch cannot run on the node or be migrated to it."
-    for name in [
-        answers.name for answers in responding_nodes if answers.name not in values_by_node
-    ]:
-        text = f"The virtual switch {switch['name']} is missing on {name}."
-        reading.remark(RemarkKind.FAULT, subject, f"missing on {name}", text, advice=advice)
+    for answers in responding_nodes:
+        name = answers.name
+        if name not in values_by_node:
+            text = f"The virtual switch {switch['name']} is missing on {name}."
+            reading.remark(RemarkKind.FAULT, subject, f"missing on {name}", text, advice=advice)
 
-    def put(field: str, values: dict[str, Any]) -> None:
-        reading.put_common(switch, field, values.items(), subject=subject, kind="VirtualSwitch")
+    def put(field: str, read: Callable[[Values], Any], command: str = "Get-VMSwitch") -> None:
+        rows = _switch_values_by_node(reading, switch, command)
+        node_values = [(node, read(row)) for node, row in rows.items()]
+        reading.put_common(switch, field, node_values, subject=subject, kind="VirtualSwitch")
 
-    put(
-        "type",
-        {
-            name: values.choice("SwitchType", SWITCH_TYPES)
-            for name, values in values_by_node.items()
-        },
-    )
-    external = {
-        name: values for name, values in values_by_node.items() if switch.get("type") == "external"
-    }
-    put(
-        "allow_management_os",
-        {name: values.flag("AllowManagementOS") for name, values in external.items()},
-    )
-    put("sr_iov", {name: values.flag("IovEnabled") for name, values in external.items()})
-    modes = {
-        name: values.choice("BandwidthReservationMode", BANDWIDTH_MODES)
-        for name, values in external.items()
-    }
-    # Windows reports the mode that "default" resolved to
-    if switch.get("bandwidth_mode") != "default":
-        put("bandwidth_mode", modes)
-    teams = _switch_values_by_node(reading, switch, "Get-VMSwitchTeam").items()
-    put(
-        "load_balancing",
-        {name: values.choice("LoadBalancingAlgorithm", BALANCING) for name, values in teams},
-    )
+    put("type", lambda row: row.choice("SwitchType", SWITCH_TYPES))
+    if switch.get("type") == "external":
+        put("allow_management_os", lambda row: row.flag("AllowManagementOS"))
+        put("sr_iov", lambda row: row.flag("IovEnabled"))
+        # Windows reports the mode that "default" resolved to.
+        if switch.get("bandwidth_mode") != "default":
+            put("bandwidth_mode", _bandwidth_mode)
+    put("load_balancing", _load_balancing, "Get-VMSwitchTeam")
+
+
+def _bandwidth_mode(switch: Values) -> str | None:
+    return switch.choice("BandwidthReservationMode", BANDWIDTH_MODES)
+
+
+def _load_balancing(team: Values) -> str | None:
+    return team.choice("LoadBalancingAlgorithm", BALANCING)
 
 
 def uplinks(answers: Answers, switch: Values) -> tuple[str, ...] | None:

@@ -96,7 +96,11 @@ def _set_uplink(reading: Reading, node: Part, answers: Answers, switch: Part, ad
 
 
 def _set_team_members(reading: Reading, node: Part, team_by_adapter: dict[str, str | None]) -> None:
-    names = {
+    """Set the team of each of a node's NICs, given the teams by adapter name in Windows.
+
+    A NIC keeps its planned team if Windows does not list that team's members, as for a vendor team.
+    """
+    adapter_by_nic = {
         planned: adapter
         for (owner, adapter), planned in reading.nics.items()
         if owner == node["name"].casefold()
@@ -107,7 +111,7 @@ def _set_team_members(reading: Reading, node: Part, team_by_adapter: dict[str, s
         if team.get("kind") == "vendor" or _is_unlisted_team(reading, node, team["name"])
     }
     for nic in node["nics"]:
-        adapter = names.get(nic["name"])
+        adapter = adapter_by_nic.get(nic["name"])
         if adapter is not None and nic.get("team") not in unlisted_teams:
             reading.count_value()
             nic["team"] = team_by_adapter.get(adapter)

@@ -63,8 +63,22 @@ def read_vm_disks(reading: Reading, vm: Part, reported: ReportedVm, placement: P
         reading.remark(
             RemarkKind.NORMAL, path("vms", vm["name"]), f"checkpoint of {reported.name}", text
         )
+    cluster_disks = placement.disks.get(reported.name.casefold(), [])  # in the VM's own role
     local_drives: set[str] = set()
-    disks = [_disk(reading, reported, drive, placement, local_drives) for drive in drives]
+    disks = []
+    for drive in drives:
+        number = drive.integer("DiskNumber")
+        if number is not None:
+            disks.append(_pass_through_disk(reading, reported, number))
+            continue
+        file_path = drive.text("Path") or ""
+        volume = volume_of_path(reading, file_path)
+        if file_path and is_local(file_path):
+            if len(cluster_disks) == 1:  # The drive letter is that of the VM's cluster disk.
+                volume = reading.volumes.get(cluster_disks[0].casefold())
+            elif not cluster_disks:
+                local_drives.add(file_path[:2].upper())
+        disks.append(_virtual_disk(drive, file_path, volume))
     reading.counts[reading.section] += len(disks)
     vm["disks"] = _merge_disks(vm["disks"], disks)
     if local_drives:
@@ -105,6 +119,7 @@ def _match_disks(planned_disks: list[Part], reported_disks: list[Part]) -> dict[
 
 
 def _updated_disk(planned: Part, reported: Part) -> Part:
+    """Overlay a planned disk with the values that were read. Only its volume can become unset."""
     values = {key: value for key, value in reported.items() if value is not None}
     if planned.get("size_gib") and not reported["size_gib"]:
         values.pop("size_gib", None)
@@ -131,35 +146,18 @@ def _record_local_disks(
         )
 
 
-def _disk(
-    reading: Reading,
-    reported: ReportedVm,
-    drive: Values,
-    placement: Placement,
-    local_drives: set[str],
-) -> Part:
-    """Return a disk for the plan. If it is on a local drive, add that to ``local_drives``."""
-    number = drive.integer("DiskNumber")
-    file_path = drive.text("Path") or ""
-    if number is not None:
-        volume, size = raw_disk(reading, reported.answers, number)
-        return {
-            "name": f"Disk {number}",
-            "volume": volume,
-            "size_gib": size,
-            "format": "pass_through",
-            "kind": None,
-        }
-    role_volumes = [
-        reading.volumes.get(name.casefold())
-        for name in placement.disks.get(reported.name.casefold(), ())
-    ]
-    volume = volume_of_path(reading, file_path)
-    if file_path and volume is None and is_local(file_path):
-        if len(role_volumes) == 1:  # a cluster disk that fails over with its VM
-            volume = role_volumes[0]
-        elif not role_volumes:
-            local_drives.add(file_path[:2].upper())
+def _pass_through_disk(reading: Reading, reported: ReportedVm, number: int) -> Part:
+    volume, size = raw_disk(reading, reported.answers, number)
+    return {
+        "name": f"Disk {number}",
+        "volume": volume,
+        "size_gib": size,
+        "format": "pass_through",
+        "kind": None,
+    }
+
+
+def _virtual_disk(drive: Values, file_path: str, volume: str | None) -> Part:
     name = re.sub(r"\.a?vhd[xs]?$", "", file_path.rpartition("\\")[2], flags=re.IGNORECASE)
     return {
         "name": name or "Disk",
@@ -188,24 +186,26 @@ def read_vm_nics(reading: Reading, vm: Part, reported: ReportedVm) -> None:
             nic = {"name": free_name(name, nics)}
         else:
             unmatched_nics.remove(nic)
-        nic = dict(nic)
-        switch = adapter.text("SwitchName")
-        planned_switch = reading.switches.get((switch or "").casefold())
-        if "SwitchName" in adapter and (planned_switch or not switch):
-            reading.count_value()
-            nic["virtual_switch"] = planned_switch
-        reading.put(nic, "vlan", vlan_of(adapter))
-        weight = adapter.integer("IovWeight")
-        reading.put(nic, "sr_iov", None if weight is None else weight > 0)
-        addresses = adapter.texts("IPAddresses")
-        if nic.get("address") and addresses and nic["address"] not in addresses:
-            reading.put(
-                nic,
-                "address",
-                next((address for address in addresses if "." in address), addresses[0]),
-            )
-        nics.append(nic)
+        nics.append(_updated_nic(reading, nic, adapter))
     vm["nics"] = nics
+
+
+def _updated_nic(reading: Reading, planned: Part, adapter: Values) -> Part:
+    nic = dict(planned)
+    switch_name = adapter.folded("SwitchName")
+    is_disconnected = "SwitchName" in adapter and not switch_name
+    switch = reading.switches.get(switch_name)
+    if switch or is_disconnected:
+        reading.count_value()
+        nic["virtual_switch"] = switch
+    reading.put(nic, "vlan", vlan_of(adapter))
+    weight = adapter.integer("IovWeight")
+    reading.put(nic, "sr_iov", None if weight is None else weight > 0)
+    addresses = adapter.texts("IPAddresses")
+    if nic.get("address") and addresses and nic["address"] not in addresses:
+        ipv4_addresses = [address for address in addresses if "." in address]
+        reading.put(nic, "address", (ipv4_addresses or addresses)[0])
+    return nic
 
 
 def _has_names(planned: list[Part], adapters: Iterable[Values]) -> bool:

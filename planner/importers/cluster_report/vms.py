@@ -1,4 +1,9 @@
-"""Reads VMs and their cluster settings from a cluster report into the plan."""
+"""Reads VMs and their cluster settings from a cluster report into the plan.
+
+The plan lists VM entries, each of which stands for one or more identical VMs. For example, the
+entry WEB with a count of 3 stands for WEB-1 to WEB-3. If WEB-2 differs from the others on the
+cluster, it is an outlier, and gets an entry of its own.
+"""
 
 import json
 import statistics
@@ -174,7 +179,7 @@ def _updated_entry(reading: Reading, vm: Part, reported: ReportedVm, placement: 
     # VMs from one entry must not share lists, because dangling references are removed in place.
     vm = {field: copy(value) for field, value in vm.items()}
     values = reported.values
-    group = placement.roles.get(reported.name.casefold())
+    role = placement.roles.get(reported.name.casefold())
     reading.put(vm, "vcpus", values.integer("ProcessorCount"))
     reading.put(vm, "memory_gib", gib(values.number("MemoryStartup")))
     is_dynamic = values.flag("DynamicMemoryEnabled")
@@ -184,13 +189,13 @@ def _updated_entry(reading: Reading, vm: Part, reported: ReportedVm, placement: 
         vm["dynamic_memory"] = None
     reading.put(vm, "generation", values.integer("Generation"))
     if reading.cluster.rows("Get-ClusterGroup") is not None:
-        reading.put(vm, "highly_available", group is not None)
+        reading.put(vm, "highly_available", role is not None)
     security = values.one("Get-VMSecurity")
     has_tpm = security and security.flag("TpmEnabled")
     if has_tpm or vm.get("virtual_tpm") is not None:
         reading.put(vm, "virtual_tpm", has_tpm)
-    if group is not None:
-        _read_group(reading, vm, reported, group, placement)
+    if role is not None:
+        _read_role(reading, vm, reported, role, placement)
     read_guest_os(reading, vm, values)
     read_vm_disks(reading, vm, reported, placement)
     read_vm_nics(reading, vm, reported)
@@ -207,14 +212,14 @@ def _memory_limits(values: Values, planned: Part) -> Part:
     return {key: value for key, value in limits.items() if planned.get(key) is not None} or limits
 
 
-def _read_group(
-    reading: Reading, vm: Part, reported: ReportedVm, group: Values, placement: Placement
+def _read_role(
+    reading: Reading, vm: Part, reported: ReportedVm, role: Values, placement: Placement
 ) -> None:
-    level = group.integer("Priority")
+    level = role.integer("Priority")
     priority = None if level is None else PRIORITIES.get(level)
     reading.put(vm, "priority", priority)
-    if "PossibleOwners" in group:
-        owners = {name.casefold() for name in group.texts("PossibleOwners")}
+    if "PossibleOwners" in role:
+        owners = {name.casefold() for name in role.texts("PossibleOwners")}
         node_names = [node["name"] for node in reading.plan["nodes"]]
         owner_names = [name for name in node_names if name.casefold() in owners]
         is_restricted = len(owner_names) < len(node_names)

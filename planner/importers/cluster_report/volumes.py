@@ -70,11 +70,8 @@ def read_volumes(reading: Reading) -> None:
     for volume in storage["volumes"]:
         # File shares and pass-through disks are not among the reported volumes, so keep them.
         is_share = types.get(volume.get("array"), storage.get("type")) == "smb"
-        if (
-            is_share
-            or volume.get("purpose") == "pass_through"
-            or volume["name"] in planned_names.values()
-        ):
+        is_pass_through = volume.get("purpose") == "pass_through"
+        if is_share or is_pass_through or volume["name"] in planned_names.values():
             volumes.append(volume)
     storage["volumes"] = volumes
     for index, reported in enumerate(reported_volumes):
@@ -204,18 +201,18 @@ def _pair_volumes(reading: Reading, reported_volumes: list[_ReportedVolume]) -> 
             for other_index, other in enumerate(reported_volumes)
             if other_index not in planned_names and other.size == reported.size
         ]
-        if len(planned_of_size) == len(reported_of_size) == 1 and planned_of_size[0].get(
-            "purpose"
-        ) in (None, reported.purpose):
-            planned_names[index] = planned.pop(planned_of_size[0]["name"].casefold())["name"]
-            text = (
-                f"The volume planned as {planned_names[index]} is named “{reported.name}” on the "
-                "cluster."
-            )
-            reading.remark(
-                RemarkKind.NORMAL, path("storage", "volumes", planned_names[index]), "name", text
-            )
+        is_size_unique = len(planned_of_size) == 1 and len(reported_of_size) == 1
+        if is_size_unique and planned_of_size[0].get("purpose") in (None, reported.purpose):
+            planned_name = planned_of_size[0]["name"]
+            planned_names[index] = planned_name
+            del planned[planned_name.casefold()]
+            _remark_on_other_name(reading, planned_name, reported.name)
     return planned_names
+
+
+def _remark_on_other_name(reading: Reading, planned_name: str, reported_name: str) -> None:
+    text = f"The volume planned as {planned_name} is named “{reported_name}” on the cluster."
+    reading.remark(RemarkKind.NORMAL, path("storage", "volumes", planned_name), "name", text)
 
 
 def _is_size(planned: float | None, size: float) -> bool:
@@ -229,11 +226,9 @@ def _is_size(planned: float | None, size: float) -> bool:
 def _update_volume(reading: Reading, volume: Part, reported: _ReportedVolume) -> None:
     size = reported.size
     if size and not _is_size(volume.get("size_gib"), size):
-        reading.put(
-            volume,
-            "size_gib",
-            gib(size) if reported.disk or reported.virtual_disk else round(size / GIB),
-        )
+        # Without a disk, the size is that of the slightly smaller partition, so it is rounded.
+        is_disk_size = reported.disk or reported.virtual_disk
+        reading.put(volume, "size_gib", gib(size) if is_disk_size else round(size / GIB))
     if volume.get("purpose") in (None, "csv", "disk"):
         reading.put(volume, "purpose", reported.purpose)
     disk = reported.disk
