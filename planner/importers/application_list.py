@@ -22,7 +22,11 @@ _WORDS = {
     "high": "high, very high, critical, business critical, mission critical, hoch, sehr hoch, "
     "kritisch, haute, elevee, critique",
 }
-LEVELS = {plain_header(word): level for level, words in _WORDS.items() for word in words.split(",")}
+CRITICALITY_BY_WORD = {
+    plain_header(word): criticality
+    for criticality, words in _WORDS.items()
+    for word in words.split(",")
+}
 MAX_ROWS = 20_000
 LONGEST_NAME = 100  # of an application
 PLURAL_HEADERS = frozenset(map(plain_header, SEVERAL_VMS.split(",")))
@@ -85,12 +89,12 @@ class _RowReader:
         self.index_by_key = index_by_key
         self.faults: list[ListFault] = []
         self.remarks: list[ImportRemark] = []
-        self.levels: dict[str, tuple[int, str]] = {}  # first row and criticality, by application
+        self.first_criticalities: dict[str, tuple[int, str]] = {}  # with their row, by application
 
     def vms(self) -> Iterator[ListedVm]:
         first_assignments: dict[str, tuple[int, str]] = {}  # first row and application, by VM
         unassigned = []
-        for number, vm, application, level in self._entries():
+        for number, vm, application, criticality in self._entries():
             if not application or NO_ANSWER.fullmatch(application):
                 unassigned.append(vm)
                 continue
@@ -101,7 +105,7 @@ class _RowReader:
                 vm.casefold(), (number, application)
             )
             if first_application.casefold() == application.casefold():
-                yield ListedVm(vm, application, self._level(number, application, level))
+                yield ListedVm(vm, application, self._criticality(number, application, criticality))
             else:
                 self._remark(
                     number,
@@ -125,32 +129,36 @@ class _RowReader:
         for number, row in self.table.entries(index):
             name = text_at(row, index)
             application = text_at(row, self.index_by_key["application"])
-            level = text_at(row, self.index_by_key.get("criticality"))
-            texts = re.split(r"[,;\n]", row[index]) if name and is_plural else [name]
+            criticality = text_at(row, self.index_by_key.get("criticality"))
+            texts = [name]
+            if name and is_plural:  # Split the original cell, which still has its line breaks.
+                texts = re.split(r"[,;\n]", row[index])
             names = [*filter(None, map(short_line, texts))]
             if not names:
                 self._remark(number, f"{quote_row(row)} was skipped because it names no VM.")
-            yield from ((number, vm, application, level) for vm in names)
+            yield from ((number, vm, application, criticality) for vm in names)
 
-    def _level(self, number: int, application: str, text: str) -> str:
+    def _criticality(self, number: int, application: str, text: str) -> str:
         """Return the criticality in a row, or "" if it is missing, unknown or contradictory."""
         if not text or NO_ANSWER.fullmatch(text):
             return ""
-        level = LEVELS.get(plain_header(text))
-        if level is None:
+        criticality = CRITICALITY_BY_WORD.get(plain_header(text))
+        if criticality is None:
             message = f"“{text}” is not a valid criticality. Enter low, medium or high."
             if plain_header(self.table.headers[self.index_by_key["criticality"]]) == "criticality":
                 self.faults.append(ListFault(number, CRITICALITY, message))
             else:  # the client's own column may use another scale, such as tiers
                 self._remark(number, f"{message} The value was skipped.")
             return ""
-        first_row, first_level = self.levels.setdefault(application.casefold(), (number, level))
-        if first_level == level:
-            return level
+        first_row, first_criticality = self.first_criticalities.setdefault(
+            application.casefold(), (number, criticality)
+        )
+        if first_criticality == criticality:
+            return criticality
         self._remark(
             number,
             f"The criticality “{text}” was skipped because row {first_row} sets “{application}” to "
-            f"{first_level}.",
+            f"{first_criticality}.",
         )
         return ""
 

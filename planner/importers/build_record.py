@@ -109,7 +109,8 @@ def read_record(data: bytes) -> BuildRecord:
     """
     if len(data) > MAX_BYTES:
         raise NoRecordError(TOO_LARGE)
-    if NUL not in data[:4]:  # a power loss during a write leaves NUL bytes in UTF-8 text
+    is_utf_16 = NUL in data[:4]
+    if not is_utf_16:  # a power loss during a write leaves NUL bytes in UTF-8 text
         data = data.replace(NUL, b"")
     try:
         tables = read_tables(data)

@@ -37,10 +37,10 @@ def reasons_left_out(rows: Sequence[Row], headers: Row, name_index: int | None) 
     }
     if not candidates:
         return reasons
-    row_counts = _find_subtotals(rows, headers, reasons, candidates)
-    # The "sum" of a single row may just be another VM of the same size.
-    if sum(row_counts.values()) > 1:
-        for index in row_counts:
+    summed_rows_by_index = _find_subtotals(rows, headers, reasons, candidates)
+    # If the list's only subtotal adds up a single row, it may just be another VM of the same size.
+    if sum(summed_rows_by_index.values()) > 1:
+        for index in summed_rows_by_index:
             reasons[index] = IS_TOTAL
     return reasons
 
@@ -56,20 +56,20 @@ def _find_subtotals(
     columns = [index for index, text in enumerate(texts_of(headers)) if "%" not in text]
     group_sums = _Sums()
     all_sums = _Sums()
-    row_counts = {}
+    summed_rows_by_index = {}
     for index, row in enumerate(rows):
         numbers = _numbers_by_column(row, columns)
         if index in candidates:
             if group_sums.equal(numbers):
-                row_counts[index] = group_sums.rows
+                summed_rows_by_index[index] = group_sums.rows
             elif all_sums.equal(numbers):
-                row_counts[index] = all_sums.rows
-        if index in row_counts or reasons[index]:
+                summed_rows_by_index[index] = all_sums.rows
+        if index in summed_rows_by_index or reasons[index]:
             group_sums = _Sums()
         elif numbers:
             group_sums.add(numbers)
             all_sums.add(numbers)
-    return row_counts
+    return summed_rows_by_index
 
 
 def _numbers_by_column(row: Row, columns: Sequence[int]) -> dict[int, float]:
@@ -113,11 +113,8 @@ def reason_left_out(row: Row, headers: Row, name_index: int | None) -> str:
     """
     name = text_at(row, name_index)
     if name and name.casefold() == text_at(headers, name_index).casefold():
-        return (
-            IS_HEADER_ROW
-            if _count_repeated_headers(texts_of(row), texts_of(headers)) >= MIN_REPEATED_HEADERS
-            else ""
-        )
+        repeated_count = _count_repeated_headers(texts_of(row), texts_of(headers))
+        return IS_HEADER_ROW if repeated_count >= MIN_REPEATED_HEADERS else ""
     if TOTALS.fullmatch(name):
         return IS_TOTAL
     if not name or name[0].isdigit():

@@ -1,4 +1,9 @@
-"""Finds the values that were entered in a build workbook, by comparing it with the plan."""
+"""Finds the values that were entered in a build workbook, by comparing it with the plan.
+
+Each cell has three versions. The "original" is what the workbook contained when it was generated,
+the "current" is what the plan would generate now, and the "uploaded" one is in the user's file. An
+uploaded text that differs from both of the others was typed by a user.
+"""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -193,7 +198,8 @@ class _WorkbookReader:
         # Compare converted values, so that 3.0 equals a suggested 3, and Grey a suggested Gray.
         labels = choices(owner_class(Plan, position).__name__, str(position[-1]))
         spellings = {value, labels.get(value, value)}
-        if value == value_at(self.plan, position) or spellings & {current.value, original.value}:
+        is_generated = current.value in spellings or original.value in spellings
+        if value == value_at(self.plan, position) or is_generated:
             return
         has_changed_in_plan = comparable_text(current.value) != comparable_text(original.value)
         if has_changed_in_plan and not current.proposed:

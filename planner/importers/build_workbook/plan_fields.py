@@ -26,6 +26,7 @@ Values = tuple[tuple[Position, Any], ...]
 
 
 def put_values(plan: Plan, values: Values) -> Plan:
+    """Return the plan with these values, first creating any parent object that is missing."""
     for position, value in values:
         if value_at(plan, position[:-1]) is None:
             plan = replace_at(plan, position[:-1], owner_class(Plan, position)())

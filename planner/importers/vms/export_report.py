@@ -45,15 +45,13 @@ def _split_headers(table: SourceTable) -> tuple[list[str], list[str]]:
     used_indexes = table.columns.used_indexes
     headers = texts_of(table.headers)
     headers += [""] * (max(map(len, table.rows), default=0) - len(headers))
-    return (
-        [headers[index] for index in sorted(used_indexes)],
-        [
-            column_name(text, index)
-            for index, text in enumerate(headers)
-            if index not in used_indexes
-            and (text or any(text_at(row, index) for row in table.rows))
-        ],
-    )
+    ignored_names = []
+    for index, header in enumerate(headers):
+        if index in used_indexes:
+            continue
+        if header or any(text_at(row, index) for row in table.rows):
+            ignored_names.append(column_name(header, index))
+    return [headers[index] for index in sorted(used_indexes)], ignored_names
 
 
 def unreadable_numbers(tables: Iterable[SourceTable], numeric: Collection[str]) -> Iterator[str]:

@@ -14,6 +14,14 @@ def _by_word(words: Mapping[Any, str]) -> dict[str, Any]:
     return {plain_header(word): value for value, text in words.items() for word in text.split(",")}
 
 
+def _priority_words() -> dict[str, str]:
+    words = {}
+    for value, label in choices("Vm", "priority").items():
+        spellings = (value, label, *FORMER_LABELS.get(value, ()), *OTHER_LABELS.get(value, ()))
+        words[value] = ",".join(spellings)
+    return words
+
+
 # The values by field and normalized word. "" means that the cell deliberately leaves a value open.
 WORDS = {
     "power": _by_word(
@@ -29,15 +37,7 @@ WORDS = {
             "suspended": "saved, suspended, paused, angehalten, gespeichert, suspendu, en pause",
         }
     ),
-    "priority": _by_word(
-        {
-            value: ",".join(
-                (value, label, *FORMER_LABELS.get(value, ()), *OTHER_LABELS.get(value, ()))
-            )
-            for value, label in choices("Vm", "priority").items()
-        }
-        | {"": "cluster restart priority"}
-    ),
+    "priority": _by_word(_priority_words() | {"": "cluster restart priority"}),
     "firmware": _by_word({"bios": "bios", "efi": "efi, uefi"}),
     "kind": _by_word(
         {

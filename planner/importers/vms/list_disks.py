@@ -1,4 +1,9 @@
-"""Reads the disks of a VM from its row or rows in a VM list."""
+"""Reads the disks of a VM from its row or rows in a VM list.
+
+A list has either one row for all of a VM's disks, or a row for each. Its ``SIZES`` columns hold
+single disks. Its ``TOGETHER`` column normally holds their total, but can hold a single disk in a
+list with a row for each. ``columns.places[key]`` is empty if the list has no column for a key.
+"""
 
 import re
 from collections import Counter
@@ -31,9 +36,7 @@ TOTAL_HEADER = re.compile(rf"{SUM.pattern}|provisioned space", re.IGNORECASE)
 def read_disks(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) -> dict[str, Any]:
     """Return a VM's "disks", or "together_gib" if only their total size is known.
 
-    A list has either one row for all of a VM's disks, or a row for each. Its ``SIZES`` columns hold
-    single disks. Its ``TOGETHER`` column normally holds their total, but can hold a single disk in
-    a list with a row for each. Messages for the user are appended to ``remarks``.
+    Messages for the user are appended to ``remarks``.
     """
     first_row = rows[0]
     if len(rows) == 1 and not _names_one_disk(columns, first_row):
@@ -65,6 +68,7 @@ def used_gib(columns: ListColumns, rows: Sequence[Row], remarks: list[str]) -> f
     if len(rows) == 1:
         return used_sizes[0]
     if len(set(used_sizes)) == 1:
+        # Equally large disks that are all full have the same figure too, but it adds up.
         are_full_disks = used_sizes == [columns.total(row, SIZES, []) for row in rows]
         if not are_full_disks:
             return used_sizes[0]
@@ -100,7 +104,9 @@ def _without_empty_drives(cell: str, remarks: list[str]) -> str:
     drives = [drive.strip() for drive in DRIVE.findall(cell)]
     empty = [*filter(_has_no_disk, drives)]
     remarks += (f"“{drive}” was skipped because it is not a virtual disk" for drive in empty)
-    return "; ".join(drive for drive in drives if drive and drive not in empty) if empty else cell
+    if not empty:
+        return cell
+    return "; ".join(drive for drive in drives if drive and drive not in empty)
 
 
 def _names_one_disk(columns: ListColumns, row: Row) -> bool:
@@ -120,8 +126,9 @@ def _disks_in_one_row(columns: ListColumns, row: Row, remarks: list[str]) -> dic
             names = ["Hard disk 1"]
         if not disk_count:  # Assume that a total covers more than one disk.
             disk_count = 2 * len(totals)
-    if len(sizes) == 1 and disk_count > 1:
-        _note_unused(columns, row, 0)
+    has_only_total = len(sizes) == 1 and disk_count > 1
+    if has_only_total:
+        _note_unused(columns, row, disks=0)
         return {"together_gib": sizes[0]}
     if not sizes:
         sizes = [None] * disk_count
@@ -166,6 +173,7 @@ def _disks(
 
 
 def _note_unused(columns: ListColumns, row: Row, disks: int) -> None:
+    """Add a note if a row has more disk names or volumes than the number of ``disks`` read."""
     for key in (DISK_NAMES, "disks.volume"):
         if any(columns.texts(row, key)[disks:]):
             columns.note_by_header[columns.header(key)] = ColumnNote(
@@ -201,7 +209,7 @@ def _sizes(columns: ListColumns, key: str, row: Row, remarks: list[str]) -> list
     for column in columns.amounts[key]:
         cell = amount_at(row, column.index)
         if columns.places[DISK_NAMES]:
-            texts = cell.split(";")
+            texts = cell.split(";")  # Empty drives stay, so that the sizes line up with the names.
         else:
             texts = [_without_empty_drives(cell, remarks)]
         for text in texts:

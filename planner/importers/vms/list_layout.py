@@ -72,10 +72,12 @@ class ListLayout:
     contradict it, and the user's choices override both.
 
     ``places`` has the column indexes by field key, and those of ignored columns under "".
-    ``note_by_header`` holds notes on how columns were interpreted, by header. ``cores_per_socket``
-    says whether the "vcpus" column must be multiplied by the "sockets" column, and is None if that
-    is unclear. ``left_out`` has the reason why each row of the table is not a VM, or "" if it may
-    be one.
+    ``note_by_header`` holds notes on how columns were interpreted. ``left_out`` has the reason why
+    each row of the table is not a VM, or "" if it may be one.
+
+    A VM's vCPUs are its "vcpus" column times its "sockets" column, if there is one. A column of
+    cores per socket therefore ends up under "vcpus", and a "sockets" column beside a total is
+    ignored. ``has_ambiguous_cores`` is true for a header such as "Cores", which could mean either.
     """
 
     def __init__(self, table: SourceTable) -> None:
@@ -103,7 +105,8 @@ class ListLayout:
         self._find_disk_count()
         self._prefer_maximum_size()
         self._find_disk_names()
-        self.cores_per_socket = self._find_cores()
+        self.has_ambiguous_cores = False
+        self._find_processors()
         self._assign()
         self._ignore_fractions()
 
@@ -144,8 +147,8 @@ class ListLayout:
     def _resolve_assigned_processors(self) -> None:
         """Multiply sockets by cores per socket if the list has both, but no total."""
         cores = self.places["cores_per_socket"]
-        self.cores_per_socket = bool(cores and self.places["sockets"] and not self.places["vcpus"])
-        if self.cores_per_socket:
+        self.has_ambiguous_cores = False
+        if cores and self.places["sockets"] and not self.places["vcpus"]:
             self._set_meaning(cores[0], "vcpus")
         else:
             self._ignore("sockets", "cores_per_socket")
@@ -165,6 +168,7 @@ class ListLayout:
             return False
         cells = self.cells(index)
         if all(re.fullmatch("[0-9]{1,2}", cell) for cell in cells):
+            # Disk numbers include a 1, and some VM continues on a row with its name or with none.
             pairs = {(text_at(row, name_index), text_at(row, index)) for row in self.rows}
             owners = [name for name, number in pairs if number]
             has_vm_with_several_rows = "" in owners or len(set(owners)) < len(owners)
@@ -179,9 +183,8 @@ class ListLayout:
         for index in self.places[""]:
             cells = self.cells(index)
             is_media = all(cell.casefold().endswith(".iso") for cell in cells)
-            if index in self._disk_label_columns or (
-                not is_media and all(map(DISK_LABEL.fullmatch, cells))
-            ):
+            has_labels = not is_media and all(map(DISK_LABEL.fullmatch, cells))
+            if has_labels or index in self._disk_label_columns:
                 self._set_meaning(index, DISK_NAMES)
                 return
 
@@ -259,39 +262,40 @@ class ListLayout:
             is_plural = plain_header(header.text).endswith(PLURALS)
             limit = FEW_BESIDE_SIZES if is_plural and not is_only_size_column else FEW_DISKS
             cells = self.cells(index)
-            if cells and all(
-                re.fullmatch("[0-9]{1,2}", cell) and int(cell) < limit for cell in cells
-            ):
+            are_integers = all(re.fullmatch("[0-9]{1,2}", cell) for cell in cells)
+            if cells and are_integers and max(map(int, cells)) < limit:
                 self._set_meaning(index, DISK_COUNT)
                 self.note_by_header[header.text] = ColumnNote(
                     "disks", f"The “{header.text}” column was interpreted as the number of disks."
                 )
 
-    def _find_cores(self) -> bool | None:
-        """Choose the "vcpus" column, and return whether it must be multiplied by the sockets.
-
-        Return None for a column such as "Cores", which could be a total or the cores per socket.
-        """
+    def _find_processors(self) -> None:
+        """Choose the "vcpus" column, and keep a "sockets" column only if it multiplies that one."""
         cpu_index = self._first_column("vcpus")
         sockets_index = self._first_column("sockets")
         cores_index = self._first_column("cores_per_socket")
-        if cpu_index is not None and sockets_index is None:
-            if cores_index is None:
-                self._prefer_cores(cpu_index)
-            elif self._counts_processors(cpu_index, cores_index):
-                self._set_meaning(cpu_index, "sockets")
+        if cpu_index is None:
+            if sockets_index is not None and cores_index is not None:
                 self._set_meaning(cores_index, "vcpus")
-                return True
-        if cpu_index is None and sockets_index is not None and cores_index is not None:
+            else:
+                self._ignore_indexes(sockets_index, cores_index)
+        elif cores_index is None:
+            header = self.headers[cpu_index].text
+            self.has_ambiguous_cores = bool(CORES.search(header)) and not SUM.search(header)
+            if sockets_index is None:
+                self._prefer_cores(cpu_index)
+            elif not self.has_ambiguous_cores:
+                self._ignore_indexes(sockets_index)
+        elif sockets_index is None and self._counts_processors(cpu_index, cores_index):
+            self._set_meaning(cpu_index, "sockets")
             self._set_meaning(cores_index, "vcpus")
-            return True
-        header = "" if cpu_index is None else self.headers[cpu_index].text
-        if cores_index is None and CORES.search(header) and not SUM.search(header):
-            return None
-        for index in (sockets_index, cores_index):  # There is nothing to multiply.
+        else:  # The list has the total, so there is nothing to multiply.
+            self._ignore_indexes(sockets_index, cores_index)
+
+    def _ignore_indexes(self, *indexes: int | None) -> None:
+        for index in indexes:
             if index is not None:
                 self._set_meaning(index, "")
-        return False
 
     def _first_column(self, key: str) -> int | None:
         return self.places[key][0] if self.places[key] else None

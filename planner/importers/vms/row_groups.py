@@ -56,7 +56,7 @@ class ListRow(NamedTuple):
     cells: Row
     name: str
     vm_values: tuple[str, ...]  # for the VM_FIELDS that the list has
-    disk: str  # the disk's name
+    disk_name: str
     disk_gib: float | None
 
 
@@ -70,18 +70,18 @@ class RowGroup:
     rows: list[ListRow]
     left_out: str = ""
     is_certain: bool = True
-    disks: set[str] = field(default_factory=set)
+    disk_names: set[str] = field(default_factory=set)
 
     def add(self, row: ListRow) -> None:
         self.rows.append(row)
-        self.disks.add(row.disk)
+        self.disk_names.add(row.disk_name)
 
     @property
     def may_end_in_subtotal(self) -> bool:
         """Return whether the last disk has no name and is as large as the others together."""
         *others, last = self.rows
         sizes = [row.disk_gib for row in others if row.disk_gib]
-        return len(sizes) > 1 and not (last.name or last.disk) and last.disk_gib == sum(sizes)
+        return len(sizes) > 1 and not (last.name or last.disk_name) and last.disk_gib == sum(sizes)
 
     def agrees_with(self, row: ListRow) -> bool:
         pairs = zip(self.rows[0].vm_values, row.vm_values, strict=True)
@@ -101,10 +101,19 @@ def _read_rows(columns: ListColumns) -> Iterator[ListRow]:
     keys = [key for key in VM_FIELDS if columns.places[key]]
     for number, cells in enumerate(columns.rows, columns.first):
         texts = (columns.text(cells, key).casefold() for key in ("name", DISK_NAMES, *keys))
-        name, disk, *values = ("" if DITTO.fullmatch(text) else text for text in texts)
+        name, disk_name, *values = ("" if DITTO.fullmatch(text) else text for text in texts)
         if name or any(texts_of(cells)):
             size = columns.total(cells, SIZES, []) or columns.total(cells, TOGETHER, [])
-            yield ListRow(number, cells, name, tuple(values), disk, size)
+            yield ListRow(number, cells, name, tuple(values), disk_name, size)
+
+
+def _repeats_vm_with_other_size(rows: list[ListRow]) -> bool:
+    """Return whether two rows have the same name and VM values, but different disk sizes."""
+    sizes_by_vm: dict[tuple[str, ...], set[float | None]] = {}
+    for row in rows:
+        if row.name:
+            sizes_by_vm.setdefault((row.name, *row.vm_values), set()).add(row.disk_gib)
+    return any(len(sizes) > 1 for sizes in sizes_by_vm.values())
 
 
 class _Grouping:
@@ -120,29 +129,33 @@ class _Grouping:
         self.has_amounts = any(map(columns.has_amounts, columns.rows))
         self.lists_disks = bool(columns.places[SIZES]) or not has_vm_totals(columns)
         self.last_row_with_size = max((row.number for row in rows if row.disk_gib), default=0)
-        sizes = {(row.name, row.vm_values, row.disk_gib) for row in rows if row.name}
-        vms = {(row.name, row.vm_values) for row in rows if row.name}
-        self.has_row_per_disk = len(sizes) > len(vms)  # Some VM appears with different sizes.
+        self.has_row_per_disk = _repeats_vm_with_other_size(rows)
 
     def add_row(self, row: ListRow) -> None:
         vm = self._candidate(row)
         if reason := self._reason_left_out(row, vm):
             self.groups.append(RowGroup([row], reason))
-            if vm and reason == IS_EMPTY_DRIVE:
+            if vm and reason == IS_EMPTY_DRIVE:  # The next row may still continue this VM.
                 self.by_number[row.number] = vm
-            return
-        if vm and self._is_disk_of(row, vm):
-            names_next_disk = row.disk and self.by_number.get(row.number - 1) is vm
+        elif vm and self._is_disk_of(row, vm):
+            # A repeated name could be another VM, unless the row follows directly and names a disk.
+            names_next_disk = row.disk_name and self.by_number.get(row.number - 1) is vm
             if row.name and not names_next_disk:
                 vm.is_certain = False
+            self._add_to_vm(row, vm)
         elif row.name:
-            vm = RowGroup([])
-            self.by_name[row.name] = vm
-            self.by_values[row.name, *row.vm_values] = vm
-            self.groups.append(vm)
+            self._start_vm(row)
         else:
             self.groups.append(RowGroup([row], IS_NAMELESS))
-            return
+
+    def _start_vm(self, row: ListRow) -> None:
+        vm = RowGroup([])
+        self.by_name[row.name] = vm
+        self.by_values[row.name, *row.vm_values] = vm
+        self.groups.append(vm)
+        self._add_to_vm(row, vm)
+
+    def _add_to_vm(self, row: ListRow, vm: RowGroup) -> None:
         vm.add(row)
         self.by_number[row.number] = vm
         self.total_disk_gib += row.disk_gib or 0
@@ -170,16 +183,16 @@ class _Grouping:
 
     def _is_total(self, row: ListRow, vm: RowGroup | None) -> bool:
         """Return whether a row adds up the disks of the VM above it, or those of all VMs."""
-        if vm and TOTALS.fullmatch(row.disk):
+        if vm and TOTALS.fullmatch(row.disk_name):
             return True
         if row.name:  # such as "web01 total" below web01
             vm_above = self.by_number.get(row.number - 1)
             bare_name = MAY_BE_TOTAL.sub("", row.name).strip()
             says_total = bare_name != row.name
             return says_total and vm_above is not None and bare_name == vm_above.rows[0].name
-        if vm is None or row.disk or not row.disk_gib:
+        if vm is None or row.disk_name or not row.disk_gib:
             return False
-        if vm.rows[-1].disk:  # This row has only a size, although the disk above it has a name.
+        if vm.rows[-1].disk_name:  # This row has only a size, but the disk above it has a name.
             vm_gib = sum(disk_row.disk_gib or 0 for disk_row in vm.rows)
             if math.isclose(row.disk_gib, vm_gib):
                 return True
@@ -187,15 +200,17 @@ class _Grouping:
         return ends_list and math.isclose(row.disk_gib, self.total_disk_gib, rel_tol=0.001)
 
     def _is_disk_of(self, row: ListRow, vm: RowGroup) -> bool:
-        if row.disk and not row.name:
+        """Return whether a row is a further disk of ``vm``, the result of ``_candidate``."""
+        if row.disk_name and not row.name:
             return True
-        if row.disk:
-            names_several_disks = ";" in row.disk or ";" in vm.rows[0].disk
-            return not names_several_disks and row.disk not in vm.disks
+        if row.disk_name:
+            names_several_disks = ";" in row.disk_name or ";" in vm.rows[0].disk_name
+            return not names_several_disks and row.disk_name not in vm.disk_names
         if not self.columns.is_filled(row.cells, SIZES, TOGETHER):
             return False
         if not row.name:  # with vCPUs or memory, it is a VM whose name is missing, or a total
             return not self.columns.is_filled(row.cells, "vcpus", "memory_gib")
-        if row.vm_values != vm.rows[0].vm_values:  # A separate VM would not leave these empty.
+        # The row agrees with the VM, so it can differ only by empty cells, which a VM would fill.
+        if row.vm_values != vm.rows[0].vm_values:
             return True
         return self.lists_disks and self.has_row_per_disk
