@@ -157,6 +157,11 @@ def _crosses(line: Line, point: Point) -> bool:
 
 
 def _draw_shapes(page: _Page, group: ShapeGroup, trunks: Sequence[Line]) -> None:
+    """Add a group's boxes, trunks and labels.
+
+    A label becomes the text of the smallest box around it, so small boxes claim their labels first.
+    Large boxes are drawn first, so that they do not cover the small ones.
+    """
     free_labels = list(group.labels)
     largest_first = sorted(group.boxes, key=lambda box: -box.width * box.height)
     labels_by_box = {}

@@ -92,7 +92,7 @@ def test_cabling_diagram_shows_whether_nic_is_cabled_to_switch_directly_or_has_n
 
     rails = {rail.key: rail for rail in topology.rails}
     (node,) = topology.devices
-    assert [(rails[p.rail].name, rails[p.rail].dashed, p.mark) for p in node.plugs] == [
+    assert [(rails[p.rail].name, rails[p.rail].dashed, p.mark) for p in node.ports] == [
         ("SW1", False, "7"),
         ("Direct cables", True, "HV02 B"),
         ("Switch not set", True, ""),
@@ -105,7 +105,7 @@ def test_array_port_is_labeled_with_its_switch_port():
 
     (device,) = ethernet_topology(plan).devices
 
-    assert [(plug.name, plug.mark) for plug in device.plugs] == [("P1", "48")]
+    assert [(port.name, port.mark) for port in device.ports] == [("P1", "48")]
 
 
 def test_switch_port_labels_of_two_controllers_are_not_truncated():

@@ -20,9 +20,8 @@ def worst_mark(plan: Plan, parts: Iterable[tuple[Certification | None, str]]) ->
 def _mark(plan: Plan, certification: Certification, version: str) -> Mark:
     """Return a part's mark. A catalog entry counts only for the version that it names."""
     listed_version = certification.windows_server
-    applies = listed_version == version or (
-        plan.is_upgrading and listed_version in plan.node_versions
-    )
+    is_upgrade_version = plan.is_upgrading and listed_version in plan.node_versions
+    applies = listed_version == version or is_upgrade_version
     if certification.status == "not_certified":
         return "not-certified" if applies or listed_version is None else "unknown"
     return "certified" if certification.status == "certified" and applies else "unknown"

@@ -20,9 +20,11 @@ def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:
         return "The plan has no nodes yet."
     sentences = list(_failure(cluster, options))
     sentences += _nodes(plan, cluster, options)
-    if not (options.upto or options.focus):
+    shows_everything = options.upto is None and options.focus is None
+    shows_only_nodes = options.upto == "nodes" or options.focus == "nodes"
+    if shows_everything:
         sentences += _network(plan, options)
-    if "nodes" not in (options.upto, options.focus):
+    if not shows_only_nodes:
         sentences += _storage(plan, cluster, options)
     sentences += _marks(cluster)
     return " ".join(map(clean_text, sentences))

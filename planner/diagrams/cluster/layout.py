@@ -1,4 +1,9 @@
-"""Places the parts of a cluster in rows: nodes, switches, storage, and what the sites share."""
+"""Places the parts of a cluster in rows: nodes, switches, storage, and what the sites share.
+
+A "server" is one node, or a stack that stands for several. A "store" is an array or the pool, and a
+"pill" is a rounded box, such as the witness. A "corridor" is a gap in the row of switches through
+which direct cables reach an array. A "pin" is the number of a finding.
+"""
 
 import math
 from collections.abc import Sequence
@@ -70,7 +75,7 @@ class Layout:
         self._cluster = cluster
         self._options = options
         self._widths = Widths(cluster, options)
-        self._form = self._widths.form
+        self._format = self._widths.format
 
         # The layers of shapes
         self._frames: list[Shape] = []
@@ -86,7 +91,7 @@ class Layout:
         self._pool: Rect | None = None  # only if nothing is to the right of it
 
         self.width = self._widths.total
-        self.height = math.ceil(self._place_rows() - ROW_GAP + self._form.margin)
+        self.height = math.ceil(self._place_rows() - ROW_GAP + self._format.margin)
 
     def shapes(self) -> tuple[Shape, ...]:
         """Return the shapes in painting and tab order, with those of later wizard steps faded."""
@@ -174,7 +179,7 @@ class Layout:
     def _place_rows(self) -> float:
         # If parts can be selected, the notice comes last, so that they stay put when it appears.
         is_notice_last = bool(self._options.links)
-        y = self._form.margin
+        y = self._format.margin
         if not is_notice_last:
             y = self._place_notice(y)
         sites = list(enumerate(self._cluster.sites))
@@ -225,7 +230,7 @@ class Layout:
 
     def _gap_below_nodes(self, scale: float) -> float:
         if any(cable.b for cable in self._cluster.cables):
-            return self._form.upper_gap * scale
+            return self._format.upper_gap * scale
         return ROW_GAP if self._options.focus == "nodes" else GAP_WITHOUT_CABLES
 
     def _count_cables_between_nodes(self, band: Band) -> int:
@@ -238,7 +243,7 @@ class Layout:
         has_array_ports = any(store.ports for store in self._cluster.stores)
         has_uplinks = any(site.client_network for site in self._cluster.sites)
         if has_array_ports or has_uplinks:
-            return max(self._form.lower_gap * scale, gap)
+            return max(self._format.lower_gap * scale, gap)
         return gap
 
     def _place_nodes(self, band: Band, y: float) -> float:
@@ -278,7 +283,7 @@ class Layout:
         corridors: dict[int, Span] = {}
         for index, site in band:
             slots = self._widths.switch_slots(site)
-            row = arrange(slots, self._widths.inside(index), self._form.switch_gaps)
+            row = arrange(slots, self._widths.inside(index), self._format.switch_gaps)
             if len(row) > len(site.switches):  # the extra slot is for direct cables
                 corridors[index] = row.pop()
             for part, (x, width) in zip(site.switches, row, strict=True):
@@ -307,7 +312,7 @@ class Layout:
             y = self._place_boxes([witness], below_client, y) + ROW_GAP
             boxes.remove(witness)
 
-        while boxes:
+        while boxes:  # Each row takes as many boxes as fit, but at least one.
             count = len(boxes)
             while count > 1 and not _fits(boxes[:count], whole):
                 count -= 1
@@ -368,7 +373,8 @@ class Layout:
         self, boxes: Sequence[Store | Part], row: Span, y: float, site: int = 0
     ) -> float:
         """Place a row of stores and pills (rounded boxes), centering the pills vertically."""
-        gaps = CORRIDOR_GAPS if site in self._places.corridors and len(boxes) < 3 else BOTTOM_GAPS
+        has_corridor = site in self._places.corridors
+        gaps = CORRIDOR_GAPS if has_corridor and len(boxes) < 3 else BOTTOM_GAPS
         spans = arrange([box_slot(box) for box in boxes], row, gaps)
         row_height = 0.0
         pills = []

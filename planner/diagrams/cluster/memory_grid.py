@@ -13,6 +13,7 @@ from planner.diagrams.cluster.packing import ROUNDING, PackedRect, pack
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short
 
 GAPS = {4: 3.0, 6: 2.0, 8: 1.5}  # between the tiles, by the number of rows
+ROW_COUNTS = sorted(GAPS)
 PREFERRED_TILE_WIDTH = 8  # widths include the gap
 MIN_TILE_WIDTH = 3.5
 MAX_TILES = 150  # on one node
@@ -41,10 +42,10 @@ def grid_rows(servers: Sequence[Server], width: float) -> int:
     ]
     # With twice the rows, a tile of the same area is twice as wide.
     width_in_one_row = min(shares, default=1) * width
-    for rows in GAPS:
+    for rows in ROW_COUNTS:
         if width_in_one_row * rows >= PREFERRED_TILE_WIDTH:
             return rows
-    return max(GAPS)
+    return max(ROW_COUNTS)
 
 
 def _capacity(vms: Sequence[Vm], usable_gib: float) -> float:
@@ -63,20 +64,21 @@ def memory_grid(vms: tuple[Vm, ...], usable_gib: float, area: Rect, rows: int) -
     row_pitch = (area.height + gap) / rows
     gib_per_row = _capacity(vms, usable_gib) / rows
 
-    def rect(place: PackedRect, style: str = "") -> Rect:
+    def to_pixels(place: PackedRect, style: str = "") -> Rect:
         x = area.x + place.start * width
         y = area.y + (rows - place.rows - place.row) * row_pitch
         tile_width = max(2, place.length * width - gap)
         tile_height = place.rows * row_pitch - gap
         return Rect(x, y, tile_width, tile_height, style, radius=min(gap, 2.5))
 
-    min_tile_gib = MIN_TILE_WIDTH / width * gib_per_row if len(vms) <= MAX_TILES else math.inf
+    min_tile_gib = MIN_TILE_WIDTH / width * gib_per_row
+    if len(vms) > MAX_TILES:
+        min_tile_gib = math.inf  # No VM gets a tile of its own.
     tiles = list(_tiles(vms, min_tile_gib))
-    places = pack(
-        [tile.memory_gib / gib_per_row for tile in tiles], rows, PREFERRED_TILE_WIDTH / width
-    )
+    sizes_in_rows = [tile.memory_gib / gib_per_row for tile in tiles]
+    places = pack(sizes_in_rows, rows, least_column=PREFERRED_TILE_WIDTH / width)
     by_state = by_key(
-        (tile.vms[0].state, (tile, rect(place, tile.style)))
+        (tile.vms[0].state, (tile, to_pixels(place, tile.style)))
         for tile, place in zip(tiles, places, strict=True)
     )
     shapes: list[Shape] = []
@@ -85,7 +87,7 @@ def memory_grid(vms: tuple[Vm, ...], usable_gib: float, area: Rect, rows: int) -
         shapes.append(Group(list(tile_shapes), f"d-vm is-{state}"))
         if state == "down":
             shapes.append(Path("".join(_cross(box) for _, box in placed_tiles), "d-cross"))
-    cells = [rect(place) for place in _free_cells(places, rows, round(width / row_pitch))]
+    cells = [to_pixels(place) for place in _free_cells(places, rows, round(width / row_pitch))]
     free = "".join(_inset_outline(cell) for cell in cells if cell.width > 3)
     return [Path(free, "d-cell"), *shapes] if free else shapes
 

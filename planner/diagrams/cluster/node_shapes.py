@@ -141,13 +141,14 @@ def node_port_shapes(
     """
     slots = port_slots(server)
     pitch = min(TOUCH_TARGET + 2 if selectable else 24, (outline.width - 4) / max(1, slots))
-    places = spread(outline.center, slots, pitch)
+    free_xs = spread(outline.center, slots, pitch)
     y = outline.bottom + 1
     shapes: list[Shape] = []
-    if right_mark := server.hba_mark or server.nic_mark:
-        shapes += mark(places.pop(), y + 2, right_mark)
     if server.hba_mark and server.nic_mark:
-        shapes += mark(places.pop(0), y + 2, server.nic_mark)
-    placed = list(zip(server.ports, places, strict=True))
+        shapes += mark(free_xs.pop(), y + 2, server.hba_mark)
+        shapes += mark(free_xs.pop(0), y + 2, server.nic_mark)
+    elif only_mark := server.hba_mark or server.nic_mark:
+        shapes += mark(free_xs.pop(), y + 2, only_mark)
+    placed = list(zip(server.ports, free_xs, strict=True))
     shapes += [port_shape(port, x, y, pitch, selectable=selectable) for port, x in placed]
     return shapes, {port.id: x for port, x in placed}

@@ -64,11 +64,11 @@ def _free_x(
 
 def _middle(anchors: Sequence[Anchor]) -> float:
     """Return the middle of a row of anchors, but never a place on another port between them."""
-    low, high = (
-        median_low(anchor.x for anchor in anchors),
-        median_high(anchor.x for anchor in anchors),
-    )
-    return (low + high) / 2 if high - low <= TOUCH_TARGET else low
+    xs = [anchor.x for anchor in anchors]
+    left = median_low(xs)
+    right = median_high(xs)
+    are_adjacent = right - left <= TOUCH_TARGET
+    return (left + right) / 2 if are_adjacent else left
 
 
 def _anchors_of(part: str, anchors: Mapping[str, Anchor]) -> list[Anchor]:

@@ -119,7 +119,7 @@ def drawn_switches(plan: Plan) -> tuple[Switch, ...]:
 def read_cables(
     plan: Plan, visible_ports: Sequence[Port], down_ports: Collection[str], damage: FailureOverlay
 ) -> tuple[Cable, ...]:
-    """Return the cables of the ``visible_ports`` ports, the links between switches and the uplinks.
+    """Return the cables of the ``visible_ports``, the links between switches and the uplinks.
 
     ``down_ports`` holds the IDs of the ports that are down.
     """
@@ -136,14 +136,12 @@ def _port_cables(
         partner = direct_partners(plan).get(port.id)
         down = port.id in down_ports
         if switch:
-            down |= bool(damage.switch(switch.name)) or _are_sites_cut_off(
-                plan, damage, cabled.device, switch
-            )
+            down |= bool(damage.switch(switch.name))
+            down |= _are_sites_cut_off(plan, damage, cabled.device, switch)
             yield Cable(port.id, switch_id(switch), port.role, down)
         elif partner and partner.subject in order:
-            down |= partner.subject in down_ports or _are_sites_cut_off(
-                plan, damage, cabled.device, partner.device
-            )
+            down |= partner.subject in down_ports
+            down |= _are_sites_cut_off(plan, damage, cabled.device, partner.device)
             if order[port.id] < order[partner.subject]:  # only one of the two ends yields it
                 yield Cable(port.id, partner.subject, port.role, down)
         elif port.role != "spare" and port.id not in spare_array_ports(plan):
@@ -155,12 +153,10 @@ def _switch_cables(plan: Plan, damage: FailureOverlay) -> Iterator[Cable]:
     for link in switch_links(plan):
         if link.a in drawn and link.b in drawn:
             first, second = drawn[link.a], drawn[link.b]
-            down = bool(
-                damage.switch(first.name) or damage.switch(second.name)
-            ) or _are_sites_cut_off(plan, damage, first, second)
-            cable = Cable(
-                switch_id(first), switch_id(second), _link_role(plan, link, first, second), down
-            )
+            has_failed_end = bool(damage.switch(first.name) or damage.switch(second.name))
+            down = has_failed_end or _are_sites_cut_off(plan, damage, first, second)
+            role = _link_role(plan, link, first, second)
+            cable = Cable(switch_id(first), switch_id(second), role, down)
             yield from [cable] * min(link.cables, MAX_PARALLEL_CABLES)
     for uplink in uplinks(plan):
         if uplink.switch in drawn:
@@ -172,11 +168,12 @@ def _switch_cables(plan: Plan, damage: FailureOverlay) -> Iterator[Cable]:
 def _link_role(plan: Plan, link: SwitchLink, *switches: Switch) -> Role:
     """Return the role of a link between switches. As on a port, storage traffic comes first."""
     traffic = {purpose for network in link_networks(plan, link) for purpose in network.purposes}
-    is_storage = traffic & STORAGE_TRAFFIC or _carries_only_storage(plan, *switches)
+    is_storage = traffic & STORAGE_TRAFFIC or _are_storage_switches(plan, *switches)
     return "storage" if is_storage else "lan"
 
 
-def _carries_only_storage(plan: Plan, *switches: Switch) -> bool:
+def _are_storage_switches(plan: Plan, *switches: Switch) -> bool:
+    """Return whether the switches carry storage traffic, and at most cluster traffic besides."""
     if all(switch.kind == "fibre_channel" for switch in switches):
         return True
     names = {switch.name.casefold() for switch in switches}

@@ -74,6 +74,7 @@ class Router:
         self._parallel_total = Counter((cable.a, cable.b) for cable in cables)
         self._parallel_routed: Counter[tuple[str, str | None]] = Counter()
         self._paths: dict[int, str] = {}
+        # Direct cables come first, so that the others can pass below the lanes that they took.
         for index in sorted(range(len(cables)), key=self._routing_order):
             self._paths[index] = self._route(index)
 
@@ -117,8 +118,9 @@ class Router:
         return self.places.switches[end].site
 
     def _uses_gutter(self, start: str, end: str) -> bool:
-        stacked = self.places.gutter is not None
-        return stacked and end != CLIENT_NETWORK and self._site(start) != self._site(end)
+        if self.places.gutter is None or end == CLIENT_NETWORK:
+            return False
+        return self._site(start) != self._site(end)
 
     def _are_neighbors(self, first: str, second: str) -> bool:
         """Return whether two parts are switches next to each other at the same site."""
@@ -138,7 +140,9 @@ class Router:
             for end, far_end in ((cable.a, cable.b), (cable.b, cable.a)):
                 if end in self.places.switches:
                     far_port = self.places.ports.get(far_end)
+                    # A socket faces its port. Links and uplinks leave from the bottom.
                     direction = -far_port.direction if far_port else DOWN
+                    # The gutter is to the right of everything.
                     far_x = math.inf if self._uses_gutter(end, far_end) else self._x(far_end, end)
                     sides[end, direction].append((far_x, index))
         for (switch_id, direction), cables in sides.items():

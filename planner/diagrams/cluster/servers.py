@@ -1,4 +1,8 @@
-"""Reads the nodes of a plan, and the VMs that the placement analysis puts on each of them."""
+"""Reads the nodes of a plan, and the VMs that the placement analysis puts on each of them.
+
+Each column of the drawing is a ``Server``. If there are more nodes than columns, similar nodes
+share a column as a "stack", which shows the ports and VMs of the node in front.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterator, Mapping, Sequence
@@ -170,7 +174,10 @@ def _size(plan: Plan, node: Node) -> tuple[str, ...]:
 
 
 def _vms_by_node(plan: Plan, failure: FailureResult | None) -> Mapping[str, list[Vm]]:
-    """Return the VMs of each node. A VM that stays down is listed on the node where it ran."""
+    """Return the VMs of each node. A VM that stays down is listed on the node where it ran.
+
+    A node that has lost all of its VMs also lists those that now run elsewhere, as "gone".
+    """
     by_node: defaultdict[str, list[Vm]] = defaultdict(list)
     hosts_before = place_all(plan).hosts
     if not hosts_before:
@@ -194,6 +201,7 @@ def _vms_by_node(plan: Plan, failure: FailureResult | None) -> Mapping[str, list
 def _vm_states(failure: FailureResult | None) -> dict[str, VmState]:
     if failure is None:
         return {}
+    # A VM can be in several of these lists, in which case the last one decides.
     worst_last: dict[VmState, tuple[str, ...]] = {
         "moved": failure.moved,
         "restarted": failure.restarted,

@@ -1,4 +1,7 @@
-"""Reads the arrays, the storage pool, their volumes and the witness."""
+"""Reads the arrays, the storage pool, their volumes and the witness.
+
+An "anonymous" drawing is the one for buyers, which uses plain words instead of names.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -121,6 +124,7 @@ class StorageReader:
     def _controllers(self, array: StorageArray) -> Iterator[Controller]:
         groups = by_key(((port.controller or "").casefold(), port) for port in array.ports)
         has_failed = any(self.damage.controller(array.name, name) for name in groups)
+        # Controllers are labeled as active or standby only while all of them work.
         standby = () if has_failed else standby_ports(array)
         for number, group in enumerate(groups.values(), start=1):
             ports = tuple(array_port(self.plan, array, port) for port in group)
@@ -232,9 +236,8 @@ class StorageReader:
         """Return the witness, unless there is none or it is a volume in one of the ``stores``."""
         witness = self.plan.quorum.witness
         title = WITNESSES.get(witness.type or "")
-        if title is None or any(
-            volume.id == WITNESS_ID for store in stores for volume in store.volumes
-        ):
+        volume_ids = {volume.id for store in stores for volume in store.volumes}
+        if title is None or WITNESS_ID in volume_ids:
             return None
         if self.options.anonymous:
             if witness.type in ("disk", "disk_only"):

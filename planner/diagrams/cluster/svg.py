@@ -77,6 +77,12 @@ class _Writer:
     options: DrawingOptions
     background: str | None = None
 
+    @property
+    def _is_interactive(self) -> bool:
+        """Return whether to write tooltips, links and paths. Files and buyers get none of them."""
+        is_standalone = bool(self.background)
+        return not (is_standalone or self.options.anonymous)
+
     def write(self, shapes: Iterable[Shape]) -> str:
         return "".join([self._shape(shape) for shape in shapes])
 
@@ -108,7 +114,7 @@ class _Writer:
     def _group(self, group: Group) -> str:
         attributes = self._style(group.style)
         body = self.write(group.shapes)
-        if self.background or self.options.anonymous:
+        if not self._is_interactive:
             return f"<g{attributes}>{body}</g>"
         if group.part:
             attributes += f' data-part="{_clean(group.part)}"'
@@ -118,8 +124,7 @@ class _Writer:
         return f"<g{attributes}>{self._tooltip(group.title)}{body}</g>"
 
     def _tooltip(self, text: str) -> str:
-        is_shown = text and not self.background and not self.options.anonymous
-        return f"<title>{_clean(text)}</title>" if is_shown else ""
+        return f"<title>{_clean(text)}</title>" if text and self._is_interactive else ""
 
     def _link(self, component: Component, url: str, attributes: str, body: str) -> str:
         """Return a link with a stable ID, so that it keeps the focus when htmx swaps the page.

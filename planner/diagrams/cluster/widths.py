@@ -84,13 +84,15 @@ def format_of(options: DrawingOptions) -> Format:
 
 def columns_for(plan: Plan, options: DrawingOptions) -> int:
     """Return how many nodes fit side by side in the drawing."""
-    form = format_of(options)
+    drawing_format = format_of(options)
     port_counts = [len(set(map(physical_port, ports(node)))) for node in plan.nodes]
     port_pitch = TOUCH_TARGET if options.links else MIN_PITCH
     node_width = max(port_counts, default=0) * port_pitch + 4
     gap = NODE_GAPS.least
-    max_columns = int((form.width - 2 * form.margin + gap) // (node_width + gap))
-    preferred_columns = len(plan.nodes) if _avoids_stack(plan, options) else form.columns
+    max_columns = int(
+        (drawing_format.width - 2 * drawing_format.margin + gap) // (node_width + gap)
+    )
+    preferred_columns = len(plan.nodes) if _avoids_stack(plan, options) else drawing_format.columns
     columns = max(1, min(preferred_columns, max_columns))
     if options.narrow:  # each site has a row of its own
         return columns * max(1, site_count(plan))
@@ -114,9 +116,8 @@ def arrange(slots: Sequence[Slot], row: Span, gaps: Slot) -> list[Span]:
     """Center boxes in a row. The boxes and the gaps all grow by the same share of their range."""
     gap_count = max(0, len(slots) - 1)
     spare = row.width - least_width(slots, gaps)
-    max_growth = sum(max(0, slot.most - slot.least) for slot in slots) + gap_count * (
-        gaps.most - gaps.least
-    )
+    max_box_growth = sum(max(0, slot.most - slot.least) for slot in slots)
+    max_growth = max_box_growth + gap_count * (gaps.most - gaps.least)
     share = max(0, min(1, spare / max_growth)) if max_growth else 0
     widths = [slot.least + share * max(0, slot.most - slot.least) for slot in slots]
     gap = gaps.least + share * (gaps.most - gaps.least)
@@ -146,7 +147,7 @@ class Widths:
     def __init__(self, cluster: Cluster, options: DrawingOptions) -> None:
         self.cluster = cluster
         self.options = options
-        self.form = format_of(options)
+        self.format = format_of(options)
         self.framed = cluster.sites[0].part is not None  # whether each site has a frame
         self.padding = 0
         if self.framed:
@@ -154,8 +155,8 @@ class Widths:
         self.shared = tuple(box for box in cluster.shared if self._goes_below_sites(box))
         self._beside_arrays = [box for box in cluster.shared if not self._goes_below_sites(box)]
 
-        margin = self.form.margin
-        standard_width = self.form.width - 2 * margin
+        margin = self.format.margin
+        standard_width = self.format.width - 2 * margin
         min_site_widths = [self._least_width(site) for site in cluster.sites]
         self.gutter: float | None = None
         if options.narrow:
@@ -190,28 +191,31 @@ class Widths:
         else:
             pitch = MIN_PITCH
         ports = max(map(port_slots, self.cluster.servers), default=0) * pitch + 4
-        return Slot(max(self.form.node.least, ports), max(self.form.node.most, ports))
+        return Slot(max(self.format.node.least, ports), max(self.format.node.most, ports))
 
     def switch_slots(self, site: Site) -> list[Slot]:
         """Return a slot for each switch, and a last one for direct cables that pass them."""
-        slots = [self.form.switch] * len(site.switches)
+        slots = [self.format.switch] * len(site.switches)
         on_nodes = {port.id for server in site.servers for port in server.ports}
         on_arrays = {port.id for store in self.cluster.stores for port in store.ports}
         direct_cables = sum(
             cable.a in on_nodes and cable.b in on_arrays for cable in self.cluster.cables
         )
-        return (
-            [*slots, Slot(direct_cables * 7, direct_cables * 40)]
-            if direct_cables and slots
-            else slots
-        )
+        if site.switches and direct_cables:
+            slots.append(Slot(direct_cables * 7, direct_cables * 40))
+        return slots
 
     def bottom_row(self, site: Site) -> list[Store | Part]:
-        """Return the boxes below the switches, with directly cabled arrays near their corridor."""
+        """Return the boxes below the switches, from left to right.
+
+        Directly cabled arrays follow the others, as their cables pass to the right of the switches.
+        """
         far_ends = {cable.b for cable in self.cluster.cables}
-        stores = sorted(
-            site.stores, key=lambda store: any(port.id in far_ends for port in store.ports)
-        )
+
+        def is_cabled_directly(store: Store) -> bool:
+            return any(port.id in far_ends for port in store.ports)
+
+        stores = sorted(site.stores, key=is_cabled_directly)
         witness = [box for box in self._beside_arrays if box is self.cluster.remote_witness]
         others = [box for box in self._beside_arrays if box not in witness]
         return [*witness, *filter(None, [site.client_network]), *stores, *others]
@@ -220,7 +224,7 @@ class Widths:
         nodes = least_width([self.node_slot()] * len(site.servers), NODE_GAPS)
         rows = (
             nodes + self._stack_overhang(site),
-            least_width(self.switch_slots(site), self.form.switch_gaps),
+            least_width(self.switch_slots(site), self.format.switch_gaps),
             least_width([box_slot(box) for box in self.bottom_row(site)], BOTTOM_GAPS),
         )
         return max(120, *rows) + 2 * self.padding
