@@ -1,4 +1,7 @@
-"""Decides whether a changed value is a deviation from the plan, and how serious it is."""
+"""Decides whether a changed value is a deviation from the plan, and how serious it is.
+
+In a change, ``before`` is the planned value and ``after`` is the cluster's.
+"""
 
 from typing import Any
 
@@ -69,11 +72,18 @@ def is_deviation(change: Change) -> bool:
     """Return whether a change contradicts the plan rather than filling in an unset value."""
     if change.field == ORDER:
         return False
-    if not change.field or change.before not in (None, ()):
+    if change.came or change.went:
+        return True
+    has_planned_value = change.before not in (None, ())
+    return has_planned_value or _is_empty_by_decision(change)
+
+
+def _is_empty_by_decision(change: Change) -> bool:
+    """Return whether leaving the changed field empty means something, such as "any node"."""
+    if qualified_field(change) in DECIDED_BY_DEFAULT:
         return True
     leaf = next((leaf for leaf in leaves(change.part) if leaf.path == (change.field,)), None)
-    by_default = qualified_field(change) in DECIDED_BY_DEFAULT
-    return by_default or (leaf is not None and bool(empty_meaning(leaf)))
+    return leaf is not None and bool(empty_meaning(leaf))
 
 
 def classify_change(change: Change) -> tuple[Level, str]:
@@ -112,4 +122,6 @@ def _is_weaker(before: Any, after: Any) -> bool:
     order = {"none": 0, "off": 0, "one_way": 1, "1.2": 1, "mutual": 2, "2.0": 2}
     if after in order and before in order:
         return order[after] < order[before]
-    return after in (None, False, (), "none", "off") or (before == () and bool(after))
+    is_off = after in (None, False, (), "none", "off")
+    has_unplanned_entries = before == () and bool(after)  # such as nodes without a vote
+    return is_off or has_unplanned_entries

@@ -44,34 +44,32 @@ def restoring_script(part: type, field: str) -> str:
 
 def restoring_command(change: Change) -> str:
     """Return the PowerShell command that restores a VM's planned value, or an empty string."""
-    if (
-        not change.location.items
-        or not isinstance(change.location.items[0], Vm)
-        or not change.field
-    ):
+    items = change.location.items
+    is_about_vm = bool(items) and isinstance(items[0], Vm)
+    if not is_about_vm or not change.field:
         return ""
-    vm = quote_powershell(change.location.items[0].name)
-    value = change.before
+    vm = quote_powershell(items[0].name)
+    planned = change.before
     match f"{change.part.__name__}.{change.field}":
         case "Vm.vcpus":
-            return f"Set-VMProcessor -VMName {vm} -Count {value}"
+            return f"Set-VMProcessor -VMName {vm} -Count {planned}"
         case "Vm.memory_gib":
-            return f"Set-VMMemory -VMName {vm} -StartupBytes {value:g}GB"
-        case "Vm.dynamic_memory" if value is None:
+            return f"Set-VMMemory -VMName {vm} -StartupBytes {planned:g}GB"
+        case "Vm.dynamic_memory" if planned is None:
             return f"Set-VMMemory -VMName {vm} -DynamicMemoryEnabled $false"
-        case "Vm.highly_available" if value:
+        case "Vm.highly_available" if planned:
             return f"Add-ClusterVirtualMachineRole -VirtualMachine {vm}"
-        case "Vm.owners" if not value:
+        case "Vm.owners" if not planned:
             resource = f"Get-ClusterGroup -Name {vm} | Get-ClusterResource"
             return f"{resource} | Set-ClusterOwnerNode -Owners (Get-ClusterNode)"
         case "VmNic.vlan":
-            nic = quote_powershell(item_name(change.location.items[1]))
-            vlan = f"-Access -VlanId {value}" if value else "-Untagged"
+            nic = quote_powershell(item_name(items[1]))
+            vlan = f"-Access -VlanId {planned}" if planned else "-Untagged"
             return f"Set-VMNetworkAdapterVlan -VMName {vm} -VMNetworkAdapterName {nic} {vlan}"
-        case "VmNic.virtual_switch" if value:
-            nic = quote_powershell(item_name(change.location.items[1]))
+        case "VmNic.virtual_switch" if planned:
+            nic = quote_powershell(item_name(items[1]))
             return (
                 f"Connect-VMNetworkAdapter -VMName {vm} -Name {nic} -SwitchName "
-                f"{quote_powershell(value)}"
+                f"{quote_powershell(planned)}"
             )
     return ""

@@ -67,6 +67,7 @@ def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") 
 
     all_changes = list(changes(planned, as_read))
     contradictions = _contradictions(all_changes, planned, as_read)
+    # An update that was installed on all nodes alike is normal, and does not count as drift.
     updates = _uniform_updates(contradictions)
     drift = [change for change in contradictions if id(change) not in updates]
     drafts = _drafts(drift, overlay)
@@ -113,7 +114,7 @@ def _contradictions(all_changes: Iterable[Change], plan: Plan, as_read: Plan) ->
     for change in filter(is_deviation, all_changes):
         effective = _with_inherited_values(change, plan, as_read)
         # A node that was not read keeps its planned value as an override if the others differ.
-        if not effective.field or effective.before != effective.after:
+        if effective.came or effective.went or effective.before != effective.after:
             contradictions.append(effective)
     return contradictions
 
@@ -269,12 +270,9 @@ def _causes(
     """
     unexplained = {_key(finding): finding for finding in new_findings}
     causes: dict[int, list[Finding]] = {}
-    candidates = [
-        index
-        for index, draft in enumerate(drafts)
-        if draft.values and not any(value.new_name for value in draft.values)
-    ]
-    candidates.sort(key=lambda index: not _is_likely_cause(drafts[index], new_findings))
+    candidates = [index for index, draft in enumerate(drafts) if _can_be_undone(draft)]
+    # Each attempt runs all rules and their number is limited, so try the likely causes first.
+    candidates.sort(key=lambda index: _is_likely_cause(drafts[index], new_findings), reverse=True)
     max_checks = MAX_CHECKS_OF_MANY if len(plan.vms) > MANY_VMS else MAX_CHECKS
     for index in candidates[:max_checks]:
         if not unexplained:
@@ -288,13 +286,19 @@ def _causes(
     return causes
 
 
+def _can_be_undone(draft: Draft) -> bool:
+    """Return whether copying the planned values back undoes a deviation, unlike a rename."""
+    is_rename = any(value.new_name for value in draft.values)
+    return bool(draft.values) and not is_rename
+
+
 def _is_likely_cause(draft: Draft, new_findings: Iterable[Finding]) -> bool:
     """Return whether a finding in ``new_findings`` concerns an object that the deviation changes.
 
     Such a deviation is a likely cause of the finding.
     """
-    places = {value.subject.casefold() for value in draft.values}
-    return any(finding.subject.casefold() in places for finding in new_findings)
+    subjects = {value.subject.casefold() for value in draft.values}
+    return any(finding.subject.casefold() in subjects for finding in new_findings)
 
 
 def _key(finding: Finding) -> tuple[str, str]:

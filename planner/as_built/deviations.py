@@ -1,4 +1,9 @@
-"""Turns differences between plan and cluster into deviations with a level and a remediation."""
+"""Turns differences between plan and cluster into deviations with a level and a remediation.
+
+In a change, ``before`` is the planned value and ``after`` is the cluster's. A change without a
+``field`` concerns a whole object, which either ``came`` (it is only on the cluster) or ``went`` (it
+is only in the plan). ``location.items`` leads to the object, as in (node, NIC).
+"""
 
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence
@@ -101,14 +106,16 @@ def _group_key(change: Change, local_vms: set[str], missing_nics: set[tuple[str,
     if name in ("Vm.local_device", "VmDisk.volume") and items[0].name in local_vms:
         return "local disks", items[0].name
     if name in ("Vm.anti_affinity", "Nic.model"):
-        return name, change.before, change.after
+        return name, change.before, change.after  # The same change on any VMs or NICs.
     component_names = tuple(map(item_name, items[1:]))
     if name in UPDATES:
-        return name, component_names
+        return name, component_names  # One component's version on all nodes, whatever it is.
     if name in HARDWARE:
+        # A replaced server or card changes several fields, such as its model and serial number.
         return "hardware", items[0].name, component_names
     if not change.field:
         return name, subject_of(change), change.came
+    # Otherwise, combine the same change to the same component of several nodes or VMs.
     return change.location.keys, name, component_names, repr(change.before), repr(change.after)
 
 
@@ -129,7 +136,8 @@ def _draft(group: Sequence[Change]) -> Draft:
     scope = ",".join(subjects) if len(subjects) <= MAX_SINGLE_ITEMS else len(subjects)
     draft.key = f"{name}:{scope}".casefold()
     draft.hint = "" if is_increase(first.before, first.after) else HINTS.get(name, "")
-    if not (name == ENFORCED and first.after):  # no build script relaxes anti-affinity
+    is_enforced_against_plan = name == ENFORCED and first.after
+    if not is_enforced_against_plan:  # no build script relaxes anti-affinity
         draft.script = restoring_script(first.part, first.field)
     draft.command = draft.command or restoring_command(first)
     return draft
@@ -216,7 +224,8 @@ def _many_items_draft(group: Sequence[Change]) -> Draft | None:
     VMs.
     """
     first = group[0]
-    if first.field or len(group) == 1 or first.part is not group[-1].part:
+    has_mixed_types = first.part is not group[-1].part  # a missing NIC with its addresses
+    if first.field or len(group) == 1 or has_mixed_types:
         return None
     names = join_names(item_name(change.after or change.before) for change in group)
     count = f"{len(group):,} {item_kind(first.part, len(group))}"

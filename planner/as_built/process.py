@@ -13,7 +13,12 @@ from planner.as_built.comparison import OtherClusterError, compare_with_cluster,
 from planner.as_built.history import with_history
 from planner.as_built.results import AsBuilt, ChangedValue
 from planner.core.plan import Plan
-from planner.importers.cluster_report import NotAClusterReportError, new_plan, read_cluster_report
+from planner.importers.cluster_report import (
+    ClusterReport,
+    NotAClusterReportError,
+    new_plan,
+    read_cluster_report,
+)
 
 LIMITS = sandbox.Limits(seconds=60, memory_mib=3072)
 
@@ -73,17 +78,23 @@ def answer(request: bytes) -> bytes:
     try:
         report = read_cluster_report(data)
         if plan is None:
-            return plan_json.dumps(new_plan(report)).encode()
-        if options["work"] != "compare":
-            values = options.get("values")
-            if values is not None:
-                values = plan_json.part_from_document(tuple[ChangedValue, ...], values)
-            return plan_json.dumps(take_over(plan, report, values)).encode()
-        result = compare_with_cluster(plan, report, today=options["today"])
+            output = plan_json.dumps(new_plan(report))
+        elif options["work"] == "read":
+            output = plan_json.dumps(take_over(plan, report))
+        elif options["work"] == "take":
+            values = plan_json.part_from_document(tuple[ChangedValue, ...], options["values"])
+            output = plan_json.dumps(take_over(plan, report, values))
+        else:
+            output = _comparison_as_json(plan, report, options)
     except (NotAClusterReportError, OtherClusterError) as error:
         raise sandbox.Refusal(str(error)) from None
+    return output.encode()
+
+
+def _comparison_as_json(plan: Plan, report: ClusterReport, options: Mapping[str, Any]) -> str:
+    comparison = compare_with_cluster(plan, report, today=options["today"])
     before = plan_json.part_from_document(AsBuilt, options["before"]) if options["before"] else None
-    return json.dumps(plan_json.document(with_history(result, before))).encode()
+    return json.dumps(plan_json.document(with_history(comparison, before)))
 
 
 if __name__ == "__main__":

@@ -8,8 +8,8 @@ from planner.core.labels import label, lower_first
 from planner.schema import Interface
 
 # Sentence templates for the value found on the cluster, by field. The keys ``on`` and ``off`` are
-# for booleans, and ``none`` is for a missing value. Fields that are not listed get a generic
-# sentence built from their label.
+# for booleans, and ``none`` is for a missing value. A choice can have its own key, and "" is for
+# any other value. Fields that are not listed get a generic sentence built from their label.
 SENTENCES: dict[str, dict[str, str]] = {
     "Plan.windows_server": {"": "The cluster runs {value}."},
     "Node.windows_server": {"": "{where} {run} {value}."},

@@ -62,23 +62,13 @@ def changes(before: Plan, after: Plan) -> Iterator[Change]:
     A renamed item counts as the same item if most of its values are unchanged. References to it
     then count as unchanged too.
     """
-    renames: dict[tuple[str, ...], list[tuple[Any, Any]]] = {}
-    for place, kind in LISTS:
-        pairs = renamed_items(part_at(before, place), part_at(after, place), ("name",))
-        if pairs:
-            before = apply_renames(
-                before, place, kind, {old_item.name: new_item.name for old_item, new_item in pairs}
-            )
-            renames[place] = pairs
-    for place, pairs in renames.items():
-        for old_item, new_item in pairs:
-            yield Change(
-                ChangeLocation(place, (old_item,)),
-                type(new_item),
-                "name",
-                old_item.name,
-                new_item.name,
-            )
+    for list_path, kind in LISTS:
+        pairs = renamed_items(part_at(before, list_path), part_at(after, list_path), ("name",))
+        for old, new in pairs:
+            yield Change(ChangeLocation(list_path, (old,)), type(new), "name", old.name, new.name)
+        if pairs:  # Give the old plan the new names, so that only the other changes remain.
+            names = {old.name: new.name for old, new in pairs}
+            before = apply_renames(before, list_path, kind, names)
     yield from _compare_objects(before, after, ChangeLocation())
 
 
@@ -98,37 +88,37 @@ def new_names(all_changes: Iterable[Change]) -> Mapping[str, str]:
 
 
 def renamed_items(
-    old: tuple[Any, ...], new: tuple[Any, ...], keys: tuple[str, ...]
+    old: tuple[Any, ...], new: tuple[Any, ...], id_fields: tuple[str, ...]
 ) -> list[tuple[Any, Any]]:
     """Return ``(old, new)`` pairs of the list items that appear to have been renamed.
 
-    ``keys`` names the fields that identify an item. A removed item and an added item are paired if
-    they have similar values and follow the same item in their lists. If different numbers of items
-    were removed and added at that position, only items with identical values are paired.
+    ``id_fields`` identify an item. A removed item and an added item are paired if they have similar
+    values and follow the same item in their lists. If different numbers of items were removed and
+    added at that position, only items with identical values are paired.
     """
     old, new = without_common_ends(old, new)
     if not old or not new:
         return []
-    removed = _group_by_predecessor(old, keys, {_key(item, keys) for item in new})
-    added = _group_by_predecessor(new, keys, {_key(item, keys) for item in old})
+    removed = _group_by_predecessor(old, id_fields, {_key(item, id_fields) for item in new})
+    added = _group_by_predecessor(new, id_fields, {_key(item, id_fields) for item in old})
     pairs: list[tuple[Any, Any]] = []
     for predecessor, removed_items in removed.items():
-        pairs += _pair_items(removed_items, added.get(predecessor, []), keys)
+        pairs += _pair_items(removed_items, added.get(predecessor, []), id_fields)
     return pairs
 
 
 def _group_by_predecessor(
-    items: Iterable[Any], keys: tuple[str, ...], others: Set[Key]
+    items: Iterable[Any], id_fields: tuple[str, ...], others: Set[Key]
 ) -> dict[Key | None, list[Any]]:
     """Group the ``items`` that another list lacks by the nearest earlier item in both lists.
 
-    ``keys`` names the fields that identify an item, and ``others`` holds the identifiers in the
-    other list. Items without such a predecessor are grouped under None.
+    ``others`` holds the keys of the other list. Items without such a predecessor are grouped under
+    None.
     """
     groups: dict[Key | None, list[Any]] = {}
     predecessor = None
     for item in items:
-        key = _key(item, keys)
+        key = _key(item, id_fields)
         if key in others:
             predecessor = key
         else:
@@ -137,23 +127,25 @@ def _group_by_predecessor(
 
 
 def _pair_items(
-    removed: list[Any], added: list[Any], keys: tuple[str, ...]
+    removed: list[Any], added: list[Any], id_fields: tuple[str, ...]
 ) -> Iterator[tuple[Any, Any]]:
     if len(removed) == len(added):
         for old_item, new_item in zip(removed, added, strict=True):
-            if _is_similar(old_item, new_item, keys):
+            if _is_similar(old_item, new_item, id_fields):
                 yield old_item, new_item
         return
     # In reverse, so that ``pop`` takes identical items in their list order.
-    added_by_values = by_key((_values_except(item, keys), item) for item in reversed(added))
+    added_by_values = by_key((_values_except(item, id_fields), item) for item in reversed(added))
     for old_item in removed:
-        if identical_items := added_by_values.get(_values_except(old_item, keys)):
+        if identical_items := added_by_values.get(_values_except(old_item, id_fields)):
             yield old_item, identical_items.pop()
 
 
-def _values_except(item: Any, keys: tuple[str, ...]) -> tuple[Any, ...]:
-    """Return the values of all of an item's fields except those in ``keys``."""
-    return tuple(getattr(item, name) for name in field_annotations(type(item)) if name not in keys)
+def _values_except(item: Any, id_fields: tuple[str, ...]) -> tuple[Any, ...]:
+    """Return the values of all of an item's fields except those in ``id_fields``."""
+    return tuple(
+        getattr(item, name) for name in field_annotations(type(item)) if name not in id_fields
+    )
 
 
 def without_common_ends(
@@ -176,15 +168,15 @@ def _common_prefix_length(old: Iterable[Any], new: Iterable[Any]) -> int:
     return count
 
 
-def _is_similar(first: Any, second: Any, keys: tuple[str, ...]) -> bool:
+def _is_similar(first: Any, second: Any, id_fields: tuple[str, ...]) -> bool:
     """Return whether two items agree in at least half of their values.
 
-    The fields in ``keys`` and fields that are empty in both items are ignored.
+    The fields in ``id_fields`` and fields that are empty in both items are ignored.
     """
     equal = different = 0
     for name in field_annotations(type(first)):
         first_value, second_value = getattr(first, name), getattr(second, name)
-        if name in keys or (first_value in (None, ()) and second_value in (None, ())):
+        if name in id_fields or (first_value in (None, ()) and second_value in (None, ())):
             continue
         if first_value == second_value:
             equal += 1
@@ -193,8 +185,8 @@ def _is_similar(first: Any, second: Any, keys: tuple[str, ...]) -> bool:
     return equal >= different
 
 
-def _key(item: Any, keys: tuple[str, ...]) -> Key:
-    return tuple(getattr(item, key).casefold() for key in keys)
+def _key(item: Any, id_fields: tuple[str, ...]) -> Key:
+    return tuple(getattr(item, name).casefold() for name in id_fields)
 
 
 def _compare_objects(before: Any, after: Any, location: ChangeLocation) -> Iterator[Change]:
@@ -215,11 +207,11 @@ def _compare_objects(before: Any, after: Any, location: ChangeLocation) -> Itera
 def _compare_lists(
     name: str, kind: type, old: tuple[Any, ...], new: tuple[Any, ...], location: ChangeLocation
 ) -> Iterator[Change]:
-    keys = key_fields(name)
+    id_fields = key_fields(name)
     old, new = without_common_ends(old, new)
-    before = {_key(item, keys): item for item in old}
-    after = {_key(item, keys): item for item in new}
-    renamed = renamed_items(old, new, keys)
+    before = {_key(item, id_fields): item for item in old}
+    after = {_key(item, id_fields): item for item in new}
+    renamed = renamed_items(old, new, id_fields)
     old_item_by_new_id = {id(new_item): old_item for old_item, new_item in renamed}
     for key, item in after.items():
         old_item = before.get(key) or old_item_by_new_id.get(id(item))

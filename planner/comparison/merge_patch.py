@@ -24,60 +24,65 @@ class PatchError(ValueError):
 
 
 def apply_patch(
-    document: Any, patch: Any, place: str = "", renamed: Mapping[str, str] | None = None
+    document: Any, patch: Any, path: str = "", renamed: Mapping[str, str] | None = None
 ) -> Any:
     """Return ``document`` with ``patch`` applied, or raise ``PatchError`` if that is impossible.
 
-    ``place`` is the dotted path of ``document`` within the outermost JSON document. ``renamed``
+    ``path`` is the dotted path of ``document`` within the outermost JSON document. ``renamed``
     maps the former paths of list members, casefolded, to the members' current names.
     """
     if not isinstance(patch, dict):
         return patch
     if isinstance(document, list):
-        return _patch_list(document, patch, place, renamed or {})
+        return _patch_list(document, patch, path, renamed or {})
     changed = dict(document) if isinstance(document, dict) else {}
     for key, value in patch.items():
         if value is None:
             changed.pop(key, None)
         else:
-            inner_place = f"{place}.{key}".lstrip(".")
-            changed[key] = apply_patch(changed.get(key), value, inner_place, renamed)
+            inner_path = f"{path}.{key}".lstrip(".")
+            changed[key] = apply_patch(changed.get(key), value, inner_path, renamed)
     return changed
 
 
 def _patch_list(
-    members: list[Any], patch: dict[str, Any], place: str, renamed: Mapping[str, str]
+    members: list[Any], patch: dict[str, Any], path: str, renamed: Mapping[str, str]
 ) -> list[Any]:
-    key = _key(place)
+    """Remove, change or add the member that each key of ``patch`` names.
+
+    A new member must repeat its name, as in ``{"HV03": {"name": "HV03"}}``. Any other unknown name
+    must be the former name of a ``renamed`` member.
+    """
+    key = _key(path)
     if key is None or not all(isinstance(member, dict) for member in members):
-        raise PatchError(place, "contains items that have no name. Send the entire list instead.")
+        raise PatchError(path, "contains items that have no name. Send the entire list instead.")
     changed = list(members)
     for name, value in patch.items():
         indexes = [index for index, member in enumerate(changed) if _has_name(member, key, name)]
-        inner_place = f"{place}.{name}"
+        inner_path = f"{path}.{name}"
         if len(indexes) > 1:
-            raise PatchError(inner_place, "appears more than once. Send the entire list instead.")
+            raise PatchError(inner_path, "appears more than once. Send the entire list instead.")
         if indexes and value is None:
             del changed[indexes[0]]
         elif indexes:
-            changed[indexes[0]] = apply_patch(changed[indexes[0]], value, inner_place)
+            changed[indexes[0]] = apply_patch(changed[indexes[0]], value, inner_path)
         elif isinstance(value, dict) and _has_name(value, key, name):
-            changed.append(apply_patch({}, value, inner_place))
-        elif current := renamed.get(inner_place.casefold()):
-            changed = _patch_list(changed, {current: value}, place, {})
+            changed.append(apply_patch({}, value, inner_path))
+        elif current := renamed.get(inner_path.casefold()):
+            changed = _patch_list(changed, {current: value}, path, {})
         else:
             raise PatchError(
-                inner_place, f'does not exist. To add the item, include its "{key}" property.'
+                inner_path, f'does not exist. To add the item, include its "{key}" property.'
             )
     return changed
 
 
-def _key(place: str) -> str | None:
-    """Return the field, usually ``name``, that identifies the members of the list at ``place``.
+def _key(path: str) -> str | None:
+    """Return the field, usually ``name``, that identifies the members of the list at ``path``.
 
-    ``place`` is a dotted path. Return None if it takes several fields to identify a member.
+    Return None if it takes several fields to identify a member.
     """
-    keys = IDENTIFIED_BY.get(place.rpartition(".")[2], ("name",))
+    keys = IDENTIFIED_BY.get(path.rpartition(".")[2], ("name",))
     return keys[0] if len(keys) == 1 else None
 
 
@@ -85,35 +90,36 @@ def _has_name(member: dict[str, Any], key: str, name: str) -> bool:
     return str(member.get(key, "")).casefold() == name.casefold()
 
 
-def patch_between(before: dict[str, Any], after: dict[str, Any], place: str = "") -> dict[str, Any]:
+def patch_between(before: dict[str, Any], after: dict[str, Any], path: str = "") -> dict[str, Any]:
     """Return the merge patch that turns ``before`` into ``after``."""
     patch: dict[str, Any] = dict.fromkeys(before.keys() - after.keys())
     for key, new in after.items():
         old = before.get(key)
         if old == new:
             continue
-        inner_place = f"{place}.{key}".lstrip(".")
+        inner_path = f"{path}.{key}".lstrip(".")
         if isinstance(old, dict) and isinstance(new, dict):
-            patch[key] = patch_between(old, new, inner_place)
+            patch[key] = patch_between(old, new, inner_path)
         elif isinstance(old, list) and isinstance(new, list):
-            patch[key] = _patch_between_lists(old, new, inner_place)
+            patch[key] = _patch_between_lists(old, new, inner_path)
         else:
             patch[key] = new
     return patch
 
 
-def _patch_between_lists(old: list[Any], new: list[Any], place: str) -> Any:
+def _patch_between_lists(old: list[Any], new: list[Any], path: str) -> Any:
     """Return the merge patch that turns the list ``old`` into ``new``.
 
     The patch is an object keyed by member name. If that cannot express the change, as when members
     were reordered, the patch is the whole new list.
     """
-    key = _key(place)
+    key = _key(path)
     old_members, new_members = _by_name(old, key), _by_name(new, key)
     if not old_members or not new_members:
         return new
     common_names = [name for name in old_members if name in new_members]
-    if list(new_members)[: len(common_names)] != common_names:  # the members were reordered
+    # A patch by name keeps the order of the existing members, and can add new ones only at the end.
+    if list(new_members)[: len(common_names)] != common_names:
         return new
     patch: dict[str, Any] = {
         old_members[name][key]: None for name in old_members if name not in new_members
@@ -122,9 +128,8 @@ def _patch_between_lists(old: list[Any], new: list[Any], place: str) -> Any:
         if name not in old_members:
             patch[member[key]] = member
         elif old_members[name] != member:
-            patch[old_members[name][key]] = patch_between(
-                old_members[name], member, f"{place}.{name}"
-            )
+            old_member = old_members[name]
+            patch[old_member[key]] = patch_between(old_member, member, f"{path}.{name}")
     return patch
 
 
