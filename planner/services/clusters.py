@@ -44,6 +44,6 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
         finish_import(row=new, vm_import=None, import_history=cluster_vms)
         copy_move(new, replace(stored, inventory=export, settings=settings))
         rows.append(new)
-        shared_project = rows[0].project
+        shared_project = rows[0].project  # All clusters join the project of the first one.
         shared_project.add_plan(new, cluster=part.name)
     return rows

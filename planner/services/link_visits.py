@@ -68,15 +68,15 @@ def count_view(link: PublicLink) -> None:
     The first view of each day is recorded, and so is the first view after a new proposal was
     released.
     """
-    last = link_queryset(link).select_for_update().values_list("viewed_at", flat=True).get()
+    locked_link = link_queryset(link).select_for_update()
+    last_viewed_at = locked_link.values_list("viewed_at", flat=True).get()
     now = timezone.now()
     link_queryset(link).update(views=F("views") + 1, viewed_at=now)
-    since = ""
-    if last is None or timezone.localdate(last) < timezone.localdate(now):
-        since = "that day"
+    event_text = f"opened the link “{link}” for the first time"
+    if last_viewed_at is None or timezone.localdate(last_viewed_at) < timezone.localdate(now):
+        record_link_event(link, "viewed", f"{event_text} that day")
     elif isinstance(link, ShareLink) and link.shows == ShareLink.Shows.PROPOSAL:
-        newest = proposals_of(link.plan).filter(issued_at__gt=last).first()
-        since = f"since {str(newest).lower()} of the proposal was published" if newest else ""
-    if since:
-        event_text = f"opened the link “{link}” for the first time {since}"
-        record_link_event(link, "viewed", event_text)
+        newest = proposals_of(link.plan).filter(issued_at__gt=last_viewed_at).first()
+        if newest:
+            event_text += f" since {str(newest).lower()} of the proposal was published"
+            record_link_event(link, "viewed", event_text)

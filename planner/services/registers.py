@@ -50,11 +50,10 @@ def _source_revision(row: PlanRow, origin: Origin) -> Revision | None:
         return revisions.first()
     if origin.code and not _was_split_off(row, origin):
         return None
+    # The title and the client are in the "engagement" section, so each state of it is tried once.
     checked = set()
     for revision in revisions:
-        engagement_digest = revision.digests[
-            "engagement"
-        ]  # the section with the title and the client
+        engagement_digest = revision.digests["engagement"]
         if engagement_digest not in checked and origin.matches(revision_plan(revision)):
             return revision
         checked.add(engagement_digest)

@@ -85,7 +85,7 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
     files = [concatenated_files.read(size) for size in job.sizes]
     try:
         inventory = read_inventory(*files, assigned=_assigned_columns(job))
-    except MissingColumnsError as error:
+    except MissingColumnsError as error:  # Keep the upload, so that the user can assign columns.
         inventory = error.inventory
     except NotAnExportError as error:
         log_refused(f"VM import by account {job.requested_by_id}", sum(job.sizes))
@@ -103,7 +103,7 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
         by=job.requested_by,
         inventory=inventory,
         file_name=job.file_name,
-        files=files if inventory.lists else (),
+        files=files if inventory.lists else (),  # Only lists can be read again with other columns.
         origin=job.origin,
     )
     claim.finish(vm_import=upload, content=b"")

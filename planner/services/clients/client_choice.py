@@ -58,22 +58,25 @@ class CannotReturnError(Exception):
 def names_other_client(row: PlanRow, old: Plan, new: Plan, stated: ClientChange | None) -> bool:
     """Return whether saving plan ``new`` over ``old`` could assign it to a different client.
 
-    ``stated`` is the caller's choice of what a name change means, if any. If it is ``ASK``, every
-    name change counts except one to the company's legal form, such as "Ltd", so that users can
-    predict when they are prompted. If nobody can be asked, a name that only corrects or completes
-    the old name counts as the same client.
+    ``stated`` is the caller's choice of what a name change means, or None if nobody can be asked.
+    By default, a name that only corrects or completes the old one counts as the same client.
     """
-    name = normalize_client_name(new.client.name)
-    if name == normalize_client_name(old.client.name):
+    new_name = normalize_client_name(new.client.name)
+    if new_name == normalize_client_name(old.client.name):
         return False
     if stated is ClientChange.RETURN:
         return True
-    before = client_change.present_name(row, old)
-    if not name or not before or name == normalize_client_name(before):
+
+    # If the name in ``old`` is empty, the plan still belongs to the client that it named last.
+    last_name = client_change.present_name(row, old)
+    if not new_name or not last_name or new_name == normalize_client_name(last_name):
         return False
-    if stated is ClientChange.ASK and without_legal_form(before) != without_legal_form(name):
+    if stated is ClientChange.DIFFERENT:
         return True
-    return stated is ClientChange.DIFFERENT or not same_client(before, new.client.name)
+    # So that users can predict the question, it follows any change beyond a legal form like "Ltd".
+    if stated is ClientChange.ASK and without_legal_form(last_name) != without_legal_form(new_name):
+        return True
+    return not same_client(last_name, new.client.name)
 
 
 def decide_client_change(
@@ -122,6 +125,7 @@ def _can_return(row: PlanRow) -> bool:
     Revisions saved for the current client can be hidden, but the former client would still see
     their changes in the plan. These changes must therefore be undone first.
     """
+    # Comments, links, offers and so on count as work. Revisions and their documents can be hidden.
     models: set[type[Model]] = {*client_change.BY_REVISION, *client_change.BY_TIME}
     plan_lookups = {
         model: "plan" for model in models - {Revision, Export} if hasattr(model, "plan")

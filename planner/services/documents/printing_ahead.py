@@ -66,13 +66,11 @@ def print_next(
     interrupted if ``is_worker_needed`` reports that somebody is waiting for another job.
     """
     for model in MODELS:
-        document = (
-            _unrequested_documents(model).filter(state=State.WAITING).order_by("asked_at").first()
-        )
+        queue = _unrequested_documents(model).filter(state=State.WAITING).order_by("asked_at")
+        document = queue.first()
         if document and (claim := jobs.claim_job(document)):
-            with production.printer.interruptible(
-                partial(_interrupt_if_needed, claim, is_worker_needed)
-            ):
+            interrupt = partial(_interrupt_if_needed, claim, is_worker_needed)
+            with production.printer.interruptible(interrupt):
                 jobs.run_job(claim, work_by_model[model])
             return True
     return False
@@ -86,7 +84,7 @@ def _interrupt_if_needed(claim: Claim[Document], is_worker_needed: Callable[[], 
     queue and stops too.
     """
     is_requested = claim.held.values_list("is_requested", flat=True).first()
-    if is_requested is None:
+    if is_requested is None:  # no row, so this worker has lost the job
         raise LostClaimError
     if not is_requested and is_worker_needed():
         claim.release()

@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 
 from planner.core.plan import Plan
 from planner.models import ClientReply, Plan as PlanRow
-from planner.offers.schema import Offer
+from planner.offers.schema import Offer, Price
 from planner.offers.sold_materials import Sale
 from planner.services.offers.released import released_offer
 from planner.services.projects.status import ProjectStatus
@@ -13,7 +13,7 @@ from planner.services.projects.status_cache import status_of
 
 @dataclass(frozen=True, slots=True)
 class AcceptedOrder:
-    """The published ``offer`` and the ``key`` of the option that the client accepted in it.
+    """The published ``offer`` and the ``key`` (letter) of the option that the client accepted.
 
     ``reply`` is None if the acceptance was recorded by the team.
     """
@@ -27,46 +27,75 @@ class AcceptedOrder:
 def is_accepted(row: PlanRow) -> bool:
     """Return whether the client accepted an option of the newest published proposal."""
     status = status_of(row.project)
-    return "accepted" in status.dates and bool(status.proposal_id) and not status.lacks_option
+    if status.lacks_option:  # The team recorded an acceptance, but not yet of which option.
+        return False
+    return "accepted" in status.dates and bool(status.proposal_id)
 
 
 def accepted_order(row: PlanRow) -> AcceptedOrder | None:
     """Return the accepted order of the project that a plan belongs to, or None."""
-    offer = released_offer(row) if is_accepted(row) else None
+    if not is_accepted(row):
+        return None
+    offer = released_offer(row)
     if offer is None:
         return None
     status = status_of(row.project)
-    key = status.option
-    if key not in offer.keys:
-        key = row.proposal_plan.chosen_option.letter or offer.best
-    if key not in offer.keys:
+    key = _accepted_key(row, status, offer)
+    if key is None:
         return None
     replies = ClientReply.objects.filter(release=status.proposal_id, kind=ClientReply.Kind.ACCEPTED)
     return AcceptedOrder(status, offer, key, replies.defer("page").first())
 
 
-def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
-    """Return the hardware and licenses that the client accepted for a plan, or None.
+def _accepted_key(row: PlanRow, status: ProjectStatus, offer: Offer) -> str | None:
+    """Return the key of the accepted option, or None if the offer does not contain that option."""
+    if status.option in offer.keys:
+        return status.option
+    # An acceptance need not name an option, for example if publishing for the build implied it.
+    # Then use the project's chosen plan or, if that has no letter, the recommended option.
+    key = row.proposal_plan.chosen_option.letter or offer.best
+    return key if key in offer.keys else None
 
-    Items that belong to no cluster are listed with the project's first one.
-    """
-    order = None if row.is_closed else accepted_order(row)
+
+def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
+    """Return this plan's hardware and licenses from the accepted order, or None."""
+    if row.is_closed:  # The client accepted another option.
+        return None
+    order = accepted_order(row)
     if order is None:
         return None
-    is_first = row.is_first or not row.cluster
+
     included = []
     selected = []
     unconfirmed = []
     for index, price in enumerate(order.offer.prices or ()):
-        is_for_cluster = price.piece.cluster in ("", row.cluster) if price.piece else is_first
         is_goods = price.group in ("hardware", "licences")
-        if not (is_goods and is_for_cluster and price.quantity.get(order.key)):
+        is_in_option = bool(price.quantity.get(order.key))
+        if not (is_goods and is_in_option and _belongs_to_plan(price, row)):
             continue
         if not price.optional:
-            piece = replace(price.piece, cluster="") if price.piece else None
-            included.append(replace(price, piece=piece))
-        elif order.reply is None:
+            included.append(_without_cluster_name(price))
+        elif order.reply is None:  # Only the signed order form says whether it was selected.
             unconfirmed.append(price)
         elif index in order.reply.optional_items:
             selected.append(price)
     return Sale(plan, tuple(included), order.key, tuple(selected), tuple(unconfirmed))
+
+
+def _belongs_to_plan(price: Price, row: PlanRow) -> bool:
+    """Return whether a price line is for this plan, which may be one of several clusters.
+
+    A line that was derived from a plan has a ``piece``, which may name its cluster. A line that was
+    added by hand has none, and is listed with the project's first cluster.
+    """
+    if price.piece:
+        return not price.piece.cluster or price.piece.cluster == row.cluster
+    is_only_cluster = not row.cluster
+    return is_only_cluster or row.is_first
+
+
+def _without_cluster_name(price: Price) -> Price:
+    """Return a price line as it would be in a proposal for this cluster alone."""
+    if price.piece is None:
+        return price
+    return replace(price, piece=replace(price.piece, cluster=""))

@@ -28,20 +28,24 @@ def option_prices(row: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, 
     current = draft(first, offer, user)
     return offer, {
         **current.prepared.proposal.totals,
-        **_totals_sent_without_services(first, current),
+        **_totals_published_without_services(first, current),
     }
 
 
-def _totals_sent_without_services(first: PlanRow, current: Draft) -> dict[str, int | None]:
+def _totals_published_without_services(first: PlanRow, current: Draft) -> dict[str, int | None]:
     """Return the published totals of the options in which only services lack a price.
 
-    Earlier versions could publish such a proposal. Its total applies until the draft's differs.
+    Such an option has no total in the draft, but earlier Clusterwright versions could publish it
+    with one. That total is shown for as long as the draft's prices still add up to it.
     """
     unpriced_items = current.prepared.proposal.open
-    incomplete_keys = {item.key for item in unpriced_items}
-    keys = incomplete_keys - {item.key for item in unpriced_items if item.reason != "work"}
-    sent_offer = released_offer(first) if keys else None
-    if sent_offer is None:
+    lacking_services = {item.key for item in unpriced_items if item.reason == "work"}
+    lacking_other_prices = {item.key for item in unpriced_items if item.reason != "work"}
+    keys = lacking_services - lacking_other_prices
+    if not keys:
         return {}
-    sent_totals = {key: total(sent_offer, key) for key in keys}
-    return {key: cents for key, cents in sent_totals.items() if cents == total(current.offer, key)}
+    published_offer = released_offer(first)
+    if published_offer is None:
+        return {}
+    totals = {key: total(published_offer, key) for key in keys}
+    return {key: cents for key, cents in totals.items() if cents == total(current.offer, key)}

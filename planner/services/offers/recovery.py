@@ -30,18 +30,21 @@ def recover_renamed_client(*, row: PlanRow, by: User) -> None:
     offers = list(since_client_change(first.project.offers.select_for_update(), first))
     if len(offers) < 2:
         return
-    main_offer = next((offer for offer in offers if offer.releases.exists()), offers[-1])
+    original_offer = offers[-1]  # They are ordered newest first.
+    main_offer = next((offer for offer in offers if offer.releases.exists()), original_offer)
     for other in reversed(offers):
         if other == main_offer:
             continue
-        if other.releases.exists():  # releases never change, so they keep their revisions
-            _add_revision(
-                main_offer, other.document, "Proposal from before the client was renamed", by
-            )
+        if other.releases.exists():
+            # Its releases refer to its revisions, so it stays and only its last state is copied.
+            summary = "Proposal from before the client was renamed"
+            _add_revision(main_offer, other.document, summary, by)
         else:
+            # Its revisions are appended to the main offer's, and renumbered to follow them.
             other.revisions.update(offer=main_offer, number=F("number") + main_offer.version)
             main_offer.version += other.version
             other.delete()
+    # The history must end with the main offer's own content again.
     _add_revision(main_offer, main_offer.document, RECOVERED, by)
 
 

@@ -60,7 +60,7 @@ def estimate_phases(
     scope = Offer(migration=migration)
     phases = with_vm_phase(default_phases(plans), scope, plans)
     earlier = _comparable_offer(team, first_plan, job_kind(scope, plans))
-    if earlier is None:
+    if earlier is None:  # Waiting times, unlike workdays, can come from a project of any kind.
         earlier = _ScaledOffer(_without_work(last_offer), factor=1)
     return scale_migration(_with_days(phases, earlier, plans.keys()), first_plan)
 
@@ -71,7 +71,7 @@ def _with_days(
     """Return the project phases with the scaled workdays of an earlier offer.
 
     The workdays of that offer's recommended option are applied to each of the option ``letters``.
-    The duration of a phase with work is copied only with unscaled days.
+    A phase's duration in weeks is copied too, unless its workdays had to be scaled.
     """
     # A phase is recognized by its standard name or, if it was renamed, by its standard result.
     earlier_phases = {
@@ -79,7 +79,7 @@ def _with_days(
         for phase in earlier.offer.phases or ()
     }
 
-    def copy_duration(phase: Phase) -> Phase:
+    def copy_estimate(phase: Phase) -> Phase:
         earlier_phase = (
             earlier_phases.get(clause_of(phase.name))
             or earlier_phases.get(clause_of(phase.result))
@@ -94,7 +94,7 @@ def _with_days(
             days = math.ceil(2 * days * earlier.factor) / 2  # rounded up to half days
         return replace(phase, days=dict.fromkeys(letters, days), source=EARLIER_PROPOSAL)
 
-    return tuple(map(copy_duration, phases))
+    return tuple(map(copy_estimate, phases))
 
 
 def _without_work(offer: Offer) -> Offer:

@@ -1,7 +1,9 @@
 """Runs the designer on stored plans, or holds its changes back where people rely on the design.
 
-An edit normally updates the rest of the design. Once a plan is committed, those updates wait for
-a user's review, and ``Plan.held_since`` is the first revision whose updates are still waiting.
+An edit normally updates the rest of the design. Once a plan is committed (``is_committed``), those
+updates wait for a user's review. They are not stored. ``Plan.held_since`` is the first revision
+whose updates are waiting, and they are recomputed as if everything since were a single edit.
+Updates from before ``Plan.client_since``, the current client's first revision, no longer count.
 """
 
 from django.db.models import Q
@@ -40,7 +42,8 @@ def is_committed(row: PlanRow) -> bool:
 def design_for_saving(row: PlanRow, before: Plan, after: Plan, user: User) -> tuple[Plan, bool]:
     """Return the plan to store for an edit, and whether anything was held back for review."""
     designed = design(before, after, other_clusters(row, user))
-    if designed is after or not is_committed(row):
+    is_unchanged = designed is after
+    if is_unchanged or not is_committed(row):
         return designed, False
     # Suggested values such as names still follow the edit, but addresses and VLANs do not.
     partly_updated = follow_assumed(before, after, except_for=("/address", "/gateway", "/vlan"))
@@ -49,7 +52,8 @@ def design_for_saving(row: PlanRow, before: Plan, after: Plan, user: User) -> tu
 
 def note_held_back(row: PlanRow) -> None:
     """Record that the newest revision's design updates are waiting, unless earlier ones are too."""
-    if (row.held_since or 0) <= row.client_since:
+    has_earlier_updates = row.held_since is not None and row.held_since > row.client_since
+    if not has_earlier_updates:
         set_held_since(row, row.version)
 
 
@@ -60,7 +64,9 @@ def set_held_since(row: PlanRow, number: int | None) -> None:
 
 def held_back(row: PlanRow, user: User) -> Plan | None:
     """Return the plan with the waiting design updates applied, or None if there are none."""
-    if not row.held_since or not row.client_since < row.held_since <= row.version:
+    if row.held_since is None:
+        return None
+    if row.held_since <= row.client_since or row.held_since > row.version:
         return None
     current = load_stored_plan(row)
     before = plan_as_of(row, row.held_since - 1, current)

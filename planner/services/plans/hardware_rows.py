@@ -17,7 +17,8 @@ from planner.schema.fields import Purpose
 
 MAX_INTEGER = 2**31 - 1  # the limit of an integer column, which plan fields do not have
 Columns = dict[str, Any]
-Doubts = dict[str, bool | None]  # see ``_certification_doubts``
+# ``is_certified`` by component path: False, or None if unknown. Certified components are absent.
+Doubts = dict[str, bool | None]
 
 
 class NicRows(NamedTuple):
@@ -46,7 +47,8 @@ def may_change_rows(old: Plan, new: Plan) -> bool:
     """Return False if only VMs, assumptions or network settings differ, which no row records."""
     if _network_purposes(old) != _network_purposes(new) or vm_switches(old) != vm_switches(new):
         return True  # These decide the traffic roles.
-    return replace(old, vms=new.vms, assumed=new.assumed, networks=new.networks) != new
+    with_unrecorded_changes = replace(old, vms=new.vms, assumed=new.assumed, networks=new.networks)
+    return with_unrecorded_changes != new
 
 
 def _network_purposes(plan: Plan) -> list[tuple[str, tuple[Purpose, ...]]]:
@@ -124,10 +126,7 @@ def _fit_integer(value: int | None) -> int | None:
 
 
 def _certification_doubts(plan: Plan) -> Doubts:
-    """Map the path of each component that the certification rules do not pass to the reason.
-
-    The reason is False if the component is not certified, and None if that is an open question.
-    """
+    """Return the components for which a certification rule reports a problem or a question."""
     return {
         result.subject: False if isinstance(result, Problem) else None
         for rule in (not_looked_up, certified_for_another_version, not_certified)

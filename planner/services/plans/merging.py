@@ -89,20 +89,21 @@ def plan_to_store(
     if version == row.version:
         return validate_and_normalize(plan, current)
 
-    # Try to merge whole sections before comparing individual fields.
+    # Try to merge whole sections before comparing individual fields. The list of assumed values
+    # refers to fields in every section, so this shortcut needs both sides to have the same list.
     plan = canonical(plan)
     base_digests = digests_of(row, version)
     merged_plan = _merge_sections(base_digests, plan, current, row.digests)
     if merged_plan is not None and plan.assumed == current.assumed:
         return merged_plan
 
-    before = plan_with(base_digests)
-    sides = _valid_choices(row, current, plan, before, choices or ConflictChoices())
-    merged = merge_edits(before, plan, current, sides)
+    base_plan = plan_with(base_digests)
+    sides = _valid_choices(row, current, plan, base_plan, choices or ConflictChoices())
+    merged = merge_edits(base_plan, plan, current, sides)
     if merged.open:
         their_revision = last_change(row, set(map(_section_of, merged.open)), version)
         keep_mine: dict[str, Side] = {conflict.key: "mine" for conflict in merged.open}
-        with_my_values = merge_edits(before, plan, current, {**sides, **keep_mine})
+        with_my_values = merge_edits(base_plan, plan, current, {**sides, **keep_mine})
         raise StaleSaveError(
             merged.clashes,
             merged.open,
@@ -151,21 +152,21 @@ def _merge_sections(
 
 
 def _valid_choices(
-    row: PlanRow, current: Plan, plan: Plan, before: Plan, choices: ConflictChoices
+    row: PlanRow, current: Plan, plan: Plan, base_plan: Plan, choices: ConflictChoices
 ) -> Mapping[str, Side]:
     """Return the user's conflict decisions that still apply, keyed by conflict.
 
     A decision is dropped if a later save has changed the conflict that the user was shown.
-    ``before`` is the content that the user started from, ``plan`` is their edit, and ``current`` is
-    the latest saved content.
+    The user started from ``base_plan``, ``plan`` is their edit, and ``current`` is the latest saved
+    content.
     """
     if choices.seen == row.version or not choices.sides:
         return choices.sides
     if not 1 <= choices.seen < row.version:
         return {}
-    shown_conflicts = merge_edits(before, plan, plan_as_of(row, choices.seen, current)).clashes
+    shown_conflicts = merge_edits(base_plan, plan, plan_as_of(row, choices.seen, current)).clashes
     current_conflicts = {
-        conflict.key: conflict for conflict in merge_edits(before, plan, current).clashes
+        conflict.key: conflict for conflict in merge_edits(base_plan, plan, current).clashes
     }
     unchanged_keys = {
         conflict.key

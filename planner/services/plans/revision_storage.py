@@ -20,7 +20,7 @@ from planner.services.plans.revisions import (
     packed_section,
 )
 from planner.services.plans.searchable import write_searchable
-from planner.services.plans.verdicts import OPEN
+from planner.services.plans.verdicts import NOT_CHECKED
 
 
 def write_revision(
@@ -53,7 +53,7 @@ def write_revision(
     store_section_documents(documents.values())
 
     new_digests = {section: digest for section, (digest, _) in documents.items()}
-    was_checked = row.rule_pack != OPEN
+    was_checked = row.rule_pack != NOT_CHECKED
     revision = Revision(
         plan=row,
         number=row.version + 1,
@@ -75,7 +75,7 @@ def write_revision(
     row.version = revision.number
     row.digests = revision.digests
     row.history_sha256 = revision.sha256
-    row.rule_pack = OPEN
+    row.rule_pack = NOT_CHECKED
     row.changed_by = by
     names = ("version", "digests", "history_sha256", "rule_pack", "changed_by", "changed_at")
     row.save(update_fields=[*columns, *names])

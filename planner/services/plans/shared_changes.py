@@ -2,6 +2,7 @@
 
 The client and the requirements reach every plan. The title and the workload reach the open options
 that the user may edit, so a guest's change stays in the options that were shared with the guest.
+The revisions that one save writes to several plans have the same ``batch``.
 """
 
 from dataclasses import dataclass, replace
@@ -77,7 +78,8 @@ def changed_only_details(row: PlanRow) -> bool:
     before = row.revisions.filter(number=row.version - 1).values_list("digests", flat=True).first()
     old_digests = before or {}
     changed = {name for name, digest in row.digests.items() if digest != old_digests.get(name)}
-    return changed - {"accepted"} == {"engagement"}  # "accepted" says whether the title is assumed.
+    changed.discard("accepted")  # This section lists the assumed values, which include the title.
+    return changed == {"engagement"}
 
 
 def plans_of_batches(
@@ -118,19 +120,36 @@ def shared_changes(
     others = PlanRow.objects.of_project(row).exclude(pk=row.pk).order_by("pk")
     for other in others.select_related("team").select_for_update(of=("self",)):
         plan = load_stored_plan(other)
-        if undone and other in options:
-            reversal = _undo_in_option(other, plan, undone)
-            if reversal:
-                changes.append(reversal)
-                continue
-        new_plan = _follow_client_and_requirements(other, plan, change, is_undo=is_undo)
-        # An option that is newer than the undone save has inherited its changes.
-        if other in options and (undone is None or other.created_at > undone.made_at):
-            resize = designs and not is_committed(other)
-            new_plan = follow_workload(new_plan, change.old, change.new, resize=resize)
-            new_plan = _follow_title(new_plan, change.old, change.new)
-        changes.append(PlanChange(other, plan, new_plan))
+        if other not in options:
+            new_plan = _follow_client_and_requirements(other, plan, change, is_undo=is_undo)
+            changes.append(PlanChange(other, plan, new_plan))
+        elif undone:
+            changes.append(_undo_in_option(other, plan, change, undone, designs=designs))
+        else:
+            changes.append(_edit_in_option(other, plan, change, designs=designs))
     return [other_change for other_change in changes if other_change.old != other_change.new]
+
+
+def _edit_in_option(row: PlanRow, plan: Plan, edit: PlanChange, *, designs: bool) -> PlanChange:
+    """Repeat the shared parts of another option's ``edit`` in the open option ``row``."""
+    new_plan = _follow_client_and_requirements(row, plan, edit, is_undo=False)
+    new_plan = _follow_workload_and_title(row, new_plan, edit, designs=designs)
+    return PlanChange(row, plan, new_plan)
+
+
+def _undo_in_option(
+    row: PlanRow, plan: Plan, undo: PlanChange, undone: Revision, *, designs: bool
+) -> PlanChange:
+    """Repeat another option's ``undo`` of its revision ``undone`` in the open option ``row``."""
+    own_revision = _revision_saved_with(undone, row)
+    if own_revision:
+        return _revert_revision(row, plan, own_revision)
+
+    new_plan = _follow_client_and_requirements(row, plan, undo, is_undo=True)
+    # An option that was copied after the undone save has its changes, but no revision for them.
+    if row.created_at > undone.made_at:
+        new_plan = _follow_workload_and_title(row, new_plan, undo, designs=designs)
+    return PlanChange(row, plan, new_plan)
 
 
 def _may_affect_others(change: PlanChange, *, is_undo: bool) -> bool:
@@ -150,36 +169,53 @@ def _follow_client_and_requirements(
     if change.old.client != change.new.client:
         new_plan = follow_assumed(plan, replace(plan, client=change.new.client))
     if change.old.requirements != change.new.requirements:
+        # A requirement that an undo brings back regains the evidence that it had in this plan.
         previous_version = max(row.history_from, row.version - 1)
         restorable = plan_as_of(row, previous_version, plan).requirements if is_undo else ()
         new_plan = follow_requirements(new_plan, change.old, change.new, restorable)
     return new_plan
 
 
+def _follow_workload_and_title(
+    row: PlanRow, plan: Plan, change: PlanChange, *, designs: bool
+) -> Plan:
+    resize = designs and not is_committed(row)
+    plan = follow_workload(plan, change.old, change.new, resize=resize)
+    return _follow_title(plan, change.old, change.new)
+
+
 def with_title_of(plan: Plan, source: Plan) -> Plan:
     """Return ``plan`` with the title of ``source``, as confirmed if it is confirmed there."""
     plan = replace(plan, title=source.title)
-    is_entered = "title" in assumed_places(plan) and "title" not in assumed_places(source)
-    return confirm(plan, {"title"}) if is_entered else plan
+    if _has_assumed_title(plan) and not _has_assumed_title(source):
+        return confirm(plan, {"title"})
+    return plan
+
+
+def _has_assumed_title(plan: Plan) -> bool:
+    """Return whether Clusterwright chose the title, and no user has confirmed it."""
+    return "title" in assumed_places(plan)
 
 
 def _follow_title(plan: Plan, old: Plan, new: Plan) -> Plan:
-    """Copy a changed title to ``plan``, unless a suggested title would replace a different one."""
+    """Copy a changed title to ``plan``, unless an assumed title would replace a different one."""
     if old.title == new.title:
         return plan
     has_own_title = plan.title != old.title
-    if has_own_title and "title" in assumed_places(new):
+    if has_own_title and _has_assumed_title(new):
         return plan
     return with_title_of(plan, new)
 
 
-def _undo_in_option(row: PlanRow, plan: Plan, undone: Revision) -> PlanChange | None:
-    """Return the change that undoes an option's part of the save ``undone``, if it has one."""
-    if not undone.batch:
+def _revision_saved_with(revision: Revision, row: PlanRow) -> Revision | None:
+    """Return the revision of ``row`` from the same save as another plan's ``revision``, or None."""
+    if not revision.batch:
         return None
-    revision = row.revisions.filter(batch=undone.batch, number__gt=row.history_from).first()
-    if revision is None:
-        return None
+    return row.revisions.filter(batch=revision.batch, number__gt=row.history_from).first()
+
+
+def _revert_revision(row: PlanRow, plan: Plan, revision: Revision) -> PlanChange:
+    """Return the change that takes ``revision`` out of ``plan``, and keeps the later edits."""
     after_save = plan_as_of(row, revision.number, plan)
     before_save = plan_as_of(row, revision.number - 1, plan)
     # Going back is an edit of the saved state, which is merged with the later edits.

@@ -36,12 +36,13 @@ def carried_summary(change: PlanChange, summary: str) -> str:
     """Return the summary for ``change``, which follows from a save of another plan.
 
     ``summary`` is that of the save. It is not copied, because it can describe a design that this
-    plan does not have and that its guests may not see. Return "" to list the changed values.
+    plan does not have and that its guests may not see. If the result is "",
+    ``write_revision`` writes its default summary, which lists the changed values.
     """
     old, new = change.old, change.new
     if change.undoes:
         return undo_summary(change.row.revisions.get(number=change.undoes).summary)
-    if summary.startswith(UNDONE):
+    if summary.startswith(UNDONE):  # It describes the original change, which went the other way.
         return UNDONE + (_describe_workload_change(new, old) or changes_summary(new, old))
     if summary.startswith(REDONE):
         return REDONE + (_describe_workload_change(old, new) or changes_summary(old, new))

@@ -105,12 +105,19 @@ def _is_current(review: Review, plans: Sequence[PlanRow], offer: Offer | None) -
     if offer is None:
         return review.revision is not None and review.revision.number == review.plan.version
     reviewed_offer = review.offer_revision
-    if reviewed_offer is None or (reviewed_offer.offer_id, reviewed_offer.number) != (
-        offer.pk,
-        offer.version,
-    ):
+    if reviewed_offer is None:
         return False
-    # The keys are those of ``Draft.versions``. If several plans have no letter, the first is "A".
-    versions = {plan.letter or "A": plan.version for plan in reversed(plans)}
-    versions |= {f"cluster {plan.cluster}": plan.version for plan in plans if plan.cluster}
+    if reviewed_offer.offer_id != offer.pk or reviewed_offer.number != offer.version:
+        return False
+    versions = _current_versions(plans)
     return all(versions.get(key) == number for key, number in review.plans.items())
+
+
+def _current_versions(plans: Sequence[PlanRow]) -> dict[str, int]:
+    """Return revision numbers as ``Review.plans`` has them, such as {"A": 7, "cluster SQL": 3}."""
+    versions: dict[str, int] = {}
+    for plan in plans:
+        versions.setdefault(plan.letter or "A", plan.version)  # the first plan without a letter
+        if plan.cluster:
+            versions[f"cluster {plan.cluster}"] = plan.version
+    return versions

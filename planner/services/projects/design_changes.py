@@ -63,7 +63,7 @@ def _is_published_in(releases: Sequence[Release]) -> Q:
 
 def _accepted_releases(projects: Sequence[Project]) -> Iterable[Release]:
     """Return the accepted proposals or build plans of the projects that are not in operation."""
-    accepted = Q(pk__in=())
+    accepted = Q(pk__in=())  # matches nothing, whereas Q() would match everything
     for project in projects:
         status = status_of(project)
         if "accepted" not in status.dates or status.lacks_option or status.stage == "operation":
@@ -89,5 +89,6 @@ def _alters_design(change: Change) -> bool:
     """Return whether a change goes beyond the details that are recorded during every build."""
     if change.part in (Assumption, Certification) or change.field in RECORDED_FIELDS:
         return False
+    # Adding a component counts, but filling in a value that was not set does not.
     replaces_value = change.before not in (None, ())
     return change.came or replaces_value

@@ -1,4 +1,9 @@
-"""Derives the stage of a project, and who has to act next, from the records that it has so far."""
+"""Derives the stage of a project, and who has to act next, from the records that it has so far.
+
+A release is a published proposal or build plan. The *client release* is the one that the client is
+asked to accept. *Build releases* are the build plans for implementation, or as built, that follow.
+In this module, *questions* come from the client, and *answers* are the client's answers to ours.
+"""
 
 import datetime
 from collections import defaultdict
@@ -151,10 +156,9 @@ class _History:
     def __post_init__(self) -> None:
         self.first_plan = self.plans[0]
         self.started_at = self.first_plan.client_since_at or self.first_plan.created_at
-        # Build releases come after the release for the client's approval.
-        self.build_releases = list(
-            takewhile(_is_for_build, _unless_withdrawn(self.option_build_plans))
-        )
+        # Build releases count only back to the last release for discussion or approval.
+        newest_first = _unless_withdrawn(self.option_build_plans)
+        self.build_releases = list(takewhile(_is_for_build, newest_first))
         self.client_release = self._find_client_release()
         self.questions = [reply for reply in self.replies if reply.kind == Kind.QUESTION]
         self.open_questions = [question for question in self.questions if not question.read_at]
@@ -202,19 +206,12 @@ class _History:
             dates.pop("asked", None)  # all answered, so the client decides next
         elif stage == "asked":
             dates.setdefault("asked", dates["sent"])  # The question may predate this release.
-        approval = self._approval(is_sold="accepted" in dates)
+        approval = self._approval(is_accepted="accepted" in dates)
         waiting_on, since = self._waiting_on(stage, dates[stage], approval)
         release = self.client_release
         reply = self.open_questions[-1] if self.open_questions else self.decision
 
-        option = self.decision.option_key if self.decision else ""
-        lacks_option = False
-        if "accepted" in dates and self._is_marked_by_hand("accepted", dates["accepted"]):
-            letter_by_id = {plan.pk: plan.letter for plan in self.plans}
-            if self.project.accepted_id in letter_by_id:
-                option = letter_by_id[self.project.accepted_id]
-            else:
-                lacks_option = stage == "accepted" and len(self.plans) > 1
+        option, lacks_option = self._accepted_option(stage, dates)
 
         return ProjectStatus(
             stage=stage,
@@ -241,6 +238,21 @@ class _History:
             approval=approval,
         )
 
+    def _accepted_option(self, stage: ProjectStage, dates: StageDates) -> tuple[str, bool]:
+        """Return the accepted option's letter (or ""), and whether a user still has to select it.
+
+        A client who accepts online names the option. A user who records an acceptance selects it.
+        """
+        replied_letter = self.decision.option_key if self.decision else ""
+        is_manual = "accepted" in dates and self._is_marked_by_hand("accepted", dates["accepted"])
+        if not is_manual:
+            return replied_letter, False
+        for plan in self.plans:
+            if plan.pk == self.project.accepted_id:
+                return plan.letter, False
+        needs_selection = stage == "accepted" and len(self.plans) > 1
+        return replied_letter, needs_selection
+
     def _current_stage(self, dates: StageDates) -> ProjectStage:
         """Return the furthest stage reached. "asked" lasts only while a question is open."""
         reached_stages: list[ProjectStage] = [
@@ -256,16 +268,16 @@ class _History:
             return not self.link_times
         return stage in DATE_COLUMNS and reached_at == getattr(self.project, DATE_COLUMNS[stage])
 
-    def _approval(self, *, is_sold: bool) -> ApprovalProgress | None:
-        """Return the approval of the proposal, or of the build plan once the project is won."""
-        offer = self.offers[0] if self.offers and not is_sold else None
+    def _approval(self, *, is_accepted: bool) -> ApprovalProgress | None:
+        """Return the approval of the proposal, or of the build plan after the acceptance."""
+        offer = self.offers[0] if self.offers and not is_accepted else None
         last_published_at = self.started_at
         if self.proposals:
             last_published_at = max(last_published_at, self.proposals[0].issued_at)
         if self.option_build_plans and offer is None:
             last_published_at = max(last_published_at, self.option_build_plans[0].issued_at)
         reviews = self.reviews
-        if is_sold and self.project.accepted_id and not self.first_plan.cluster:
+        if is_accepted and self.project.accepted_id and not self.first_plan.cluster:
             reviews = [review for review in reviews if review.plan_id == self.project.accepted_id]
         return approval_progress(reviews, plans=self.plans, offer=offer, after=last_published_at)
 

@@ -42,21 +42,12 @@ def enter_stage(
     """
     PlanRow.objects.of_project(row).lock()
     project = Project.objects.select_related("first_plan").get(pk=row.project_id)
-    status = status_of(project)
-    if not _is_possible(status, stage, undo=undo):
-        raise OtherStageError
-
-    title = STAGES[stage].lower()
     if undo:
-        event_text = f"undid marking the plan as {title}"
-        _store_stage_time(project, status, stage, None)
-        if stage == "accepted":
-            update_accepted(row)
+        _unmark_stage(project, stage)
+        event_text = f"undid marking the plan as {STAGES[stage].lower()}"
     else:
-        event_text = f"marked the plan as {title}"
-        # Selecting the option afterward keeps the time of the acceptance.
-        reached_at = project.accepted_at if status.lacks_option else timezone.now()
-        _store_stage_time(project, status, stage, reached_at)
+        _mark_stage(project, stage)
+        event_text = f"marked the plan as {STAGES[stage].lower()}"
         if stage == "accepted":
             options = options_to_accept(project.first_plan)
             row = _select_option(options, option)
@@ -67,12 +58,24 @@ def enter_stage(
     return row
 
 
-def _is_possible(status: ProjectStatus, stage: ProjectStage, *, undo: bool) -> bool:
-    if undo:
-        return status.stage == stage and status.can_undo
-    if stage == "accepted":  # An acceptance implies that the proposal was sent.
-        return next_stage(status) in ("sent", "accepted")
-    return next_stage(status) == stage
+def _mark_stage(project: Project, stage: ProjectStage) -> None:
+    status = status_of(project)
+    expected_stage = next_stage(status)
+    implies_sending = stage == "accepted" and expected_stage == "sent"
+    if stage != expected_stage and not implies_sending:
+        raise OtherStageError
+    # Selecting the option afterward keeps the time of the acceptance.
+    reached_at = project.accepted_at if status.lacks_option else timezone.now()
+    _store_stage_time(project, status, stage, reached_at)
+
+
+def _unmark_stage(project: Project, stage: ProjectStage) -> None:
+    status = status_of(project)
+    if status.stage != stage or not status.can_undo:
+        raise OtherStageError
+    _store_stage_time(project, status, stage, reached_at=None)
+    if stage == "accepted":
+        update_accepted(project.first_plan)
 
 
 def _store_stage_time(
@@ -81,7 +84,7 @@ def _store_stage_time(
     stage: ProjectStage,
     reached_at: datetime.datetime | None,
 ) -> None:
-    if stage == "sent":
+    if stage == "sent":  # stored with what was sent: the proposal, or else the build plan
         first = project.first_plan
         proposals = of_present_client(first.releases.with_prices(), "plan")
         releases = proposals if proposals.exists() else first.releases.without_prices()

@@ -37,46 +37,30 @@ WITH_APPROVAL: tuple[ProjectStage, ...] = ("draft", "sent", "ordered", "built")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProjectStatus:
-    """A project's stage, and who has to act next.
-
-    ``dates`` holds the time at which each stage was reached. ``release`` is the number of the
-    release for the client, which is valid through ``until`` and has not been sent yet if the stage
-    is "draft". ``has_link`` is true if it was sent as a link. ``reply`` is the ID of the client's
-    oldest unanswered question or else of their decision, and ``who`` is its sender.
-    ``questions`` counts the client's unanswered questions, and ``answers`` counts answers to our
-    questions that are waiting for review. ``unconfirmed`` counts the assumptions that the client
-    did not confirm when accepting, until the team has reviewed them.
-
-    ``option`` is the accepted option's key. ``lacks_option`` is true if the project was marked as
-    accepted without selecting one. ``purpose`` is the purpose of the plan's newest build release.
-    ``failed`` counts the failed tests in the newest validation report, or is None without a report.
-    ``proposal_id`` is the published proposal in effect, and ``draft_id`` the stored offer.
-    ``offer`` is the cache key of their price, or "" without either. ``can_undo`` is true if a
-    user entered the current stage by hand. ``approval`` is the approval that is under way.
-    """
+    """A project's stage, and who has to act next. An ID or number of 0 means that there is none."""
 
     stage: ProjectStage
-    dates: dict[ProjectStage, datetime.datetime]
+    dates: dict[ProjectStage, datetime.datetime]  # when each stage was reached
     waiting_on: WaitingOn
-    since: datetime.datetime
-    release: int = 0
-    until: datetime.date | None = None
-    reply: int = 0
-    who: str = ""
-    option: str = ""
-    lacks_option: bool = False
+    since: datetime.datetime  # when that wait began
+    release: int = 0  # the number of the release for the client, which in "draft" is not sent yet
+    until: datetime.date | None = None  # the last day on which that release is valid
+    reply: int = 0  # the ID of the client's oldest unanswered question, or else of their decision
+    who: str = ""  # the sender of that reply
+    option: str = ""  # the accepted option's letter
+    lacks_option: bool = False  # marked as accepted without selecting an option
     is_declined: bool = False
-    questions: int = 0
-    answers: int = 0
-    unconfirmed: int = 0
-    purpose: str = ""
-    failed: int | None = None
-    proposal_id: int = 0
-    draft_id: int = 0
-    offer: str = ""
-    can_undo: bool = False
-    has_link: bool = False
-    approval: ApprovalProgress | None = None
+    questions: int = 0  # the client's questions that we have not answered
+    answers: int = 0  # the client's answers to our questions that are waiting for review
+    unconfirmed: int = 0  # assumptions that the accepting client did not confirm, until reviewed
+    purpose: str = ""  # the ``Release.Status`` of the newest release for the build
+    failed: int | None = None  # failed tests in the newest validation report, if there is one
+    proposal_id: int = 0  # the published proposal in effect
+    draft_id: int = 0  # the stored offer
+    offer: str = ""  # the cache key of the project's price, or "" without a proposal or draft
+    can_undo: bool = False  # A user entered the current stage by hand.
+    has_link: bool = False  # The release was sent as a link.
+    approval: ApprovalProgress | None = None  # the approval that is under way
 
     @property
     def title(self) -> str:

@@ -47,7 +47,7 @@ def refresh_statuses(projects: Iterable[Project]) -> None:
 
 
 def _has_expired(project: Project, today: datetime.date) -> bool:
-    if project.waiting_on is None:
+    if project.waiting_on is None:  # never computed, or cleared by a change to the project
         return True
     return project.status_valid_until is not None and project.status_valid_until < today
 
@@ -71,6 +71,7 @@ def _set_statuses(projects: Sequence[Project]) -> None:
             status, mode="json", exclude_defaults=True
         )
         project.waiting_on = status.waiting_on
+        # While the client decides, the status changes without any save when the offer expires.
         awaits_client = status.waiting_on == WaitingOn.OTHERS and status.stage == "sent"
         project.status_valid_until = status.until if awaits_client else None
         if status.awaits_approval:  # checked daily, because a reviewer's account can be closed

@@ -16,9 +16,8 @@ from planner.services import audit
 def possible_owners(team: Team) -> QuerySet[User]:
     """Return the active members who may edit the team's plans."""
     memberships = Membership.objects.filter(team=team, role__in=Membership.WRITERS)
-    return User.objects.filter(is_active=True, memberships__in=memberships).order_by(
-        "name", "email"
-    )
+    users = User.objects.filter(is_active=True, memberships__in=memberships)
+    return users.order_by("name", "email")
 
 
 @transaction.atomic
