@@ -71,8 +71,9 @@ class StatusSource(models.Model):
     @classmethod
     def affects_status(cls, names: Iterable[str]) -> bool:
         """Return whether a change to these fields can change a project's status."""
-        changed = {name.removesuffix("_id") for name in names}
-        return not cls.status_fields or not changed.isdisjoint(cls.status_fields)
+        if not cls.status_fields:  # By default, every field counts.
+            return True
+        return any(name.removesuffix("_id") in cls.status_fields for name in names)
 
     @classmethod
     def affected_plans(cls, records: models.QuerySet[Any]) -> set[int]:

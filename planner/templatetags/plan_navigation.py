@@ -36,13 +36,13 @@ EDIT_ONLY = ("plan-requirements-import", "plan-servers-library")
 class Location:
     """Where in a project a request is.
 
-    ``shown`` is the plan that the view rendered. The options of a project share one proposal, so on
-    its pages that can be another option than the one in the URL.
+    ``row`` is the plan in the URL, and ``loaded_row`` is the plan that the view loaded. They differ
+    on the proposal's pages, which load the project's first plan whichever option the user is in.
     """
 
     request: HttpRequest
     match: ResolverMatch
-    shown: PlanRow
+    loaded_row: PlanRow
 
     @property
     def route(self) -> str:
@@ -54,21 +54,21 @@ class Location:
 
     @property
     def is_guest(self) -> bool:
-        return vars(self.shown).get("member_role") is None
+        return vars(self.loaded_row).get("member_role") is None
 
     @cached_property
     def rows(self) -> list[PlanRow]:
         """Return the project's plans that the user may switch to. Guests get only their own."""
-        if self.is_guest or not (self.shown.letter or self.shown.cluster):
-            return [self.shown]
-        rows = PlanRow.objects.visible_to(self.request.user).of_project(self.shown)
+        if self.is_guest or not (self.loaded_row.letter or self.loaded_row.cluster):
+            return [self.loaded_row]
+        rows = PlanRow.objects.visible_to(self.request.user).of_project(self.loaded_row)
         return list(rows.select_related("project").order_by("letter", "pk"))
 
     @cached_property
     def row(self) -> PlanRow:
         """Return the option that the user is in."""
         code = self.match.kwargs.get("code")
-        return next((plan for plan in self.rows if plan.code == code), self.shown)
+        return next((plan for plan in self.rows if plan.code == code), self.loaded_row)
 
     def url_in(self, other: PlanRow) -> str:
         """Return the URL of this page in another option, or else of the nearest page it has."""
@@ -112,7 +112,7 @@ def plan_nav(context: Context) -> dict[str, object]:
         "is_own": page in overview_area.pages,
         "has_download": location.route not in WITH_OWN_DOWNLOAD,
         "is_proposal": page.word == "proposal",
-        "viewers": vars(location.shown).get("viewers", ()),
+        "viewers": vars(location.loaded_row).get("viewers", ()),
     }
 
 
@@ -145,8 +145,9 @@ def client_decision(context: Context) -> dict[str, object]:
         return {"row": location.row, "accepted": accepted, "url": url}
     if location.is_guest:
         return {}
-    # Most pages do not load the project's status, so they first look for an accepted option.
-    project = location.shown.project
+    # Looking for changes needs the project's status, which most pages do not load. They skip the
+    # check unless an option is recorded as accepted.
+    project = location.loaded_row.project
     if project.accepted_id or location.route in WITH_OWN_DOWNLOAD:
         return {"changed": list(changed_designs([project]))}
     return {}
@@ -180,8 +181,8 @@ def plan_pages(context: Context) -> dict[str, object]:
 
 def _count_comments(location: Location) -> Counter[str]:
     """Count the plan's open comments by the slug of the page that they refer to."""
-    counts = Counter(comments=sum(location.shown.open_comments.values()))
-    for section, count in location.shown.open_comments.items():
+    counts = Counter(comments=sum(location.loaded_row.open_comments.values()))
+    for section, count in location.loaded_row.open_comments.items():
         if section in BY_SLUG:
             counts[BY_SLUG[section].page] += count
     return counts

@@ -1,4 +1,8 @@
-"""Reads and writes the former fields of ``Plan``, most of which are stored in its project."""
+"""Reads and writes the former fields of ``Plan``, most of which are stored in its project.
+
+For example, ``plan.owner = user`` sets ``plan.project.owner`` and notes "owner" in
+``plan.unsaved_project_fields``, so that ``plan.save()`` saves that field of the project too.
+"""
 
 from __future__ import annotations
 
@@ -75,9 +79,9 @@ class CompatiblePlanQuerySet(StatusSourceQuerySet[Row]):
         with transaction.atomic():
             for plan in plans:
                 plan.save(update_fields=moved_fields)
-            return (
-                super().bulk_update(plans, plan_fields, batch_size) if plan_fields else len(plans)
-            )
+            if not plan_fields:
+                return len(plans)
+            return super().bulk_update(plans, plan_fields, batch_size)
 
 
 class CompatiblePlan(StatusSource):
@@ -122,7 +126,7 @@ class CompatiblePlan(StatusSource):
         """Save the plan, and the values that were assigned to its project through it."""
         plan = cast("Plan", self)
         project_fields = self.unsaved_project_fields
-        if update_fields is not None:
+        if update_fields is not None:  # Save only the requested fields, each in its own table.
             moved_fields, update_fields = _split_fields(update_fields)
             project_fields &= {name.removesuffix("_id") for name in moved_fields}
             if "project" in update_fields or "project_id" in update_fields:
@@ -148,6 +152,7 @@ class CompatiblePlan(StatusSource):
             return
         plan_fields = []
         for name in fields:
+            # "owner" has moved to "project__owner". The plan's own fields have no relation.
             relation, _, field = FORMER_FIELDS["Plan"].get(name, name).rpartition("__")
             if relation:
                 cast("Plan", self).project.refresh_from_db(using, [field])

@@ -91,7 +91,11 @@ class CompatibleModel(models.Model):
 def _current_filter(
     rows: models.QuerySet[Any], conditions: Iterable[Any], lookups: dict[str, Any]
 ) -> tuple[list[Any], dict[str, Any]]:
-    """Turn former lookups into conditions, because their current names may be in use as well."""
+    """Return the positional and keyword arguments for ``filter``, with the current field names.
+
+    A former lookup becomes a positional ``Q``. As a keyword, it could overwrite another one, as in
+    ``filter(owner=a, project__owner=b)``.
+    """
     translated = [current_expression(rows, condition) for condition in conditions]
     remaining = {}
     for lookup, value in lookups.items():
