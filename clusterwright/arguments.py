@@ -20,11 +20,12 @@ def require_plan(value: object, argument: str = "plan") -> Plan:
 
 def require_number(argument: str, value: object, *, whole: bool = False) -> None:
     """Raise ``ArgumentError`` unless ``value`` is a finite number, or an integer with ``whole``."""
-    is_number = isinstance(value, int) or (
-        not whole and isinstance(value, float) and isfinite(value)
-    )
-    if not is_number:
-        raise wrong_type(argument, value, "a whole number, such as 1" if whole else "a number")
+    if isinstance(value, int):
+        return
+    if whole:
+        raise wrong_type(argument, value, "a whole number, such as 1")
+    if not isinstance(value, float) or not isfinite(value):
+        raise wrong_type(argument, value, "a number")
 
 
 def require_mapping(argument: str, value: object) -> None:

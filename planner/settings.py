@@ -179,25 +179,21 @@ OIDC_ROLE = env_choice("OIDC_ROLE", ("viewer", "reviewer", "editor"))
 SOCIALACCOUNT_ADAPTER = "planner.web.accounts.adapters.SingleSignOnAdapter"
 SOCIALACCOUNT_EMAIL_AUTHENTICATION = True  # only for provider-verified addresses
 SOCIALACCOUNT_EMAIL_AUTHENTICATION_AUTO_CONNECT = True
-SOCIALACCOUNT_PROVIDERS = {
-    "openid_connect": {
-        "OAUTH_PKCE_ENABLED": True,
-        "APPS": [
-            {
-                "provider_id": "company",
-                "name": OIDC_NAME,
-                "client_id": env_text("OIDC_CLIENT_ID"),
-                "secret": env_text("OIDC_CLIENT_SECRET"),
-                "settings": {
-                    "server_url": OIDC_URL,
-                    "verified_email": env_bool("OIDC_ADDRESSES_ARE_VERIFIED", default=False),
-                },
-            }
-        ]
-        if OIDC_URL
-        else [],
-    }
-}
+_oidc_apps = []
+if OIDC_URL:
+    _oidc_apps.append(
+        {
+            "provider_id": "company",
+            "name": OIDC_NAME,
+            "client_id": env_text("OIDC_CLIENT_ID"),
+            "secret": env_text("OIDC_CLIENT_SECRET"),
+            "settings": {
+                "server_url": OIDC_URL,
+                "verified_email": env_bool("OIDC_ADDRESSES_ARE_VERIFIED", default=False),
+            },
+        }
+    )
+SOCIALACCOUNT_PROVIDERS = {"openid_connect": {"OAUTH_PKCE_ENABLED": True, "APPS": _oidc_apps}}
 
 CACHES = {
     "default": {

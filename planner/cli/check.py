@@ -66,15 +66,15 @@ def _check_file(
     data = b""
     try:
         if is_stored(file):
-            plan, report = _fetch_stored_report(file, options)
-            headlines = _headlines(file, plan, report)
+            plan, report_json = _fetch_stored_report(file, options)
+            headlines = _headlines(file, plan, report_json, _plain_verdict(report_json))
         else:
             data = read_bytes(file)
             plan = clusterwright.read(data)
             local_report = clusterwright.check(
                 plan, stage=options.stage, date=options.date, policy=policy
             )
-            report = local_report.as_json()
+            report_json = local_report.as_json()
             headlines = _file_headlines(file, local_report, options.fail_on)
     except ClusterwrightError as error:
         if options.format == "json":
@@ -83,15 +83,15 @@ def _check_file(
             print_error(f"{file}: {error}")
         return UNUSABLE, CheckedFile(file, data, faults=error.faults)
 
-    findings = report["findings"]
+    findings = report_json["findings"]
     if options.format == "json":
-        _print_json_line({"file": file, **report})
+        _print_json_line({"file": file, **report_json})
     elif options.format == "text":
         lines = finding_lines(plan, [read_finding(finding) for finding in findings])
         print_lines([*headlines, *lines])
     if options.omit_accepted:
         findings = [finding for finding in findings if not _is_waived(finding)]
-    exit_code = NOT_ACCEPTABLE if _fails(report, options.fail_on) else OK
+    exit_code = NOT_ACCEPTABLE if _fails(report_json, options.fail_on) else OK
     return exit_code, CheckedFile(file, data, findings)
 
 
@@ -103,11 +103,11 @@ def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[Plan, 
     """
     if options.policy:
         raise UnusableError(SERVER_POLICY)
-    report = server.read_findings(code, stage=options.stage, today=options.date)
-    return read_plan(code), report
+    report_json = server.read_findings(code, stage=options.stage, today=options.date)
+    return read_plan(code), report_json
 
 
-def _fails(report: Mapping[str, Any], fail_on: str | None) -> bool:
+def _fails(report_json: Mapping[str, Any], fail_on: str | None) -> bool:
     """Return whether a plan's findings report should make the ``check`` command fail.
 
     Without ``fail_on``, the command fails if the plan's verdict is not acceptable. Otherwise, it
@@ -115,12 +115,14 @@ def _fails(report: Mapping[str, Any], fail_on: str | None) -> bool:
     and findings that the team policy refuses always count.
     """
     if fail_on is None:
-        return not report["acceptable"]
-    return any(
-        finding.get("policy") == "refused"
-        or (Level(finding["level"]).rank <= FAIL_ON[fail_on].rank and not _is_waived(finding))
-        for finding in report["findings"]
-    )
+        return not report_json["acceptable"]
+    for finding in report_json["findings"]:
+        if finding.get("policy") == "refused":
+            return True
+        is_severe_enough = Level(finding["level"]).rank <= FAIL_ON[fail_on].rank
+        if is_severe_enough and not _is_waived(finding):
+            return True
+    return False
 
 
 def _is_waived(finding: Mapping[str, Any]) -> bool:
@@ -199,46 +201,58 @@ def _print_json_line(content: Mapping[str, Any]) -> None:
     sys.stdout.write(json.dumps(content, ensure_ascii=False) + "\n")
 
 
-def _file_headlines(file: str, checked: Report, fail_on: str | None) -> list[str]:
-    """Return the lines with a plan's verdict, in the same words as on its pages and its cover.
+def _file_headlines(file: str, report: Report, fail_on: str | None) -> list[str]:
+    """Return the lines with the verdict on a plan file.
 
-    Those show the verdict for the proposal stage by default, but the check counts the questions of
-    all stages unless a stage was requested. The second line explains any difference.
+    Without ``--stage``, the check counts the open questions of all stages, whereas the web pages
+    count only those of the proposal stage. The pages' wording is used where both agree. If only
+    the pages find the plan acceptable, their verdict is shown as provisional.
     """
-    report = checked.as_json()
-    stage_report = checked if checked.stage else checked.for_stage("proposal")
-    if stage_report.acceptable and not checked.acceptable:
-        missing_fields = (
-            field_at(finding.subject, finding.missing or "")
-            for finding in decisive_questions(stage_report)
-        )
-        values = and_list(dict.fromkeys(label(*field) for field in missing_fields))
-        passes = "" if fail_on else " Until then, the check passes only with --stage proposal."
-        return [
-            f"{file}: {verdict_label(stage_report).lower()} ({_counts(checked.plan, report)})",
-            f"  This verdict is provisional until the following values are set: {values}.{passes}",
-        ]
-    verdict = verdict_label(stage_report) if stage_report.verdict == checked.verdict else ""
-    return _headlines(file, checked.plan, report, verdict)
+    page_report = report if report.stage else report.for_stage("proposal")
+    page_verdict = verdict_label(page_report)
+    report_json = report.as_json()
+    if page_report.acceptable and not report.acceptable:
+        headline = f"{file}: {page_verdict.lower()} ({_counts(report.plan, report_json)})"
+        return [headline, _provisional_note(page_report, fail_on)]
+    if page_report.verdict == report.verdict:
+        return _headlines(file, report.plan, report_json, page_verdict)
+    return _headlines(file, report.plan, report_json, _plain_verdict(report_json))
 
 
-def _headlines(file: str, plan: Plan, report: dict[str, Any], verdict: str = "") -> list[str]:
+def _provisional_note(report: Report, fail_on: str | None) -> str:
+    """Return the line that lists the missing values that could still change the verdict."""
+    labels = []
+    for finding in decisive_questions(report):
+        part, field = field_at(finding.subject, finding.missing or "")
+        labels.append(label(part, field))
+    values = and_list(dict.fromkeys(labels))
+    note = f"  This verdict is provisional until the following values are set: {values}."
+    if fail_on is None:
+        note += " Until then, the check passes only with --stage proposal."
+    return note
+
+
+def _plain_verdict(report_json: Mapping[str, Any]) -> str:
+    if report_json["verdict"] == "supported" and report_json["counts"][Level.RISK]:
+        return WITH_RISKS
+    return VERDICT_WORDS[report_json["verdict"]]
+
+
+def _headlines(file: str, plan: Plan, report_json: dict[str, Any], verdict: str) -> list[str]:
     """Return the lines that say whether the verdict is acceptable for the plan's environment."""
-    if not verdict:
-        has_risks = report["verdict"] == "supported" and report["counts"][Level.RISK]
-        verdict = WITH_RISKS if has_risks else VERDICT_WORDS[report["verdict"]]
-    fits = "acceptable" if report["acceptable"] else "not acceptable"
-    lines = [f"{file}: {verdict.lower()}, {fits} for {plan.environment} ({_counts(plan, report)})"]
-    if report.get("later"):
-        count = pluralize(report["later"], "question")
-        lines.append(f"  {count} can wait until after the {report['stage']} stage.")
+    acceptability = "acceptable" if report_json["acceptable"] else "not acceptable"
+    counts = _counts(plan, report_json)
+    lines = [f"{file}: {verdict.lower()}, {acceptability} for {plan.environment} ({counts})"]
+    if report_json.get("later"):
+        questions = pluralize(report_json["later"], "question")
+        lines.append(f"  {questions} can wait until after the {report_json['stage']} stage.")
     return lines
 
 
-def _counts(plan: Plan, report: dict[str, Any]) -> str:
+def _counts(plan: Plan, report_json: dict[str, Any]) -> str:
     """Count as the pages do: once for each problem, and once for each open question."""
-    groups = group_by_cause(plan, map(read_finding, report["findings"])).values()
+    groups = group_by_cause(plan, map(read_finding, report_json["findings"])).values()
     counts = Counter(group[0].level for group in groups)
-    counts[Level.UNKNOWN] = report["questions"]
+    counts[Level.UNKNOWN] = report_json["questions"]
     texts = [pluralize(counts[level], *nouns) for level, nouns in NOUNS.items() if counts[level]]
     return ", ".join(texts) or "no findings"

@@ -108,7 +108,9 @@ def check_columns(assigned: Sequence[AssignedColumn], inventory: Inventory) -> N
             raise UnusableError(
                 f"--column names “{assignment.header}”, but the headers are {headers}."
             )
-        if assignment.key not in keys and not assignment.key.endswith("_percent"):
+        # The importer may set a utilization column aside because its cells are not percentages.
+        is_utilization = assignment.key.endswith("_percent")
+        if assignment.key not in keys and not is_utilization:
             raise UnusableError(
                 f"--column could not be applied to “{assignment.header}”. Assign each meaning "
                 "once, and either vcpus or both processors and cores-per-processor."

@@ -70,11 +70,12 @@ def finding_lines(plan: Plan, findings: Sequence[Finding]) -> Iterator[str]:
 
 def _problem_lines(problem: Problem) -> Iterator[str]:
     yield f"  {_level(problem.findings)}: {problem.title}."
-    is_open = not all(finding.accepted for finding in problem.findings)
-    for group in by_key(
+    heading_says_accepted = all(finding.accepted for finding in problem.findings)
+    groups = by_key(
         ((finding.rule.id, bool(finding.accepted)), finding) for finding in problem.findings
-    ).values():
-        note = " (accepted)" if is_open and group[0].accepted else ""
+    )
+    for (_rule_id, is_accepted), group in groups.items():
+        note = " (accepted)" if is_accepted and not heading_says_accepted else ""
         yield from (f"    {finding.message}{note}" for finding in group[:MAX_MESSAGES])
         if omitted := group[MAX_MESSAGES:]:
             places = abbreviate_names([finding.place for finding in omitted], MAX_PLACES)

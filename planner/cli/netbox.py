@@ -109,6 +109,7 @@ def _preview_and_apply(netbox: "NetBox", plan: Plan, options: argparse.Namespace
     from planner.documents.netbox.renaming import rename
     from planner.documents.netbox.sync import Sync
 
+    # NetBox knows a renamed plan by its former title, so the preview has to use that title.
     former_plan = replace(plan, title=options.former_title) if options.former_title else plan
     objects_of = partial(netbox_objects, base_unit=options.base_unit)
     _print_status(f"NetBox {netbox.version()}, tag {objects_of(plan).tag}")
@@ -130,7 +131,7 @@ def _preview_and_apply(netbox: "NetBox", plan: Plan, options: argparse.Namespace
     result = sync.run()
     if has_deletions:
         undeleted = remove(netbox, sync.tag, result.obsolete)
-        if result.refused:  # The deleted objects may have been in the way.
+        if result.refused:  # Try again, because the deleted objects may have been in the way.
             result = Sync(netbox, objects_of(plan), writes=True, on_progress=_print_status).run()
         result.refused += [f"not deleted: {reason}" for reason in undeleted]
     _print(["Changes applied.", *_section("Not applied", result.refused)])

@@ -28,7 +28,9 @@ def size_separate_clusters(sizing: ExportSizing, by: SplitBy) -> tuple[ClusterOf
     """
     name_of = group_names(by, Pools())
     groups = by_key((name_of(vm), vm) for vm in sizing.inventory.machines)
-    policy = sizing.plan.capacity  # from the chosen basis; a group may lack measurements
+    # A group may have no measured VMs. So each is sized by its allocated vCPUs, with the ratio of
+    # vCPUs to cores that --basis gave for the whole inventory.
+    policy = sizing.plan.capacity
     clusters = []
     for name, vms in groups.items():
         inventory = replace(sizing.inventory, machines=tuple(vms))

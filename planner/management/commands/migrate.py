@@ -1,6 +1,7 @@
 """Django's ``migrate`` command, extended to reach the migrations that were squashed.
 
 Django 5.2 can stop at such a migration only if the database has applied some, but not all, of them.
+This command therefore begins by applying the first of them, or by reverting the last.
 """
 
 from typing import Any
@@ -28,12 +29,10 @@ class Command(migrate.Command):
                 if app == "planner" and name.startswith(prefix)
             ]
             target = matches[0] if len(matches) == 1 else None  # Django reports a bad prefix
-            runs_migrations = not (
-                options["plan"] or options["check_unapplied"] or options["prune"]
-            )
-            if target == squashed.replaces[-1]:
+            skips_migrating = options["plan"] or options["check_unapplied"] or options["prune"]
+            if target == squashed.replaces[-1]:  # the same state as after the squashed migration
                 options["migration_name"] = SQUASHED
-            elif target in squashed.replaces and runs_migrations:
+            elif target in squashed.replaces and not skips_migrating:
                 self._step_into(squashed, options)
         super().handle(*args, **options)
 
