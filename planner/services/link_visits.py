@@ -21,8 +21,10 @@ def contact_for(token: str) -> User | None:
     for model in (ShareLink, QuestionLink):
         link = model.objects.filter(token_sha256=token_digest(token)).select_related("plan").first()
         if link is not None:
-            members = User.objects.filter(memberships__team=link.plan.team_id, is_active=True)
-            owners = members.filter(memberships__role=Role.OWNER)
+            team_id = link.plan.team_id
+            users = User.objects.filter(is_active=True)
+            members = users.filter(memberships__team=team_id)
+            owners = users.filter(memberships__team=team_id, memberships__role=Role.OWNER)
             return members.filter(pk=link.made_by_id or 0).first() or owners.order_by("pk").first()
     return None
 
