@@ -12,7 +12,7 @@ from typing import Any
 
 import clusterwright
 from planner.cli import server
-from planner.cli.files import UnusableError, is_stored, read_bytes, read_plan
+from planner.cli.files import UnusableError, errors_about, is_stored, read_bytes, read_plan
 from planner.cli.findings_text import NOUNS, finding_lines, read_finding
 from planner.cli.output import OK, UNUSABLE, print_error, print_json, print_lines
 from planner.cli.sarif import CheckedFile, sarif_log
@@ -135,8 +135,8 @@ def policy_in(options: argparse.Namespace) -> TeamPolicy | None:
     """Load the team policy from the ``--policy`` file, or return None if none was given."""
     if not options.policy:
         return None
-    options.file = options.policy  # so that error messages name this file
-    return read_policy(read_bytes(options.policy))
+    with errors_about(options.policy):
+        return read_policy(read_bytes(options.policy))
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:

@@ -18,7 +18,7 @@ from planner.as_built import (
     compare_with_cluster,
     summary,
 )
-from planner.cli.files import UnusableError, read_bytes, read_plan, write_output
+from planner.cli.files import UnusableError, errors_about, read_bytes, read_plan, write_output
 from planner.core.formatting import LEVEL_WORDS
 from planner.core.plan import Plan
 from planner.importers.cluster_report import (
@@ -41,11 +41,6 @@ NEEDS_CLUSTER_REPORT = (
 )
 
 
-def _read_file(options: argparse.Namespace) -> bytes:
-    options.file = options.report  # so that error messages name this file
-    return read_bytes(options.report, MAX_BYTES)
-
-
 def _parse_report(data: bytes) -> ClusterReport:
     if may_be_report(data):
         raise UnusableError(NEEDS_CLUSTER_REPORT)
@@ -66,18 +61,30 @@ def _draft_from(data: bytes) -> Plan:
 
 def run_read(options: argparse.Namespace) -> int:
     """Create a plan from Get-ClusterReport.ps1 output, or a draft from a Test-Cluster report."""
-    data = _read_file(options)
-    try:
+    with errors_about(options.report):
+        data = read_bytes(options.report, MAX_BYTES)
         if options.plan:
-            report = _parse_report(data)
-            options.file = options.plan
-            plan = lay_over(report, read_plan(options.plan)).plan
+            plan = _update_plan(options.plan, _parse_report(data))
         else:
-            plan = _draft_from(data) if may_be_report(data) else new_plan(_parse_report(data))
+            plan = _create_plan(data)
+        write_output(options.output, plan_json.dumps(plan))
+    return AS_PLANNED
+
+
+def _create_plan(data: bytes) -> Plan:
+    try:
+        is_validation_report = may_be_report(data)
+        return _draft_from(data) if is_validation_report else new_plan(_parse_report(data))
     except NotAClusterReportError as error:
         raise UnusableError(str(error)) from None
-    write_output(options.output, plan_json.dumps(plan))
-    return AS_PLANNED
+
+
+def _update_plan(file: str, report: ClusterReport) -> Plan:
+    with errors_about(file):
+        try:
+            return lay_over(report, read_plan(file)).plan
+        except NotAClusterReportError as error:
+            raise UnusableError(str(error)) from None
 
 
 def run_drift(options: argparse.Namespace) -> int:
@@ -85,12 +92,13 @@ def run_drift(options: argparse.Namespace) -> int:
 
     Exits with code 1 if drift is found.
     """
-    report = _parse_report(_read_file(options))
-    options.file = options.plan
-    try:
-        result = compare_with_cluster(read_plan(options.plan), report, today=options.date)
-    except (OtherClusterError, NotAClusterReportError) as error:
-        raise UnusableError(str(error)) from None
+    with errors_about(options.report):
+        report = _parse_report(read_bytes(options.report, MAX_BYTES))
+    with errors_about(options.plan):
+        try:
+            result = compare_with_cluster(read_plan(options.plan), report, today=options.date)
+        except (OtherClusterError, NotAClusterReportError) as error:
+            raise UnusableError(str(error)) from None
     if options.format == "json":
         text = json.dumps(result.as_json(), ensure_ascii=False, indent=2)
     else:

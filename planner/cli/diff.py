@@ -7,18 +7,19 @@ from collections.abc import Iterator, Sequence
 
 import clusterwright
 from planner.cli.check import add_policy_option, policy_in
-from planner.cli.files import read_plan
+from planner.cli.files import errors_about, read_plan
 from planner.cli.findings_text import NOUNS
 from planner.comparison import FindingLine, PlanComparison, lines_by_section
 from planner.core.formatting import VERDICT_WORDS
-from planner.core.plan import Plan
 
 
 def run_diff(options: argparse.Namespace) -> int:
     """Compare two plans and show the changes in values, findings and verdict."""
     policy = policy_in(options)
-    before = _read(options.before, options)
-    after = _read(options.after, options)
+    with errors_about(options.before):
+        before = read_plan(options.before)
+    with errors_about(options.after):
+        after = read_plan(options.after)
     comparison = clusterwright.diff(before, after, policy=policy)
     if options.format == "json":
         text = json.dumps(comparison.as_json(), indent=2, ensure_ascii=False)
@@ -26,11 +27,6 @@ def run_diff(options: argparse.Namespace) -> int:
         text = "\n".join(_lines(comparison))
     sys.stdout.write(f"{text}\n")
     return 0
-
-
-def _read(file: str, options: argparse.Namespace) -> Plan:
-    options.file = file  # so that error messages name this file
-    return read_plan(file)
 
 
 def _lines(comparison: PlanComparison) -> Iterator[str]:

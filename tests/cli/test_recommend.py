@@ -42,6 +42,14 @@ def test_unknown_change_is_refused_with_the_known_ones(file, capsys):
     assert "memory" in capsys.readouterr().err
 
 
+def test_unknown_change_is_not_blamed_on_the_policy_file(file, capsys):
+    policy = file.with_name("policy.json")
+    policy.write_text("{}")
+
+    assert cli.main(["recommend", str(file), "--policy", str(policy), "--change", "witness"]) == 2
+    assert capsys.readouterr().err.startswith(f"{file}: ")
+
+
 def test_plan_read_from_a_running_cluster_gets_changes(file, capsys):
     report = file.with_name("report.json")
     report.write_bytes(
