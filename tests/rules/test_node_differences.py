@@ -1,5 +1,5 @@
 from planner.rules import Problem, Unknown
-from planner.rules.node_differences import compare_nodes, compare_overrides
+from planner.rules.node_differences import compare_nodes, compare_overrides, values_text
 from tests.support.builders import a_node, a_plan
 
 
@@ -57,3 +57,19 @@ def test_unset_edition_gives_one_open_question_and_mixed_editions_give_one_findi
     message = "The edition differs between nodes: standard on HV01 and datacenter on HV02."
     assert check(open_plan) == [undecided]
     assert check(mixed_plan) == [Problem("nodes", message, "2016")]
+
+
+def test_word_and_inside_a_value_does_not_add_a_comma():
+    message = "The firmware differs between nodes: BIOS and BMC 1 on HV01 and 2 on HV02."
+
+    assert checked("BIOS and BMC 1", "2") == [Problem("nodes", message)]
+
+
+def test_values_that_are_lists_are_separated_by_a_comma():
+    groups = [("A and B", ["HV01"]), ("C", ["HV02"])]
+
+    assert values_text(groups, has_list_values=True) == "A and B on HV01, and C on HV02"
+
+
+def test_repeated_node_name_counts_as_one_node():
+    assert values_text([("A", ["HV01", "HV01"]), ("B", ["HV02"])]) == "A on HV01 and B on HV02"
