@@ -334,6 +334,7 @@ def _count_questions(findings: Iterable[Finding]) -> int:
 
 
 def _matches_pattern(subject: str, pattern: str) -> bool:
-    parts = subject.split("/")
-    pattern_parts = pattern.split("/")
-    return len(parts) >= len(pattern_parts) and all(map(fnmatchcase, parts, pattern_parts))
+    """Return whether a path starts with the names in a pattern. Further names are ignored."""
+    names = names_in(subject)
+    name_patterns = names_in(pattern)
+    return len(names) >= len(name_patterns) and all(map(fnmatchcase, names, name_patterns))
