@@ -1,4 +1,7 @@
-"""Rules that report where Network ATC cannot set up the planned network, or suggest using it."""
+"""Rules that report where Network ATC cannot set up the planned network, or suggest using it.
+
+An intent tells Network ATC which types of traffic a set of NICs carries on every node.
+"""
 
 from collections.abc import Iterable, Iterator
 
@@ -358,14 +361,21 @@ def fits(plan: Plan) -> Iterator[Problem | Unknown]:
     if not storage or len(plan.nodes) < 2 or not _can_be_set_up(plan):
         return
     atc_plan = with_network_atc(plan)
-    checks = (type_twice, unlike_nics, host_network, virtual_switch, iscsi_nic)
-    if uses_network_atc(atc_plan) and not any(any(check(atc_plan)) for check in checks):
+    if uses_network_atc(atc_plan) and _passes_layout_rules(atc_plan):
         nics = and_list(name for intent in storage for name in intent.nics)
         yield Problem(
             SETUP,
             f"Network ATC can configure this cluster's networking, using {nics} for storage "
             "traffic.",
         )
+
+
+def _passes_layout_rules(atc_plan: Plan) -> bool:
+    for check in (type_twice, unlike_nics, host_network, virtual_switch, iscsi_nic):
+        has_findings = any(check(atc_plan))
+        if has_findings:
+            return False
+    return True
 
 
 def _can_be_set_up(plan: Plan) -> bool:
