@@ -33,6 +33,12 @@ def too_many_cables(plan: Plan) -> Iterator[Problem | Unknown]:
     The SAS rules cover SAS ports that are not marked as cabled, which may be spares.
     """
     cables = list(array_cables(plan).values())
+    yield from _ports_assigned_twice(cables)
+    yield from _cables_without_port(plan, cables)
+
+
+def _ports_assigned_twice(cables: list[ArrayCable]) -> Iterator[Problem]:
+    """Report each array port that the plan names as the end of several cables."""
     cables_by_assigned_port = by_key((cable.named, cable) for cable in cables)
     for end, port_cables in cables_by_assigned_port.items():
         if end is not None and len(port_cables) > 1:
@@ -41,6 +47,10 @@ def too_many_cables(plan: Plan) -> Iterator[Problem | Unknown]:
                 f"cable: {join_names(map(_cable_label, port_cables))}."
             )
             yield Problem(array_subject(end.array), message)
+
+
+def _cables_without_port(plan: Plan, cables: list[ArrayCable]) -> Iterator[Problem]:
+    """Report the cables for which the plan names no array port and no free one is left."""
     cables_by_storage_type = by_key((cable.start.storage, cable) for cable in cables)
     for storage, storage_cables in cables_by_storage_type.items():
         arrays = plan.arrays_of(storage)
