@@ -1,4 +1,7 @@
-"""Rules about the Hyper-V configurations that Microsoft supports for applications in VMs."""
+"""Rules about the Hyper-V configurations that Microsoft supports for applications in VMs.
+
+An application's support for a feature is True, False or None (not stated). Only False is reported.
+"""
 
 import re
 from collections.abc import Iterator
