@@ -13,7 +13,7 @@ from planner.rules.facts import source
 from planner.schema import Node, StorageArray, Switch
 
 
-def _has_owner(*devices: Node | StorageArray | Switch) -> bool:
+def _is_ownership_set(*devices: Node | StorageArray | Switch) -> bool:
     """Return whether the plan says for any of the devices whether the client owns it."""
     return any(device.owned is not None for device in devices)
 
@@ -32,7 +32,7 @@ def _questions(plan: Plan, *topics: Topic) -> Iterator[Unknown]:
     why="The VMs may not fit if the client's servers are smaller than the suggested ones.",
     remedy="Enter the processors, cores and memory of each server that the client owns.",
     source=source("DERIVED"),
-    applies=lambda plan: _has_owner(*plan.nodes),
+    applies=lambda plan: _is_ownership_set(*plan.nodes),
 )
 def server_size(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "cores", "memory")
@@ -44,7 +44,7 @@ def server_size(plan: Plan) -> Iterator[Unknown]:
     why="The network design relies on suggested cards that the client's servers may not have.",
     remedy="Enter the network cards in the client's servers, with their ports and speeds.",
     source=source("DERIVED"),
-    applies=lambda plan: _has_owner(*plan.nodes),
+    applies=lambda plan: _is_ownership_set(*plan.nodes),
 )
 def network_cards(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "cards")
@@ -56,7 +56,7 @@ def network_cards(plan: Plan) -> Iterator[Unknown]:
     why="The storage paths rely on suggested HBAs that the client's servers may not have.",
     remedy="Enter the number of HBA ports and cards per node, and of any Fibre Channel switches.",
     source=source("DERIVED"),
-    applies=lambda plan: any(_has_owner(node) for node in plan.nodes if node.hbas),
+    applies=lambda plan: any(_is_ownership_set(node) for node in plan.nodes if node.hbas),
 )
 def hbas(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "hbas")
@@ -68,7 +68,7 @@ def hbas(plan: Plan) -> Iterator[Unknown]:
     why="The volumes may not fit if the client's servers have fewer or smaller drives.",
     remedy="Enter the number and size of the drives in the client's servers.",
     source=source("DERIVED"),
-    applies=lambda plan: any(_has_owner(node) for node in plan.nodes if node.drives),
+    applies=lambda plan: any(_is_ownership_set(node) for node in plan.nodes if node.drives),
 )
 def drives(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "drives")
@@ -80,7 +80,7 @@ def drives(plan: Plan) -> Iterator[Unknown]:
     why="If the client has only one switch, its failure cuts off every VM.",
     remedy="Enter the number of Ethernet switches that the servers will connect to.",
     source=source("DERIVED"),
-    applies=lambda plan: _has_owner(*plan.nodes, *plan.switches),
+    applies=lambda plan: _is_ownership_set(*plan.nodes, *plan.switches),
 )
 def switches(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "switches")
@@ -92,7 +92,7 @@ def switches(plan: Plan) -> Iterator[Unknown]:
     why="The volumes may not fit if the client's storage is smaller than the suggested capacity.",
     remedy="Enter the usable capacity of the storage that the client owns.",
     source=source("DERIVED"),
-    applies=lambda plan: _has_owner(*plan.storage.arrays),
+    applies=lambda plan: _is_ownership_set(*plan.storage.arrays),
 )
 def array_capacity(plan: Plan) -> Iterator[Unknown]:
     return _questions(plan, "capacity")

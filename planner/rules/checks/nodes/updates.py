@@ -69,13 +69,13 @@ def _always(plan: Plan, node: Node) -> bool:
 class UpdateFault:
     """A known Windows Server bug, with the range of updates that have it.
 
-    ``fixed_in`` is the update that fixes the bug, and ``cured_by`` names the fix in messages.
+    ``fixed_in`` is the update that fixes the bug, and ``fix_name`` names the fix in messages.
     ``first`` is the update that introduced the bug, if there is one. ``concerns`` tests whether the
     bug matters for a given plan and node.
     """
 
     version: Version
-    cured_by: str
+    fix_name: str
     fixed_in: Update
     effect: str
     concerns: Callable[[Plan, Node], bool]
@@ -83,12 +83,10 @@ class UpdateFault:
 
     def affects(self, plan: Plan, node: Node) -> bool:
         level = parse_update_level(node.update_level, self.version)
-        return (
-            plan.version_of(node) == self.version
-            and level.is_before(self.fixed_in)
-            and not (self.first and level.names_one_before(self.first))
-            and self.concerns(plan, node)
-        )
+        if plan.version_of(node) != self.version or not level.is_before(self.fixed_in):
+            return False
+        predates_bug = self.first is not None and level.names_one_before(self.first)
+        return not predates_bug and self.concerns(plan, node)
 
 
 STALLS = "VMs can stall and nodes can drop out of the cluster when a drained node restarts"
@@ -101,7 +99,7 @@ QUORUM_LOST = "shutting down a node without draining it can stop a two-node clus
 MAY_2026 = Update(2605, 5087539, 32860, older_kbs=(5091157,))
 
 # The facts of ``known_fault`` name the source of each bug. Build and KB numbers come from the
-# Windows Server release information.
+# Windows Server release information. An update is written as Update(YYMM, KB number, build).
 FAULTS = (
     UpdateFault("2016", "KB4462928", Update(1811, 4462928, 2580), STALLS, _has_csv),
     UpdateFault(
@@ -206,7 +204,7 @@ def known_fault(plan: Plan) -> Iterator[Problem | Unknown]:
         faults = [fault for fault in FAULTS if any(fault.affects(plan, node) for node in nodes)]
         if level and faults:
             effects = " ".join(
-                f"{fault.effect[0].upper()}{fault.effect[1:]} (fixed in {fault.cured_by})."
+                f"{fault.effect[0].upper()}{fault.effect[1:]} (fixed in {fault.fix_name})."
                 for fault in faults
             )
             issues = "known issues" if len(faults) > 1 else "a known issue"

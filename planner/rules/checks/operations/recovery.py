@@ -33,8 +33,8 @@ def _method_name(recovery: GroupRecovery) -> str:
     return choices("RecoveryGroup", "method")[recovery.key or "backup"]
 
 
-def _groups_using(plan: Plan, *keys: str) -> Iterator[GroupRecovery]:
-    return (recovery for recovery in recovery_groups(plan) if recovery.key in keys)
+def _groups_using(plan: Plan, *methods: str) -> Iterator[GroupRecovery]:
+    return (recovery for recovery in recovery_groups(plan) if recovery.key in methods)
 
 
 @rule(
@@ -150,10 +150,11 @@ def application_forbids_it(plan: Plan) -> Iterator[Problem | Unknown]:
             yield Problem(_subject(recovery), message)
 
 
-def _forbids(application: Application, key: str | None) -> bool:
-    if key == "hyper_v_replica":
+def _forbids(application: Application, method: str | None) -> bool:
+    """Return whether the application rules out a recovery method. Unstated support does not."""
+    if method == "hyper_v_replica":
         return application.replica is False
-    on_storage = key in ("storage_replica", "array", "stretched_cluster")
+    on_storage = method in ("storage_replica", "array", "stretched_cluster")
     return on_storage and application.copied_storage is False
 
 
@@ -246,9 +247,8 @@ def line_too_slow(plan: Plan) -> Iterator[Problem | Unknown]:
     groups_by_target: dict[str, list[GroupRecovery]] = {}
     for recovery in recovery_groups(plan):
         if recovery.needed_mbps is not None and recovery.line_mbps:
-            groups_by_target.setdefault((recovery.group.target or "").casefold(), []).append(
-                recovery
-            )
+            target = (recovery.group.target or "").casefold()
+            groups_by_target.setdefault(target, []).append(recovery)
     for groups in groups_by_target.values():
         needed_mbps = sum(recovery.needed_mbps or 0 for recovery in groups)
         link_mbps = max(recovery.line_mbps or 0 for recovery in groups)
