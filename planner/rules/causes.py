@@ -30,6 +30,8 @@ class Cause(NamedTuple):
 
     If the findings come from different rules, ``title`` and ``remedy`` replace the texts of the
     most severe rule. They are empty if that rule's texts describe the whole cause.
+
+    If the cause is a switch without redundancy, ``switches`` names it and the rest of its stack.
     """
 
     key: str
@@ -90,14 +92,15 @@ def nodes_of(plan: Plan, finding: Finding) -> list[Node]:
 
 
 def _cause(plan: Plan, finding: Finding) -> Cause:
+    """Return a finding's cause: a single switch, an entry in ``CAUSES``, or else its own rule."""
+    stacks = {stack_of(plan, name) for name in _single_switches(plan, finding) if name}
+    if stacks:
+        members = [switch.name for switch in plan.switches if stack_of(plan, switch.name) in stacks]
+        return Cause(path("switch", *sorted(stacks)), remedy=SECOND_SWITCH, switches=tuple(members))
     rule_id = finding.rule.id
-    if stacks := {stack_of(plan, name) for name in _single_switches(plan, finding) if name}:
-        names = tuple(
-            switch.name for switch in plan.switches if stack_of(plan, switch.name) in stacks
-        )
-        return Cause(path("switch", *sorted(stacks)), remedy=SECOND_SWITCH, switches=names)
     if rule_id.startswith("paths.") and any(node.hbas for node in nodes_of(plan, finding)):
-        return Cause(rule_id)  # A network card does not replace an HBA.
+        # ``CAUSES`` would suggest another network card, which does not help paths that use HBAs.
+        return Cause(rule_id)
     return CAUSES.get(rule_id) or Cause(rule_id)
 
 
@@ -118,7 +121,11 @@ def _single_switches(plan: Plan, finding: Finding) -> Iterable[str | None]:
 
 
 def _switches_at(plan: Plan, subject: str) -> list[str]:
-    """Return the switches that a subject stands for. Findings about stacks use ``switches``."""
+    """Return the names of the switches that a finding's subject stands for.
+
+    A stack has no path of its own, so its findings have the whole list, ``switches``, as their
+    subject. That stands for each stacked switch that is a single point of failure.
+    """
     if subject == "switches":
         names = [point.part.last for point in single_points(plan) if point.part.kind == "switch"]
         return [name for name in names if len(stack_members(plan, name)) > 1]

@@ -32,14 +32,11 @@ def parts_of(finding: Finding, plan: Plan) -> Iterator[str]:
 
     This is often narrower than the finding's subject, which can be all of the storage.
     """
-    # For example, "nodes", "HV01" and "nics". Shorter paths are padded.
-    section, name, field, *_ = [*names_in(finding.subject), "", ""]
+    section, *names = names_in(finding.subject)
     nodes = list(plan.nodes)
-    if section == "nodes" and name:
-        nodes = [node for node in nodes if node.name == name]
-
-    is_drawn = section == "switches" or field in ("nics", "hbas") or name in ("arrays", "volumes")
-    if is_drawn:
+    if section == "nodes" and names:
+        nodes = [node for node in nodes if node.name == names[0]]
+    if _is_specific_hardware(finding.subject):
         yield finding.subject
     elif section == "networks" or _is_about_ports(finding.rule.id):
         for node in nodes:
@@ -58,13 +55,24 @@ def parts_of(finding: Finding, plan: Plan) -> Iterator[str]:
         yield finding.subject
 
 
+def _is_specific_hardware(subject: str) -> bool:
+    """Return whether a path leads to switches, ports, arrays or volumes."""
+    match names_in(subject):
+        case ["switches", *_] | [_, _, "nics" | "hbas", *_] | [_, "arrays" | "volumes", *_]:
+            return True
+    return False
+
+
 def _is_about_ports(rule_id: str) -> bool:
     module, _, _ = rule_id.partition(".")
     return rule_id in ABOUT_PORTS or module in ABOUT_PORTS
 
 
 def ports_of(finding: Finding, plan: Plan, node: Node) -> Iterable[Nic | Hba]:
-    """Return the ports of a node that a finding about its connections concerns."""
+    """Return the ports of a node that a finding about its connections concerns.
+
+    If the subject does not narrow them down to a team or a network, all of the node's NICs count.
+    """
     rule_id = finding.rule.id
     if rule_id.startswith(("paths.", "reach.")):
         names = {port.name for port in storage_ports(plan, node, plan.storage.type)}

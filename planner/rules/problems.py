@@ -17,7 +17,7 @@ from planner.rules.checks.failures.survival import switch_label
 from planner.rules.finding_parts import parts_of, ports_of
 from planner.rules.report import FAULTS, Finding, Report
 
-MAX_PINNED = 64  # findings per problem, which is enough for one on every node
+MAX_MARKED_FINDINGS = 64  # findings per problem, which is enough for one on every node
 
 
 class Harm(IntEnum):
@@ -54,7 +54,10 @@ HARMS = {  # by the key of the cause, unless a simulated failure shows something
 
 @dataclass(frozen=True, slots=True)
 class Problem:
-    """The findings that have one cause, starting with the most severe."""
+    """The findings that have one cause, starting with the most severe.
+
+    This is what users see as one problem. ``base.Problem`` is a single result of one rule.
+    """
 
     cause: Cause
     harm: Harm
@@ -83,7 +86,9 @@ class Problem:
         if self.cause.switches:
             return tuple(path("switches", name) for name in self.cause.switches)
         paths = (
-            part for finding in self.findings[:MAX_PINNED] for part in parts_of(finding, self.plan)
+            part
+            for finding in self.findings[:MAX_MARKED_FINDINGS]
+            for part in parts_of(finding, self.plan)
         )
         return tuple(dict.fromkeys(paths))
 
@@ -111,7 +116,11 @@ def _urgency(problem: Problem) -> tuple[int, int]:
 
 
 def _problem(plan: Plan, cause: Cause, findings: Sequence[Finding]) -> Problem:
-    """Describe a cause and its findings, with the most specific title that is available."""
+    """Describe a cause and its findings, with the most specific title that is available.
+
+    The title is that of the most severe rule, or that of the cause if several rules are involved. A
+    title that names the switch is better, and one that describes a simulated outage is best.
+    """
     worst_rule = findings[0].rule
     title = worst_rule.title
     remedy = worst_rule.remedy
@@ -153,7 +162,7 @@ def _components_to_simulate(
 def _outage(plan: Plan, part: Component) -> tuple[Harm, str] | None:
     """Rate and describe the outage that a component's failure causes, without placing any VMs."""
     impact = worse_than_failover(SharedResults(plan), part)
-    if not (impact and impact.is_outage) or assess([impact]).is_undecided:
+    if impact is None or not impact.is_outage or assess([impact]).is_undecided:
         return None
     if not impact.state.running:
         return Harm.ALL_VMS_STOP, "the cluster stops"

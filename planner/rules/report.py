@@ -21,7 +21,7 @@ from planner.schema import AcceptedFinding
 FORMAT = "cluster-plan-findings/1"
 
 Verdict = Literal["supported", "unsupported", "not_buildable", "incomplete"]
-GRAVE = (Level.BLOCKER, Level.UNSUPPORTED)
+GRAVE = (Level.BLOCKER, Level.UNSUPPORTED)  # the levels that rule out the verdict Supported
 FAULTS = (*GRAVE, Level.RISK)
 _DECIDING_LEVEL: dict[Verdict, Level] = {  # the level of the findings that decide the verdict
     "not_buildable": Level.BLOCKER,
@@ -35,6 +35,9 @@ class Finding:
     """A problem or open question that a rule reports about one object in the plan.
 
     For an open question, ``missing`` is the name of the field that needs a value.
+
+    ``policy`` is ``raised`` if the team policy turned a recommendation into a risk, and ``refused``
+    if it requires the finding to be fixed.
     """
 
     rule: Rule
@@ -45,7 +48,7 @@ class Finding:
     accepted: AcceptedFinding | None
     lapsed: AcceptedFinding | None = None  # an acceptance that expired or whose subject changed
     has_expired: bool = False  # whether ``lapsed`` is past its end date
-    policy: Literal["raised", "refused"] | None = None  # effect of the team policy
+    policy: Literal["raised", "refused"] | None = None
 
     @property
     def has_ended(self) -> bool:
@@ -184,11 +187,12 @@ class Report:
         """
         if self.acceptable:
             return []
-        grave = {"not_buildable": Level.BLOCKER, "unsupported": Level.UNSUPPORTED}.get(self.verdict)
+        level_by_verdict = {"not_buildable": Level.BLOCKER, "unsupported": Level.UNSUPPORTED}
+        deciding_level = level_by_verdict.get(self.verdict)
         titles = (
             finding.rule.title
             for finding in self.findings
-            if finding.level is grave or finding.policy == "refused"
+            if finding.level is deciding_level or finding.policy == "refused"
         )
         return list(dict.fromkeys(titles))
 
@@ -225,9 +229,10 @@ class Report:
         deciding_level = _DECIDING_LEVEL.get(self.verdict)
         rule_ids = set()
         for finding in self.findings:
-            decides = finding.level is deciding_level
-            if decides and deciding_level is Level.UNKNOWN:
-                decides = finding.rule.worst in GRAVE
+            if deciding_level is Level.UNKNOWN:  # Only the questions of grave rules count.
+                decides = finding.level is Level.UNKNOWN and finding.rule.worst in GRAVE
+            else:
+                decides = finding.level is deciding_level
             if decides or finding.policy == "refused":
                 rule_ids.add(finding.rule.id)
         return tuple(sorted(rule_ids))
