@@ -21,7 +21,9 @@ class FieldInfo:
     client_data: bool | None = None  # removed when the plan is copied for another client
     unique: bool | None = None  # left empty in a copy of the node, NIC or other list item
     in_library: bool = False  # part of a hardware model in the team's library
-    added: bool = False  # added to the format later; omitted if unset to keep fingerprints
+    # The field was added to the format later. It is left out of the JSON while it is not set, so
+    # that older plans keep their fingerprints.
+    added: bool = False
 
 
 def required(label: str, hint: str = "", **traits: Any) -> Any:

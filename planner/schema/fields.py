@@ -162,7 +162,7 @@ def normalize_text(text: str) -> str:
             f"contains a hidden control character {place}. Retype the text to remove the character"
         )
     text = _ACCENTED.sub(lambda match: unicodedata.normalize("NFC", match[0]), text)
-    text = _INVISIBLE.sub(lambda match: match[0] if _joins(match) else "", text)
+    text = _INVISIBLE.sub(lambda match: match[0] if _is_needed_joiner(match) else "", text)
     return _SPACE.sub(" ", _LINE_END.sub("\n", text))
 
 
@@ -180,6 +180,7 @@ def one_line(text: str) -> str:
     return normalize_line(_REFUSED.sub(" ", text))
 
 
+# Direction overrides, surrogates, noncharacters, and control characters except tabs and line ends.
 _REFUSED = re.compile("[\x00-\x08\x0e-\x1f\x7f-\x84\x86-\x9f\u202d\u202e\ud800-\udfff\ufffe\uffff]")
 _ACCENTED = re.compile(r"[^\W\d_][\u0300-\u036f]+")
 # Soft hyphens, zero-width spaces, joiners and text direction marks.
@@ -193,14 +194,17 @@ _JOINERS = "\u200c\u200d"
 _VIRAMA = 9  # combining class of the sign that joins Indic letters
 
 
-def _joins(match: re.Match[str]) -> bool:
+def _is_needed_joiner(match: re.Match[str]) -> bool:
     """Return whether the matched invisible character is a joiner that the text needs.
 
     A joiner affects rendering in emoji, between Arabic letters and after a virama (RFC 5892, A.1).
     """
-    before, after = match.string[: match.start()][-1:], match.string[match.end() :][:1]
-    if match[0] not in _JOINERS or not before or not after:
+    text = match.string
+    is_between_characters = match.start() > 0 and match.end() < len(text)
+    if match[0] not in _JOINERS or not is_between_characters:
         return False
+    before = text[match.start() - 1]
+    after = text[match.end()]
     is_emoji = unicodedata.category(after) == "So" and not before.isalnum()
     is_arabic = unicodedata.bidirectional(before) == unicodedata.bidirectional(after) == "AL"
     return is_emoji or is_arabic or unicodedata.combining(before) == _VIRAMA
@@ -218,7 +222,9 @@ def printable_text(text: str) -> str:
 def _is_printable(char: str) -> bool:
     if char == "\n" or " " <= char <= "~":
         return True
-    return unicodedata.category(char) not in ("Cc", "Cs") and ord(char) & 0xFFFE != 0xFFFE
+    is_control_or_surrogate = unicodedata.category(char) in ("Cc", "Cs")
+    is_noncharacter = (ord(char) & 0xFFFF) in (0xFFFE, 0xFFFF)  # the end of each Unicode plane
+    return not is_control_or_surrogate and not is_noncharacter
 
 
 SPELLINGS: dict[str, Callable[[str], str]] = {
