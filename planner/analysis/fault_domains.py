@@ -1,4 +1,9 @@
-"""Chooses a cluster's fault domains, for both the build scripts and the failure analysis."""
+"""Chooses a cluster's fault domains, for both the build scripts and the failure analysis.
+
+A fault domain is a group of nodes that can fail together: a site, a rack or a chassis. The Storage
+Spaces Direct pool keeps the copies of its data in different racks or chassis. A campus cluster has
+one pool across two rooms, which a plan may describe as two racks or as two sites.
+"""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -38,10 +43,12 @@ def fault_domains(plan: Plan) -> FaultDomains | None:
         return _campus_domains(plan, sites, racks)
     if len(sites) > 1:
         return FaultDomains("site", sites)
-    if _has_pool(plan) and len(racks) > 1 and not why_not_racks(plan):
+    if not _has_pool(plan):
+        return None
+    if _can_separate_copies(plan, racks):
         return FaultDomains("rack", racks)
     chassis = _group_nodes(plan, lambda node: node.chassis)
-    if _has_pool(plan) and len(chassis) > 1 and not why_not_chassis(plan):
+    if _can_separate_copies(plan, chassis) and _has_unique_chassis_names(plan, chassis):
         return FaultDomains("chassis", chassis)
     return None
 
@@ -62,25 +69,39 @@ def _has_pool(plan: Plan) -> bool:
     return plan.storage.type == "storage_spaces_direct" and at_least(plan.oldest_version, "2016")
 
 
-def _has_four_copies(plan: Plan) -> bool:
+def _has_rack_level_mirror(plan: Plan) -> bool:
     return any(volume.resiliency == RACK_LEVEL for volume in plan.storage.volumes)
 
 
 def _is_campus(plan: Plan, sites: Groups) -> bool:
     """Return whether one storage pool spans two rooms (S2D-30)."""
     in_two_sites = len(sites) == RACKS_OF_A_CAMPUS and at_least(plan.oldest_version, "2025")
-    return _has_four_copies(plan) or (_has_pool(plan) and in_two_sites)
+    return _has_rack_level_mirror(plan) or (_has_pool(plan) and in_two_sites)
 
 
 def _campus_domains(plan: Plan, sites: Groups, racks: Groups) -> FaultDomains | None:
     """Return the two rooms of a campus cluster as racks, because sites would get a pool each."""
-    racks_match = len(sites) < RACKS_OF_A_CAMPUS or {*racks.values()} == {*sites.values()}
-    rooms = racks if len(racks) == RACKS_OF_A_CAMPUS and racks_match else sites
+    rooms = racks if _has_one_rack_per_room(sites, racks) else sites
     if len(rooms) < RACKS_OF_A_CAMPUS:
         return None
-    if not _has_four_copies(plan) and _why_unsuitable(plan, rooms):
-        return None
-    return FaultDomains("rack", rooms)
+    if _has_rack_level_mirror(plan) or _can_separate_copies(plan, rooms):
+        return FaultDomains("rack", rooms)
+    return None
+
+
+def _has_one_rack_per_room(sites: Groups, racks: Groups) -> bool:
+    """Return whether there are two racks, and any sites divide the nodes in the same way."""
+    if len(racks) != RACKS_OF_A_CAMPUS:
+        return False
+    if len(sites) > 1:
+        return set(racks.values()) == set(sites.values())
+    return True
+
+
+def _can_separate_copies(plan: Plan, groups: Groups) -> bool:
+    """Return whether the pool can keep each copy of its data in a different group of nodes."""
+    obstacle = _why_unsuitable(plan, groups)
+    return len(groups) > 1 and not obstacle
 
 
 def _group_nodes(plan: Plan, place_of: Callable[[Node], str | None]) -> Groups:
@@ -108,12 +129,23 @@ def why_not_chassis(plan: Plan) -> str:
     The same conditions apply as in ``why_not_racks``, and the chassis must also have unique names.
     """
     chassis = _group_nodes(plan, lambda node: node.chassis)
+    if _has_unique_chassis_names(plan, chassis):
+        return _why_unsuitable(plan, chassis)
+    return "some of them have the same name"
+
+
+def _has_unique_chassis_names(plan: Plan, chassis: Groups) -> bool:
+    """Return False if nodes in different racks or sites name the same chassis.
+
+    If one of those nodes has neither a rack nor a site, the name counts as a single chassis.
+    """
     for names in chassis.values():
         nodes = [plan.node_by_name[name.casefold()] for name in names]
-        racks = {((node.site or "").casefold(), (node.rack or "").casefold()) for node in nodes}
-        if len(racks) > 1 and ("", "") not in racks:
-            return "some of them have the same name"
-    return _why_unsuitable(plan, chassis)
+        are_all_located = all(node.site or node.rack for node in nodes)
+        locations = {((node.site or "").casefold(), (node.rack or "").casefold()) for node in nodes}
+        if are_all_located and len(locations) > 1:
+            return False
+    return True
 
 
 def _why_unsuitable(plan: Plan, groups: Groups) -> str:

@@ -1,4 +1,11 @@
-"""Simulates a failure in its worst and best case, to find out whether its result is certain."""
+"""Simulates a failure in its worst and best case, to find out whether its result is certain.
+
+The two cases differ in what they assume about three kinds of values that a plan may leave open:
+
+- VM and node sizes. Each ``Impact`` covers both cases, as its ``effect`` and ``best_effect``.
+- Device values, such as a rack. At worst the device fails too, and at best it keeps working.
+- Settings, such as MPIO. The best case is simulated on a copy of the plan that has them filled in.
+"""
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
@@ -45,9 +52,9 @@ def impact_of(
     impact of earlier failures, if there were any.
     """
     impacts = possible_impacts(plan, parts, broken, cache, previous)
-    return (
-        impacts[0] if len(impacts) == 1 else max(impacts, key=lambda impact: RANKS[impact.effect])
-    )
+    if len(impacts) == 1:  # Reading ``effect`` places the VMs, which the caller may not need.
+        return impacts[0]
+    return max(impacts, key=lambda impact: RANKS[impact.effect])
 
 
 def possible_impacts(
@@ -108,9 +115,11 @@ def assess(steps: Sequence[Impact]) -> Assessment:
         return Assessment(impact, effect, effect_if_vms_fit)
 
     best_effect = _best_effect(_simulate_favorably(steps, (*device_values, *settings)))
-    if RANKS[best_effect] >= RANKS[effect]:
+    is_certain = RANKS[best_effect] >= RANKS[effect]
+    if is_certain:
         return Assessment(_without_needless_guesses(steps, device_values), effect, effect)
-    if best_effect == effect_if_vms_fit:
+    depends_only_on_sizes = best_effect == effect_if_vms_fit
+    if depends_only_on_sizes:
         return Assessment(impact, effect, best_effect)
     deciding_values = _deciding_values(steps, device_values, settings, best_effect)
     return Assessment(impact, effect, best_effect, deciding_values)
@@ -154,7 +163,7 @@ def _simulate_favorably(steps: Sequence[Impact], values: Sequence[OpenValue]) ->
         steps[-1].parts,
         in_order=len(steps) > 1,
         cache=cache,
-        at_best=any(value.fill is None for value in values),
+        at_best=any(value.is_device_value for value in values),
     )
 
 

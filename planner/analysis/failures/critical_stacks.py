@@ -26,10 +26,12 @@ def critical_stacks(plan: Plan) -> frozenset[str]:
 
 def _critical_for_node(wiring: NodeWiring) -> set[str]:
     """Return the stacks that are on all of a node's paths to some network or array."""
+    # The stack of any port for a VM's dedicated NIC or virtual SAN counts too.
     stacks = {end.switch for _, end in (*wiring.nics, *wiring.sans)}
     for _, ends in (*wiring.uplinks, *wiring.networks):
         stacks.add(_only_stack(ends))
     for array in wiring.arrays:
+        # A path needs the stack at the array's end, and the node's stack if it has only one.
         stacks_by_path = [{path.switch, _only_stack(path.ends)} for path in array.paths]
         if stacks_by_path:
             stacks |= set.intersection(*stacks_by_path)

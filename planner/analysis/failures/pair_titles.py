@@ -23,17 +23,22 @@ def shared_pair(plan: Plan, part: Component, other: Component) -> str:
     if kind == "array" and plan.has_storage("smb"):  # file servers are not called arrays
         return ""
     names = (part.last, other.last)
-    on_array = f" on {part.names[0]}" if kind == "controller" else ""
     if kind == "switch":
         if any(len(stack_members(plan, name)) > 1 for name in names):
             return ""
-        if both := _both_switches(plan, *names):
-            return both
-    elif sum(_are_siblings(part, component) for component in components_of(plan)) == 2:
+        return _both_switches(plan, *names) or _list_pair(kind, names)
+    on_array = f" on {part.names[0]}" if kind == "controller" else ""
+    siblings = [component for component in components_of(plan) if _are_siblings(part, component)]
+    if len(siblings) == 2:
         return f"both {PLURALS[kind]}{on_array}"
+    return _list_pair(kind, names, suffix=on_array)
+
+
+def _list_pair(kind: str, names: tuple[str, str], suffix: str = "") -> str:
+    """Return a phrase such as "fabrics A and B", or "" if a name already states the type."""
     if any(says_kind(kind, name) for name in names):
         return ""
-    return f"{PLURALS[kind]} {part.last} and {other.last}{on_array}"
+    return f"{PLURALS[kind]} {' and '.join(names)}{suffix}"
 
 
 def _are_siblings(part: Component, other: Component) -> bool:

@@ -42,7 +42,7 @@ def tolerated_failures(volume: Volume) -> int:
 
 @dataclass(frozen=True)
 class PoolDamage:
-    """The storage pool with only the ``remaining`` running and some ``drives`` failed.
+    """The storage pool with only the ``remaining`` nodes running and some ``drives`` failed.
 
     Each drive is given by the casefolded names of its node and its group of drives.
     """
@@ -83,9 +83,11 @@ class PoolDamage:
         Microsoft documents that a nested volume survives a failed drive on top of a failed node,
         and a rack-level nested mirror a failed node on top of a failed rack.
         """
-        drives = 0 if volume.resiliency in FOR_TWO_SERVERS else self.drives_down.total()
-        is_campus = volume.resiliency == RACK_LEVEL and bool(pool_domains(self.plan))
-        return is_campus or has_majority(self.plan, self.remaining, drives)
+        if volume.resiliency == RACK_LEVEL and pool_domains(self.plan):
+            return True
+        is_nested = volume.resiliency in FOR_TWO_SERVERS
+        failed_drives = 0 if is_nested else self.drives_down.total()
+        return has_majority(self.plan, self.remaining, failed_drives)
 
     def has_copy(self, volume: Volume) -> bool:
         """Return whether all of a volume's data is still available somewhere."""

@@ -27,7 +27,8 @@ def standby_arrays(plan: Plan) -> frozenset[str]:
 def may_fail_over(plan: Plan, array: StorageArray) -> bool:
     """Return whether an array has a replica, but the plan leaves open if it takes over by itself.
 
-    Storage Replica does, unless the sites are too far apart for synchronous replication.
+    With Storage Replica, that is open only if the sites are too far apart for synchronous
+    replication. Otherwise, its failover is taken to be automatic.
     """
     if not array.replicates_to or array.automatic_failover is not None:
         return False
@@ -80,5 +81,7 @@ def storage_replica_of(plan: Plan, array: str) -> str | None:
     source = plan.array_by_name.get(array)
     if source is None or source.replicated_by != "storage_replica" or not source.replicates_to:
         return None
-    is_automatic = source.automatic_failover is not False and not may_fail_over(plan, source)
+    is_automatic = source.automatic_failover
+    if is_automatic is None:
+        is_automatic = not _is_distant(plan, source)
     return source.replicates_to.casefold() if is_automatic else None

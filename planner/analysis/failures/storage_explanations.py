@@ -155,7 +155,8 @@ def _explain_lost_storage_network(impact: Impact) -> str:
     isolated_nodes = nodes_named(
         plan, {name for name in impact.rerouted if not impact.state.views[name].storage_segments}
     )
-    if 0 < len(isolated_nodes) < len(impact.rerouted) - 1:
+    other_node_count = len(impact.rerouted) - len(isolated_nodes)
+    if isolated_nodes and other_node_count >= 2:
         loses = by_number(isolated_nodes, "loses", "lose")
         its = by_number(isolated_nodes, "its", "their")
         cause = f"{names_text(isolated_nodes)} {loses} all storage networks, so {its}"

@@ -38,30 +38,31 @@ def volume_state(plan: Plan, state: ClusterState) -> VolumeState:
     pool = PoolDamage(plan, state.remaining, state.broken.drives)
     offline: set[str] = set()
     copied: set[str] = set()
-    far: dict[str, set[str]] = {name: set() for name in state.powered}
-    access: dict[object, tuple[frozenset[str], bool]] = {}
-    witness = _active_witness_disk(plan) if state.broken.witness else None
+    indirect_by_node: dict[str, set[str]] = {name: set() for name in state.powered}
+    access_cache: dict[object, tuple[frozenset[str], bool]] = {}
+    failed_witness = _active_witness_disk(plan) if state.broken.witness else None
     for volume in plan.storage.volumes:
         key = volume.name.casefold()
         if plan.storage_of(volume) == "storage_spaces_direct" and volume.array is None:
             if not pool.is_online(volume):
                 offline.add(key)
-        elif volume is witness:
+        elif volume is failed_witness:
             offline.add(key)
         elif array := array_of_volume(plan, volume):
+            # Many volumes are alike in all that ``_direct_access`` reads, so they share its result.
             access_key = (array, volume.presented_to, volume.purpose == "witness")
-            if access_key not in access:
-                access[access_key] = _direct_access(plan, state, volume, array)
-            direct_nodes, is_copy = access[access_key]
+            if access_key not in access_cache:
+                access_cache[access_key] = _direct_access(plan, state, volume, array)
+            direct_nodes, is_copy = access_cache[access_key]
             if state.remaining.isdisjoint(direct_nodes):
                 offline.add(key)
             elif is_copy:
                 copied.add(key)
-            for name in far.keys() - direct_nodes:
-                far[name].add(key)
+            for name in indirect_by_node.keys() - direct_nodes:
+                indirect_by_node[name].add(key)
     return VolumeState(
         frozenset(offline),
-        {name: frozenset(volumes) for name, volumes in far.items()},
+        {name: frozenset(volumes) for name, volumes in indirect_by_node.items()},
         frozenset(copied),
         _reopened_shares(plan, state) - offline,
     )
