@@ -108,16 +108,14 @@ def _count_max_guests(plan: Plan, failures: int) -> dict[str, int]:
     }
     for down in _failure_sets(plan, failures, before.hosts, windows_vms):
         placement = place_after_failure(plan, max_guests.keys() - down) if down else before
-        running = Counter(
+        guests_by_host = Counter(
             [placement.hosts[name] for name in windows_vms if name in placement.hosts]
         )
-        max_guests = {
-            name: max(max_guests[name], running[plan.node_by_name[name].name])
-            for name in max_guests
-        }
-        if placement.not_placed:
-            even_counts = _spread_evenly(plan, failures)
-            max_guests = {name: max(max_guests[name], even_counts[name]) for name in max_guests}
+        for name, node in plan.node_by_name.items():
+            max_guests[name] = max(max_guests[name], guests_by_host[node.name])
+        if placement.not_placed:  # The count above misses the VMs that found no node.
+            for name, even_count in _spread_evenly(plan, failures).items():
+                max_guests[name] = max(max_guests[name], even_count)
             break
     return _equalize_identical_nodes(plan, max_guests)
 

@@ -50,9 +50,9 @@ def saving_vms_by_volume(plan: Plan) -> dict[str | None, list[Vm]]:
     exempt = other_stop_actions(plan) if at_least(plan.oldest_version, "2012") else {}
     vms_by_volume: dict[str | None, list[Vm]] = {}
     for vm in stored_vms(plan):
-        if vm.name not in exempt:
-            for disk in vm.disks:
-                if disk.format != "pass_through":
-                    vms_by_volume.setdefault(disk.volume and disk.volume.casefold(), []).append(vm)
-                    break
+        virtual_disks = [disk for disk in vm.disks if disk.format != "pass_through"]
+        if virtual_disks and vm.name not in exempt:
+            volume = virtual_disks[0].volume
+            key = None if volume is None else volume.casefold()
+            vms_by_volume.setdefault(key, []).append(vm)
     return vms_by_volume

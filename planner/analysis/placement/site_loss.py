@@ -123,7 +123,8 @@ def _simulate_site_loss(plan: Plan, site: SiteNodes) -> SiteLoss:
     exceeds_ratio = max_vcpus is not None and vcpus > max_vcpus + 1e-6
 
     up = {node.name.casefold() for node in nodes}
-    # Only a placement for growth keeps to the ratio, which counts when a site is sized.
+    # A site must be sized within the vCPU-to-core ratio, but a placement enforces that only with
+    # ``growth``. Today's load therefore uses it too if the load already exceeds the ratio.
     today = _site_load(vms, place_after_failure(plan, up, growth=exceeds_ratio), Growth())
     grown = today
     if any(plan.capacity.growth):

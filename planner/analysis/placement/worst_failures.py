@@ -1,4 +1,8 @@
-"""Selects the few sets of nodes whose joint failure can be the worst case for VM placement."""
+"""Selects the few sets of nodes whose joint failure can be the worst case for VM placement.
+
+Losing a large node is at least as bad as losing a smaller one. With two large and four small nodes,
+the only double failure worth checking is therefore that of the two large ones.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ def worst_node_sets(
         worse_groups = [other for other in groups if other.is_worse_to_lose(group)]
         worse_nodes[group] = {node for other in worse_groups for node in other.nodes}
         ranks[group] = len(worse_groups)
+    # Each group must follow those that are worse to lose, because it may fail only along with them.
     groups.sort(key=lambda group: ranks[group])
 
     def add_failures(failed_nodes: tuple[int, ...], position: int) -> Iterator[tuple[int, ...]]:
