@@ -124,11 +124,8 @@ def _switch_connections(
     management = [
         connection for connection in connections if "management" in connection.network.purposes
     ]
-    return management, [
-        connection
-        for connection in connections
-        if connection not in management and _is_storage(connection)
-    ]
+    storage = [connection for connection in connections if _is_storage(connection)]
+    return management, storage
 
 
 def _is_storage(connection: Connection) -> bool:
@@ -150,9 +147,10 @@ def host_adapter(plan: Plan, connection: Connection) -> str | None:
     management, storage = _switch_connections(plan, connection.node, switch)
     if management and connection == management[0]:
         return f"vManagement({intent_name(switch)})"
-    if connection in storage and storage.index(connection) < len(connection.nics):
-        nic = connection.nics[storage.index(connection)]
-        return f"vSMB({intent_name(switch)}#{nic.name})"
+    # The first storage network belongs to the switch's first NIC, the second to its second NIC.
+    for storage_connection, nic in zip(storage, connection.nics, strict=False):
+        if storage_connection == connection:
+            return f"vSMB({intent_name(switch)}#{nic.name})"
     return None
 
 

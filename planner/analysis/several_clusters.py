@@ -71,12 +71,15 @@ def _are_in_conflict(first: PlacedAddress, second: PlacedAddress) -> bool:
     It is not a conflict if the address belongs to a shared router or storage array, or if the two
     networks are isolated from each other.
     """
-    kinds = {first.names[0], second.names[0]}
-    if "networks" in kinds and kinds <= {"networks", "vms"}:
+    sections = {first.names[0], second.names[0]}
+    # An address in the "networks" section is a gateway, which may be a VM in the other plan.
+    is_shared_router = sections in ({"networks"}, {"networks", "vms"})
+    is_shared_array = sections == {"storage"} and _array_name(first) == _array_name(second)
+    if is_shared_router or is_shared_array:
         return False
-    if kinds == {"storage"} and _array_name(first) == _array_name(second):
-        return False
-    return not (first.network and second.network and _are_isolated(first.network, second.network))
+    if first.network and second.network:
+        return not _are_isolated(first.network, second.network)
+    return True
 
 
 def _array_name(address: PlacedAddress) -> str:

@@ -1,7 +1,8 @@
 """Decides which array port each direct storage cable plugs into.
 
 A direct cable joins one node port to one array port. The plan can name the other end at either
-port. The remaining cables are spread over the arrays and their controllers.
+port. The remaining cables are spread over the arrays and their controllers. A cable's *start* is
+its node port, and its *end* is its array port.
 """
 
 from collections import Counter
@@ -72,7 +73,7 @@ def plug_in(starts: Sequence[NodeEnd], ends: Sequence[ArrayEnd]) -> Iterator[Arr
     for start in (*named_starts, *_alternate_nodes(other_starts)):
         named_end = named_ends[start]
         end = named_end or _best_end(start, _reachable_ends(start, ends, free_ends), use_counts)
-        if end is None or end not in free_ends:
+        if end is None or end not in free_ends:  # Two cables may name the same array port.
             yield ArrayCable(start, None, named_end)
         else:
             free_ends.remove(end)
@@ -93,7 +94,7 @@ def _best_end(
     """Choose the array port that has the least in common with the node's other cables."""
 
     def drawbacks(end: ArrayEnd) -> tuple[bool, bool, list[int]]:
-        may_be_reserved = bool(end.port.switch_port)
+        may_be_reserved = bool(end.port.switch_port)  # the plan describes a cable for this port
         overlaps = [use_counts[part] for part in _shared_parts(start, end)]
         return may_be_reserved, end.network != start.network, overlaps
 
@@ -146,5 +147,8 @@ def _named_end(start: NodeEnd, ends: Sequence[ArrayEnd]) -> ArrayEnd | None:
 
 def is_short_for(text: str, array: str, port: str) -> bool:
     """Return whether ``text`` abbreviates a port, as ``MSA A1`` does for port A1 of MSA01."""
-    start = text.removesuffix(f" {normalize(port)}")
-    return bool(start) and start != text and normalize(array).startswith(start)
+    port_suffix = f" {normalize(port)}"
+    if not text.endswith(port_suffix):
+        return False
+    abbreviation = text.removesuffix(port_suffix)
+    return bool(abbreviation) and normalize(array).startswith(abbreviation)

@@ -65,7 +65,8 @@ def cable_label(pattern: str, end: CableEnd, other: CableEnd) -> str:
     """Fill in ``pattern`` to get the label for one ``end`` of a cable that leads to ``other``.
 
     A placeholder whose value is unknown is omitted, along with the separator that joins it to a
-    placeholder for the same end. The separator between the two ends always stays.
+    placeholder for the same end. The separator between the two ends always stays. For example,
+    ``{device}-{port} > {other}-{other_port}`` gives ``HV01-NIC1 > SW1`` without the other port.
     """
     separators, names = _split_pattern(pattern)
     sides = []
@@ -75,14 +76,17 @@ def cable_label(pattern: str, end: CableEnd, other: CableEnd) -> str:
         sides.append(side)
         values.append(getattr(end if side == THIS_END else other, field))
 
+    # Each placeholder stands between ``separators[index]`` and ``separators[index + 1]``.
     for index, side in enumerate(sides):
         if values[index]:
             continue
-        if index > 0 and sides[index - 1] == side:
+        follows_same_side = index > 0 and sides[index - 1] == side
+        precedes_same_side = index + 1 < len(sides) and sides[index + 1] == side
+        if follows_same_side:
             # An opening bracket stays, to match its closing bracket.
             bracket = OPENING_BRACKET.search(separators[index])
             separators[index] = bracket[0] if bracket else ""
-        elif index + 1 < len(sides) and sides[index + 1] == side:
+        elif precedes_same_side:
             separators[index + 1] = ""
 
     label = separators[0]

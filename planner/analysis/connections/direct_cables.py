@@ -1,4 +1,8 @@
-"""Matches the two ends of each direct cable, which connects ports without a switch."""
+"""Matches the two ends of each direct cable, which connects ports without a switch.
+
+On such a port, ``switch_port`` is free text that describes the other end, such as ``HV02 NIC3``.
+A port's ``subject`` is its path in the plan.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping
 
@@ -43,6 +47,7 @@ def direct_partners(plan: Plan) -> Mapping[str, CabledPort]:
     for port, partner in _matching_ports(other_ports):
         partners.setdefault(port.subject, partner)
         partners.setdefault(partner.subject, port)
+    # If several ports name the same partner, only the first of them keeps it.
     mutual_partners = {
         subject: partner
         for subject, partner in partners.items()
@@ -128,9 +133,8 @@ def _find_candidates(port: CabledPort, others: Iterable[CabledPort]) -> list[Cab
     If some of them have the same name as ``port``, only those are returned.
     """
     candidates = [other for other in others if _may_share_a_cable(port, other)]
-    return [
-        other for other in candidates if normalize(other.name) == normalize(port.name)
-    ] or candidates
+    namesakes = [other for other in candidates if normalize(other.name) == normalize(port.name)]
+    return namesakes or candidates
 
 
 def _may_share_a_cable(port: CabledPort, other: CabledPort) -> bool:

@@ -5,13 +5,16 @@ from planner.schema import Network, StorageArray
 
 
 def port_networks(plan: Plan, array: StorageArray) -> list[Network]:
-    """Return the networks that a file server's ports name, or all SMB networks if one does not."""
+    """Return the networks that a file server's ports name.
+
+    All SMB networks are included if the file server has no ports yet, or a port names no network.
+    """
     network_names = {(port.network or "").casefold() for port in array.ports}
-    is_open = not network_names or "" in network_names
+    is_incomplete = not array.ports or any(not port.network for port in array.ports)
     return [
         network
         for network in plan.networks
-        if network.name.casefold() in network_names or (is_open and "smb" in network.purposes)
+        if network.name.casefold() in network_names or (is_incomplete and "smb" in network.purposes)
     ]
 
 

@@ -18,18 +18,20 @@ def joining_links(plan: Plan, names: Iterable[str]) -> Iterator[tuple[tuple[str,
         ((plan.switch_by_name[name.casefold()].site or "").casefold(), name)
         for name in sorted(names)
     )
-    first_site = next(iter(switches_by_site.values()), [])
+    first_site_switches = next(iter(switches_by_site.values()), [])
     connected_switches: set[str] = set()
     for switches in switches_by_site.values():
         # Switches that are already linked to each other need only one link to the rest.
-        switch_by_group = {linked_groups(plan)[name]: name for name in switches}
-        for pair in pairwise(switch_by_group.values()):
+        switches_by_group = by_key((linked_groups(plan)[name], name) for name in switches)
+        representatives = [members[-1] for members in switches_by_group.values()]
+        for pair in pairwise(representatives):
             yield pair, "link"
 
-        reachable_switches = {name for group in switch_by_group for name in group}
-        if connected_switches and connected_switches.isdisjoint(reachable_switches):
-            first_link = (first_site[0], switches[0])
-            second_link = (first_site[-1], switches[-1])
+        reachable_switches = {name for group in switches_by_group for name in group}
+        reaches_earlier_site = bool(reachable_switches & connected_switches)
+        if switches is not first_site_switches and not reaches_earlier_site:
+            first_link = (first_site_switches[0], switches[0])
+            second_link = (first_site_switches[-1], switches[-1])
             yield first_link, "site_link"
             if second_link != first_link:
                 yield second_link, "site_link"

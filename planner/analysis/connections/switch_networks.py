@@ -91,6 +91,7 @@ def faces_client(network: Network) -> bool:
 
 
 def _network_groups(plan: Plan, network: Network) -> set[Names]:
+    """Return each group of linked switches in which a network has a port."""
     return {linked_groups(plan)[name] for name in switches_by_network(plan)[network.name]}
 
 
@@ -100,8 +101,8 @@ def uses_uplinks(plan: Plan, network: Network) -> bool:
     A private network is on them only if its switches have no other way to reach each other.
     """
     groups = _network_groups(plan, network)
-    is_bridged = len(groups) > 1 and all(group & uplinked(plan) for group in groups)
-    return faces_client(network) or is_bridged
+    is_joined_by_uplinks = len(groups) > 1 and all(group & uplinked(plan) for group in groups)
+    return faces_client(network) or is_joined_by_uplinks
 
 
 def link_networks(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
@@ -116,11 +117,11 @@ def networks_that_need(plan: Plan, link: SwitchLink) -> tuple[Network, ...]:
     groups = _group_by_links(plan, (other for other in switch_links(plan) if other != link))
     if link.b in groups[link.a]:
         return ()
-    is_bridged = all(groups[end] & uplinked(plan) for end in (link.a, link.b))
+    is_joined_by_uplinks = all(groups[end] & uplinked(plan) for end in (link.a, link.b))
     return tuple(
         network
         for network in link_networks(plan, link)
-        if not (is_bridged and uses_uplinks(plan, network))
+        if not (is_joined_by_uplinks and uses_uplinks(plan, network))
     )
 
 
@@ -206,6 +207,7 @@ def borrowed_uplinks(plan: Plan) -> Mapping[str, Names]:
 
 
 def _with_possible_uplinks(plan: Plan, names: Names) -> Names:
+    """Return the switches that have an uplink, or whose number of uplinks is not set."""
     return frozenset(
         name for name in names if plan.switch_by_name[name.casefold()].uplink_cables != 0
     )

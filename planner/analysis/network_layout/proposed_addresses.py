@@ -1,7 +1,11 @@
 """Suggests a free address for each host, BMC, HBA, array port and cluster name without one.
 
-Suggestions continue the plan's numbering pattern: a node has the same host number on every network,
-and the next node has the next number.
+An address's *offset* is its distance from the start of its subnet, such as 11 for 10.0.1.11/24.
+Suggestions continue the plan's numbering: a node has the same offset on every network, and the next
+node has the next offset.
+
+The nodes' addresses on one network form a *series*, and their series on all networks form a
+*family*. The array ports and the cluster name each have a family too.
 """
 
 from collections import Counter
@@ -36,20 +40,20 @@ ROUTER_AT = 1
 ROUND_STEP = 10
 # The prefix length assumed for a BMC network that is not in the plan, by IP version.
 BMC_PREFIX = {4: 24, 6: 64}
-Offsets = dict[int, int]  # host numbers, by index in the series
+Offsets = dict[int, int]  # by index in the series
 
 
 @dataclass(slots=True)
 class _Series:
     """A sequence of addresses in one subnet, such as all nodes' addresses on one network.
 
-    ``known`` maps an index in the sequence to its host number, and ``missing`` maps an index
-    without an address to its position in the plan. ``start`` is the default first host number.
+    ``known`` maps an index in the series to its offset, and ``missing`` maps an index
+    without an address to its position in the plan. ``start`` is the default first offset.
     """
 
     subnet: Subnet
     start: int
-    is_template: bool = True  # whether a series without any address may copy its host numbers
+    is_template: bool = True  # whether a series without any address may copy its offsets
     known: Offsets = field(default_factory=dict)
     missing: dict[int, Position] = field(default_factory=dict)
 
@@ -129,7 +133,7 @@ def _propose(
 
 
 def _related_offsets(series: _Series, family: list[_Series]) -> list[Offsets]:
-    """Return the host numbers of the other series whose numbering this one may follow."""
+    """Return the offsets of the other series whose numbering this one may follow."""
     relatives = [other for other in family if other is not series]
     if not series.known:
         relatives = [other for other in relatives if other.is_template]
@@ -146,10 +150,10 @@ def free_address_by_part(plan: Plan) -> Mapping[int, str]:
 
 
 def _series_families(plan: Plan) -> Iterator[list[_Series]]:
-    """Yield one list of address sequences each for the nodes, array ports and cluster name.
+    """Yield the families of the nodes, the array ports and the cluster name.
 
-    The sequences in a list share a numbering pattern. Each list is built only after the missing
-    addresses in the previous list have been suggested.
+    This must stay a generator. The cluster's address goes below those of the nodes, so its family
+    can be built only after ``_propose`` has added its suggestions to the nodes' series.
     """
     hosts = [*_host_series(plan), *_bmc_series(plan)]
     yield hosts
@@ -249,7 +253,7 @@ def _cluster_series(plan: Plan, hosts: Collection[_Series]) -> Iterator[_Series]
 
 
 def _predict_offset(index: int, series: _Series, related_offsets: Iterable[Offsets]) -> int:
-    """Return the host number that continues a series at ``index``. It may already be in use.
+    """Return the offset that continues a series at ``index``. It may already be in use.
 
     The best guide is a related series that runs in parallel, such as the same nodes on another
     network. Next comes the series' own nearest address, and then its default start.
@@ -270,7 +274,7 @@ def _predict_offset(index: int, series: _Series, related_offsets: Iterable[Offse
 
 def _constant_shift(offsets: Offsets, other: Offsets) -> int | None:
     """Return the distance between two series, or None if they do not run in parallel."""
-    if not offsets:
+    if not offsets:  # A series without addresses can copy the other one's offsets.
         return 0
     return common(offsets[index] - other[index] for index in offsets.keys() & other.keys())
 
@@ -293,7 +297,7 @@ def _step(offsets: Offsets) -> int:
 def _next_free(
     subnet: Subnet, offset: int, free: Iterable[AddressRange], used_addresses: set[int]
 ) -> Address | None:
-    """Return the first free address from host number ``offset`` on, and mark it as used.
+    """Return the first free address from ``offset`` on, and mark it as used.
 
     The search wraps around to the start of the subnet, but leaves the first address free for a
     router. Return None if no address is free.
