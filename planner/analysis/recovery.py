@@ -113,6 +113,7 @@ def recovery_groups(plan: Plan) -> tuple[GroupRecovery, ...]:
     recoveries = []
     for group in plan.recovery:
         listed_vms = tuple(by_name[name.casefold()] for name in group.vms)
+        # A group that lists no VMs covers all those that no other group lists.
         recoveries.append(_estimate_recovery(plan, group, listed_vms or ungrouped_vms))
     return tuple(recoveries)
 

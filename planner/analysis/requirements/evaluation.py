@@ -30,21 +30,26 @@ def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) ->
     design. If a user marked the requirement as met, that counts only if no analysis can decide. If
     a user marked it as not met, for example after a failed test, that always counts.
     """
-    measure = requirement.measure
     evidence = requirement.evidence or ""
     if requirement.met is False:
         return Answer(False, evidence or "This requirement was manually marked as not met.")
-    answer = Answer(
-        None, evidence or "This requirement must be verified by a test or a manual review."
-    )
-    if measure:
-        answer = support if measure == "supported" else _evaluate_measure(plan, measure)
-        if answer.is_met and guessed_hardware(plan):
-            answer = Answer(None, "The client's hardware has not been confirmed.")
+    answer = _analyze(plan, requirement, support)
     if requirement.met and answer.is_met is None:
         if not evidence:
             return Answer(None, "No evidence has been entered for this requirement.")
         return Answer(True, evidence)
+    return answer
+
+
+def _analyze(plan: Plan, requirement: Requirement, support: Answer) -> Answer:
+    """Return what the plan itself shows, however a user has marked the requirement."""
+    measure = requirement.measure
+    if not measure:
+        hint = "This requirement must be verified by a test or a manual review."
+        return Answer(None, requirement.evidence or hint)
+    answer = support if measure == "supported" else _evaluate_measure(plan, measure)
+    if answer.is_met and guessed_hardware(plan):
+        return Answer(None, "The client's hardware has not been confirmed.")
     return answer
 
 

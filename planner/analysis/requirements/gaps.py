@@ -67,15 +67,15 @@ def device_path(device: Node | Switch | StorageArray) -> str:
     return path("nodes" if isinstance(device, Node) else "switches", device.name)
 
 
-def describe_gaps(places: tuple[PlanField, ...]) -> str:
+def describe_gaps(gaps: tuple[PlanField, ...]) -> str:
     """Return a message that names one missing field and the objects that lack it.
 
-    ``places`` holds (object path, field) pairs, and the first pair determines the field.
+    ``gaps`` holds (object path, field) pairs, and the first pair determines the field.
     """
-    first, field = places[0]
+    first, field = gaps[0]
     owners = [
         subject_label(subject)
-        for subject, other in places
+        for subject, other in gaps
         if other == field and len(names_in(subject)) > 1
     ]
     name = lower_first(label(*field_at(first, field)))
@@ -93,6 +93,6 @@ def space_gaps(plan: Plan) -> tuple[PlanField, ...]:
         for space in volume_spaces(plan)
         if space.volume.size_gib is None
     )
-    disks = tuple(place for space in volume_spaces(plan) for place in space.undecided)
+    disks = tuple(gap for space in volume_spaces(plan) for gap in space.undecided)
     vms_without_disks = tuple((path("vms", vm.name), "disks") for vm in plan.vms if not vm.disks)
     return volumes or disks or vms_without_disks

@@ -53,8 +53,6 @@ def _volume_shortfall(plan: Plan) -> str:
         ((space.spare_gib or 0) + (space.free_gib or 0), space.volume.name) for space in spaces
     )
     location = lower_first(name) if name == TOGETHER else name
-    return (
-        f"there is a shortfall of {whole_gib(-min_spare_gib)} on {location}"
-        if round(min_spare_gib) < 0
-        else ""
-    )
+    if round(min_spare_gib) < 0:
+        return f"there is a shortfall of {whole_gib(-min_spare_gib)} on {location}"
+    return ""
