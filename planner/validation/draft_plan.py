@@ -141,8 +141,8 @@ class _Draft:
         self.read_host()
         self.read_directory()
         self.read_adapters()
-        self.read_networks()
-        self.read_storage()
+        self.read_networks()  # needs the adapters' names, VLANs and DNS servers
+        self.read_storage()  # looks for an iSCSI network
         return self.plan
 
     def records(self, *tests: str) -> Iterator[tuple[str, Record]]:
@@ -276,7 +276,8 @@ class _Draft:
             ]
             for name in switches_by_node[key]:
                 _get_or_create(switches, name)
-        order = {
+        # The tests that list the binding order also give each adapter's speed and RDMA support.
+        bindings = {
             (key, (record.text("Network Connection") or "").casefold()): record
             for key, record in self.records(
                 "List Network Metric Order", "List Network Binding Order"
@@ -294,7 +295,7 @@ class _Draft:
             elif model.startswith(TEAM):
                 self.via[adapter_key] = self.team_of(adapter_key, name)
             else:
-                self.via[adapter_key] = self.add_nic(key, name, model, order.get(adapter_key))
+                self.via[adapter_key] = self.add_nic(key, name, model, bindings.get(adapter_key))
 
     def switch_of(self, adapter: str, node_switches: list[str]) -> str:
         """Return the name of the virtual switch behind the host virtual NIC ``adapter``.
@@ -323,12 +324,12 @@ class _Draft:
         team["kind"] = "lbfo"
         return str(team["name"])
 
-    def add_nic(self, key: str, name: str, model: str, order: Record | None) -> str:
+    def add_nic(self, key: str, name: str, model: str, binding: Record | None) -> str:
         nics = self.nodes[key]["nics"]
         nic: Part = {"name": free_name(name, nics), "model": plain_model(model)}
-        if order is not None:
-            nic["speed_gbps"] = _parse_in_giga_units(order.text("Speed"), 1000)
-            nic["rdma"] = "none" if order.flag("RDMA Capable") is False else None
+        if binding is not None:
+            nic["speed_gbps"] = _parse_in_giga_units(binding.text("Speed"), 1000)
+            nic["rdma"] = "none" if binding.flag("RDMA Capable") is False else None
         nics.append(nic)
         return str(nic["name"])
 
@@ -367,10 +368,8 @@ class _Draft:
             if adapter_key in self.via:
                 adapter_keys.append(adapter_key)
                 self.add_interface(adapter_key, name, _static_address(record, subnet))
-        dns_servers = (
-            _common_value(self.dns_servers.get(adapter_key, ()) for adapter_key in adapter_keys)
-            or ()
-        )
+        dns_settings = [self.dns_servers.get(adapter_key, ()) for adapter_key in adapter_keys]
+        dns_servers = _common_value(dns_settings) or ()
         purposes = ["iscsi"] if is_iscsi else PURPOSES.get(use or "", [])
         networks.append(
             {
@@ -392,9 +391,8 @@ class _Draft:
         node_key, _ = adapter_key
         interfaces = self.nodes[node_key]["interfaces"]
         via = self.via[adapter_key]
-        if all(
-            (interface["network"], interface["via"]) != (network, via) for interface in interfaces
-        ):
+        existing = [(interface["network"], interface["via"]) for interface in interfaces]
+        if (network, via) not in existing:
             interfaces.append({"network": network, "via": via, "address": address})
 
     def read_storage(self) -> None:
@@ -404,6 +402,7 @@ class _Draft:
             storage["type"] = "storage_spaces_direct"
             self.read_drives()
             return
+        # Each node lists the disks that it sees, so a shared disk has a record from several nodes.
         records_by_disk: dict[str, dict[str, Record]] = {}
         for key, record in self.records("List Disks", "List All Disks"):
             disk = record.text("VPD Page 83h Identifier")

@@ -54,7 +54,9 @@ class Tables:
     """The tables and messages of a validation report, looked up by test name."""
 
     def __init__(self, sections: Iterable[HtmlSection]) -> None:
-        self._sections = {section.title: section for section in reversed(list(sections))}
+        self._sections: dict[str, HtmlSection] = {}
+        for section in sections:
+            self._sections.setdefault(section.title, section)
 
     def __contains__(self, test: str) -> bool:
         """Return whether the report contains the output of this test."""
