@@ -51,6 +51,7 @@ class LicensePrices:
             return 1
         if not self.standard or self.datacenter is None:
             return None
+        # If Datacenter costs as much as 5.8 sets, 5 sets cover 10 VMs, and it wins from 11 VMs.
         sets = exact(self.datacenter) // exact(self.standard)
         return int(sets) * RIGHTS_OF_STANDARD + 1
 
@@ -141,10 +142,12 @@ def cheaper_edition(plan: Plan, prices: LicensePrices) -> Edition:
     node = plan.nodes[0]
     nodes = len(plan.nodes)
     work = Workload.of_vms(plan.vms)
-    # Placing the VMs is slow, and matters only between an even spread and all VMs on one node.
-    if minimum_licenses(plan, node, nodes, work.windows_guests).cheaper(prices) == "datacenter":
+    # Placing the VMs is slow, so first try the best case for Standard, and then its worst case.
+    evenly_spread = minimum_licenses(plan, node, nodes, work.windows_guests)
+    if evenly_spread.cheaper(prices) == "datacenter":
         return "datacenter"
-    if minimum_licenses(plan, node, 1, work.windows_guests).cheaper(prices) == "standard":
+    all_on_one_node = minimum_licenses(plan, node, 1, work.windows_guests)
+    if all_on_one_node.cheaper(prices) == "standard":
         return "standard"
     return licenses_by_placement(plan, node, nodes, work).cheaper(prices)
 

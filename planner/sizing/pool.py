@@ -72,8 +72,12 @@ class Pool:
         return floor((count - 1) * size_gib * self.nodes / self._footprint(resiliency, count))
 
     def drives(self, resiliency: Resiliency, volumes_gib: float) -> Drive:
-        """Return the smallest drives per node that hold all copies, plus one for repairs."""
+        """Return the smallest drives per node that hold all copies, plus one for repairs.
+
+        A known drive count or size is kept. If no size is large enough, the largest is used.
+        """
         wanted_gib = max(self.wanted_gib, volumes_gib)
+        # The footprint depends on the drive count, so start with the most efficient case.
         node_gib = wanted_gib * self._footprint(resiliency, MAX_DRIVES) / self.nodes
         candidate_sizes = (self.size_gib,) if self.size_gib else DRIVE_SIZES_GIB
         for size_gib in candidate_sizes:

@@ -36,8 +36,8 @@ def place_vms(vms: Sequence[Vm], loads: dict[str, float]) -> tuple[Vm, ...]:
     """Distribute VMs across the volumes in ``loads``, largest first, and update the loads."""
     sizes = [stored_gib(vm) for vm in vms]
     added_gib = sum(vm.count * size for vm, size in zip(vms, sizes, strict=True))
-    share_gib = (sum(loads.values()) + added_gib) / len(loads)
-    limit_gib = SIMILAR_LOAD * max(share_gib, *loads.values(), *sizes)
+    even_load_gib = (sum(loads.values()) + added_gib) / len(loads)
+    limit_gib = SIMILAR_LOAD * max(even_load_gib, *loads.values(), *sizes)
 
     volumes_by_similarity: defaultdict[Hashable, set[str]] = defaultdict(set)
     placed_vms = list(vms)
@@ -47,7 +47,7 @@ def place_vms(vms: Sequence[Vm], loads: dict[str, float]) -> tuple[Vm, ...]:
         if vm.count == 1:
             volumes = [_choose_volume(loads, limit_gib - size_gib, volumes_of_similar_vms)]
         else:
-            volumes = _choose_volumes(loads, vm.count, size_gib, share_gib, limit_gib)
+            volumes = _choose_volumes(loads, vm.count, size_gib, even_load_gib, limit_gib)
         volumes_of_similar_vms.update(volumes)
 
         vms_per_volume, remainder = divmod(vm.count, len(volumes))
@@ -75,7 +75,8 @@ def _similarity(vm: Vm, size_gib: float) -> Hashable:
 
 def _choose_volume(loads: dict[str, float], max_load_gib: float, avoided: Collection[str]) -> str:
     """Return the emptiest volume outside ``avoided`` or, if that is too full, the emptiest one."""
-    if 0 < len(avoided) < len(loads):
+    has_other_volumes = len(avoided) < len(loads)
+    if avoided and has_other_volumes:
         other = min((name for name in loads if name not in avoided), key=loads.__getitem__)
         if loads[other] <= max_load_gib:
             return other
@@ -83,22 +84,23 @@ def _choose_volume(loads: dict[str, float], max_load_gib: float, avoided: Collec
 
 
 def _choose_volumes(
-    loads: dict[str, float], count: int, size_gib: float, share_gib: float, limit_gib: float
+    loads: dict[str, float], count: int, size_gib: float, even_load_gib: float, limit_gib: float
 ) -> list[str]:
     """Return the names of the volumes to spread ``count`` identical VMs across, emptiest first.
 
     The VMs use as many volumes as possible. A fuller volume is left out if its part of them would
-    take it further from the even load, ``share_gib``, than it already is. It may fill up to
+    take it further from ``even_load_gib`` than it already is. It may fill up to
     ``limit_gib`` if it takes only one VM, or if the VMs would otherwise all be on one volume.
     """
     volume_names = sorted(loads, key=loads.__getitem__)[:count]
-    while (load_gib := loads[volume_names[-1]]) > loads[volume_names[0]]:
+    emptiest_gib = loads[volume_names[0]]
+    while (fullest_gib := loads[volume_names[-1]]) > emptiest_gib:
         vms_per_volume = count // len(volume_names)
-        if load_gib + vms_per_volume * size_gib / 2 <= share_gib:
-            break
-        if (
-            vms_per_volume == 1 or len(volume_names) == 2
-        ) and load_gib + vms_per_volume * size_gib <= limit_gib:
+        added_gib = vms_per_volume * size_gib
+        # A volume that is 10 GiB below the even load can take 20 GiB without ending further away.
+        nears_even_load = fullest_gib + added_gib / 2 <= even_load_gib
+        may_fill_to_limit = vms_per_volume == 1 or len(volume_names) == 2
+        if nears_even_load or (may_fill_to_limit and fullest_gib + added_gib <= limit_gib):
             break
         volume_names.pop()
     return volume_names

@@ -1,4 +1,8 @@
-"""Splits the VMs in an export into several clusters, and compares that with a single cluster."""
+"""Splits the VMs in an export into several clusters, and compares that with a single cluster.
+
+The VMs are first sorted into *groups* by source cluster, site or purpose. Each group gets a new
+cluster, and groups that the user gives the same name share one. A *part* is one new cluster's VMs.
+"""
 
 import re
 from collections import Counter, defaultdict
@@ -86,9 +90,9 @@ def split_vms(
     ``split`` says whether to group the VMs by source cluster, site or purpose. That information
     comes from each VM's row in the VM export, ``exported``.
     """
-    name_of = group_names(split.by or "cluster", pools)
-    group_of = {vm.name.casefold(): name_of(vm) for vm in exported}
-    groups = by_key((group_of[vm.name.casefold()], vm) for vm in vms)
+    group_name = group_names(split.by or "cluster", pools)
+    group_by_vm = {vm.name.casefold(): group_name(vm) for vm in exported}
+    groups = by_key((group_by_vm[vm.name.casefold()], vm) for vm in vms)
     parts = by_key((split.names.get(group, group), group) for group in groups)
     clusters = (
         ClusterPart(
@@ -175,11 +179,9 @@ def size_cluster(
     if pools.ratio(plan.vms) == policy.vcpus_per_core_limit:  # unless a user changed it
         policy = replace(policy, vcpus_per_core_limit=pools.ratio(part.vms))
     cluster_plan = replace(plan, vms=part.vms, capacity=policy)
-    comparison = (
-        compare_servers(cluster_plan, Workload.of_vms(part.vms), servers, prices)
-        if servers
-        else None
-    )
+    comparison = None
+    if servers:
+        comparison = compare_servers(cluster_plan, Workload.of_vms(part.vms), servers, prices)
     return best_of(cluster_plan, part, comparison)
 
 
@@ -237,17 +239,17 @@ def split_export(
     once in the VMware renewal cost. ``exported`` holds the export rows of the plan's VMs, and
     ``split`` says how they are grouped.
     """
-    name_of = group_names(split.by or "cluster", pools)
+    group_name = group_names(split.by or "cluster", pools)
     names = [part.name for part in parts]
-    group_by_row = {
-        vm.row: name_of(vm) for vm in exported
-    }  # a VM may have another name in the plan
+    # VMs are matched by row, because they may have other names in the plan.
+    group_by_row = {vm.row: group_name(vm) for vm in exported}
     machines: defaultdict[str, list[SourceVm]] = defaultdict(list)
     vm_counts: defaultdict[str, Counter[str]] = defaultdict(Counter)  # by old, then new cluster
     for vm in inventory.machines:
-        group = group_by_row.get(vm.row) or name_of(vm)
+        group = group_by_row.get(vm.row) or group_name(vm)
         name = split.names.get(group, group)
-        name = name if name in names else names[0]
+        if name not in names:  # Its group gets no cluster, so the row goes to the first one.
+            name = names[0]
         machines[name].append(vm)
         vm_counts[vm.cluster][name] += vm.count
     destination_by_source = {}

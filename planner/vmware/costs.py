@@ -1,6 +1,9 @@
 """Compares the running costs of staying on VMware with those of migrating to Hyper-V.
 
-The prices in the proposal itself are not included.
+The prices in the proposal itself are not included. A *period* is a number of years over which the
+costs are compared, and a *term* is the length of a VMware subscription. A *line* is a category of
+annual costs, such as backup, and needs the prices of one or more *items*. Amounts come in pairs,
+for the two scenarios *stay* and *move*.
 """
 
 import math
@@ -259,19 +262,28 @@ class RunningCosts:
         for key, prices in self.lines.items():
             stay, move, note = self._annual_costs(key)
             if missing := [*self._missing_values(key, prices)]:
-                none = (None,) * len(self.years)
-                yield CostRow(LINES[key], "", none, open=and_list(missing))
+                no_amounts = (None,) * len(self.years)
+                yield CostRow(LINES[key], "", no_amounts, open=and_list(missing))
                 continue
             yearly[key] = stay, move
             amounts = tuple((_cents(stay * years), _cents(move * years)) for years in self.years)
             yield CostRow(LINES[key], note, amounts, source=self._sources(prices))
         yield from self._parallel_operation(yearly)
+        yield from self._one_time_costs()
+
+    def _one_time_costs(self) -> Iterator[CostRow]:
         for key in OPTIONAL:
             if self.price(key):
                 once = _cents(self._amount(key))
                 stay_once = once if key == "cals" else 0  # VMs need them on every platform
                 each_period = ((stay_once, once),) * len(self.years)
-                yield CostRow(ITEMS[key].title, "", each_period, (0, 0), self._sources((key,)))
+                yield CostRow(
+                    item=ITEMS[key].title,
+                    note="",
+                    amounts=each_period,
+                    paid_months=(0, 0),
+                    source=self._sources((key,)),
+                )
 
     @property
     def watts(self) -> tuple[float, float]:
@@ -302,18 +314,15 @@ class RunningCosts:
 
         ``prices`` holds the keys of the prices that the category needs.
         """
-        yield from (
-            f"the price for “{ITEMS[price_key].title}” is missing"
-            for price_key in prices
-            if self.price(price_key) is None
-        )
+        for price_key in prices:
+            if self.price(price_key) is None:
+                yield f"the price for “{ITEMS[price_key].title}” is missing"
         if key == "power":
-            sides = zip(("existing", "new"), self.watts, strict=True)
-            yield from (
-                f"the power consumption of the {side} hosts is unknown"
-                for side, watts in sides
-                if not watts
-            )
+            stay_watts, move_watts = self.watts
+            if not stay_watts:
+                yield "the power consumption of the existing hosts is unknown"
+            if not move_watts:
+                yield "the power consumption of the new hosts is unknown"
 
     @property
     def vmware(self) -> CostRow:
@@ -398,10 +407,14 @@ class RunningCosts:
         """
         months = self.facts.months_together
         parallel_keys = {"backup"} if self.settings.replaces_hosts else yearly.keys()
-        old = sum((stay for key, (stay, _) in yearly.items() if key in parallel_keys), Fraction(0))
-        if months and old:
+        old_annual_cost = sum(
+            (stay for key, (stay, _) in yearly.items() if key in parallel_keys), Fraction(0)
+        )
+        if months and old_annual_cost:
             names = and_list(LINES[key].lower() for key in yearly if key in parallel_keys)
-            amounts = tuple((0, _cents(old * min(months, 12 * years) / 12)) for years in self.years)
+            amounts = tuple(
+                (0, _cents(old_annual_cost * min(months, 12 * years) / 12)) for years in self.years
+            )
             note = f"{pluralize(months, 'month')} of {names}"
             yield CostRow("Existing platform during migration", note, amounts, (0, months))
 

@@ -53,8 +53,8 @@ class CountRules:
         return [vm for vm in imported if is_vmware_own(vm) and vm.power != "off"]
 
     def _mark_if_excluded(self, vm: SourceVm) -> SourceVm:
-        is_entered = "physical" in vm.traits and not vm.cluster
-        if vm.cluster in self.other_clusters and not is_entered:
+        is_standalone_server = "physical" in vm.traits and not vm.cluster
+        if vm.cluster in self.other_clusters and not is_standalone_server:
             return replace(vm, left_out=vm.left_out or OTHER_CLUSTER)
         if self.without_own and is_vmware_own(vm):
             return replace(vm, left_out=vm.left_out or WITH_VMWARE)
@@ -66,7 +66,7 @@ class CountRules:
         keys = {imported_vm.key for imported_vm in import_history}
         imported_vms = [vm for key, vm in zip(vm_keys(vms), vms, strict=True) if key in keys]
         rules = self
-        if any(vm.power == "off" for vm in vms):
+        if any(vm.power == "off" for vm in vms):  # Otherwise, the import shows no preference.
             rules = replace(self, with_off=any(vm.power == "off" for vm in imported_vms))
         exclusion_reason = exclusion_check(rules.choices)
         eligible_clusters = {vm.cluster for vm in vms if not exclusion_reason(vm)}
@@ -89,12 +89,14 @@ def with_counted_vms(
     imported, which identifies renamed VMs.
     """
     inventory = rules.apply(inventory)
-    names = {imported_vm.key: imported_vm.name.casefold() for imported_vm in import_history}
+    plan_name_by_key = {
+        imported_vm.key: imported_vm.name.casefold() for imported_vm in import_history
+    }
     exclusion_reason = exclusion_check(rules.choices)
     vm_by_name = {vm.name.casefold(): vm for vm in plan.vms}
     removed_names = {}
     for key, row in zip(vm_keys(inventory.machines), inventory.machines, strict=True):
-        vm = vm_by_name.get(names.get(key, row.name.casefold()))
+        vm = vm_by_name.get(plan_name_by_key.get(key, row.name.casefold()))
         if vm and exclusion_reason(row) in BY_SWITCH and _size(vm) == _size(row):
             removed_names[key] = vm.name
     plan = _without_vms(plan, set(removed_names.values()))
@@ -106,8 +108,8 @@ def with_counted_vms(
 
 def without_other_vms(result: MergeResult) -> MergeResult:
     """Return the result of an import, with only the VMs that it imports left in the plan."""
-    names = {line.name for line in result.lines}
-    others = {vm.name for vm in result.plan.vms} - names
+    imported_names = {line.name for line in result.lines}
+    others = {vm.name for vm in result.plan.vms} - imported_names
     remaining_imports = tuple(
         imported_vm for imported_vm in result.import_history if imported_vm.name not in others
     )
@@ -169,17 +171,20 @@ def existing_vms(
     ``import_history`` holds the VMs as they were imported, so that a VM is found even if it has
     another name in the plan. ``rules`` supply the reason why a row was excluded.
     """
-    names = {imported_vm.key: imported_vm.name.casefold() for imported_vm in import_history}
+    plan_name_by_key = {
+        imported_vm.key: imported_vm.name.casefold() for imported_vm in import_history
+    }
     vm_by_name = {vm.name.casefold(): vm for vm in plan.vms}
     exclusion_reason = exclusion_check(rules.choices)
     row_by_name: dict[str, SourceVm] = {}
     left_out = []
     machines = rules.apply(inventory).machines
     for key, row in zip(vm_keys(machines), machines, strict=True):
-        name = names.get(key, row.name.casefold())
+        name = plan_name_by_key.get(key, row.name.casefold())
         vm = vm_by_name.get(name)
         why = exclusion_reason(row)
-        if vm is not None and name not in row_by_name and not (row.template or row.left_out):
+        is_duplicate = name in row_by_name
+        if vm is not None and not (is_duplicate or row.template or row.left_out):
             row_by_name[name] = _as_planned(row, vm)
         else:
             left_out.append(LeftOutRow(row, why or REMOVED))

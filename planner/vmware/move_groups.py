@@ -1,4 +1,9 @@
-"""Suggests which VMs in an export form an application and should be migrated together."""
+"""Suggests which VMs in an export form an application and should be migrated together.
+
+A *unit* is a single VM, or several that a *tie* makes inseparable: a shared disk or an affinity
+rule. Groups are built from whole units. The VMs of an anti-affinity rule are divided into two
+*halves*, 0 and 1, so that DC01 keeps running while DC02 migrates.
+"""
 
 import re
 from collections import Counter
@@ -58,15 +63,7 @@ def propose_groups(
     )
     unclaimed_units = units_by_application.pop(None, [])
     user_groups = (
-        replace(
-            _as_group(
-                application.name,
-                [vm for unit in units_by_application[index] for vm in unit],
-                separation,
-            ),
-            criticality=application.criticality,
-            is_pilot=application.is_pilot,
-        )
+        _application_group(application, units_by_application[index], separation)
         for index, application in enumerate(applications)
         if index in units_by_application
     )
@@ -166,6 +163,13 @@ class _Separation:
         return [part_units for _, part_units in parts]
 
 
+def _application_group(
+    application: Application, units: list[Unit], separation: _Separation
+) -> MoveGroup:
+    group = _as_group(application.name, [vm for unit in units for vm in unit], separation)
+    return replace(group, criticality=application.criticality, is_pilot=application.is_pilot)
+
+
 def _separating_rules(vm: SourceVm) -> Iterator[str]:
     yield from {rule.casefold() for rule in (*vm.apart, vm.anti_affinity) if rule}
 
@@ -239,8 +243,11 @@ def _pieces(units: Iterable[Unit], separation: _Separation) -> list[MoveGroup]:
     """Return a group for each unit, or for each VM of a row that stands for several VMs."""
     pieces = []
     for unit in units:
-        if len(unit) == 1 and unit[0].count > 1 and not any(_ties(unit[0])):
-            pieces += [_as_group("", [replace(unit[0], count=1)], separation)] * unit[0].count
+        row = unit[0]
+        is_divisible = len(unit) == 1 and row.count > 1 and not any(_ties(row))
+        if is_divisible:
+            one_vm = _as_group("", [replace(row, count=1)], separation)
+            pieces += [one_vm] * row.count
         else:
             pieces.append(_as_group("", unit, separation))
     return pieces
@@ -267,11 +274,12 @@ def _group_inseparable_vms(vms: Sequence[SourceVm]) -> list[Unit]:
         for tie in _ties(vm):
             tied_unit = unit_by_tie.get(tie, unit)
             if tied_unit is not unit:
-                smaller, unit = sorted((tied_unit, unit), key=len)
-                unit.extend(smaller)
+                smaller, larger = sorted((tied_unit, unit), key=len)
+                larger.extend(smaller)
                 del units[id(smaller)]
                 for member in smaller:
-                    unit_by_tie.update(dict.fromkeys(_ties(member), unit))
+                    unit_by_tie.update(dict.fromkeys(_ties(member), larger))
+                unit = larger
             unit_by_tie[tie] = unit
     return list(units.values())
 

@@ -17,7 +17,7 @@ from planner.sizing.counted_vms import CountedVms
 from planner.sizing.licenses import LicensePrices
 from planner.sizing.measured_use import measured_uses
 from planner.sizing.node_count import Workload
-from planner.sizing.prices import DATACENTER, STANDARD
+from planner.sizing.prices import DATACENTER, STANDARD, Price
 from planner.sizing.restarts import Restarts, restarts, with_servers
 from planner.sizing.server_choice import (
     ServerChoice,
@@ -89,17 +89,21 @@ class MoveOverview:
     @cached_property
     def license_prices(self) -> LicensePrices:
         """Return the Windows Server prices, with None for a price in another currency."""
+        return LicensePrices(
+            standard=self._license_price("standard", STANDARD),
+            datacenter=self._license_price("datacenter", DATACENTER),
+        )
+
+    def _license_price(self, edition: str, built_in: Price) -> float | None:
+        """Return the entered price, or else the team's price, or else the built-in one."""
         costs = self.settings.costs
-        listed_prices = self.known_licenses
-        amounts: list[float | None] = []
-        for key, shipped in (("standard", STANDARD), ("datacenter", DATACENTER)):
-            price = costs.prices.get(key)
-            if price is None and key in listed_prices:
-                amounts.append(listed_prices[key])
-                continue
-            price = price or shipped
-            amounts.append(price.amount if price.currency == costs.currency else None)
-        return LicensePrices(*amounts)
+        if edition in costs.prices:
+            price = costs.prices[edition]
+        elif edition in self.known_licenses:
+            return self.known_licenses[edition]
+        else:
+            price = built_in
+        return price.amount if price.currency == costs.currency else None
 
     @cached_property
     def server_comparison(self) -> ServerComparison | None:
@@ -127,7 +131,7 @@ class MoveOverview:
         off = Workload.of_vms(vm for vm in self.existing.off if vm.memory_gib and vm.vcpus)
         guests = self.work.windows_guests
         vms = self.existing.counted
-        counted_vms = CountedVms(self.work, off, guests, 0, (), vms=vms)
+        counted_vms = CountedVms(self.work, off, guests, unknown_guests=0, left_out=(), vms=vms)
         if not self.server_comparison:
             return ()
         return alternatives(self.to_size, counted_vms, self.servers, self.license_prices)

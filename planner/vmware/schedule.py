@@ -156,7 +156,9 @@ def _spread(
     usable = [day for day in all_days if with_weekends or day.weekday() < SATURDAY] or all_days
     in_phase = [day for day in usable if day <= last]
     days = in_phase if len(in_phase) >= count else usable[:count]
-    return [days[index * (len(days) - 1) // max(1, count - 1)] for index in range(count)]
+    last_index = len(days) - 1
+    intervals = max(1, count - 1)
+    return [days[last_index * wave // intervals] for wave in range(count)]
 
 
 def group_names(wave: Wave) -> str:

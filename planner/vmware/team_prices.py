@@ -95,6 +95,7 @@ def license_amounts(prices: Iterable[ListedPrice], currency: str) -> dict[str, f
     amounts: dict[str, float] = {}
     for price in prices:
         key = LICENSES.get(plain_name(price.name), "") if price.kind == "licences" else ""
+        # A unit that does not mention cores counts as the usual 16-core pack.
         is_pack = "core" not in price.unit or str(CORES_PRICED) in price.unit
         if key and is_pack and price.cents is not None and price.currency in ("", currency):
             amounts.setdefault(key, price.cents / 100)

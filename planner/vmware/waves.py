@@ -1,4 +1,9 @@
-"""Group VMs into migration waves that fit the cutover window and keep applications together."""
+"""Group VMs into migration waves that fit the cutover window and keep applications together.
+
+A wave holds whole *groups* of VMs. A group that is too large for a wave is split into *parts*, each
+made of some of the group's indivisible *pieces*. The *pilot* is a small first wave. It consists of
+whole groups, or of a *sample*: the first few pieces of a larger group.
+"""
 
 import math
 from collections import Counter
@@ -172,10 +177,17 @@ def plan_waves(groups: Iterable[MoveGroup], rules: MoveRules) -> tuple[Wave, ...
 
 def _split_groups(groups: Sequence[MoveGroup], rules: MoveRules) -> list[MoveGroup]:
     """Split the ranked groups that exceed a wave, and set a few VMs aside for the pilot."""
-    source, sample = _pilot_sample(groups, rules)
-    parts = (_split(group, rules, sample if group is source else 0) for group in groups)
+    source, sample_size = _pilot_sample(groups, rules)
     # A split group keeps its place, so that its parts migrate in order.
-    return [part for group_parts in parts for part in group_parts]
+    parts: list[MoveGroup] = []
+    for group in groups:
+        if group is source:
+            parts += _split_off_pilot(group, sample_size, rules)
+        elif group.pieces and not _fits_wave([group], rules):
+            parts += _numbered_parts(group.name, _batch_pieces(group.pieces, rules))
+        else:
+            parts.append(group)
+    return parts
 
 
 def _pilot_sample(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup | None, int]:
@@ -192,7 +204,9 @@ def _pilot_sample(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGr
     if unsplit_pilot:
         # A group of different VMs is probably an application, so keep it whole if it fits a wave.
         sources = [
-            group for group in sources if len(group.names) == 1 or not _fits_wave([group], rules)
+            group
+            for group in sources
+            if _has_identical_vms(group) or not _fits_wave([group], rules)
         ]
     if not sources:
         return None, 0
@@ -201,6 +215,11 @@ def _pilot_sample(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGr
     if unsplit_pilot and sum(group.data_gib for group in unsplit_pilot) <= sample_gib:
         return None, 0
     return source, size
+
+
+def _has_identical_vms(group: MoveGroup) -> bool:
+    """Return whether the group comes from one row of the VM list, whose VMs share a name."""
+    return len(group.names) == 1
 
 
 def _least_critical(ranked_groups: Sequence[MoveGroup]) -> list[MoveGroup]:
@@ -219,20 +238,30 @@ def _fits_pilot(groups: Sequence[MoveGroup], rules: MoveRules) -> bool:
     )
 
 
-def _split(group: MoveGroup, rules: MoveRules, sample: int) -> Iterator[MoveGroup]:
-    """Yield the group in parts that each fit a wave, with up to ``sample`` pieces as the pilot."""
-    if not group.pieces or (not sample and _fits_wave([group], rules)):
-        yield group
-        return
-    parts: list[list[MoveGroup]] = [[]]
-    for piece in group.pieces:
-        is_pilot_full = len(parts) == 1 and len(parts[0]) == sample
-        if parts[-1] and (is_pilot_full or not _fits_wave([*parts[-1], piece], rules)):
-            parts.append([])
-        parts[-1].append(piece)
-    for number, pieces in enumerate(parts, 1):
-        part = join_groups(f"{group.name} ({number} of {len(parts)})", pieces)
-        yield replace(part, is_pilot=bool(sample) and number == 1)
+def _split_off_pilot(group: MoveGroup, sample_size: int, rules: MoveRules) -> list[MoveGroup]:
+    """Split a group into a pilot of up to ``sample_size`` pieces, and parts that fit a wave."""
+    sample, *_ = _batch_pieces(group.pieces[:sample_size], rules)
+    other_batches = _batch_pieces(group.pieces[len(sample) :], rules)
+    pilot, *other_parts = _numbered_parts(group.name, [sample, *other_batches])
+    return [replace(pilot, is_pilot=True), *other_parts]
+
+
+def _batch_pieces(pieces: Sequence[MoveGroup], rules: MoveRules) -> list[list[MoveGroup]]:
+    """Divide the pieces in order, starting a new batch whenever one would exceed a wave."""
+    batches: list[list[MoveGroup]] = []
+    for piece in pieces:
+        if batches and _fits_wave([*batches[-1], piece], rules):
+            batches[-1].append(piece)
+        else:
+            batches.append([piece])
+    return batches
+
+
+def _numbered_parts(name: str, batches: list[list[MoveGroup]]) -> list[MoveGroup]:
+    return [
+        join_groups(f"{name} ({number} of {len(batches)})", pieces)
+        for number, pieces in enumerate(batches, 1)
+    ]
 
 
 def _fill_waves(groups: Iterable[MoveGroup], rules: MoveRules) -> Iterator[Wave]:
@@ -268,7 +297,7 @@ def room_after_waves(waves: Sequence[Wave], room_gib: float, growth_percent: flo
 
 def _rank(group: MoveGroup) -> tuple[int, float, str]:
     """Return the sort key of a group. A row of identical VMs ranks like one of them."""
-    data_gib = group.data_gib / group.vms if len(group.names) == 1 else group.data_gib
+    data_gib = group.data_gib / group.vms if _has_identical_vms(group) else group.data_gib
     return ORDER.index(group.criticality), data_gib, group.name.casefold()
 
 
