@@ -82,6 +82,18 @@ def test_sync_is_idempotent_and_keeps_clients_separate(run, netbox):
 
 
 @pytest.mark.slow
+def test_sync_changes_device_type_after_model_changes(run, netbox):
+    run(PLAN, "--apply")
+    one, two = PLAN.nodes
+
+    code, output = run(replace(PLAN, nodes=(replace(one, model="R770"), two)), "--apply")
+
+    assert code == 0
+    new_type = row(netbox, "dcim/device-types", model="R770")
+    assert f"→ {one.vendor} R770\n" in output
+    assert row(netbox, "dcim/devices", name="HV01")["device_type"] == new_type["id"]
+
+
 def test_sync_after_plan_edit_writes_only_changed_values(run, netbox):
     run(PLAN, "--apply")
     one, two = PLAN.nodes

@@ -40,7 +40,9 @@ def describe_change(item: Item, row: Row, patch: Row) -> ObjectChange:
     """Describe how ``patch`` changes the NetBox object ``row`` to match the planned ``item``."""
     fields = {}
     for name in patch:
-        # A reference such as "scope" is sent as the two fields "scope_type" and "scope_id".
-        field_name = name.removesuffix("_id").removesuffix("_type")
+        field_name = name
+        if name not in item.values:
+            # A reference such as "scope" is sent as the two fields "scope_type" and "scope_id".
+            field_name = name.removesuffix("_id").removesuffix("_type")
         fields[field_name] = (text(row.get(field_name)), text(item.values[field_name]))
     return ObjectChange(item.kind, item.name, fields)
