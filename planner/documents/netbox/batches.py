@@ -18,36 +18,36 @@ def send_in_batches(
     value, such as a number, that an earlier row needs.
     """
     responses: dict[Item, Row] = {}
-    errors: dict[Item, str] = {}
     while True:
         pending = [(item, row) for item, row in rows if item not in responses]
-        errors.clear()
+        errors: dict[Item, str] = {}
         for start in range(0, len(pending), BATCH_SIZE):
-            responses |= _send_batch(pending[start : start + BATCH_SIZE], write, errors)
-        if not errors or len(errors) == len(pending):
+            batch_responses, batch_errors = _send_batch(pending[start : start + BATCH_SIZE], write)
+            responses |= batch_responses
+            errors |= batch_errors
+        wrote_nothing = len(errors) == len(pending)
+        if not errors or wrote_nothing:
             return responses, errors
 
 
 def _send_batch(
-    rows: Sequence[tuple[Item, Row]],
-    write: Write,
-    errors: dict[Item, str],
-) -> dict[Item, Row]:
-    """Send one batch to NetBox, and return its response for each item that was written.
+    rows: Sequence[tuple[Item, Row]], write: Write
+) -> tuple[dict[Item, Row], dict[Item, str]]:
+    """Send one batch to NetBox, and return the responses and the errors by item.
 
     NetBox rejects the whole batch if a single object is invalid, so a rejected batch is split
-    in half recursively. The error for each invalid item is stored in ``errors``.
+    in half recursively.
     """
     items = [item for item, _ in rows]
     try:
         responses = write([payload for _, payload in rows])
     except RefusedError as error:
         if len(rows) == 1:
-            errors[items[0]] = str(error)
-            return {}
+            return {}, {items[0]: str(error)}
         half = len(rows) // 2
-        first = _send_batch(rows[:half], write, errors)
-        return first | _send_batch(rows[half:], write, errors)
+        first_responses, first_errors = _send_batch(rows[:half], write)
+        second_responses, second_errors = _send_batch(rows[half:], write)
+        return first_responses | second_responses, first_errors | second_errors
     if not responses:  # updates return nothing
-        return {item: {} for item in items}
-    return dict(zip(items, responses, strict=True))
+        responses = [{} for _ in items]
+    return dict(zip(items, responses, strict=True)), {}

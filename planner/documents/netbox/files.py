@@ -57,7 +57,7 @@ def netbox_files(plan: Plan, base_unit: int = BASE_UNIT) -> dict[str, list[Row]]
             row = _row(item)
             if flag := flag_by_address.get(item):
                 row[flag] = "true"
-            if not KINDS[kind].common:
+            if not KINDS[kind].common:  # Common objects, such as manufacturers, belong to no plan.
                 row["tags"] = tag
             rows.append(row)
         files[FILES[kind]] = rows
@@ -86,7 +86,8 @@ def few_netbox_files(plan: Plan) -> dict[str, list[Row]]:
 def _site_of_vlan(item: Item) -> Row:
     """Return the CSV column that names the site of a VLAN, given the VLAN or its IP prefix.
 
-    Return {} if the VLAN is shared by all sites.
+    A VLAN's site is the scope of its group. Return {} if the VLAN is shared by all sites, and for
+    any other kind of item.
     """
     vlan = item.values.get("vlan") if item.kind == "prefixes" else item
     group = vlan.values.get("group") if isinstance(vlan, Item) else None
@@ -144,7 +145,7 @@ def _row(item: Item, by_description: Collection[str] = KINDS_BY_DESCRIPTION) -> 
             row |= {"manufacturer": _text(value.values["manufacturer"]), name: _text(value)}
         elif name == "vlan" and isinstance(value, Item):
             row |= {"vlan_group": _text(value.values["group"]), name: _text(value.values["vid"])}
-        elif name not in ("assigned_object", "scope"):
+        elif name not in ("assigned_object", "scope"):  # These two have no column while empty.
             row[_column(name, value, by_description)] = _text(value, by_description)
     return row
 

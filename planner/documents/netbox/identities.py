@@ -62,6 +62,7 @@ IDENTITIES = {
         ),
     ),
     "interfaces": Identity("device_id", "device", (Key(("device", "name")),)),
+    # A cable has no device field to search by, so the sync uses the devices at its ends.
     "cables": Identity(
         "device_id", "", (Key(("a_terminations",)), Key(("b_terminations",), own=True))
     ),

@@ -1,4 +1,9 @@
-"""Maps a plan to NetBox objects, for both the REST API sync and the import files."""
+"""Maps a plan to NetBox objects, for both the REST API sync and the import files.
+
+Each object is an ``Item``. Every sync updates its ``values``, whereas its ``initial`` fields are
+set only on creation. Adding an item with the same key again returns the first one, so the ``_add``
+methods also serve to look up a VLAN, rack or interface.
+"""
 
 from ipaddress import ip_address, ip_network
 from math import ceil
@@ -91,7 +96,8 @@ class _Mapping:
         node_sites = {self._site_of(node.site) for node in plan.nodes}
         self.cluster_site = node_sites.pop() if len(node_sites) == 1 else None  # None if stretched
         self.devices: dict[str, Item] = {}
-        self.sockets: dict[Item, tuple[str, ...]] = {}  # the socket cabled to each far-end port
+        # For the far end of each cable, the physical port ("socket") that the cable comes from.
+        self.socket_by_far_end: dict[Item, tuple[str, ...]] = {}
         self.rack_height = _rack_height(plan)
         self.units = self._rack_units()
         self.cluster = self._add_cluster()
@@ -273,10 +279,13 @@ class _Mapping:
 
     def _add_ports(self, node: Node) -> None:
         """Add a node's team, NIC, HBA and BMC interfaces, teams first since NICs refer to them."""
-        members = {nic.team: nic for nic in node.nics if nic.team}
+        # Every team but a SET team becomes a link aggregation group (LAG), which carries the VLANs
+        # in place of its members.
         teams = {team.name for team in self.plan.teams if team.kind != "set"}
-        for name in sorted(teams & members.keys()):
-            self._add_interface(node.name, name, LAG, **self._nic_vlan_values(node, members[name]))
+        for name in sorted(teams):
+            if members := [nic for nic in node.nics if nic.team == name]:
+                vlans = self._nic_vlan_values(node, members[-1])
+                self._add_interface(node.name, name, LAG, **vlans)
         for nic in node.nics:
             lag = self.export.get("interfaces", node.name, nic.team) if nic.team in teams else None
             vlans = _vlan_mode(None, ()) if lag else self._nic_vlan_values(node, nic)
@@ -365,42 +374,42 @@ class _Mapping:
         The label, color and length are exported only if a user entered them, not if they are merely
         suggested.
         """
-        end = self.export.get("interfaces", port.device.name, port.name)
+        near_end = self.export.get("interfaces", port.device.name, port.name)
         partner = direct_partners(self.plan).get(port.subject)
-        if end is None or port.subject in second_ends(self.plan):
+        is_added_from_partner = port.subject in second_ends(self.plan)
+        if near_end is None or is_added_from_partner:
             return
         if partner:
-            other = self.export.get("interfaces", partner.device.name, partner.name)
+            far_end = self.export.get("interfaces", partner.device.name, partner.name)
         else:
-            other = self._switch_port(port, end)
-        if other is None:
+            far_end = self._switch_port(port, near_end)
+        if far_end is None:
             return
-        if other in self.sockets:
-            if self.sockets[other] != port.socket:  # devices on one socket share a cable
-                self.export.left_out.append(
-                    f"cable for {end.name}: {other.name} is already connected to another cable"
-                )
+        if far_end in self.socket_by_far_end:
+            if self.socket_by_far_end[far_end] != port.socket:  # A NIC and an HBA may share one.
+                reason = f"{far_end.name} is already connected to another cable"
+                self.export.left_out.append(f"cable for {near_end.name}: {reason}")
             return
-        self.sockets[other] = port.socket
-        values: Values = {"a_terminations": (end,), "b_terminations": (other,)}
+        self.socket_by_far_end[far_end] = port.socket
+        values: Values = {"a_terminations": (near_end,), "b_terminations": (far_end,)}
         values |= _cable_values(port.entered, partner.entered if partner else Cable())
-        name = f"{end.name} to {other.name}"
+        name = f"{near_end.name} to {far_end.name}"
         self.export.add("cables", (port.subject,), values, {"status": "planned"}, name)
 
-    def _switch_port(self, port: CabledPort, end: Item) -> Item | None:
+    def _switch_port(self, port: CabledPort, near_end: Item) -> Item | None:
         """Add and return the NetBox interface for the switch port that ``port`` is cabled to.
 
-        ``end`` is the NetBox interface of ``port`` itself, whose VLANs the switch port gets. Return
-        None if the switch or its port is unknown.
+        ``near_end`` is the NetBox interface of ``port`` itself, whose VLANs the switch port gets.
+        Return None if the switch or its port is unknown.
         """
         if not port.switch or not port.switch_port or port.switch.casefold() not in self.devices:
             return None
-        team = end.values.get("lag")
-        vlan_source = team if isinstance(team, Item) else end
+        team = near_end.values.get("lag")
+        vlan_source = team if isinstance(team, Item) else near_end
         vlans = {
             name: vlan_source.values[name] for name in VLAN_FIELDS if vlan_source.values.get(name)
         }
-        medium = str(end.initial["type"])
+        medium = str(near_end.initial["type"])
         return self._add_interface(port.switch, port.switch_port, medium, **vlans)
 
     def _add_vm(self, vm: Vm, name: str) -> None:
@@ -430,12 +439,12 @@ class _Mapping:
         self._make_primary(vm_item, "primary_ip", primary)
         for disk in vm.disks:
             if disk.size_gib:
-                size: Values = {"size": round(disk.size_gib * self.base_unit)}
-                size |= {
+                disk_values: Values = {"size": round(disk.size_gib * self.base_unit)}
+                disk_values |= {
                     "virtual_machine": vm_item,
                     "name": truncate_with_hash(disk.name, MAX_SHORT_NAME),
                 }
-                self.export.add("virtual-disks", (name, disk.name), size)
+                self.export.add("virtual-disks", (name, disk.name), disk_values)
 
 
 def _rack_height(plan: Plan) -> int:

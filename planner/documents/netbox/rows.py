@@ -51,7 +51,8 @@ def _cable_ends(cable: Row) -> list[Row]:
 def _same(old: Any, new: Any) -> bool:
     if isinstance(old, str) and isinstance(new, str) and ":" in new:  # WWNs, IPv6
         return old.casefold() == new.casefold()
-    return bool(old == new) or (old in (None, "", False) and new in (None, "", False))
+    are_both_empty = old in (None, "", False) and new in (None, "", False)
+    return are_both_empty or bool(old == new)
 
 
 def lookup_keys(row: Row, fields: Sequence[str]) -> Iterator[tuple[Any, ...]]:

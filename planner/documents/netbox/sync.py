@@ -1,4 +1,10 @@
-"""Brings NetBox in line with a plan's objects, or previews the changes in a dry run."""
+"""Brings NetBox in line with a plan's objects, or previews the changes in a dry run.
+
+An *item* is an object that the plan calls for, a *row* is an object in NetBox, and a *kind* is a
+NetBox model. For each kind in dependency order, the sync matches items with rows, adjusts the items
+that conflict with other rows, and then updates or creates what differs. Rows are tagged with the
+plans that they belong to, and a row is the plan's *own* if it has only this plan's tag.
+"""
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
@@ -61,7 +67,6 @@ class Sync:
         self.rows: dict[str, dict[int, Row]] = {kind: {} for kind in KINDS}
         self.new_device_ids: set[int] = set()  # NetBox adds their ports from templates
         self.unread_kinds: set[str] = set()  # kinds with objects that could not be looked up
-        self.skipped_cables: set[Item] = set()
         self.created: set[Item] = set()
         self.assigned_elsewhere: set[Item] = set()  # IP addresses of another interface
         self.dry_run_ids = count(-1, -1)
@@ -76,7 +81,7 @@ class Sync:
             self.netbox.create(TAGS, [tag])
         for kind in KINDS:
             self._sync_model(kind, list(self.objects.items[kind].values()))
-        if self.is_site_pending:
+        if self.is_site_pending:  # The nodes have moved by now, so the cluster can follow them.
             self._sync_model("clusters", list(self.objects.items["clusters"].values()))
         self._set_primary()
         return self.result
@@ -88,10 +93,13 @@ class Sync:
         has to be created first.
         """
         items = [item for item in items if self._check_dependencies(item)]
-        existing_rows = self._find(kind, items)
-        new = {
-            item for item in items if item not in existing_rows and item not in self.skipped_cables
-        }
+        payloads = {item: to_payload(item.values, self.ids) for item in items}
+        row_by_item, other_rows = self._match(kind, payloads)
+        if kind not in self.unread_kinds:  # Otherwise, a row may belong to a refused item.
+            self.result.obsolete[kind] += [row for row in other_rows if self.tag in plan_tags(row)]
+        skipped = self._resolve_conflicts(kind, payloads, other_rows)
+        existing_rows = {item: row for item, row in row_by_item.items() if item not in skipped}
+        new = {item for item in items if item not in row_by_item and item not in skipped}
         while True:
             updatable = [item for item in existing_rows if self._references_exist(item)]
             self._change(kind, [(item, existing_rows.pop(item)) for item in updatable])
@@ -129,12 +137,8 @@ class Sync:
     def _refuse(self, item: Item, reason: str) -> None:
         self.result.refused.append(f"{KINDS[item.kind].one} {item.name}: {reason}")
 
-    def _find(self, kind: str, items: list[Item]) -> dict[Item, Row]:
-        """Map each planned item of the model ``kind`` to its existing NetBox object, if any.
-
-        Objects that have this plan's tag but match no item are recorded in ``result.obsolete``.
-        """
-        payloads = {item: to_payload(item.values, self.ids) for item in items}
+    def _match(self, kind: str, payloads: Mapping[Item, Row]) -> tuple[dict[Item, Row], list[Row]]:
+        """Find and remember the existing row of each item. Also return the rows that match none."""
         unmatched = self._read(kind, payloads)
         row_by_item: dict[Item, Row] = {}
         for key in IDENTITIES[kind].keys:
@@ -149,11 +153,7 @@ class Sync:
                     row_by_item[item] = unmatched.pop(match["id"])
         for item, row in row_by_item.items():
             self._remember(item, row)
-        other_rows = list(unmatched.values())
-        self._resolve_conflicts(kind, payloads, other_rows)
-        if kind not in self.unread_kinds:
-            self.result.obsolete[kind] += [row for row in other_rows if self.tag in plan_tags(row)]
-        return {item: row for item, row in row_by_item.items() if item not in self.skipped_cables}
+        return row_by_item, list(unmatched.values())
 
     def _remember(self, item: Item, row: Row) -> None:
         """Record which NetBox object a planned item is, so that other items can refer to it."""
@@ -185,14 +185,15 @@ class Sync:
 
     def _resolve_conflicts(
         self, kind: str, payloads: Mapping[Item, Row], other_rows: Sequence[Row]
-    ) -> None:
+    ) -> set[Item]:
         """Adjust planned items whose port, rack unit or VLAN name is taken by ``other_rows``.
 
-        A conflicting cable is skipped, a device loses its rack position, and a VLAN gets its ID
-        appended to its name.
+        A device loses its rack position, and a VLAN gets its ID appended to its name. Return the
+        conflicting cables, which have to be skipped.
         """
         if kind not in UNIQUE_FIELDS:
-            return
+            return set()
+        skipped_cables = set()
         occupants = index_rows(other_rows, UNIQUE_FIELDS[kind])
         for item, payload in payloads.items():
             row = find_row(occupants, payload, UNIQUE_FIELDS[kind])
@@ -200,7 +201,7 @@ class Sync:
                 continue
             occupant = row["display"]
             if kind == "cables":
-                self.skipped_cables.add(item)
+                skipped_cables.add(item)
                 reason = f"the port is already connected to another cable in NetBox ({occupant})"
                 self._refuse(item, reason)
             elif kind == "devices":
@@ -212,6 +213,7 @@ class Sync:
             else:
                 unique_name = f"{item.values['name']} {item.values['vid']}"
                 item.values["name"] = truncate_with_hash(unique_name, MAX_SHORT_NAME)
+        return skipped_cables
 
     def _change(self, kind: str, pairs: Sequence[tuple[Item, Row]]) -> None:
         if KINDS[kind].common:
@@ -258,7 +260,8 @@ class Sync:
     def _clear_blocking_values(self, kind: str, patches: Sequence[Row]) -> None:
         """Temporarily clear the NetBox values that would make the given updates fail."""
         if kind == "clusters" and not self.is_site_pending:
-            # A cluster can get its new site only after its nodes have moved there.
+            # A cluster can get its new site only after its nodes have moved there. The first pass
+            # therefore clears the site, and ``run`` sets it in a second pass.
             for patch in patches:
                 if "scope_id" in patch:
                     patch.update(scope_type=None, scope_id=None)
