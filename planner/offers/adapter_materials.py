@@ -32,13 +32,17 @@ Card = Sequence[Nic | Hba]  # the ports of one card
 
 
 def adapter_lines(plan: Plan, node: Node) -> Iterator[Material]:
-    """Yield a line for each card in a node, and for the ports whose card is not set."""
+    """Yield a line for each card in a node, and for the ports whose card is not set.
+
+    A plan lists ports, not cards. Ports are on one card if they have the same name in ``card``.
+    An added card is an upgrade that is bought for a server that the client owns.
+    """
     cards = by_key((port.card.casefold(), port) for port in ports(node) if port.card)
     for name, card in cards.items():
         line = _card_line(plan, node, card)
         yield replace(line, item=f"{line.item} (onboard)") if ONBOARD.search(name) else line
     for added_card in added_cards(node):
-        if not added_card[0].card:
+        if not added_card[0].card:  # The cards that have a name are listed above.
             yield _card_line(plan, node, added_card)
 
     # Identical ports without a card share a line, which leaves the number of cards open.
@@ -61,7 +65,9 @@ def _card_line(plan: Plan, node: Node, card: Card, *, per_server: bool = False) 
     # A card that is still to be chosen has to match the other cards in its SET teams.
     nics_to_match = [] if model or is_installed else _teammates(plan, node, nics)
     port_count = _count_ports(card)
-    if not (per_server or node.owned):  # Upgrades are priced by their own ports.
+    if not per_server and not node.owned:
+        # In a new server, matching cards also have the same number of ports, even if some are
+        # unused. An upgrade is priced by its own ports.
         port_count = max(port_count, _largest_card_size(node, nics_to_match))
 
     port_text = pluralize(port_count, "port")

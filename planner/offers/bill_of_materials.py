@@ -49,7 +49,7 @@ from planner.schema import Node, StorageArray, Switch
 __all__ = ["Material", "bill_of_materials", "not_included"]
 
 STORAGE_TYPES = {"iscsi": "iSCSI", "fibre_channel": "Fibre Channel", "sas": "SAS", "smb": "SMB"}
-TOPICS: dict[str, tuple[Topic, ...]] = {  # what may be a guess about each kind of item
+GUESSABLE_TOPICS: dict[str, tuple[Topic, ...]] = {  # what a plan may assume of owned hardware
     "server": ("cores", "memory"),
     "drive": ("drives",),
     "storage": ("capacity",),
@@ -95,7 +95,7 @@ def _hardware_lines(plan: Plan, parts: Sequence[Hardware], *kinds: str) -> Itera
         if part.piece.kind in kinds:
             line = _hardware_line(plan, part)
             if not part.is_added:
-                line = mark_if_owned(plan, line, part.device, *TOPICS[part.piece.kind])
+                line = mark_if_owned(plan, line, part.device, *GUESSABLE_TOPICS[part.piece.kind])
             yield line
 
 
@@ -165,28 +165,37 @@ def _uncounted_connections(plan: Plan) -> Iterator[str]:
 def _hardware_line(plan: Plan, part: Hardware) -> Material:
     piece, device = part.piece, part.device
     if piece.kind == "drive":
-        line = _drives(part)
-        if "SSD" in piece.type or "NVMe" in piece.type:
-            cache = _is_cache(part) and "at least 3 drive writes per day (cache drive)"
-            details = join_details(line.specification, "power-loss protection", cache)
-            return replace(line, specification=details)
-        return line
+        return _with_flash_requirements(_drive_line(part), part)
     if piece.kind == "switch":
         return switch_line(plan, piece, device if isinstance(device, Switch) else None)
     if isinstance(device, Node):
-        return _server(plan, piece, existing_server(device))
+        return _server_line(plan, piece, existing_server(device))
     if isinstance(device, StorageArray):
-        return _array(plan, piece, device)
+        return _array_line(plan, piece, device)
+    return _placeholder_line(piece)
+
+
+def _placeholder_line(piece: Piece) -> Material:
+    """Return the line for the servers or the storage of a plan that has none yet."""
     if piece.kind == "server":
-        return Material(
-            "Servers", "Server", None, remark="The servers have not been chosen yet.", piece=piece
-        )
+        remark = "The servers have not been chosen yet."
+        return Material("Servers", "Server", None, remark=remark, piece=piece)
     item = "File server" if piece.type == "smb" else "Shared storage"
     remark = "The storage has not been chosen yet."
     return Material("Storage", item, None, STORAGE_TYPES.get(piece.type, ""), remark, piece=piece)
 
 
-def _server(plan: Plan, piece: Piece, node: Node) -> Material:
+def _with_flash_requirements(line: Material, drives: Hardware) -> Material:
+    is_flash = "SSD" in drives.piece.type or "NVMe" in drives.piece.type
+    if not is_flash:
+        return line
+    details = [line.specification, "power-loss protection"]
+    if _is_cache(drives):
+        details.append("at least 3 drive writes per day (cache drive)")
+    return replace(line, specification=join_details(*details))
+
+
+def _server_line(plan: Plan, piece: Piece, node: Node) -> Material:
     specification = join_details(piece.model, _processors(node), *_server_details(plan, node))
     remark = not_set(
         {"number of cores": piece.cores, "memory": node.memory_gib, "network adapters": node.nics}
@@ -218,15 +227,20 @@ def _server_details(plan: Plan, node: Node) -> Iterator[str]:
 
 
 def _processors(node: Node) -> str:
+    """Describe a node's processors as far as they are known: number, cores, and model or vendor."""
     processor = node.processor
-    name = processor.model or (
-        choice(processor.vendor, "Processor.vendor") if processor.vendor else ""
-    )
-    cores = f"{processor.cores_per_socket}-core" if processor.cores_per_socket else ""
-    if not (processor.sockets or name or cores):
-        return ""
-    count = f"{processor.sockets} {TIMES}" if processor.sockets else ""
-    return " ".join(filter(None, (count, cores, name, "" if processor.model else "CPU")))
+    words = []
+    if processor.sockets:
+        words.append(f"{processor.sockets} {TIMES}")
+    if processor.cores_per_socket:
+        words.append(f"{processor.cores_per_socket}-core")
+    if processor.model:
+        words.append(processor.model)
+    elif processor.vendor:
+        words.append(f"{choice(processor.vendor, 'Processor.vendor')} CPU")
+    elif words:
+        words.append("CPU")
+    return " ".join(words)
 
 
 def _chassis(plan: Plan) -> Iterator[Material]:
@@ -242,22 +256,24 @@ def _chassis(plan: Plan) -> Iterator[Material]:
         )
 
 
-def _drives(drives: Hardware) -> Material:
+def _drive_line(drives: Hardware) -> Material:
     piece = drives.piece
-    values = {
-        "media type": piece.type,
-        "size": piece.size_gib,
-        "quantity": not piece.lacks,
-    }
+    has_quantity = not piece.lacks
+    if piece.lacks == "drives":  # The node has no drives in the plan yet.
+        remark = not_set({"drives": None})
+    else:
+        values = {"media type": piece.type, "size": piece.size_gib, "quantity": has_quantity}
+        remark = not_set(values)
+    size = tb(piece.size_gib, 2) if piece.size_gib else ""
     return Material(
-        "Storage",
-        "Drive",
-        None if piece.lacks else drives.count,
-        join_details(piece.model, piece.type, piece.size_gib and tb(piece.size_gib, 2)),
-        not_set({"drives": None} if piece.lacks == "drives" else values),
-        "Confirm with the server vendor",
-        (drives.device.name,) if drives.device else (),
-        piece,
+        group="Storage",
+        item="Drive",
+        quantity=drives.count if has_quantity else None,
+        specification=join_details(piece.model, piece.type, size),
+        remark=remark,
+        certification="Confirm with the server vendor",
+        devices=(drives.device.name,) if drives.device else (),
+        piece=piece,
     )
 
 
@@ -275,11 +291,11 @@ def _other_drives(plan: Plan) -> Iterator[Material]:
     for node in plan.nodes:
         for drives in drives_of(node):
             if not drives.is_added:
-                yield mark_if_owned(plan, replace(_drives(drives), piece=None), node, "drives")
+                yield mark_if_owned(plan, replace(_drive_line(drives), piece=None), node, "drives")
 
 
-def _array(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
-    array = existing_array(planned)
+def _array_line(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
+    array = existing_array(planned)  # without the upgrades, which have their own lines
     protocol = STORAGE_TYPES.get(piece.type, "")
     required_values: dict[str, object] = {"usable capacity": array.usable_gib}
     if is_hosted(plan, array):
@@ -287,15 +303,16 @@ def _array(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
         details = [f"{protocol} storage that runs on the servers".strip()]
     elif piece.type == "smb":
         item = "File server"
-        details = ["SMB 3", *_file_server(plan, array)]
+        details = ["SMB 3", *_file_server_details(plan, array)]
     else:
         item = "Storage array"
         controllers = {port.controller.casefold() for port in array.ports if port.controller}
         ports = pluralize(len(array.ports), f"{protocol} port".strip())
+        lacks_reservations = array.persistent_reservations is False  # None means not set
         details = [
             pluralize(len(controllers), "controller") if controllers else "",
             f"at least {ports}" if array.ports else protocol,
-            "SCSI-3 persistent reservations" if array.persistent_reservations is not False else "",
+            "" if lacks_reservations else "SCSI-3 persistent reservations",
         ]
         required_values |= {"controllers": controllers, "ports": array.ports}
     if array.usable_gib:
@@ -325,7 +342,7 @@ def _needs_replication(plan: Plan, array: StorageArray) -> bool:
     )
 
 
-def _file_server(plan: Plan, array: StorageArray) -> Iterator[str]:
+def _file_server_details(plan: Plan, array: StorageArray) -> Iterator[str]:
     controllers = {port.controller.casefold() for port in array.ports if port.controller}
     if len(controllers) > 1:
         yield pluralize(len(controllers), "controller")

@@ -36,10 +36,10 @@ def license_line(plan: Plan, piece: Piece, count: int) -> Material:
         return Material(
             "Licenses", "Windows desktop licenses", None, specification, remark, piece=piece
         )
-    item = piece.model.replace("Windows Server", version_name(piece.type))
-    downgrade = (
-        "" if piece.type == VERSIONS[-1] else f" {DOWNGRADE.format(version_name(piece.type))}"
-    )
+    version = piece.type
+    item = piece.model.replace("Windows Server", version_name(version))
+    is_current_version = version == VERSIONS[-1]
+    downgrade = "" if is_current_version else f" {DOWNGRADE.format(version_name(version))}"
     if piece.lacks:
         remark = UNCOUNTED_LICENSES[piece.lacks] + downgrade
         return Material("Licenses", item, None, "", remark, piece=piece)
@@ -51,7 +51,7 @@ def license_line(plan: Plan, piece: Piece, count: int) -> Material:
         if remaining_cores := cores % CORES_IN_A_PACK:
             packs = pluralize((remaining_cores + 1) // 2, "two-core pack")
             remark += f" You can replace the last pack with {packs}."
-    elif piece.type != "2008r2":
+    elif version != "2008r2":
         specification = "License for two processors"
     else:
         specification = "Processor license" if "Datacenter" in piece.model else "Server license"
@@ -64,16 +64,20 @@ def license_line(plan: Plan, piece: Piece, count: int) -> Material:
 
 
 def _license_basis(plan: Plan) -> str:
-    """Say how many VMs a node may run with licenses that do not cover an unlimited number."""
+    """Say how many VMs a node may run with licenses that do not cover an unlimited number.
+
+    A license set covers a node's hardware once, and allows a fixed number of VMs. The text gives a
+    number only if all nodes have the same license and the same number of sets.
+    """
     nodes = licenses(plan, plan.capacity.node_failures_to_tolerate).nodes
     guests_today = max(max_guests_by_node(plan).values(), default=0)
     has_growth = any(node.guests > guests_today for node in nodes)
     growth = " The quantity includes the planned growth." if has_growth else ""
     set_counts = {node.sets for node in nodes}
     server_licenses = [piece for piece in license_pieces(plan) if piece.model != DESKTOPS]
-    is_uniform = len(set_counts) == 1 and len(server_licenses) == 1
+    are_nodes_alike = len(set_counts) == 1 and len(server_licenses) == 1
     guests_per_set = guests_per_license_set(plan.edition, oldest_license_version(plan))
-    if not is_uniform or not guests_per_set or plan.host.other_roles:
+    if not are_nodes_alike or not guests_per_set or plan.host.other_roles:
         return f"The licenses depend on the number of Windows Server VMs.{growth}"
     vms = pluralize(guests_per_set * set_counts.pop(), "Windows Server VM")
     return f"These licenses allow up to {vms} on each node.{growth}"

@@ -4,6 +4,7 @@ import math
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
+from typing import NamedTuple
 
 from planner.analysis.capacity.license_versions import license_edition, license_version
 from planner.analysis.capacity.licenses import NodeLicenses, desktops, licenses
@@ -43,24 +44,27 @@ def license_pieces(plan: Plan) -> dict[Piece, int]:
 
 @once_per_plan
 def single_licenses(plan: Plan) -> Mapping[Piece, int]:
-    """Map each Windows license item to the number of licenses, before cores are put into packs."""
+    """Map each Windows license item to the number of licenses, before cores are put into packs.
+
+    A VM without a guest OS may or may not run Windows, so each node is calculated twice. Its
+    ``minimum`` ignores such VMs, and its ``maximum`` counts them as Windows Server VMs.
+    """
     counts: Counter[Piece] = Counter()
     failures = plan.capacity.node_failures_to_tolerate
     minimums = licenses(plan, failures).nodes
     maximums = licenses(_with_windows(plan), failures).nodes
-    for node, low, high in zip(plan.nodes, minimums, maximums, strict=True):
+    for node, minimum, maximum in zip(plan.nodes, minimums, maximums, strict=True):
         version = license_version(plan, node)
         edition = license_edition(plan, node)
-        if edition == "hyper_v_server":
-            if not high.guests:
-                continue  # the host is free, and no VM runs Windows
-            is_datacenter_cheaper = low.sets > MAX_STANDARD_SETS and version != "2008r2"
-            edition = "datacenter" if is_datacenter_cheaper else _smaller_edition(version)
-            if not low.guests:
-                counts[_piece(version, edition, "guest_os")] += 1
+        if edition == "hyper_v_server":  # The host is free, so only Windows VMs need licenses.
+            if not maximum.guests:
                 continue
-        lacks, number = _count_licenses(version, edition, low, high)
-        counts[_piece(version, edition, lacks)] += number
+            edition = _cheapest_edition(version, minimum)
+            if not minimum.guests:
+                counts[_piece(version, edition, lacks="guest_os")] += 1
+                continue
+        count = _count_licenses(version, edition, minimum, maximum)
+        counts[_piece(version, edition, count.lacks)] += count.quantity
     if vms := desktops(plan):  # licensed per user or device, which a plan does not count
         counts[Piece(kind="licences", model=DESKTOPS, inside=(pluralize(vms, "VM"),))] = 1
     return counts
@@ -87,22 +91,30 @@ def _smaller_edition(version: Version) -> Edition:
     return "enterprise" if version == "2008r2" else "standard"
 
 
-def _count_licenses(
-    version: Version, edition: Edition | None, low: NodeLicenses, high: NodeLicenses
-) -> tuple[str, int]:
-    """Return ("", license count) for a node, or (missing value, 1) if the count is unknown.
+def _cheapest_edition(version: Version, needed: NodeLicenses) -> Edition:
+    is_datacenter_cheaper = needed.sets > MAX_STANDARD_SETS and version != "2008r2"
+    return "datacenter" if is_datacenter_cheaper else _smaller_edition(version)
 
-    The missing value is "cores", "edition" or "guest_os". ``low`` holds the licenses that the node
-    needs if VMs without a guest OS are ignored, and ``high`` those that it needs if they run
-    Windows.
-    """
+
+class _Count(NamedTuple):
+    """A node's number of licenses, or one placeholder if the plan ``lacks`` the named value."""
+
+    quantity: int = 1
+    lacks: str = ""
+
+
+def _count_licenses(
+    version: Version, edition: Edition | None, minimum: NodeLicenses, maximum: NodeLicenses
+) -> _Count:
     if edition in ("datacenter", "datacenter_azure"):
-        return ("", low.datacenter) if low.datacenter else ("cores", 1)
-    if edition != _smaller_edition(version):
-        return "edition", 1
-    if low.smaller != high.smaller:
-        return "guest_os", 1
-    return ("", low.smaller) if low.smaller else ("cores", 1)
+        quantity = minimum.datacenter
+    elif edition == _smaller_edition(version):
+        if minimum.smaller != maximum.smaller:
+            return _Count(lacks="guest_os")
+        quantity = minimum.smaller
+    else:
+        return _Count(lacks="edition")
+    return _Count(quantity) if quantity else _Count(lacks="cores")
 
 
 def _piece(version: Version, edition: Edition | None, lacks: str) -> Piece:

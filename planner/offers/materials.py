@@ -49,9 +49,12 @@ def merge_identical(lines: Iterable[Material]) -> list[Material]:
     """Combine the lines that differ only in their quantity and devices."""
     groups: dict[Material, list[Material]] = {}
     for line in lines:
-        # A line whose quantity is open is never combined with one that has a quantity.
-        quantity = 1 if line.quantity else line.quantity
-        groups.setdefault(replace(line, quantity=quantity, devices=()), []).append(line)
+        # Identical lines have the same template. An open quantity (None) stays in the template, so
+        # that such a line is never combined with one that has a quantity.
+        template = replace(line, devices=())
+        if line.quantity:
+            template = replace(template, quantity=1)
+        groups.setdefault(template, []).append(line)
     merged_lines = []
     for template, group in groups.items():
         total = None if template.quantity is None else sum(line.quantity or 0 for line in group)
@@ -65,10 +68,14 @@ def in_group_order(lines: Iterable[Material]) -> tuple[Material, ...]:
 
 
 def join_details(*details: object) -> str:
-    """Join the details that are set. The first is a name, such as a model, and keeps its case."""
+    """Join the details that are set.
+
+    The first argument is a name, such as a model, and keeps its case. If it is empty, the detail
+    that starts the text instead is capitalized.
+    """
     text = ", ".join(str(detail) for detail in details if detail)
-    is_name = details[0] or text.startswith("iSCSI")
-    return text if is_name else text[:1].upper() + text[1:]
+    starts_with_name = details[0] or text.startswith("iSCSI")
+    return text if starts_with_name else text[:1].upper() + text[1:]
 
 
 def not_set(values: Mapping[str, object]) -> str:
@@ -80,20 +87,21 @@ def not_set(values: Mapping[str, object]) -> str:
 def certification_status(
     plan: Plan, part: Node | Nic | Hba | StorageArray, versions: Iterable[Version]
 ) -> str:
-    """Return a part's status in the Windows Server Catalog for the ``versions`` that it runs."""
+    """Return a part's status in the Windows Server Catalog for the ``versions`` that it runs.
+
+    A certification is the result of looking up one version, and says nothing about the others.
+    During a rolling upgrade, a result for any version in the cluster counts.
+    """
     certification = part.certification
     if certification is None or certification.status in (None, "unknown"):
         return "Not checked"
-    certified_version = certification.windows_server
-    relevant = set(plan.node_versions if plan.is_upgrading else versions)
+    checked_version = certification.windows_server
+    used_versions = set(plan.node_versions if plan.is_upgrading else versions)
+    is_version_used = checked_version in used_versions
     if certification.status == "not_certified":
-        return (
-            NOT_CERTIFIED
-            if certified_version is None or certified_version in relevant
-            else "Not checked"
-        )
-    if certified_version is None:
+        return NOT_CERTIFIED if is_version_used or checked_version is None else "Not checked"
+    if checked_version is None:
         return "Version not checked"
-    if relevant == {certified_version} or (plan.is_upgrading and certified_version in relevant):
+    if is_version_used and (len(used_versions) == 1 or plan.is_upgrading):
         return CERTIFIED if part.model else f"{CERTIFIED} (confirm the model)"
-    return f"Certified only for {version_name(certified_version)}"
+    return f"Certified only for {version_name(checked_version)}"

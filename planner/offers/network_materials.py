@@ -1,7 +1,7 @@
 """The switches and cables in a bill of materials."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from planner.analysis.connections.cable_counts import (
@@ -119,25 +119,32 @@ def _unconnected_storage(plan: Plan, switch: Switch) -> Iterator[str]:
 
 
 def _describe_ports(counts: Mapping[CableKind, int], piece: Piece) -> str:
-    """Describe the ports to order, which are at least those of the ``piece`` that is sold."""
+    """Describe the ports to order for a switch that has ``counts`` cables.
+
+    ``piece`` is the switch as the proposal sells it. If that has enough ports, its size is ordered:
+    "24 ports at 25 Gbit/s (the design uses 6 for servers)". Otherwise, the text gives the minimum:
+    "at least 6 ports at 25 Gbit/s for servers".
+    """
     needed = sum(counts.values())
-    is_piece_enough = priced_ports(piece) >= needed
-    uses = {}
-    for kind in counts:
-        uses[kind] = PORT_USES[kind.purpose]
-        speed = gbps(kind.speed_gbps)
-        piece_states_speed = is_piece_enough and speed.replace(NARROW, " ") in piece.inside
-        if kind.speed_gbps and (_has_mixed_speeds(counts) or not piece_states_speed):
-            uses[kind] = f"at {speed} {uses[kind]}"
-    breakdown = and_list(f"{count} {uses[kind]}" for kind, count in counts.items())
-    if is_piece_enough:
-        text = f"{' at '.join(piece.inside)} (the design uses {breakdown})"
-        return text.replace(" Gbit/s", f"{NARROW}Gbit/s")
-    total = f"at least {pluralize(needed, 'port')}"
-    if len(uses) == 1:
-        (only_use,) = uses.values()
-        return f"{total} {only_use}"
-    return f"{total} ({breakdown})"
+    if priced_ports(piece) >= needed:
+        ports_and_speed = [text.replace(" Gbit/s", f"{NARROW}Gbit/s") for text in piece.inside]
+        stated = [] if _has_mixed_speeds(counts) else ports_and_speed
+        uses = and_list(f"{count} {_port_use(kind, stated)}" for kind, count in counts.items())
+        return f"{' at '.join(ports_and_speed)} (the design uses {uses})"
+    minimum = f"at least {pluralize(needed, 'port')}"
+    if len(counts) == 1:
+        (only_kind,) = counts
+        return f"{minimum} {_port_use(only_kind)}"
+    uses = and_list(f"{count} {_port_use(kind)}" for kind, count in counts.items())
+    return f"{minimum} ({uses})"
+
+
+def _port_use(kind: CableKind, stated: Collection[str] = ()) -> str:
+    """Return a phrase such as "at 25 Gbit/s for servers", without a speed already ``stated``."""
+    speed = gbps(kind.speed_gbps)
+    if kind.speed_gbps and speed not in stated:
+        return f"at {speed} {PORT_USES[kind.purpose]}"
+    return PORT_USES[kind.purpose]
 
 
 def _has_mixed_speeds(kinds: Iterable[CableKind]) -> bool:
@@ -158,8 +165,12 @@ def _switches_in_split_fabrics(plan: Plan) -> set[str]:
     fabrics = by_key(
         (switch.fabric.casefold(), switch.name) for switch in plan.switches if switch.fabric
     )
-    split = (names for names in fabrics.values() if not {*names} <= linked_groups(plan)[names[0]])
-    return {name for names in split for name in names}
+    split_names: set[str] = set()
+    for names in fabrics.values():
+        reachable_from_first = linked_groups(plan)[names[0]]
+        if any(name not in reachable_from_first for name in names):
+            split_names.update(names)
+    return split_names
 
 
 def _switches_without_uplink(plan: Plan) -> set[str]:
@@ -196,8 +207,10 @@ def _omitted_cables(plan: Plan) -> Iterator[Material]:
         remark = f"The quantity assumes one uplink per switch. {ADVICE['uplink']}"
         yield _cable(CableKind("uplink", "ethernet"), len(switches), remark)
     connected = {port.device.name for port in cabled_ports(plan) if port.name == BMC}
-    others = (node for node in plan.nodes if node.name not in connected and not node.owned)
-    if count := len({(node.chassis or node.name).casefold() for node in others}):
+    unconnected_nodes = (
+        node for node in plan.nodes if node.name not in connected and not node.owned
+    )
+    if count := len({(node.chassis or node.name).casefold() for node in unconnected_nodes}):
         unit = "server or chassis" if any(node.chassis for node in plan.nodes) else "server"
         remark = f"The quantity assumes one cable per {unit}."
         yield _cable(CableKind("bmc", "ethernet"), count, remark)
@@ -211,10 +224,10 @@ def _joins_owned(plan: Plan, port: CabledPort) -> bool:
         return bool(switch.owned)
     if partner := direct_partners(plan).get(port.subject):
         return _is_owned_port(plan, partner)
-    is_uplink = isinstance(port.device, Switch)
-    return is_uplink or all(
-        component.owned for component in powered_components(plan)
-    )  # The other end is unknown.
+    if isinstance(port.device, Switch):  # An uplink leads to the client's own network.
+        return True
+    # The other end is unknown, so it is the client's only if all hardware is.
+    return all(component.owned for component in powered_components(plan))
 
 
 def _is_owned_port(plan: Plan, port: CabledPort) -> bool:
@@ -222,7 +235,8 @@ def _is_owned_port(plan: Plan, port: CabledPort) -> bool:
     device = port.device
     if isinstance(device, Node) and any(part in card for card in added_cards(device)):
         return False
-    return bool(device.owned) and not (isinstance(part, ArrayPort) and part.owned is False)
+    is_added_to_array = isinstance(part, ArrayPort) and part.owned is False
+    return bool(device.owned) and not is_added_to_array
 
 
 def _owned_switches(plan: Plan) -> set[str]:

@@ -1,4 +1,10 @@
-"""Finds the prices in an offer that are missing or no longer match its options' plans."""
+"""Finds the prices in an offer that are missing or no longer match its options' plans.
+
+An item (``Piece``) is hardware or a license in an exact configuration, and a line (``Price``) is a
+row of the price table. A line's ``piece`` is the item that it prices. Its ``counts`` is ``DESIGN``
+if the quantity follows the plan, or a name such as "server" if the quantity was entered manually
+and is only compared with the plan.
+"""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -92,12 +98,16 @@ class _PriceCheck:
             indexes = [index for index, line in self.unreported.items() if line.piece == piece]
             if self._quantity(indexes) == count and not piece.lacks:
                 continue
-            reason: Reason = "quantity" if indexes else "line"
-            former_piece = None
-            if not indexes and (predecessors := self._predecessors(piece)):
+            reason: Reason
+            priced_piece = None
+            if indexes:
+                reason = "quantity"
+            elif predecessors := self._predecessors(piece):
                 reason = "configuration"
-                indexes = predecessors[:1]
-                former_piece = self.lines[indexes[0]].piece
+                indexes = [predecessors[0]]
+                priced_piece = self.lines[predecessors[0]].piece
+            else:
+                reason = "line"
             for index in indexes:
                 self.unreported.pop(index, None)
             yield OpenPrice(
@@ -106,7 +116,7 @@ class _PriceCheck:
                 name=self.lines[indexes[0]].name if indexes else "",
                 piece=piece,
                 lines=tuple(indexes),
-                priced_piece=former_piece,
+                priced_piece=priced_piece,
                 in_offer=self._quantity(indexes),
                 in_plan=count,
             )
@@ -193,7 +203,8 @@ def _find_quantity_mismatches(lines: Sequence[Price], key: str, plan: Plan) -> I
     not reported as long as their quantities add up to the plan's count.
     """
     for index, price in enumerate(lines):
-        if price.counts in (None, DESIGN) or (price.piece and not price.is_extra):
+        is_checked_by_item = price.piece and not price.is_extra
+        if price.counts in (None, DESIGN) or is_checked_by_item:
             continue
         in_offer = price.quantity.get(key, 0)
         # The client's own servers also need work, licenses and support.
@@ -201,7 +212,8 @@ def _find_quantity_mismatches(lines: Sequence[Price], key: str, plan: Plan) -> I
         similar_lines = (
             line for line in lines if line.counts == price.counts and line.piece == price.piece
         )
-        if in_plan not in (in_offer, sum(line.quantity.get(key, 0) for line in similar_lines)):
+        in_similar_lines = sum(line.quantity.get(key, 0) for line in similar_lines)
+        if in_plan not in (in_offer, in_similar_lines):
             yield OpenPrice(
                 key=key,
                 reason="quantity",
@@ -217,25 +229,25 @@ def with_open_lines(
 ) -> Offer:
     """Return the offer for display, with an unpriced line for each entry in ``missing_prices``.
 
-    ``missing_prices`` lists the missing or outdated prices. Each added line has the quantity from
-    the plan. ``line_of`` returns a line with the name and unit for a hardware or license item.
+    The affected option is taken out of its outdated lines, and gets the plan's quantity in the new
+    line instead. ``line_of`` returns a line with the name and unit for an item.
     """
     lines = list(offer.prices or ())
-    added: dict[Piece | tuple[int, ...], Price] = {}
+    # Options share a new line if it is for the same item or, without one, replaces the same line.
+    new_lines: dict[Piece | tuple[int, ...], Price] = {}
     for open_price in missing_prices:
-        if open_price.reason in ("price", "work"):
+        if open_price.reason in ("price", "work"):  # The line exists already, or is not an item.
             continue
-        line = line_of(open_price.piece) if open_price.piece else lines[open_price.lines[0]]
+        template = line_of(open_price.piece) if open_price.piece else lines[open_price.lines[0]]
         for index in open_price.lines:
-            lines[index] = replace(
-                lines[index], quantity=_without(lines[index].quantity, open_price.key)
-            )
-        line_key = open_price.piece or open_price.lines
-        quantity = added[line_key].quantity if line_key in added else {}
-        quantity = {**quantity, open_price.key: open_price.in_plan or open_price.in_offer}
-        added[line_key] = replace(line, unit_price_cents=None, quantity=quantity)
-    return replace(offer, prices=(*lines, *added.values()))
+            lines[index] = _without_option(lines[index], open_price.key)
+        identity = open_price.piece or open_price.lines
+        quantities = dict(new_lines[identity].quantity) if identity in new_lines else {}
+        quantities[open_price.key] = open_price.in_plan or open_price.in_offer
+        new_lines[identity] = replace(template, unit_price_cents=None, quantity=quantities)
+    return replace(offer, prices=(*lines, *new_lines.values()))
 
 
-def _without(quantity: Mapping[str, float], key: str) -> dict[str, float]:
-    return {name: number for name, number in quantity.items() if name != key}
+def _without_option(line: Price, key: str) -> Price:
+    quantities = {option: count for option, count in line.quantity.items() if option != key}
+    return replace(line, quantity=quantities)

@@ -25,8 +25,9 @@ def mark_if_owned(
     """
     if device is None or not device.owned:
         return line
-    subjects = (guess.subject for guess in guessed_hardware(plan) if guess.topic in topics)
-    is_guessed = any(not subject or names_in(subject)[-1] == device.name for subject in subjects)
+    # A guess has the path of its device, such as "nodes/HV01", or "" if it is about all switches.
+    paths = (guess.subject for guess in guessed_hardware(plan) if guess.topic in topics)
+    is_guessed = any(path == "" or names_in(path)[-1] == device.name for path in paths)
     remark = ""
     if is_guessed:
         remark = GUESSED

@@ -41,7 +41,11 @@ MIGRATION_WORDS = re.compile(r"(?<!live )migrat|\b[PV]2V\b", re.IGNORECASE)
 
 @dataclass(frozen=True, slots=True)
 class Work:
-    """A type of work. Standard phases have its ``clauses``, and users' texts its ``keywords``."""
+    """A type of work, and the three ways to recognize it in an offer.
+
+    A phase may be marked with its ``kind``, or use one of its ``clauses`` (standard texts). A phase
+    or service that a user worded may match the regular expression ``keywords``.
+    """
 
     clauses: tuple[Clause, ...]
     keywords: str
@@ -93,9 +97,10 @@ def default_payments(plans: Mapping[str, Plan]) -> tuple[Payment, ...]:
 
 def migrates(offer: Offer, plans: Mapping[str, Plan]) -> bool:
     """Return whether the project migrates existing VMs instead of creating new ones."""
+    describes_current_environment = offer.situation not in (None, Situation())
     return (
         _is_planned_as_migration(offer, plans)
-        or offer.situation not in (None, Situation())
+        or describes_current_environment
         or any(map(MIGRATION_WORDS.search, _services(offer)))
         or any(map(_promises_migration, offer.phases or ()))
     )
@@ -130,12 +135,11 @@ def with_vm_phase(
 ) -> tuple[Phase, ...]:
     """Return ``phases`` with the default phase for VMs as a migration or as a deployment."""
     old, new = (DEPLOYMENT, MIGRATION) if migrates(offer, plans) else (MIGRATION, DEPLOYMENT)
-    return tuple(
-        replace(phase, name=new.name, result=new.result, kinds=new.kinds)
-        if _clauses(phase) == _clauses(old)
-        else phase
-        for phase in phases
-    )
+    new_phases = list(phases)
+    for index, phase in enumerate(phases):
+        if _clauses(phase) == _clauses(old):
+            new_phases[index] = replace(phase, name=new.name, result=new.result, kinds=new.kinds)
+    return tuple(new_phases)
 
 
 def _clauses(phase: Phase) -> tuple[Clause | None, Clause | None]:
@@ -149,9 +153,11 @@ def _promises_migration(phase: Phase) -> bool:
     """
     if _clauses(phase) == _clauses(MIGRATION):
         return any(phase.days.values())
-    name = clause_of(phase.name)
-    is_named = name is Clause.MIGRATION if name else "migration" in infer_phase_kinds(phase.name)
-    return is_named or phase.is_for("migration")
+    if phase.is_for("migration"):
+        return True
+    if standard_name := clause_of(phase.name):
+        return standard_name is Clause.MIGRATION
+    return "migration" in infer_phase_kinds(phase.name)
 
 
 def _services(offer: Offer) -> list[str]:

@@ -50,53 +50,53 @@ class Sale:
 
     def differences(self) -> Iterator[str]:
         """Yield a sentence for each item whose number differs between the order and the design."""
-        planned: Counter[Piece | None] = Counter()
+        planned_counts: Counter[Piece] = Counter()
         for piece, count in pieces(self.plan).items():
-            planned[self._sold_as(piece)] += count
-        sold = {
-            price.piece: price
-            for price in self.lines
-            if price.piece and not (price.piece.lacks or price.piece.owned)
+            if accepted_piece := self._accepted_as(piece):
+                planned_counts[accepted_piece] += count
+        line_by_piece = {
+            line.piece: line
+            for line in self.lines
+            if line.piece and not (line.piece.lacks or line.piece.owned)
         }
-        changed_kinds = set()
-        for piece, line in sold.items():
+        reported_kinds: set[str] = set()
+        for piece, line in line_by_piece.items():
             accepted = sum(price.quantity[self.key] for price in self.lines if price.piece == piece)
-            if accepted != planned[piece]:
-                changed_kinds.add(piece.kind)
+            if accepted != planned_counts[piece]:
+                reported_kinds.add(piece.kind)
                 yield (
                     f"The client accepted {number(accepted)} {TIMES} {line.name}, but the design "
-                    f"has {planned[piece] or 'none'} of these."
+                    f"has {planned_counts[piece] or 'none'} of these."
                 )
-        if self._manual_lines:  # a line that was entered manually may cover anything
-            return
+        if not self._manual_lines:  # A line that was entered manually may cover anything.
+            yield from self._describe_missing_items(reported_kinds)
+
+    def _describe_missing_items(self, reported_kinds: set[str]) -> Iterator[str]:
+        """Yield a sentence for each item that only the design has.
+
+        ``reported_kinds`` are skipped, so that replacing a server, for example, is one difference.
+        """
         for material in bill_of_materials(self.plan):
-            is_unsold = material.piece and not (
-                material.piece.kind in changed_kinds or self._sold_as(material.piece)
-            )
-            if is_unsold and material.quantity:
-                yield (
-                    f"The accepted order does not include {material.quantity} {TIMES} "
-                    f"{material.item}."
-                )
+            piece, quantity = material.piece, material.quantity
+            if piece is None or piece.kind in reported_kinds:
+                continue
+            if quantity and self._accepted_as(piece) is None:
+                yield f"The accepted order does not include {quantity} {TIMES} {material.item}."
 
     @property
     def _manual_lines(self) -> list[Price]:
         return [price for price in self.lines if price.piece is None]
 
-    def _sold_as(self, piece: Piece) -> Piece | None:
-        """Return the accepted item for one in the design, which may have been named since."""
-        sold = {price.piece for price in self.lines}
-        return next(
-            (
-                candidate
-                for candidate in (piece, *unnamed_pieces(self.plan, piece))
-                if candidate in sold
-            ),
-            None,
-        )
+    def _accepted_as(self, piece: Piece) -> Piece | None:
+        """Return the accepted item for one in the design, even if its model was filled in later."""
+        accepted_pieces = {price.piece for price in self.lines}
+        for candidate in (piece, *unnamed_pieces(self.plan, piece)):
+            if candidate in accepted_pieces:
+                return candidate
+        return None
 
     def _with_owned(self, line: Material) -> Material:
-        piece = line.piece and self._sold_as(line.piece)
+        piece = line.piece and self._accepted_as(line.piece)
         owned = sum(price.owned or 0 for price in self.lines if piece and price.piece == piece)
         if not owned:
             return line

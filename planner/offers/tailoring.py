@@ -80,21 +80,26 @@ class Tailoring:
         if clause is None:
             return text
         for change in self.changes:
-            clause = change.get(clause, clause) if clause else None
-        return clause.value if clause else None
+            replacement = change.get(clause, clause)
+            if replacement is None:
+                return None
+            clause = replacement
+        return clause.value
 
     def apply(self, offer: Offer) -> Offer:
         def without_omitted(texts: tuple[str, ...]) -> tuple[str, ...]:
             return tuple(filter(self.printed, texts))
 
         duties = offer.duties
+        if duties:
+            duties = Duties(
+                provider=without_omitted(duties.provider), client=without_omitted(duties.client)
+            )
+        # A list that is None has to stay None, because it then gets the default entries.
         offer = replace(
             offer,
             goals=offer.goals and tuple(goal for goal in offer.goals if self.printed(goal.goal)),
-            duties=duties
-            and Duties(
-                provider=without_omitted(duties.provider), client=without_omitted(duties.client)
-            ),
+            duties=duties,
             assumptions=offer.assumptions and without_omitted(offer.assumptions),
             exclusions=offer.exclusions and without_omitted(offer.exclusions),
         )
@@ -111,11 +116,19 @@ def tailor(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     offer = tailoring.apply(offer)
     if ALL_HARDWARE_OWNED in tailoring.changes:
         offer = replace(offer, hardware_support_years=None)
-    excluded = offer.exclusions or ()
-    user_texts = own_texts((*(offer.duties or Duties()).provider, *excluded))
-    if NO_MIGRATION in tailoring.changes and not any(map(MIGRATION_WORDS.search, user_texts)):
-        return replace(offer, exclusions=(*dict.fromkeys((Clause.NO_MIGRATION.value, *excluded)),))
+    if NO_MIGRATION in tailoring.changes:
+        offer = _exclude_migration(offer)
     return offer
+
+
+def _exclude_migration(offer: Offer) -> Offer:
+    """Make the migration the first exclusion, unless a user's duty or exclusion mentions it."""
+    exclusions = offer.exclusions or ()
+    provider_duties = offer.duties.provider if offer.duties else ()
+    if any(MIGRATION_WORDS.search(text) for text in own_texts(provider_duties + exclusions)):
+        return offer
+    exclusions = (Clause.NO_MIGRATION.value, *exclusions)
+    return replace(offer, exclusions=tuple(dict.fromkeys(exclusions)))
 
 
 def _changes_for_work(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:
@@ -129,7 +142,7 @@ def _changes_for_work(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Chang
     if not migrates(offer, plans):
         yield NEW_VMS
     elif not (is_existing or offer.migration or MIGRATING.is_in(offer)):
-        yield NO_MIGRATION
+        yield NO_MIGRATION  # The client has VMs to migrate, but the offer does not sell that work.
 
 
 def _changes_for_hardware(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:

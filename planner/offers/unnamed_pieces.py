@@ -25,16 +25,14 @@ def unnamed_pieces(plan: Plan, piece: Piece) -> Iterator[Piece]:
     for cluster, cluster_plan in clusters_of(plan):
         if piece.cluster not in ("", cluster):
             continue
-        if match := next(
-            (part for part in hardware(cluster_plan) if part.piece == plain_piece), None
-        ):
-            yield from (
-                replace(variant, cluster=piece.cluster)
-                for variant in _variants(cluster_plan, match)
-            )
+        matches = (part for part in hardware(cluster_plan) if part.piece == plain_piece)
+        if first_match := next(matches, None):
+            for variant in _variants(cluster_plan, first_match):
+                yield replace(variant, cluster=piece.cluster)
 
 
 def _variants(plan: Plan, item: Hardware) -> Iterator[Piece]:
+    """Yield an item with fewer names. ``piece.model`` has the vendor, unlike ``device.model``."""
     piece, device = item.piece, item.device
     if isinstance(device, Switch):
         yield switch_piece(plan, replace(device, model=None))
@@ -46,18 +44,18 @@ def _variants(plan: Plan, item: Hardware) -> Iterator[Piece]:
         yield from (replace(piece, model=model) for model in (device.model or "", ""))
     elif isinstance(device, Node):
         models = dict.fromkeys((piece.model, device.model or "", ""))
-        for model, processor, inside in product(
-            models, (piece.processor, ""), _adapter_variants(device)
-        ):
+        processors = (piece.processor, "")
+        for model, processor, inside in product(models, processors, _adapter_variants(device)):
             yield replace(piece, model=model, processor=processor, inside=inside)
 
 
 def _adapter_variants(node: Node) -> Iterator[tuple[str, ...]]:
     """Yield a server's adapters as they are, without one of their models, and without all."""
     models = sorted({port.model for port in ports(node) if port.model})
-    for unset in ([], *([model] for model in models), models):
-        nics = _without_models(node.nics, unset)
-        hbas = _without_models(node.hbas, unset)
+    single_models = [[model] for model in models]
+    for models_to_clear in ([], *single_models, models):
+        nics = _without_models(node.nics, models_to_clear)
+        hbas = _without_models(node.hbas, models_to_clear)
         yield server_piece(replace(node, nics=nics, hbas=hbas)).inside
 
 
