@@ -90,7 +90,7 @@ def cluster_loads(plan: Plan) -> tuple[ClusterLoad, ...]:
 
 
 def _cluster_loads(plan: Plan) -> Iterator[ClusterLoad]:
-    unlimited = without_ratio(plan)
+    without_vcpu_limit = without_ratio(plan)
     for down in range(min(MAX_DOWN + 1, len(plan.nodes))):
         tolerance = placement_tolerance(plan, down)
         memory = _usage(tolerance.vms_gib, tolerance.needed_gib, tolerance.available_gib)
@@ -106,8 +106,10 @@ def _cluster_loads(plan: Plan) -> Iterator[ClusterLoad]:
         vcpus = processors_with_nodes_down(plan, down)
         cpu = _usage(vcpus.vcpus, vcpus.needed, vcpus.room)
         left_out = len(tolerance.placement.not_placed)
-        is_slower = left_out and cpu and not offline and placement_tolerance(unlimited, down).fits
-        yield ClusterLoad(down, memory, cpu, left_out, offline, bool(is_slower))
+        is_only_slower = False
+        if left_out and cpu and not offline:
+            is_only_slower = bool(placement_tolerance(without_vcpu_limit, down).fits)
+        yield ClusterLoad(down, memory, cpu, left_out, offline, is_only_slower)
 
 
 def load_after_site_loss(plan: Plan) -> ClusterLoad | None:
@@ -127,10 +129,10 @@ def load_after_site_loss(plan: Plan) -> ClusterLoad | None:
 
 def site_lacks_only_cpu(plan: Plan) -> bool:
     """Return whether the loss of a site exceeds the limit for vCPUs, but no other capacity."""
-    return not _fits_any_site(plan) and _fits_any_site(without_ratio(plan))
+    return not _fits_after_site_loss(plan) and _fits_after_site_loss(without_ratio(plan))
 
 
-def _fits_any_site(plan: Plan) -> bool:
+def _fits_after_site_loss(plan: Plan) -> bool:
     loss = worst_site_loss(plan)
     return loss is None or loss.fits
 
@@ -147,8 +149,10 @@ def storage_shortage(plan: Plan) -> Shortage:
             allocated_gib = sum(volume.size_gib or 0 for volume in volumes[array.name.casefold()])
             if allocated_gib > array.usable_gib:
                 return Shortage.TODAY
-    # Disks without a volume count only as part of the overall total, which follows their own entry.
-    spaces = (*volume_spaces(plan), *unplaced_spaces(plan)[1:])
+    # ``unplaced_spaces`` lists the disks that have no volume, and then the total of all disks and
+    # volumes. Only that total shows whether they fit.
+    overall_total = unplaced_spaces(plan)[1:]
+    spaces = (*volume_spaces(plan), *overall_total)
     return max(map(_shortage, spaces), default=Shortage.NONE)
 
 

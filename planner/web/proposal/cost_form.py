@@ -1,6 +1,6 @@
 """The form for the assumptions and prices of the cost comparison."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from django import forms
@@ -144,7 +144,7 @@ class CostForm(forms.Form):
         price = settings.prices.get(key)
         self.fields[key] = amount_field(
             f"Price for {ITEMS[key].title}",
-            price.amount if price and price.currency == settings.currency else None,
+            self._shown_amount(price) if price else None,
             maximum=1_000_000_000,
             required=False,
         )
@@ -196,15 +196,28 @@ class CostForm(forms.Form):
         These are the assumptions, the prices and the lines excluded from the cost comparison. Call
         ``is_valid()`` first.
         """
-        values = self.cleaned_data
-        prices = dict(current.costs.prices)
+        assumptions = {name: self.cleaned_data[name] for name in ASSUMPTIONS}
+        end_date = assumptions.pop("vmware_ends")  # It is stored with the waves, not the costs.
+        waves = current.waves
+        if "vmware_ends" in self.data:  # a form from before this field existed keeps the date
+            waves = replace(waves, vmware_ends=end_date)
+        costs = replace(
+            current.costs,
+            prices=self._entered_prices(current.costs.prices),
+            left_out=self._excluded_lines(current.costs.left_out),
+            **assumptions,
+        )
+        return replace(current, waves=waves, costs=costs)
+
+    def _entered_prices(self, old_prices: Mapping[str, Price]) -> dict[str, Price]:
+        """Return the prices to store. An unchanged one is kept, and a cleared one is removed."""
+        prices = dict(old_prices)
         currency = self.costs.settings.currency
         for key in self.items:
-            amount = values[key]
-            source = values[f"{key}_source"]
+            amount = self.cleaned_data[key]
+            source = self.cleaned_data[f"{key}_source"]
             old_price = prices.pop(key, None)
-            old_amount = old_price.amount if old_price and old_price.currency == currency else None
-            if old_price and (amount, source) == (old_amount, old_price.source):
+            if old_price and amount == self._shown_amount(old_price) and source == old_price.source:
                 prices[key] = old_price
             elif amount is not None:
                 prices[key] = Price(
@@ -217,14 +230,17 @@ class CostForm(forms.Form):
                     kind="quote",
                     confirmed=True,
                 )
-        changes = {name: values[name] for name in ASSUMPTIONS}
-        ends = changes.pop("vmware_ends")
-        if "vmware_ends" in self.data:  # a form from before this field existed keeps the date
-            current = replace(current, waves=replace(current.waves, vmware_ends=ends))
-        left_out = {*current.costs.left_out, *self.data.get("leave-out", "").split()}
-        left_out -= {self.data.get("compare")}
-        changes["left_out"] = tuple(key for key in LINES if key in left_out)
-        return replace(current, costs=replace(current.costs, prices=prices, **changes))
+        return prices
+
+    def _shown_amount(self, price: Price) -> float | None:
+        """Return the amount for a price's field, which stays empty for another currency."""
+        return price.amount if price.currency == self.costs.settings.currency else None
+
+    def _excluded_lines(self, old_keys: Iterable[str]) -> tuple[str, ...]:
+        """Apply a click on Exclude, which posts "leave-out", or Include, which posts "compare"."""
+        excluded_keys = {*old_keys, *self.data.get("leave-out", "").split()}
+        included_key = self.data.get("compare")
+        return tuple(key for key in LINES if key in excluded_keys and key != included_key)
 
 
 @dataclass(frozen=True, slots=True)

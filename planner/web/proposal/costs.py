@@ -12,7 +12,6 @@ from planner.documents.proposal.hardware_prices import as_planned, with_pieces
 from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
 from planner.offers.move_costs import OFFERED, move_costs, pays_off_in_month, totals
-from planner.offers.open_prices import OpenPrice
 from planner.offers.schema import MoveCost, Offer
 from planner.services.move_overview import costs_in, running_costs
 from planner.services.moves import stored_move
@@ -66,8 +65,9 @@ class Period:
 class Comparison:
     """The costs of staying on VMware and of migrating, prepared for the proposal page.
 
-    It prices the accepted order, or else the open option, which becomes ``offer.best``. ``open``
-    lists the prices that this option still lacks.
+    It prices the accepted order, or else the option in the URL. The calculations always price an
+    offer's recommended option (``offer.best``), so ``offer`` is a copy that recommends this one,
+    and ``recommended`` is the real recommendation. ``open`` lists the prices that are missing.
     """
 
     def __init__(
@@ -200,8 +200,8 @@ def _offer_and_plans(
 ) -> tuple[Offer, dict[str, Plan]]:
     """Return the offer (the proposal's data) and the plan of each of its options.
 
-    If there is no saved offer, one for the open option is created in memory. While the plan has no
-    nodes, that new offer uses the servers found by sizing.
+    If there is no saved offer, one for the option in the URL is created in memory. While the plan
+    has no nodes, that new offer uses the servers found by sizing.
     """
     row = opened.row
     if stored := current_offer(row):
@@ -221,15 +221,11 @@ def _offer_and_plans(
 def _as_designed(offer: Offer, plans: dict[str, Plan]) -> tuple[Offer, tuple[str, ...]]:
     """Return the offer for the current designs, and the prices that ``offer.best`` lacks."""
     language = LANGUAGES["en"]
-    offer, open_prices = as_planned(
-        with_pieces(offer, plans, language.texts), plans, language.texts
-    )
-    prices_of_best: list[OpenPrice] = [
-        open_price for open_price in open_prices if open_price.key == offer.best
-    ]
-    return offer, tuple(
-        language.open_price(replace(offer, options=()), open_price) for open_price in prices_of_best
-    )
+    offer = with_pieces(offer, plans, language.texts)
+    offer, open_prices = as_planned(offer, plans, language.texts)
+    without_options = replace(offer, options=())  # so that no text starts with "Option A:"
+    missing = [price for price in open_prices if price.key == offer.best]
+    return offer, tuple(language.open_price(without_options, price) for price in missing)
 
 
 def _round_to_currency_units(cents: int | None) -> int | None:

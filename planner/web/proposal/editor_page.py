@@ -228,19 +228,19 @@ class ShownOption:
     suits: BoundField
 
 
-def _present_option(option: Option, saved_draft: Draft, editor: OfferEditor) -> ShownOption:
+def _present_option(option: Option, base_draft: Draft, editor: OfferEditor) -> ShownOption:
     key = option.key
     form = editor.form
-    plan = saved_draft.rows.get(key)
-    verdict = report_of(plan, saved_draft.plans[key]).verdict if plan else ""
+    plan = base_draft.rows.get(key)
+    verdict = report_of(plan, base_draft.plans[key]).verdict if plan else ""
     is_best = key == editor.stored.best
     names = {
         printed_option.key: printed_option.name
-        for printed_option in saved_draft.prepared.proposal.offer.options
+        for printed_option in base_draft.prepared.proposal.offer.options
     }
     title = names.get(key) or (plan.title if plan else "")
-    if saved_draft.clusters:
-        title = and_list(saved_draft.clusters)
-        verdict = saved_draft.prepared.proposal.facts[key].report.verdict
+    if base_draft.clusters:
+        title = and_list(base_draft.clusters)
+        verdict = base_draft.prepared.proposal.facts[key].report.verdict
     inputs = form[f"name_{key}"], form[f"suits_{key}"]
     return ShownOption(key, title, plan, verdict, is_best, *inputs)

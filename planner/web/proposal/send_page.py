@@ -11,7 +11,7 @@ from planner.documents.proposal.english.migration import wave_schedule
 from planner.documents.proposal.english.summary import title as default_title
 from planner.documents.proposal.english.words import has_cents, money, percent
 from planner.documents.proposal.preparation import missing_days_remarks
-from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review, User
+from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review, Revision, User
 from planner.offers.clusters import clusters_of
 from planner.offers.prices import total
 from planner.services import approval
@@ -89,29 +89,29 @@ def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
     row = opened.row
     proposal = load_proposal(request, opened)
     status = None if opened.is_guest else status_of(row.project)
-    is_sold = status is not None and "accepted" in status.dates
+    is_accepted = status is not None and "accepted" in status.dates
     context: dict[str, object] = {
         "row": row,
         "plan": opened.plan,
         "proposal": proposal,
         "status": status,
-        "is_sold": is_sold,
+        "is_sold": is_accepted,
         "is_unsent": status is not None and next_stage(status) == "sent",
         "may_release": Action.RELEASE in (opened.team_may if proposal else opened.may),
         "open": list(hurdles(proposal.draft) if proposal else _open_points(opened)),
         "releases": visible_releases(row, for_guest=opened.is_guest),
-        **_approval(request, opened, proposal, is_sold=is_sold),
+        **_approval(request, opened, proposal, is_accepted=is_accepted),
     }
     if proposal is None or status is None:
         return context
-    context |= _contents(proposal, status, is_sold=is_sold)
+    context |= _contents(proposal, status, is_accepted=is_accepted)
     context |= _sending(request, opened, proposal)
     is_reviewer = context["mine"] is not None
-    needs_sending = not (is_sold or context["up_to_date"] or context["job"])
+    needs_sending = not (is_accepted or context["up_to_date"] or context["job"])
     if is_reviewer or needs_sending:
         context |= _proofreading(request, row, proposal.draft)
     migration = proposal.draft.prepared.proposal.offer.migration
-    if migration and not is_sold:
+    if migration and not is_accepted:
         context["waves"] = tuple(wave_schedule(migration))
     return context
 
@@ -128,35 +128,35 @@ def _proofreading(request: PageRequest, row: PlanRow, draft: Draft) -> dict[str,
     return context
 
 
-def _contents(proposal: Proposal, status: ProjectStatus, *, is_sold: bool) -> dict[str, object]:
+def _contents(proposal: Proposal, status: ProjectStatus, *, is_accepted: bool) -> dict[str, object]:
     """Return the options and dates of the draft, or of the version that the client accepted."""
     current_draft = proposal.draft
-    accepted = released_offer(proposal.first) if is_sold else None
-    offer = accepted or current_draft.prepared.proposal.offer
+    accepted_offer = released_offer(proposal.first) if is_accepted else None
+    offer = accepted_offer or current_draft.prepared.proposal.offer
     totals = current_draft.prepared.proposal.totals
-    marked_key = status.option if is_sold else offer.best
-    state = "Accepted" if is_sold else "Recommended"
+    marked_key = status.option if is_accepted else offer.best
+    state = "Accepted" if is_accepted else "Recommended"
     options = []
     for option in offer.options:
-        cents = total(offer, option.key) if accepted else totals[option.key]
-        plans = (
-            clusters_of(current_draft.plans[option.key])
-            if option.key in current_draft.plans
-            else ()
-        )
-        parts = (summaries.nodes, summaries.storage)
+        cents = total(offer, option.key) if accepted_offer else totals[option.key]
+        design = []
+        if option.key in current_draft.plans:
+            for _, plan in clusters_of(current_draft.plans[option.key]):
+                design += [summaries.nodes(plan).line, summaries.storage(plan).line]
         options.append(
             OfferedOption(
                 key=option.key,
                 name=option.name or "",
                 row=current_draft.rows.get(option.key),
-                design=[part(plan).line for _, plan in plans for part in parts],
+                design=design,
                 price="" if cents is None else money(cents, offer.currency, exact=has_cents(offer)),
                 state=state if option.key == marked_key and len(offer.options) > 1 else "",
             )
         )
     discount = percent(offer.discount_percent) if offer.discount_percent else ""
-    title = offer.title or ("" if accepted else default_title(current_draft.prepared.proposal))
+    title = offer.title or ""
+    if not title and not accepted_offer:
+        title = default_title(current_draft.prepared.proposal)
     return {"offer": offer, "title": title, "options": options, "discount": discount}
 
 
@@ -169,10 +169,11 @@ def _sending(request: PageRequest, opened: OpenedPlan, proposal: Proposal) -> di
     may_share = Action.SHARE in opened.team_may
     links = list(client_links(proposal.first)) if may_share and newest else []
     has_failed = job is not None and job.reason and job.options["number"] == number
+    open_job = job if job and job.is_open else None
     return {
-        "job": job if job and job.is_open else None,
+        "job": open_job,
         "failed": job if has_failed else None,
-        "worker": not job or not job.is_open or live_workers().exists(),
+        "worker": open_job is None or live_workers().exists(),
         "newest": newest,
         "number": number,
         "up_to_date": newest if newest and is_up_to_date(newest, proposal.draft) else None,
@@ -191,15 +192,19 @@ def pending_reviews(opened: OpenedPlan) -> QuerySet[Review]:
 
 
 def _approval(
-    request: PageRequest, opened: OpenedPlan, proposal: Proposal | None, *, is_sold: bool
+    request: PageRequest, opened: OpenedPlan, proposal: Proposal | None, *, is_accepted: bool
 ) -> dict[str, object]:
     """Return the reviews of the proposal, or of the plan if there is no proposal left to send."""
     row = opened.row
     user = request.user
-    unsold = None if is_sold else proposal
-    with_prices = unsold is not None
-    revision = unsold.revision if unsold else row.revisions.get(number=row.version)
-    versions = unsold.draft.versions if unsold else None
+    revision: OfferRevision | Revision
+    if proposal and not is_accepted:
+        revision = proposal.revision
+        versions = proposal.draft.versions
+    else:
+        revision = row.revisions.get(number=row.version)
+        versions = None
+    with_prices = isinstance(revision, OfferRevision)
     reviews = approval.latest_reviews(revision, versions)
     approvals = approval.approvals(revision, versions)
     readable = approval.all_reviews(row, guest=user if opened.is_guest else None)

@@ -93,14 +93,16 @@ def tab_links(opened: OpenedPlan, current: str) -> list[TabLink]:
         pages.append(("order", "Accepted order", "plan-proposal"))
     if has_offer:
         pages += [(tab.slug, tab.title, f"plan-proposal-edit-{tab.slug}") for tab in tabs]
-    marks = {current: "page"}
+    aria_current = {
+        current: "page"
+    }  # by slug; "true" marks the parent of a page that is not listed
     if has_cost_source(opened.row):
         pages.append(("costs", "Cost comparison", "plan-proposal-costs"))
     elif current == "costs":
-        marks = {"prices" if has_offer else "start": "true"}
+        aria_current = {"prices" if has_offer else "start": "true"}
     if has_offer:
         pages.append(("send", "Versions" if has_order else "Send", "plan-proposal-send"))
     return [
-        TabLink(slug, title, reverse(route, args=[option.code]), marks.get(slug, ""))
+        TabLink(slug, title, reverse(route, args=[option.code]), aria_current.get(slug, ""))
         for slug, title, route in pages
     ]

@@ -28,7 +28,7 @@ class PrintedWording:
         tailoring = tailoring_for(replace(current, phases=phases), plans)
         printed = {text: tailoring.printed(text) for _, text in standard_fields(stored)}
         self.omitted = {text for text, new in printed.items() if new is None}
-        self.general = {new: text for text, new in printed.items() if new}
+        self.stored_by_printed = {new: text for text, new in printed.items() if new}
         self.shown = replace(tailoring.apply(stored), phases=phases)
 
     def to_store(self, edited: Offer) -> Offer:
@@ -37,13 +37,15 @@ class PrintedWording:
         Edited phases keep the wording shown, because days of work in a phase called Migration would
         turn a deployment into a migration.
         """
-        offer = map_standard_texts(edited, lambda _, text: self.general.get(text, text))
+        offer = map_standard_texts(edited, lambda _, text: self.stored_by_printed.get(text, text))
+        offer = replace(self._with_omitted(offer), phases=edited.phases)
+        # A field that the user did not edit goes back exactly as it was stored.
         unchanged = {
             field.name: getattr(self.stored, field.name)
             for field in fields(Offer)
             if getattr(edited, field.name) == getattr(self.shown, field.name)
         }
-        return replace(replace(self._with_omitted(offer), phases=edited.phases), **unchanged)
+        return replace(offer, **unchanged)
 
     def _with_omitted(self, offer: Offer) -> Offer:
         """Add the stored texts that the editor did not show, except to lists that were cleared."""

@@ -19,8 +19,8 @@ def adapters(nodes: Collection[Node]) -> str:
     Ports are counted only if the count is certain and the same for every server.
     """
     descriptions = set(map(_counted_ports, nodes))
-    if len(descriptions) == 1 and all(descriptions):
-        spread = f". {SPREAD}" if all(map(_mixes_port_types, nodes)) else ""
+    if len(descriptions) == 1 and "" not in descriptions:
+        spread = f". {SPREAD}" if all(map(_spreads_port_types, nodes)) else ""
         return f"{descriptions.pop()}{spread}"
     kinds = []
     if any(node.nics for node in nodes):
@@ -30,12 +30,15 @@ def adapters(nodes: Collection[Node]) -> str:
     return and_list(kinds)
 
 
-def _mixes_port_types(node: Node) -> bool:
-    """Return whether redundancy depends on not ordering one card for each type of network port."""
-    cards_per_type = by_key((_port_type(nic), nic.card) for nic in node.nics).values()
-    return len(cards_per_type) > 1 and all(
-        None not in names and len({*names}) > 1 for names in cards_per_type
-    )
+def _spreads_port_types(node: Node) -> bool:
+    """Return whether a server has several types of network port, each on more than one card.
+
+    The text says so, because ordering one card for each type would lose that redundancy.
+    """
+    if any(nic.card is None for nic in node.nics):
+        return False
+    cards_by_type = by_key((_port_type(nic), nic.card) for nic in node.nics)
+    return len(cards_by_type) > 1 and all(len(set(cards)) > 1 for cards in cards_by_type.values())
 
 
 def _port_type(nic: Nic) -> tuple[float, bool]:
@@ -45,9 +48,9 @@ def _port_type(nic: Nic) -> tuple[float, bool]:
 
 def _counted_ports(node: Node) -> str:
     """List a server's ports by type, or return "" if their number or type is uncertain."""
-    is_shared = len(set(map(physical_port, ports(node)))) < len(ports(node))
+    shares_physical_ports = len(set(map(physical_port, ports(node)))) < len(ports(node))
     network = network_ports(node)
-    if is_shared or not network or not all(hba.kind for hba in node.hbas):
+    if shares_physical_ports or not network or not all(hba.kind for hba in node.hbas):
         return ""
     kinds = Counter(
         f"{gbps(hba.speed_gbps) if hba.speed_gbps else ''} {HBA_TYPES[hba.kind]} port".lstrip()

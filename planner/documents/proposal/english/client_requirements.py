@@ -1,4 +1,8 @@
-"""The proposal's tables of the client's objectives and requirements."""
+"""The proposal's tables of the client's objectives and requirements.
+
+A requirement's ``measure`` says what to check in the plan, such as "growth". A user can also answer
+a requirement manually, in which case its ``evidence`` becomes the answer's ``reason``.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -64,18 +68,18 @@ def _answer_cell(answered: AnsweredRequirement, facts: Facts) -> TableCell:
 
 def _verdict(answered: AnsweredRequirement, facts: Facts) -> str:
     """Return a label, such as "Not met", for how far an option meets a client requirement."""
-    has_conditions = _conditions(answered, facts) or _proviso(answered, facts)
+    has_conditions = _recovery_conditions(answered, facts) or _site_conditions(answered, facts)
     return "Met with conditions" if has_conditions else answered.answer.title
 
 
-def _proviso(answered: AnsweredRequirement, facts: Facts) -> str:
+def _site_conditions(answered: AnsweredRequirement, facts: Facts) -> str:
     """Return a clause with the conditions for a requirement that is met by a site failover."""
     if not (answered.answer.is_met and answered.answer.needs_site_failover):
         return ""
     return site_proviso(*(cluster.plan for _, cluster in facts.clusters))
 
 
-def _conditions(answered: AnsweredRequirement, facts: Facts) -> str:
+def _recovery_conditions(answered: AnsweredRequirement, facts: Facts) -> str:
     """Describe what a requirement that is met needs in addition to the cluster, or return ""."""
     answer, requirement = answered.answer, answered.requirement
     is_calculated = requirement.measure == "recovery" and answer.reason != requirement.evidence
@@ -99,7 +103,7 @@ def _explain_answer(answered: AnsweredRequirement, facts: Facts) -> str:
         if requirement.measure:
             return "some details are still to be confirmed"
         return "this will be verified by testing"
-    if conditions := _conditions(answered, facts):
+    if conditions := _recovery_conditions(answered, facts):
         return conditions
     if answer.failure is not None:
         return _explain_failure(answered, answer.failure, facts)
@@ -108,7 +112,7 @@ def _explain_answer(answered: AnsweredRequirement, facts: Facts) -> str:
     if requirement.measure == "supported":
         no_issues = "our review against Microsoft's requirements found no support issues"
         return no_issues if answer.is_met else titles(facts, Level.UNSUPPORTED)
-    return ANSWERS[requirement.measure or "", answer.is_met] + _proviso(answered, facts)
+    return ANSWERS[requirement.measure or "", answer.is_met] + _site_conditions(answered, facts)
 
 
 def _explain_failure(answered: AnsweredRequirement, failure: FailureResult, facts: Facts) -> str:
@@ -125,7 +129,7 @@ def _explain_failure(answered: AnsweredRequirement, failure: FailureResult, fact
         text = f"{opening} {event}, {describe_user_impact(outcome, facts)}"
     else:
         text = describe_user_impact(outcome, facts, at_worst=True)
-    text += _proviso(answered, facts)
+    text += _site_conditions(answered, facts)
     if measure == "site_failure" and is_met and facts.site_loss and not facts.site_loss.fits:
         text += ", but the planned growth would require more capacity"
     return text

@@ -149,31 +149,36 @@ def _failure_row(proposal: Proposal, subject: str) -> Row | None:
     if not lines:
         return None
     label = sentence(FAILURES[subject])
-    harms = {key: harm(facts[key], subject) for key in facts}
-    # Describing each outcome for the same cluster leaves only the differences that users notice.
-    largest = max(lines, key=lambda key: facts[key].servers)
-    impacts = {key: describe_line(line, facts[largest]) for key, line in lines.items()}
+    # The wording varies with a cluster's size, as in "the other server" and "other servers".
+    # Wording every outcome for the largest option leaves only the differences that users notice.
+    largest = max((facts[key] for key in lines), key=lambda option: option.servers)
+    impacts = {key: describe_line(line, largest) for key, line in lines.items()}
     descriptions = {
         (impacts[key], describe_recovery(line, facts[key]), _is_slower(facts[key], subject))
         for key, line in lines.items()
     }
+    harms = {harm(option, subject) for option in facts.values()}
+    if len(descriptions) > 1 or len(harms) > 1:
+        return Row(label, _cells_per_option(facts, subject, impacts))
+    cell = _impact(largest, subject)
+    if len(lines) < len(facts):
+        cell = replace(cell, text=f"{cell.text} This applies to {options_named(list(lines))}.")
+    return Row(label, [cell])
 
-    is_common = len(descriptions) == 1 and len(set(harms.values())) == 1
-    if is_common:
-        cell = _impact(facts[largest], subject)
-        if len(lines) < len(facts):
-            cell = replace(cell, text=f"{cell.text} This applies to {options_named(list(lines))}.")
-        return Row(label, [cell])
 
-    # Where the wording is the same although the harm differs, a remark tells the options apart.
+def _cells_per_option(
+    facts: Mapping[str, Facts], subject: str, impacts: Mapping[str, str]
+) -> list[TableCell]:
+    """Return the cells, with a remark where ``impacts`` read alike but more VMs are affected."""
     cells = {key: _impact(facts[key], subject) for key in facts}
-    for key, line in lines.items():
-        same_wording = [other for other in lines if impacts[other] == impacts[key]]
+    harms = {key: harm(facts[key], subject) for key in facts}
+    for key, line in _lines_by_option(facts, subject).items():
+        same_wording = [other for other in impacts if impacts[other] == impacts[key]]
         better = [other for other in same_wording if harms[other].affects_fewer_vms(harms[key])]
         if better and not line.outcome.is_open:
             remark = f"More VMs are affected than in {options_named(better)}."
             cells[key] = replace(cells[key], text=f"{cells[key].text} {remark}")
-    return Row(label, list(cells.values()))
+    return list(cells.values())
 
 
 def _lines_by_option(facts: Mapping[str, Facts], subject: str) -> dict[str, FailureLine]:
@@ -186,8 +191,8 @@ def _impact(facts: Facts, subject: str) -> TableCell:
     if line is None:
         if subject == "storage" and has_pool(facts.plan):
             return TableCell("Not applicable, because the data is stored in the servers.")
-        is_place = subject in ("power", "rack", "site")  # which exists even if no plan names it
-        return TableCell("Not simulated." if is_place else "Not applicable.")
+        always_exists = subject in ("power", "rack", "site")  # even if the plan does not name it
+        return TableCell("Not simulated." if always_exists else "Not applicable.")
     recovery = describe_recovery(line, facts)
     if line.outcome.effect == UNNOTICED and not line.outcome.stops_live_migration:
         return TableCell(f"{sentence(recovery)}.")
@@ -219,12 +224,16 @@ def _memory(facts: Facts) -> str:
 def _loads(facts: Sequence[Facts]) -> Iterator[str]:
     """Yield each option's load with one server down, for every resource that limits an option."""
     loads = [option.load_with(servers_down=1) for option in facts]
-    is_cpu_bound = [bool(load.cpu and load.cpu.grown > load.memory.grown) for load in loads if load]
+    limiting_resources = {
+        "cpu" if load.cpu and load.cpu.grown > load.memory.grown else "memory"
+        for load in loads
+        if load
+    }
     for load in loads:
         parts = []
-        if load and not all(is_cpu_bound):
+        if load and "memory" in limiting_resources:
             parts.append(_load("memory", load.memory))
-        if load and load.cpu and any(is_cpu_bound):
+        if load and load.cpu and "cpu" in limiting_resources:
             parts.append(_load("CPU capacity", load.cpu))
         yield "; ".join(parts)
 

@@ -1,4 +1,8 @@
-"""Short statements about failures for the proposal's summary."""
+"""Short statements about failures for the proposal's summary.
+
+``facts.one_down`` is the outcome of the worst single-server failure. An outcome is open if it
+depends on values that the plan lacks.
+"""
 
 from planner.analysis.failures.effects import FAILOVER, OUTAGE, UNNOTICED
 from planner.core.vms import manually_started_vms

@@ -1,4 +1,8 @@
-"""Proposal chart and text on how much capacity remains after a failure and after growth."""
+"""Proposal chart and text on how much capacity remains after a failure and after growth.
+
+A ``ClusterLoad`` describes the cluster while ``down`` servers are unavailable. Its ``offline`` VMs
+are unavailable at today's load, and its ``left_out`` VMs do not fit after the planned growth.
+"""
 
 from collections.abc import Iterator
 
@@ -41,10 +45,11 @@ def headroom(facts: Facts, accent: str) -> Iterator[Block]:
 
 def capacity(facts: Facts) -> str:
     """Say what the servers and the storage are large enough for, if their sizes are known."""
-    servers = (
-        (_conclusion(facts), _site_conclusion(facts)) if facts.loads and facts.vm_count else ()
-    )
-    return " ".join(filter(None, (*servers, storage_warning(facts))))
+    sentences = []
+    if facts.loads and facts.vm_count:
+        sentences += [_conclusion(facts), _site_conclusion(facts)]
+    sentences.append(storage_warning(facts))
+    return " ".join(filter(None, sentences))
 
 
 def _row(name: str, load: ClusterLoad, facts: Facts) -> CapacityRow:
@@ -74,8 +79,10 @@ def _cpu_shortage(facts: Facts) -> str:
         return ""
     load = short[0]
     state = " with one server down" if load.down else ""
-    is_later = any(facts.plan.capacity.growth) and load.cpu is not None and load.cpu.today <= 1
-    when = " after the planned growth" if is_later else ""
+    is_only_after_growth = (
+        any(facts.plan.capacity.growth) and load.cpu is not None and load.cpu.today <= 1
+    )
+    when = " after the planned growth" if is_only_after_growth else ""
     return f"All VMs can run{state}, but they may be slower{when} because CPU capacity is limited."
 
 
@@ -164,6 +171,7 @@ def _site_conclusion(facts: Facts) -> str:
         is_storage = outcome.depends_on == "automatic_failover"
         subject = "the storage fails" if is_storage else "the VMs fail"
         return f"{text} We have yet to confirm that {subject} over automatically if {site} is lost."
-    if not outcome.is_survived or outcome.stopped > len(loss.today.left_out):
+    stops_vms_that_would_fit = outcome.stopped > len(loss.today.left_out)
+    if not outcome.is_survived or stops_vms_that_would_fit:
         return f"{text} Not all VMs fail over between sites automatically."
     return text

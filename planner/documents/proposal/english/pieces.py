@@ -38,22 +38,25 @@ def price_name(piece: Piece) -> str:
 
 
 def name_for_client(name: str, piece: Piece) -> str:
-    """Return what a proposal calls a price line, such as "Dell R660 server with 16 cores".
+    """Reword the start of a price line's ``name`` for the client, unless a user chose the name.
 
-    The stored ``name`` starts with the type of item, because it is a key in price lists. Whatever
-    follows that key is kept, and so is a name that a user chose instead.
+    A generated name starts with the type of item, because it is a key in price lists. For example,
+    "Server Dell R660, 16 cores, 256 GiB of memory" becomes "Dell R660 server with 16 cores and
+    256 GiB of memory". Any further details, after a comma or in parentheses, are kept.
     """
-    cluster = f"{piece.cluster}: " if piece.cluster else ""
-    key, *sizes = name_parts(piece)
+    old_start, *sizes = name_parts(piece)
+    new_start = old_start
     model = piece.model or (piece.type if piece.kind == "drive" else "")
-    title = key
     if model and (noun := NOUNS.get(piece.kind)):
-        title = model if model.casefold().endswith(f" {noun}") else f"{model} {noun}"
+        new_start = model if model.casefold().endswith(f" {noun}") else f"{model} {noun}"
     if piece.kind == "server" and piece.cores and piece.memory_gib:
-        key, title = ", ".join((key, *sizes)), f"{title} with {' and '.join(sizes)}"
-    if not f"{name},".startswith((f"{cluster}{key},", f"{cluster}{key} (")):
-        return name
-    return cluster + title + name.removeprefix(cluster + key)
+        old_start += f", {', '.join(sizes)}"
+        new_start += f" with {' and '.join(sizes)}"
+    if piece.cluster:
+        old_start = f"{piece.cluster}: {old_start}"
+        new_start = f"{piece.cluster}: {new_start}"
+    is_generated = name == old_start or name.startswith((f"{old_start},", f"{old_start} ("))
+    return new_start + name.removeprefix(old_start) if is_generated else name
 
 
 def price_names(pieces: Collection[Piece]) -> dict[Piece, str]:
@@ -148,9 +151,13 @@ def open_price(offer: Offer, price: OpenPrice) -> str:
 
     For example: "Option A: Server X: 6 in the proposal but 5 in the plan".
     """
-    name = price.name or (WORK if price.reason == "work" else "Day rate")
-    if (piece := price.piece) and (piece.lacks or price.priced_piece or not price.name):
-        name = price_name(piece)
+    piece = price.piece
+    if piece and (piece.lacks or price.priced_piece or not price.name):
+        name = price_name(piece)  # The line is missing, or may be named after another item.
+    elif price.name:
+        name = price.name
+    else:
+        name = WORK if price.reason == "work" else "Day rate"
     option = f"Option {price.key}: " if len(offer.keys) > 1 else ""
     return f"{option}{name}: {why_open(price) or NOT_PRICED}"
 
@@ -171,10 +178,10 @@ def why_open(price: OpenPrice) -> str:
         in_offer = number(price.in_offer) if price.in_offer else "none"
         in_plan = number(price.in_plan) if price.in_plan else "none"
         is_short = 0 < (price.in_offer or 0) < (price.in_plan or 0)
-        depends_on_vms = (
-            is_short and piece is not None and is_pack(piece) and "Standard" in piece.model
-        )
-        why = ", which allows for any planned failover and growth" if depends_on_vms else ""
+        depends_on_vms = piece is not None and is_pack(piece) and "Standard" in piece.model
+        why = ""
+        if is_short and depends_on_vms:
+            why = ", which allows for any planned failover and growth"
         return f"{in_offer} in the proposal but {in_plan} in the plan{why}"
     return ""
 

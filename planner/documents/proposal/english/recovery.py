@@ -30,11 +30,13 @@ def _is_built_in(plan: Plan, recovery: GroupRecovery) -> bool:
     sites = {node.site.casefold() for node in plan.nodes if node.site}
     if len(sites) < 2:
         return False
-    return recovery.key == "stretched_cluster" or (
-        recovery.key in ("storage_replica", "array")
-        and any(array.replicates_to for array in plan.storage.arrays)
-        and (recovery.group.target or "").casefold() in {"", *sites}
-    )
+    if recovery.key == "stretched_cluster":
+        return True
+    target = recovery.group.target
+    if target and target.casefold() not in sites:
+        return False
+    has_replica_array = any(array.replicates_to for array in plan.storage.arrays)
+    return has_replica_array and recovery.key in ("storage_replica", "array")
 
 
 def recovery_conditions(plan: Plan) -> str:

@@ -1,5 +1,8 @@
 """Makes sure that each side cost of a design is either priced, assumed or excluded.
 
+A side cost is one that is easily forgotten, such as cables. Throughout, a ``key`` is an option's
+letter.
+
 Keywords find these costs in price lines and in users' own texts, but never in standard texts.
 """
 
@@ -76,20 +79,34 @@ def for_options(text: str, keys: list[str], offer: Offer) -> str:
     return _add_before_period(text, f" ({options_named(keys)})")
 
 
-def _notes(offer: Offer, plans: Mapping[str, Plan], *, assumptions: bool) -> Iterator[str]:
-    """Yield the assumptions, or else the exclusions, for the costs that the offer is silent on."""
-    user_texts = own_texts((*(offer.assumptions or ()), *(offer.exclusions or ())))
-    user_texts += [
-        f"{term.title}: {term.text}" for term in offer.terms or () if not clause_of(term.text)
-    ]
-    user_texts += [getattr(offer, name) or "" for name in OWN_TERMS]
-    if assumptions and offer.duties:
+def _side_cost_assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
+    costs = [cost for cost in SIDE_COSTS if cost.is_assumption]
+    user_texts = _user_scope_texts(offer)
+    if offer.duties:
         user_texts += own_texts((*offer.duties.provider, *offer.duties.client))
-    for cost in SIDE_COSTS:
-        if cost.is_assumption != assumptions:
-            continue
-        if cost is SUPPORT_COST and offer.hardware_support_years:
-            continue
+    return _notes_for_unmentioned(costs, user_texts, offer, plans)
+
+
+def _side_cost_exclusions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
+    costs = [cost for cost in SIDE_COSTS if not cost.is_assumption]
+    if offer.hardware_support_years:
+        costs.remove(SUPPORT_COST)
+    return _notes_for_unmentioned(costs, _user_scope_texts(offer), offer, plans)
+
+
+def _user_scope_texts(offer: Offer) -> list[str]:
+    """Return the assumptions, exclusions and terms that a user wrote."""
+    texts = own_texts((*(offer.assumptions or ()), *(offer.exclusions or ())))
+    for term in offer.terms or ():
+        if not clause_of(term.text):
+            texts.append(f"{term.title}: {term.text}")
+    return texts + [getattr(offer, name) or "" for name in OWN_TERMS]
+
+
+def _notes_for_unmentioned(
+    costs: list[SideCost], user_texts: list[str], offer: Offer, plans: Mapping[str, Plan]
+) -> Iterator[str]:
+    for cost in costs:
         if any(mentions(cost.keywords, text) for text in user_texts):
             continue
         if note := _side_cost_note(cost, offer, plans):
@@ -108,8 +125,11 @@ def _side_cost_note(cost: SideCost, offer: Offer, plans: Mapping[str, Plan]) -> 
     text = _unless_ordered(texts[affected_keys[0]], cost.keywords, offer, list(unpriced))
     if text == CABLES:
         return text + _cable_counts(unpriced, offer)
-    # Limiting an exclusion to one option would suggest that the others include the item.
-    return for_options(text, affected_keys if cost.is_assumption else list(unpriced), offer)
+    if cost.is_assumption:
+        return for_options(text, affected_keys, offer)
+    # An exclusion also names the options that do not need the item. Otherwise, a reader would
+    # conclude that they include it.
+    return for_options(text, list(unpriced), offer)
 
 
 def _cable_counts(plans: Mapping[str, Plan], offer: Offer) -> str:
@@ -118,9 +138,10 @@ def _cable_counts(plans: Mapping[str, Plan], offer: Offer) -> str:
         key: sum(line.quantity or 0 for line in bill_of_materials(plan) if line.group == "Cables")
         for key, plan in plans.items()
     }
-    if not all(counts.values()):
+    if not all(counts.values()):  # Without a number, the remark only names the options.
         return for_options("", list(plans), offer)
-    if len(counts) == len(offer.keys) and len(set(counts.values())) == 1:
+    is_same_for_all_options = len(counts) == len(offer.keys) and len(set(counts.values())) == 1
+    if is_same_for_all_options:
         return f" (at least {pluralize(max(counts.values()), 'cable')})"
     per_option = and_list(f"{count} cables for option {key}" for key, count in counts.items())
     return f" (at least {per_option})"
@@ -258,10 +279,10 @@ def with_scope(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     They become part of the offer so that a published version keeps the scope that was signed.
     """
     offer = _with_client_items(offer)
-    assumptions = (*_assumptions(offer, plans), *_notes(offer, plans, assumptions=True))
+    assumptions = (*_assumptions(offer, plans), *_side_cost_assumptions(offer, plans))
     return replace(
         offer,
         price_notes=tuple(_price_notes(offer, plans)) or None,
         assumptions=tuple(dict.fromkeys(assumptions)),
-        exclusions=(*_applicable_exclusions(offer), *_notes(offer, plans, assumptions=False)),
+        exclusions=(*_applicable_exclusions(offer), *_side_cost_exclusions(offer, plans)),
     )

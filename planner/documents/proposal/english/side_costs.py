@@ -1,6 +1,8 @@
 """The costs that a design causes besides its hardware, such as cables and application licenses.
 
-``scope.py`` adds their texts to a proposal that neither prices nor mentions them.
+``scope.py`` adds their texts to a proposal that neither prices nor mentions them. It searches a
+price line in the form "group: name", such as "services: Install SQL Server", so a pattern can
+require a price group with ``^services: `` or rule one out with ``^(?!services: )``.
 """
 
 import re
@@ -74,7 +76,8 @@ def _client_access(plan: Plan) -> str:
     guests = [guest for guest in vms_by_guest(plan) if not is_desktop(guest or "")]
     if any(guest and parse_guest_os(guest).is_windows for guest in guests):
         return "Windows Server client access licenses"
-    return "Client access licenses for any Windows Server VMs" if None in guests else ""
+    has_unknown_guest_os = None in guests
+    return "Client access licenses for any Windows Server VMs" if has_unknown_guest_os else ""
 
 
 def _runs(plan: Plan, product: str) -> bool:
@@ -116,25 +119,27 @@ def azure_assumption(plan: Plan) -> str:
     )
 
 
-def _needs_directory(plan: Plan, *, outside: bool = False) -> bool:
-    """Return whether a new cluster needs a domain, or a domain controller ``outside`` itself."""
-    directories = [cluster.directory for cluster in cluster_plans(plan) if not cluster.is_existing]
-    has_domain = any(directory.mode in ("domain", "ad_detached") for directory in directories)
-    return has_domain and (
-        not outside or any(directory.controller_outside for directory in directories)
-    )
+def _needs_domain(plan: Plan) -> bool:
+    new_clusters = (cluster for cluster in cluster_plans(plan) if not cluster.is_existing)
+    return any(cluster.directory.mode in ("domain", "ad_detached") for cluster in new_clusters)
+
+
+def _needs_outside_controller(plan: Plan) -> bool:
+    new_clusters = (cluster for cluster in cluster_plans(plan) if not cluster.is_existing)
+    is_outside = any(cluster.directory.controller_outside for cluster in new_clusters)
+    return is_outside and _needs_domain(plan)
 
 
 def _directory(plan: Plan) -> str:
     text = "You will provide Active Directory and DNS"
-    if _needs_directory(plan, outside=True):
+    if _needs_outside_controller(plan):
         return f"{text}, with a domain controller outside the cluster."
-    return f"{text}." if _needs_directory(plan) else ""
+    return f"{text}." if _needs_domain(plan) else ""
 
 
 def _domain_controller(plan: Plan) -> str:
     text = "Supply and setup of a domain controller outside the cluster"
-    return text if _needs_directory(plan, outside=True) else ""
+    return text if _needs_outside_controller(plan) else ""
 
 
 def _disaster_recovery(plan: Plan) -> str:
@@ -165,8 +170,9 @@ def witness_site(plan: Plan) -> str:
     """Return the site of a stretched cluster's file share witness if it has no nodes, or ""."""
     witness = plan.quorum.witness
     sites = {node.site.casefold() for node in plan.nodes if node.site}
-    site = (witness.site or "") if witness.type == "file_share" and len(sites) > 1 else ""
-    return "" if site.casefold() in sites else site
+    if witness.type != "file_share" or not witness.site or len(sites) < 2:
+        return ""
+    return "" if witness.site.casefold() in sites else witness.site
 
 
 def _witness_share(plan: Plan) -> str:
@@ -191,6 +197,7 @@ SUPPORT_COST = SideCost(
     HARDWARE_SUPPORT, lambda plan: EXTENDED_SUPPORT if buys_hardware(plan) else ""
 )
 SIDE_COSTS = (
+    # Windows Server CALs, as opposed to those for another product
     SideCost(rf"^(?!.*({REMOTE_DESKTOP}|SQL|exchange|sharepoint)).*({CALS})", _client_access),
     SideCost(
         rf"{NO_SERVICE}({REMOTE_DESKTOP})",

@@ -19,18 +19,22 @@ def is_name_of(text: str, piece: Piece) -> bool:
     The names that older proposals used also match. Those omitted the switch type and the Windows
     Server version, gave storage in another unit, or used the wording in ``FORMER_WORDING``.
     """
-    current = _with_current_wording(text)
-    if text != current and _starts_with_name(current, price_name(piece)):
-        return _details_match(current, piece)
-    former = {
+    reworded = _with_current_wording(text)
+    has_former_wording = reworded != text
+    if has_former_wording and _starts_with_name(reworded, price_name(piece)):
+        return _details_match(reworded, piece)
+    if piece.lacks:
+        return False
+    former_names_by_kind = {
         "switch": [f"Switch {piece.model}".rstrip()],
         "licences": [piece.model],
         "storage": _former_storage_names(piece),
-    }.get(piece.kind, [])
+    }
+    names = [price_name(piece), *former_names_by_kind.get(piece.kind, [])]
     return any(
         _starts_with_name(text, name) and SIZES.findall(text) == SIZES.findall(name)
-        for name in {price_name(piece), *former}
-        if name and not piece.lacks
+        for name in names
+        if name
     )
 
 
@@ -52,7 +56,10 @@ def _starts_with_name(text: str, name: str) -> bool:
 
 
 def _former_storage_names(piece: Piece) -> list[str]:
-    """Return an array's former names, starting with the rounder size that version 1.0.0 chose."""
+    """Return an array's former names, with its size in TiB and in TB.
+
+    Version 1.0.0 chose the unit in which the size is closer to a whole number, so that comes first.
+    """
     size_gib = piece.size_gib or 0
     sizes = {"TiB": size_gib / GIB_IN_A_TIB, "TB": gib_to_tb(size_gib)}
     units = sorted(sizes, key=lambda unit: abs(sizes[unit] - round(sizes[unit])))
