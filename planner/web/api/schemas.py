@@ -119,6 +119,7 @@ class PlanSummary(Schema):
         related_plans = list(visible_plans.filter(project__in=project_ids))
         code_by_id: dict[int | None, uuid.UUID] = {plan.pk: plan.code for plan in related_plans}
         closed_ids = {plan.pk for plan in related_plans if plan.is_closed}
+        # A project's first plan refers to the accepted option, and the others to the first plan.
         accepted_codes = {}
         first_plan_codes = {}
         for plan in related_plans:

@@ -1,4 +1,9 @@
-"""The public page where people without an account answer client questions one at a time."""
+"""The public page where people without an account answer client questions one at a time.
+
+A question asks for one or more plan values. A value is *open* while it can be answered, and
+*settled* once it no longer can. After a save, the URL has the parameter ``saved``, and ``q`` names
+the next question if one is left.
+"""
 
 import re
 from collections.abc import Sequence
@@ -46,6 +51,7 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
 
     if request.method == "POST":
         try:
+            # Without a form, no question is left to answer, so there is nothing to save.
             if form is None or _save(request, link, form):
                 open_ids = {value.pk for value in values}
                 return _redirect_to_next(request, questions[index + 1 :], open_ids)

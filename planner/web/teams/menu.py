@@ -49,8 +49,10 @@ def team_menu(team: Team, user: User, route: str) -> dict[str, list[MenuItem]]:
     is open. Until then, Members links to it.
     """
     webhooks = Webhook.objects.filter(team=OuterRef("team"))
-    as_owner = Membership.objects.filter(Exists(webhooks), team=team, user=user, role=Role.OWNER)
-    shows_webhooks = route == "team-webhooks" or as_owner.exists()
+    as_owner_with_webhooks = Membership.objects.filter(
+        Exists(webhooks), team=team, user=user, role=Role.OWNER
+    )
+    shows_webhooks = route == "team-webhooks" or as_owner_with_webhooks.exists()
     aria_current = {PARENTS.get(route): "true", route: "page"}
     menu: dict[str, list[MenuItem]] = {heading: [] for heading in MENU}
     for heading, pages in MENU.items():

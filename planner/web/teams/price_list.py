@@ -55,7 +55,7 @@ def _amount_field(label: str, read: Any, mode: str = "decimal") -> ParsedField:
 
 class PriceForm(RowForm):
     widths = {"name": "l", "kind": "m", "currency": "xs", "unit": "s", "cores": "xs"}
-    names = {"name": "priced", "unit": "units"}
+    names = {"name": "priced", "unit": "units"}  # each field's suggestions in ``_name_lists``
     keys = ("name", "kind", "cores", "memory_gib")
     part = "ListedPrice"
     dates = ("valid_until",)
@@ -77,15 +77,17 @@ class PriceForm(RowForm):
         """Require amounts in the row's currency, and allow cores and memory only for servers."""
         values = self.cleaned_data
         for name in ("cents", "cost_cents"):
-            currency = currency_in(self[name].value() or "")
-            if currency and name not in self.errors and "currency" not in self.errors:
-                values["currency"] = values.get("currency") or currency
-                if currency != values["currency"]:
-                    message = (
-                        f"This amount is in {currency}, "
-                        f"but the row's currency is {values['currency']}."
-                    )
-                    self.add_error(name, f"{message} Use the same currency for the whole row.")
+            amount_currency = currency_in(self[name].value() or "")  # as in "EUR 9,500"
+            if not amount_currency or name in self.errors or "currency" in self.errors:
+                continue
+            if not values.get("currency"):
+                values["currency"] = amount_currency
+            elif amount_currency != values["currency"]:
+                self.add_error(
+                    name,
+                    f"This amount is in {amount_currency}, but the row's currency is "
+                    f"{values['currency']}. Use the same currency for the whole row.",
+                )
         for name in ("cores", "memory_gib"):
             if values.get(name) and values.get("kind") not in (None, "server"):
                 self.add_error(

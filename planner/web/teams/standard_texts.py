@@ -154,7 +154,7 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
         "are_own": has_team_texts,
         "editable": editable,
         "restored": not is_post and form_data is not None,
-        "asked": grids[0].is_adding_rows,
+        "asked": any(grid.is_adding_rows for grid in grids),
         "placeholders": [f"{{{name}}}" for name in PLACEHOLDERS],
     }
     return render(request, "teams/standard_texts.html", context)
