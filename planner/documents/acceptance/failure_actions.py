@@ -75,11 +75,9 @@ def precautions(impact: Impact) -> Iterator[Caution]:
     if impact.state.broken.switches:
         yield Caution("Save the switch configuration first.")
     if part.kind == "feed":
-        is_partial = impact.state.broken.nodes or impact.state.broken.switches
-        yield Caution(
-            f"Confirm that every {'dual-powered ' if is_partial else ''}device has a working "
-            "power supply on another feed."
-        )
+        stops_some_devices = impact.state.broken.nodes or impact.state.broken.switches
+        device = "dual-powered device" if stops_some_devices else "device"
+        yield Caution(f"Confirm that every {device} has a working power supply on another feed.")
     if part.kind == "switch" and (servers := uncabled_file_servers(plan)):
         yield Caution(
             f"Confirm that every storage network has its own connection to {names_text(servers)}. "
@@ -92,6 +90,11 @@ def precautions(impact: Impact) -> Iterator[Caution]:
             "Do not start or move a VM or CSV during the failure, because a node needs a domain "
             "controller to connect to a CSV."
         )
+
+
+def is_active_standby_controller(impact: Impact) -> bool:
+    """Return whether the failed component is either controller of an active/standby pair."""
+    return impact.parts[0].kind == "controller" and bool(impact.paused or impact.without_standby)
 
 
 def how_to_fail(impact: Impact) -> str:
@@ -109,7 +112,7 @@ def how_to_fail(impact: Impact) -> str:
         return "Power off the whole stack." if is_stacked else "Power off the switch."
     if part.kind == "site":
         return _fail_site(plan, part.last)
-    if part.kind == "controller" and (impact.paused or impact.without_standby):
+    if is_active_standby_controller(impact):
         role = "active" if impact.paused else "on standby"  # a takeover swaps the roles
         name = f"whichever controller is currently {role}"
         return f"Follow the vendor's procedure to shut down {name}."

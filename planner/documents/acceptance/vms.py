@@ -61,12 +61,16 @@ def _limit_during_tests(plan: Plan) -> MaintenanceLimit | None:
 @functional_test("node-maintenance", "Node maintenance", "OPS-10", "OPS-11")
 def node_maintenance(plan: Plan) -> Wording | None:
     limit = _limit_during_tests(plan)
-    if limit not in (None, "quick_migration") or is_rolling_upgrade(plan):
+    can_move_all_vms = limit is None or limit == "quick_migration"
+    if not can_move_all_vms or is_rolling_upgrade(plan):
         return None
+    # A build step already drains a node if nothing limits maintenance with the VMs' real sizes.
     if maintenance_limit(plan) is None and not needs_storage_maintenance_mode(plan):
-        return None  # a build step drains a node
+        return None
     node = plan.nodes[-1].name
-    vms = "The VM resumes after a short interruption." if limit else "No VM stops."
+    vms = "No VM stops."
+    if limit == "quick_migration":
+        vms = "The VM resumes after a short interruption."
     storage = " and reconnects to its LUNs" if plan.has_storage(*BLOCK) else ""
     return Wording(
         f"With the test VM on {node}, restart that node by following “{MAINTENANCE}”.",

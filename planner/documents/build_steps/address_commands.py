@@ -1,4 +1,7 @@
-"""Commands that configure a node's IP addresses, with the values that the build scripts read."""
+"""Commands that configure a node's IP addresses, with the values that the build scripts read.
+
+``var`` marks a value that may differ between nodes, as the ``repetition`` module explains.
+"""
 
 import ipaddress
 from collections.abc import Iterator, Sequence

@@ -38,7 +38,8 @@ def management_access(plan: Plan) -> Iterator[Step]:
     """Yield the steps that put a node on the management network before Hyper-V is installed."""
     if any(node.nics for node in plan.nodes):
         yield _rename_nics(plan)
-    yield from nic_addresses(plan, before_domain=True)
+    if not joins_with_temporary_addresses(plan):
+        yield from nic_addresses(plan)
     interfaces = [temporary_interface(plan, node) for node in plan.nodes]
     if any(interfaces):
         yield _temporary_address(plan, list(filter(None, interfaces)))
@@ -51,9 +52,10 @@ def _rename_nics(plan: Plan) -> Step:
                 yield netsh("interface set interface", name=None, newname=nic.name)
             else:
                 yield command("Rename-NetAdapter -Name <name>", NewName=nic.name)
-        if without_rdma := [
+        without_rdma = [
             nic.name for nic in node.nics if "WithoutRdma" in rdma_settings(plan, [nic])
-        ]:
+        ]
+        if without_rdma:
             yield command(
                 "Disable-NetAdapterRdma", Name=without_rdma, ErrorAction="SilentlyContinue"
             )
@@ -75,15 +77,19 @@ def _rename_nics(plan: Plan) -> Step:
     )
 
 
-def nic_addresses(plan: Plan, *, before_domain: bool) -> Iterator[Step]:
-    """Yield the step that assigns addresses to the physical NICs, if it belongs at this point.
+def joins_with_temporary_addresses(plan: Plan) -> bool:
+    """Return whether every node reaches the domain through a temporary management address.
 
-    This is called both before and after the domain join. The step comes before the join unless
-    every node can reach the domain through a temporary address.
+    If so, the physical NICs can get their own addresses later, in the Networks stage.
     """
-    is_needed_for_join = not all(temporary_interface(plan, node) for node in plan.nodes)
-    if before_domain != is_needed_for_join:
-        return
+    return all(temporary_interface(plan, node) for node in plan.nodes)
+
+
+def nic_addresses(plan: Plan) -> Iterator[Step]:
+    """Yield the step that assigns addresses to the physical NICs.
+
+    If the plan has no connections at all, the step asks the engineer to agree on addresses.
+    """
     connections = [
         connection for connection in plan.connections if not behind_switch_or_team(connection)
     ]

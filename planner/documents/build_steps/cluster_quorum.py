@@ -105,25 +105,24 @@ def _create_share(plan: Plan) -> Step:
     path = plan.quorum.witness.path
     name = plan.cluster.name
     domain = plan.directory.domain
-    has_object = plan.directory.mode not in ("workgroup", "ad_detached")
-    if has_object:
+    has_computer_object = plan.directory.mode not in ("workgroup", "ad_detached")
+    if has_computer_object:
         account = f"the {name or 'cluster'} computer object"
     elif plan.directory.mode == "workgroup":
         account = "a local account on the file server"
     else:
         account = "the nodes' computer accounts"
-    accounts = [f"{domain}\\{name}$"] if has_object and name and domain else None
+    accounts = [f"{domain}\\{name}$"] if has_computer_object and name and domain else None
     share = path.rstrip("\\").rpartition("\\")[2] if path else None
     commands = tuple(share_commands(plan, share, accounts))
+    grant = f"Grant {account} Full Control of both the share and its folder."
+    if commands:
+        grant += " The commands are for a Windows file server."
     return once(
         "Create the witness share",
         "the witness file server",
         key="create-witness-share",
-        how=(
-            f"Create {path or 'a share'} for this cluster only.",
-            f"Grant {account} Full Control of both the share and its folder."
-            + (" The commands are for a Windows file server." if commands else ""),
-        ),
+        how=(f"Create {path or 'a share'} for this cluster only.", grant),
         commands=commands,
         expected=(
             "The share has at least 5 MB of free space, is not replicated and does not use a DFS "
@@ -174,7 +173,10 @@ def _witness_command(plan: Plan, settings: Entry) -> str:
         )
     old_parameter, new_parameter = PARAMETERS[kind]
     parameter = new_parameter if at_least(plan.oldest_version, "2012r2") else old_parameter
-    return command(cmdlet, **{parameter: settings.get("Place", ON)})
+    if kind == "none":
+        return command(cmdlet, **{parameter: ON})
+    disk_or_share = settings["Place"]
+    return command(cmdlet, **{parameter: disk_or_share})
 
 
 def _vote_commands(settings: Entry) -> Iterator[str]:

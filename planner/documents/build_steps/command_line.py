@@ -11,6 +11,7 @@ from planner.documents.content.steps import Commands, Instruction
 
 # A name or an IPv4 address, which PowerShell reads as text even without quotes.
 BARE = re.compile(r"[A-Za-z][A-Za-z0-9_.=-]*|\d+(?:\.\d+){3}")
+# Text up to the next space that is outside quotes and <placeholders>.
 WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|<[^<>]*>|\S)+""")
 PARAMETER = re.compile(r"-[A-Za-z]+")
 QUOTED = re.compile(r"'((?:[^']|'')*)'")
@@ -106,7 +107,8 @@ def block(head: str, lines: Iterable[str]) -> Iterator[str]:
 
 def _stays_with(piece: str, word: str) -> bool:
     """Return whether a word is a parameter's argument or part of a script block."""
-    if word in ("{", "|") or piece.count("{") > piece.count("}"):
+    is_in_script_block = piece.count("{") > piece.count("}")
+    if word in ("{", "|") or is_in_script_block:
         return True
     return bool(PARAMETER.fullmatch(piece)) and not word.startswith("-")
 
@@ -122,7 +124,8 @@ def _split_long_strings(word: str, max_length: int) -> str:
             parts[-1] += character[0]
         return "('" + "' + '".join(parts) + "')"
 
-    is_double_quoted = '"' in word.partition("'")[0]
+    before_single_quote, _, _ = word.partition("'")
+    is_double_quoted = '"' in before_single_quote
     if len(word) <= max_length or is_double_quoted:
         return word
     if BARE.fullmatch(word):
@@ -133,7 +136,7 @@ def _split_long_strings(word: str, max_length: int) -> str:
 def _unbreakable_pieces(text: str, max_length: int) -> list[str]:
     """Split a command at the places where a line may break."""
     text = " ".join(_split_long_strings(word, max_length) for word in WORD.findall(text))
-    first_word, *other_words = WORD.findall(text)
+    first_word, *other_words = WORD.findall(text)  # a split string has become several words
     pieces = [first_word]
     for word in other_words:
         longer_piece = f"{pieces[-1]} {word}"

@@ -19,6 +19,7 @@ from planner.documents.build_steps.repetition import Variable, per_node
 from planner.schema import Node
 
 COMPARE_NODES = "compare-nodes"
+SHOW_IQN_2008R2 = r"Get-WmiObject -Namespace 'root\WMI' -Class MSiSCSIInitiator_MethodClass"
 HOTFIXES_2012R2 = (
     "Then install KB3137728, KB3091057, KB3145384 and KB3063283, which are not included in the "
     "monthly rollups, and restart as required. Skip any that Windows reports as not applicable."
@@ -101,12 +102,9 @@ def _iscsi_initiator(plan: Plan) -> Step:
         yield "Set-Service -Name MSiSCSI -StartupType Automatic"
         yield "Start-Service -Name MSiSCSI"
         port = "Get-InitiatorPort -ConnectionType iSCSI"
-        if not (iqn := own_iqn(node)):
-            yield (
-                r"Get-WmiObject -Namespace 'root\WMI' -Class MSiSCSIInitiator_MethodClass"
-                if is_2008r2(plan)
-                else port
-            )
+        iqn = own_iqn(node)
+        if not iqn:  # show the IQN that Windows chose, so that the engineer can record it
+            yield SHOW_IQN_2008R2 if is_2008r2(plan) else port
         elif is_2008r2(plan):
             yield f"iscsicli NodeName {argument(var('iqn', iqn), 'IQN')}"
         else:

@@ -64,17 +64,15 @@ def _constrain(plan: Plan, servers: list[StorageArray]) -> Step:
         for server in servers:
             networks = storage_networks(plan, server)
             aliases = [
-                *dict.fromkeys(
-                    interface_alias(plan, connection)
-                    for connection in connections
-                    if connection.network in networks
-                )
+                interface_alias(plan, connection)
+                for connection in connections
+                if connection.network in networks
             ]
             for name in _server_names(plan, server):
                 yield command(
                     "New-SmbMultichannelConstraint",
                     ServerName=name,
-                    InterfaceAlias=aliases,
+                    InterfaceAlias=list(dict.fromkeys(aliases)),
                     Force=ON,
                 )
 

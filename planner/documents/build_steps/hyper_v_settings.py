@@ -15,6 +15,7 @@ from planner.documents.build_steps.storage_data import shared_volumes
 from planner.schema.fields import Version
 
 GPU_POOL = "GPUs"
+SEPARATE_MAC_RANGES = "The nodes' MAC address ranges do not overlap."
 # The processes to exclude from antivirus scans, with the first version that Microsoft lists.
 PROCESSES: dict[str, Version] = {
     "clussvc.exe": "2008r2",
@@ -31,53 +32,63 @@ def host_settings(plan: Plan, *, cluster_version: Version | None = None) -> Iter
 
     During a rolling upgrade, ``cluster_version`` is the older version that the cluster still has.
     """
-    yield _settings(plan, cluster_version or plan.oldest_version)
+    if is_2008r2(plan):
+        yield _settings_by_hand(plan)
+    else:
+        yield _settings(plan, cluster_version or plan.oldest_version)
     yield from (*_smb_limit(plan), *_numa_spanning(plan), *_antivirus(plan), *_gpus(plan))
 
 
 def _settings(plan: Plan, cluster_version: Version) -> Step:
-    path = plan.host.vm_path
-    is_manual = is_2008r2(plan)
-    is_quick = hyper_v_data(plan)["MigrationType"] == "Quick"
-    how = ""
-    if is_manual:
-        how = (
-            f"In {hyper_v_manager(plan)}, open the node's Hyper-V Settings, and set the Virtual "
-            f"Hard Disks and Virtual Machines folders to {path or 'a folder on cluster storage'}. "
-            "Check the MAC address range in Virtual Network Manager."
-        )
+    settings = hyper_v_data(plan)
+    title = "Configure VM folders and live migration"
+    if settings["MigrationType"] == "Quick":
+        title = "Set the VM folders"
     return each_node(
         plan,
-        "Set the VM folders"
-        if is_manual or is_quick
-        else "Configure VM folders and live migration",
+        title,
         key="configure-vm-settings",
-        script="" if is_manual else "Set-Hyper-V-host.ps1",
-        how=how,
-        commands=() if is_manual else _settings_commands(plan, hyper_v_data(plan), cluster_version),
-        expected="The nodes' MAC address ranges do not overlap.",
+        script="Set-Hyper-V-host.ps1",
+        commands=_settings_commands(plan, settings, cluster_version),
+        expected=SEPARATE_MAC_RANGES,
+    )
+
+
+def _settings_by_hand(plan: Plan) -> Step:
+    folder = plan.host.vm_path or "a folder on cluster storage"
+    return each_node(
+        plan,
+        "Set the VM folders",
+        key="configure-vm-settings",
+        how=(
+            f"In {hyper_v_manager(plan)}, open the node's Hyper-V Settings, and set the Virtual "
+            f"Hard Disks and Virtual Machines folders to {folder}. Check the MAC address range in "
+            "Virtual Network Manager."
+        ),
+        expected=SEPARATE_MAC_RANGES,
     )
 
 
 def _settings_commands(plan: Plan, settings: Entry, cluster_version: Version) -> Iterator[str]:
     yield command("New-Item", ItemType="Directory", Force=ON, Path=settings["MachineFolder"])
-    folders = command(
+    set_folders = command(
         "Set-VMHost",
         VirtualMachinePath=settings["MachineFolder"],
         VirtualHardDiskPath=settings["DiskFolder"],
     )
     if settings["MigrationType"] == "Quick":
-        yield folders
+        yield set_folders
     else:
-        yield from _migration_commands(plan, settings, cluster_version, folders)
+        yield from _migration_commands(plan, settings, cluster_version, set_folders)
     yield "Get-VMHost | Format-List MacAddressMinimum, MacAddressMaximum"
 
 
 def _migration_commands(
-    plan: Plan, settings: Entry, cluster_version: Version, set_host: str
+    plan: Plan, settings: Entry, cluster_version: Version, set_folders: str
 ) -> Iterator[str]:
+    """Yield the live migration settings, starting with more parameters for ``set_folders``."""
     yield command(
-        set_host,
+        set_folders,
         MaximumVirtualMachineMigrations=settings["Simultaneous"],
         VirtualMachineMigrationAuthenticationType=settings.get("Authentication", OMIT),
         VirtualMachineMigrationPerformanceOption=settings.get("Performance", OMIT),
@@ -103,17 +114,17 @@ def _smb_limit(plan: Plan) -> Iterator[Step]:
 
 
 def _numa_spanning(plan: Plan) -> Iterator[Step]:
-    if plan.host.numa_spanning is not False:
+    is_disabled_in_plan = plan.host.numa_spanning is False
+    if not is_disabled_in_plan:
         return
+    commands = ("Set-VMHost -NumaSpanningEnabled $false", "Restart-Service -Name vmms")
     yield each_node(
         plan,
         "Disable NUMA spanning",
         key="disable-numa-spanning",
         how="Disable NUMA spanning in the node's Hyper-V settings, and restart the Hyper-V Virtual "
         "Machine Management service.",
-        commands=()
-        if is_2008r2(plan)
-        else ("Set-VMHost -NumaSpanningEnabled $false", "Restart-Service -Name vmms"),
+        commands=() if is_2008r2(plan) else commands,
         expected="NUMA spanning is disabled on every node.",
     )
 
@@ -122,13 +133,13 @@ def _antivirus(plan: Plan) -> Iterator[Step]:
     if plan.host.antivirus is False:
         return
     drive = (plan.host.system_drive or "C:")[:2]
-    places = []
+    exclusions = []
     if shared_volumes(plan):
-        places.append(f"{drive}\\ClusterStorage")
-    places.append(f"{drive}\\Windows\\Cluster")
+        exclusions.append(f"{drive}\\ClusterStorage")
+    exclusions.append(f"{drive}\\Windows\\Cluster")
     if plan.quorum.witness.type in ("disk", "disk_only"):
-        places.append("the witness disk")
-    places.append("all VM folders")
+        exclusions.append("the witness disk")
+    exclusions.append("all VM folders")
     processes = (name for name, since in PROCESSES.items() if at_least(plan.oldest_version, since))
     software = "the" if plan.host.antivirus else "any"
     yield each_node(
@@ -136,7 +147,7 @@ def _antivirus(plan: Plan) -> Iterator[Step]:
         "Set antivirus exclusions for Hyper-V",
         key="set-antivirus-exclusions",
         how=(
-            f"In {software} antivirus software, exclude {and_list(places)}.",
+            f"In {software} antivirus software, exclude {and_list(exclusions)}.",
             f"Exclude the processes {and_list(processes)}.",
         ),
         expected="The software lists the exclusions.",

@@ -7,7 +7,7 @@ from itertools import chain
 from planner.analysis.connections.storage_paths import storage_ports
 from planner.core.array_types import uses_single_subnet
 from planner.core.formatting import and_list, pluralize
-from planner.core.grouping import by_key
+from planner.core.grouping import by_key, common
 from planner.core.plan import Connection, Plan
 from planner.documents.build_steps.address_commands import address_variable
 from planner.documents.build_steps.command_line import (
@@ -88,10 +88,10 @@ def _connect_sessions(plan: Plan, sessions_by_node: SessionsByNode) -> Step:
 
 def _session_count(plan: Plan, sessions_by_node: SessionsByNode) -> str:
     """Return a phrase such as "4 sessions" that is true for every node."""
-    counts = {len(sessions) for sessions in sessions_by_node.values()}
-    if len(counts) > 1 or counts == {0}:
+    sessions_per_node = common(len(sessions) for sessions in sessions_by_node.values())
+    if not sessions_per_node:
         return "every session"
-    count = pluralize(counts.pop(), "session")
+    count = pluralize(sessions_per_node, "session")
     are_targets_known = all(array.target for array in plan.arrays_of("iscsi"))
     return count if are_targets_known else f"at least {count}"
 
@@ -161,6 +161,11 @@ def _connect_with_cmdlets(plan: Plan, sessions_by_node: SessionsByNode) -> Itera
 def _node_commands(
     plan: Plan, sessions_by_node: SessionsByNode, logins: dict[Data, str], node: Node, var: Variable
 ) -> Iterator[str]:
+    """Yield the commands for all sessions of a node.
+
+    Values vary on two levels. Here, ``var`` marks the addresses that differ between nodes. In
+    ``_session_commands``, it marks those that differ between the sessions of one node.
+    """
     connection_by_address: dict[Data, Connection] = {
         connection.interface.address: connection
         for connection in plan.connections_by_node[node.name.casefold()]

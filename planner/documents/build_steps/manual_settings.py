@@ -35,9 +35,9 @@ def adapter_order(plan: Plan, connections: Sequence[Connection]) -> Iterator[str
 
 
 def unbind_smb(plan: Plan, connections: Sequence[Connection]) -> Iterator[str]:
-    if nics := dict.fromkeys(
-        connection.interface.via for connection in connections if serves_iscsi_alone(connection)
-    ):
+    iscsi_connections = filter(serves_iscsi_alone, connections)
+    nics = dict.fromkeys(connection.interface.via for connection in iscsi_connections)
+    if nics:
         start = "Use Microsoft's nvspbind tool to" if has_server_core(plan) else "Manually"
         yield (
             f"{start} unbind “Client for Microsoft Networks” and “File and Printer Sharing” from "

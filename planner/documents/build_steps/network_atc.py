@@ -72,6 +72,12 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
     if not uses_network_atc(plan) or not intents(plan):
         return
     switches = [intent.switch_name for intent in intents(plan) if intent.virtual_switch]
+    expected = (
+        "After several minutes, Get-NetIntentStatus shows Success and Completed for every intent "
+        "on every node."
+    )
+    if switches:
+        expected += f" Get-VMSwitch lists {and_list(switches)}."
     yield once(
         "Configure networking with Network ATC",
         key="set-up-network-atc",
@@ -79,9 +85,7 @@ def intent_steps(plan: Plan) -> Iterator[Step]:
         "network. Verify that the NICs and the switch ports are ready, as described above.",
         script="Add-network-intents.ps1",
         how=_intent_actions(plan),
-        expected="After several minutes, Get-NetIntentStatus shows Success and Completed for "
-        "every intent on every node."
-        + (f" Get-VMSwitch lists {and_list(switches)}." if switches else ""),
+        expected=expected,
     )
     yield from create_switches(plan)
     yield from host_address_steps(plan)
@@ -130,11 +134,12 @@ def _intent_commands(intent: dict[str, Data]) -> Iterator[str]:
 
 def _overrides(intent: dict[str, Data]) -> Iterator[tuple[str, str, str]]:
     """Yield the ``Add-NetIntent`` parameter, a variable and the command for each override."""
-    if driver_settings := omit_empty(
+    driver_settings = omit_empty(
         JumboPacket=intent.get("JumboPacket"),
         NetworkDirect=0 if "WithoutRdma" in intent else None,
         NetworkDirectTechnology=intent.get("RdmaTechnology"),
-    ):
+    )
+    if driver_settings:
         line = command("New-NetIntentAdapterPropertyOverrides", **driver_settings)
         yield "AdapterPropertyOverrides", "$adapter", line
     if "Storage" in intent:
@@ -149,9 +154,10 @@ def _overrides(intent: dict[str, Data]) -> Iterator[tuple[str, str, str]]:
             BandwidthPercentage_Cluster=qos["HeartbeatPercent"],
         )
         yield "QoSPolicyOverrides", "$qos", line
-    if switch_settings := omit_empty(
+    switch_settings = omit_empty(
         LoadBalancingAlgorithm=intent.get("LoadBalancing"), EnableIov=intent.get("SrIov")
-    ):
+    )
+    if switch_settings:
         line = command("New-NetIntentSwitchConfigurationOverrides", **switch_settings)
         yield "SwitchPropertyOverrides", "$vswitch", line
 

@@ -4,6 +4,10 @@ A writer is a function that yields the commands for one item. It passes every va
 between items through ``var``, as in ``command("Test-Connection", TargetName=var("ip", address))``.
 If the items turn out to have different addresses, the command is printed once with ``$ip``, and
 each item sets that variable. If they all have the same address, the command contains it directly.
+
+This takes two passes. In the first, ``var`` turns every value into a variable and records it, so
+that items with the same commands produce the same lines and can be grouped. The second pass writes
+each group's lines again, with the values that are the same throughout the group filled in.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator
@@ -83,7 +87,7 @@ def per_node(nodes: Collection[Node], write: Writer[Node]) -> Iterator[Commands]
             for node, row in zip(group.items, group.rows, strict=True):
                 assignments = [f"${name} = {literal(row[name], name)}" for name in group.variables]
                 yield Commands(("; ".join(assignments),), label=node.name, lead=lead)
-                lead = ""
+                lead = ""  # only the first line is introduced
         is_for_all_nodes = len(group.items) == len(nodes)
         label = "" if is_for_all_nodes else ", ".join(node.name for node in group.items)
         yield Commands(group.lines, label=label)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from planner.analysis.capacity.storage_pool import pool_drives
+from planner.core.grouping import common
 from planner.core.plan import Plan
 from planner.documents.acceptance.conditions import other_nodes
 from planner.documents.build_steps.command_line import (
@@ -107,7 +108,7 @@ def _format_commands(plan: Plan, *, show_node: bool) -> Iterator[Commands]:
 def _with_default_unit(disk: Entry, volume: Volume) -> Entry:
     """Spell out the default NTFS allocation unit, so that more disks can share one function."""
     if disk.get("FileSystem") == "NTFS" and 0 < (volume.size_gib or 0) < MAX_DEFAULT_UNIT_GIB:
-        return {"UnitBytes": DEFAULT_UNIT_BYTES, **disk}
+        return {**disk, "UnitBytes": disk.get("UnitBytes", DEFAULT_UNIT_BYTES)}
     return disk
 
 
@@ -136,6 +137,10 @@ def _lun_details(plan: Plan, volume: Volume) -> Iterator[str]:
         yield f"{count_text(volume.size_gib)} GiB"
 
 
+def _has_drive_letter(disk: Entry) -> bool:
+    return str(disk.get("MountPoint", "")).endswith(":")
+
+
 def _cmdlets(disk: Entry) -> Iterator[str]:
     # Even bringing a disk online can corrupt it if another server is using it.
     yield FIND_DISK
@@ -154,7 +159,7 @@ def _cmdlets(disk: Entry) -> Iterator[str]:
         f"$label{unit}"
     )
     if "MountPoint" in disk:
-        if not str(disk["MountPoint"]).endswith(":"):
+        if not _has_drive_letter(disk):
             yield "New-Item -ItemType Directory -Force -Path $path"
         yield "$partition | Add-PartitionAccessPath -AccessPath $path"
 
@@ -174,7 +179,7 @@ def _diskpart(disk: Entry) -> Iterator[str]:
     else:
         unit = " unit=$unit" if "UnitBytes" in disk else ""
         lines += ["create partition primary", f'format fs=ntfs label=""$label""{unit} quick']
-    if str(disk.get("MountPoint")).endswith(":"):
+    if _has_drive_letter(disk):
         lines.append("assign letter=$($path[0])")
     elif "MountPoint" in disk:
         yield "New-Item -ItemType Directory -Force -Path $path"
@@ -184,9 +189,12 @@ def _diskpart(disk: Entry) -> Iterator[str]:
 
 
 def _clear_drives(plan: Plan) -> Step:
-    counts = {sum(drive.count or 0 for drive in pool_drives(node)) for node in plan.nodes}
-    is_uniform = len(counts) == 1 and min(counts) > 2
-    drives = f"all {max(counts)} pool drives" if is_uniform else "every planned pool drive"
+    counts = [sum(drive.count or 0 for drive in pool_drives(node)) for node in plan.nodes]
+    drives_per_node = common(counts)
+    if drives_per_node and drives_per_node > 2:
+        drives = f"all {drives_per_node} pool drives"
+    else:
+        drives = "every planned pool drive"
     return each_node(
         plan,
         "Erase the drives for the storage pool",

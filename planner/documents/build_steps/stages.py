@@ -7,7 +7,11 @@ from planner.core.formatting import and_list
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.plan import Plan
 from planner.documents.acceptance.conditions import has_cno
-from planner.documents.build_steps.address_steps import management_access, nic_addresses
+from planner.documents.build_steps.address_steps import (
+    joins_with_temporary_addresses,
+    management_access,
+    nic_addresses,
+)
 from planner.documents.build_steps.cluster import create, networks, validation
 from planner.documents.build_steps.cluster_quorum import quorum
 from planner.documents.build_steps.features import initiators, roles_and_features
@@ -71,16 +75,13 @@ def install_stage(plan: Plan) -> BuildStage:
 
 
 def network_stage(plan: Plan) -> BuildStage:
-    goal = (
-        "the nodes are ready for Network ATC"
-        if uses_network_atc(plan)
-        else "every node is on its networks"
-    )
-    return BuildStage(
-        "Networks",
-        goal=goal,
-        steps=(*nic_addresses(plan, before_domain=False), *switch_steps(plan), *rdma_steps(plan)),
-    )
+    goal = "every node is on its networks"
+    if uses_network_atc(plan):
+        goal = "the nodes are ready for Network ATC"
+    # Without temporary addresses, the Install stage has already given the NICs their own.
+    address_steps = nic_addresses(plan) if joins_with_temporary_addresses(plan) else ()
+    steps = (*address_steps, *switch_steps(plan), *rdma_steps(plan))
+    return BuildStage("Networks", goal=goal, steps=steps)
 
 
 def _storage_stage(plan: Plan) -> BuildStage:

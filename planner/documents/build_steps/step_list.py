@@ -34,7 +34,7 @@ def step_list(plan: Plan, *, moves: bool) -> str:
 
 
 def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
-    waves = () if moves else None
+    waves = () if moves else None  # a migration reorders the steps, but its waves do not matter
     all_steps = [step for stage in steps(plan, moves=waves) for step in stage.steps]
     # The migration takes weeks, so Build-node.ps1 ends before its first step.
     listed_steps = list(takewhile(lambda step: step.key != FIRST_STEP, all_steps))
@@ -45,12 +45,12 @@ def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
     for step in listed_steps:
         if step.script.endswith(REMOVE_NODE):
             is_node_away = True
-        yield _step(step, alone=is_node_away, checks=per_node_numbers.get(step.checks))
+        yield _step(step, one_node_at_a_time=is_node_away, checks=per_node_numbers.get(step.checks))
         if step.script.endswith(ADD_NODE):
             is_node_away = False
 
 
-def _step(step: Step, *, alone: bool, checks: str | None) -> dict[str, Data]:
+def _step(step: Step, *, one_node_at_a_time: bool, checks: str | None) -> dict[str, Data]:
     """Return the ``steps.psd1`` entry for one build step.
 
     In the entry, ``Where`` is set if the engineer performs the step somewhere other than this node,
@@ -61,12 +61,11 @@ def _step(step: Step, *, alone: bool, checks: str | None) -> dict[str, Data]:
     work that the engineer must confirm before the script starts. ``Checks`` is the number of the
     step that must precede this one in the log.
 
-    ``alone`` suppresses ``Together``, for the steps of a rolling upgrade that nodes go through one
-    at a time.
+    ``one_node_at_a_time`` suppresses ``Together`` while a rolling upgrade reinstalls a node.
     """
     location = "another node" if step.script.endswith(REMOVE_NODE) else step.where
     is_elsewhere = location not in (EVERY_NODE, ONE_NODE)
-    waits_for_nodes = not alone and (location == ONE_NODE or step.together)
+    waits_for_nodes = not one_node_at_a_time and (location == ONE_NODE or step.together)
     return {
         "Number": step.number,
         "Title": Shown(step.title),

@@ -48,7 +48,7 @@ def _claim_disks(plan: Plan, mpio: Entry) -> Step:
     if mpio["FibreChannel"] and not is_2008r2(plan):
         list_ids = "Get-MPIOAvailableHW -BusType FibreChannel"
         how.append(run(list_ids, lead="Find the array's vendor and product IDs."))
-    commands = _claim_commands(plan, mpio)
+    commands = _claim_with_mpclaim(mpio) if is_2008r2(plan) else _claim_with_cmdlets(mpio)
     how.append(run(*commands, "Restart-Computer", lead="Claim the disks. The node restarts."))
     policy = plan.storage.mpio.policy
     is_standard_policy = not policy or policy.casefold() in (*POLICIES, ALUA_DEFAULT)
@@ -83,20 +83,22 @@ def _install_vendor_dsm(plan: Plan) -> Step:
     )
 
 
-def _claim_commands(plan: Plan, mpio: Entry) -> Iterator[str]:
+def _claim_with_mpclaim(mpio: Entry) -> Iterator[str]:
     buses = texts(mpio["BusTypes"])
-    if "Policy" in mpio and not is_2008r2(plan):
-        yield command("Set-MSDSMGlobalDefaultLoadBalancePolicy", Policy=mpio["Policy"])
-    elif "PolicyNumber" in mpio:
+    if "PolicyNumber" in mpio:
         yield f"mpclaim -L -M {mpio['PolicyNumber']}"
-    if is_2008r2(plan):
-        if "iSCSI" in buses:
-            yield "mpclaim -n -i -d MSFT2005iSCSIBusType_0x9"
-        if mpio["FibreChannel"] or "SAS" in buses:
-            yield "mpclaim -n -i -a '\"\"'"
-        return
+    if "iSCSI" in buses:
+        yield "mpclaim -n -i -d MSFT2005iSCSIBusType_0x9"
+    if mpio["FibreChannel"] or "SAS" in buses:
+        yield "mpclaim -n -i -a '\"\"'"
+
+
+def _claim_with_cmdlets(mpio: Entry) -> Iterator[str]:
+    if "Policy" in mpio:
+        yield command("Set-MSDSMGlobalDefaultLoadBalancePolicy", Policy=mpio["Policy"])
     yield "Set-MPIOSetting -NewPathVerificationState Enabled"
-    yield from (command("Enable-MSDSMAutomaticClaim", BusType=bus) for bus in buses)
+    for bus in texts(mpio["BusTypes"]):
+        yield command("Enable-MSDSMAutomaticClaim", BusType=bus)
     if mpio["FibreChannel"]:
         yield command(
             "New-MSDSMSupportedHW",
@@ -185,13 +187,18 @@ def _paths_text(plan: Plan) -> str:
     if count > 1 and all(_has_one_storage_port(plan, node) for node in plan.nodes):
         port = _block_storage_ports(plan, plan.nodes[0])[0]
         return f"{text}, all through one {'NIC' if port.kind == 'nics' else 'HBA port'}"
-    counts_per_array: set[int] = set()
-    for array in arrays:
-        for presenter in presenting_arrays(plan, array):
-            counts_per_array.update(paths_to(plan, node, presenter) for node in plan.nodes)
-    if counts_per_array == {count / 2}:
+    if _is_split_between_two_arrays(plan, count):
         return f"{text}, {count // 2} to each array"
     return text
+
+
+def _is_split_between_two_arrays(plan: Plan, path_count: int) -> bool:
+    """Return whether every node has half of its paths to each array of an active-active pair."""
+    for array in lun_arrays(plan):
+        for presenter in presenting_arrays(plan, array):
+            if any(2 * paths_to(plan, node, presenter) != path_count for node in plan.nodes):
+                return False
+    return True
 
 
 def _block_storage_ports(plan: Plan, node: Node) -> list[StoragePort]:

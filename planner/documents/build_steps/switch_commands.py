@@ -46,6 +46,7 @@ def replaces_temporary(plan: Plan, node: Node) -> bool:
     temporary = temporary_interface(plan, node)
     if temporary is None:
         return False
+    # The commands create LBFO teams but no vendor teams. A SET team is part of its virtual switch.
     if temporary.team is not None and temporary.team.kind != "set":
         return temporary.team.kind == "lbfo"
     return temporary.virtual_switch in own_switches(plan)
@@ -84,6 +85,7 @@ def _switch(switch: dict[str, Data]) -> Iterator[str]:
         return
     if isinstance(mtu := switch.get("Mtu"), int):
         yield frame_size_command(switch["Uplinks"], mtu)
+    bandwidth_mode = switch["BandwidthMode"]
     yield command(
         "New-VMSwitch",
         Name=name,
@@ -91,9 +93,7 @@ def _switch(switch: dict[str, Data]) -> Iterator[str]:
         AllowManagementOS=switch["AllowManagementOS"],
         **omit_empty(
             EnableEmbeddedTeaming=switch.get("Embedded"),
-            MinimumBandwidthMode=None
-            if switch["BandwidthMode"] == "Default"
-            else switch["BandwidthMode"],
+            MinimumBandwidthMode=None if bandwidth_mode == "Default" else bandwidth_mode,
             EnableIov=switch["SrIov"] or None,
         ),
     )

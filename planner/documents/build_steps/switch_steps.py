@@ -39,36 +39,37 @@ KEEP_CONSOLE = Caution("This step interrupts the network. Keep the node's consol
 
 def switch_steps(plan: Plan) -> Iterator[Step]:
     """Yield the steps in order. With Network ATC, most of them follow the cluster's creation."""
-    uses_atc = uses_network_atc(plan)
-    teams = list(_manual_teams(plan))
-    yield from teams
-    switches: list[Step] = []
-    if is_2008r2(plan):
-        switches = [_virtual_network_2008r2(plan, switch) for switch in plan.virtual_switches]
-        addresses = list(host_address_steps(plan))
+    team_steps = list(_manual_teams(plan))
+    virtual_switch_steps, address_steps = _switch_and_address_steps(plan)
+    yield from team_steps
+    if is_2008r2(plan) and not _hosts_use_virtual_switch(plan):
         # Hyper-V Manager can connect to a Server Core node only after the node has an address.
-        if _hosts_use_virtual_switch(plan):
-            yield from switches + addresses
-        else:
-            yield from addresses + switches
-    elif plan.network_setup == "vmm" and plan.virtual_switches:
-        switches = [_switches_of_vmm(plan)]
-        yield from switches
-    elif not uses_atc:
-        switches = list(create_switches(plan))
-        yield from switches
-        yield from host_address_steps(plan)
+        yield from address_steps + virtual_switch_steps
+    else:
+        yield from virtual_switch_steps + address_steps
     if plan.virtual_sans and plan.nodes and not is_2008r2(plan):
         yield _virtual_sans(plan)
-    existing_connections = (
-        connection
-        for connection in plan.connections
-        if not (uses_atc and behind_switch_or_team(connection))
-    )
-    creation_steps = teams + switches
-    yield from check_connections(
-        plan, existing_connections, created_by=creation_steps[-1].key if creation_steps else ""
-    )
+
+    connections = list(plan.connections)
+    if uses_network_atc(plan):  # the virtual adapters do not exist yet
+        connections = [
+            connection for connection in connections if not behind_switch_or_team(connection)
+        ]
+    creation_steps = team_steps + virtual_switch_steps
+    last_key = creation_steps[-1].key if creation_steps else ""
+    yield from check_connections(plan, connections, created_by=last_key)
+
+
+def _switch_and_address_steps(plan: Plan) -> tuple[list[Step], list[Step]]:
+    """Return the steps that create virtual switches, and those that address the host adapters."""
+    if is_2008r2(plan):
+        manual_steps = [_virtual_network_2008r2(plan, switch) for switch in plan.virtual_switches]
+        return manual_steps, list(host_address_steps(plan))
+    if plan.network_setup == "vmm" and plan.virtual_switches:
+        return [_switches_of_vmm(plan)], []  # this step covers the addresses too
+    if uses_network_atc(plan):
+        return [], []
+    return list(create_switches(plan)), list(host_address_steps(plan))
 
 
 def _manual_teams(plan: Plan) -> Iterator[Step]:
@@ -97,12 +98,13 @@ def create_switches(plan: Plan) -> Iterator[Step]:
         title = f"Create the {switch_noun} {and_list(names)}"
     else:
         title = "Create the remaining virtual NICs"
-    verify = "Get-NetAdapter"
-    expected = "lists the new vEthernet adapters."
     if teams:
         verify = "Get-NetLbfoTeam"
         expected = f"shows {and_list(team.name for team in teams)} as Up."
-    elif not virtual_nics(plan, node):
+    elif virtual_nics(plan, node):
+        verify = "Get-NetAdapter"
+        expected = "lists the new vEthernet adapters."
+    else:
         verify = "Get-VMSwitch"
         expected = f"lists {and_list(names)}."
     yield each_node(
@@ -214,13 +216,15 @@ def _is_impossible(plan: Plan, team: NicTeam) -> bool:
 
 
 def _select_team_type(team: NicTeam) -> Step:
+    if team.kind is None:
+        how = "Decide how the NICs will be teamed."
+    else:
+        how = "This Windows Server version cannot create the team as planned."
     return once(
         f"Select a different type for NIC team {team.name}",
         DESK,
         key=f"select-team-type:{team.name}",
-        how="Decide how the NICs will be teamed."
-        if team.kind is None
-        else "This Windows Server version cannot create the team as planned.",
+        how=how,
         expected="This Windows Server version supports the selected team type.",
     )
 

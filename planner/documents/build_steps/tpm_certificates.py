@@ -91,7 +91,8 @@ def may_have_certificates(plan: Plan) -> bool:
     old_version = plan.cluster.upgrade_from
     if old_version is None or not at_least(old_version, "2016"):
         return False
-    return not plan.vms or any(vm.virtual_tpm is not False for vm in plan.vms)
+    is_tpm_ruled_out = bool(plan.vms) and all(vm.virtual_tpm is False for vm in plan.vms)
+    return not is_tpm_ruled_out
 
 
 def back_up_certificates(plan: Plan) -> Iterator[Step]:

@@ -1,4 +1,8 @@
-"""Commands and instructions that create and configure VMs, based on the scripts' VM data."""
+"""Commands and instructions that create and configure VMs, based on the scripts' VM data.
+
+A *group* is one entry of that data: the settings that identical VMs share, and their ``Names``.
+``var`` marks a value that may differ between groups, as the ``repetition`` module explains.
+"""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
@@ -181,25 +185,25 @@ def _new_disk(disk: Entry, var: Variable) -> Iterator[str]:
         )
 
 
-def _new_vm(plan: Plan, vm: Entry, var: Variable, image: Value) -> Iterator[str]:
-    disks = entries(vm["Disks"])
+def _new_vm(plan: Plan, group: Entry, var: Variable, image: Value) -> Iterator[str]:
+    disks = entries(group["Disks"])
     if disks:
         yield from _new_disk(disks[0], var)
     yield command(
         "New-VM",
         Name=NAME,
-        Path=var("folder", vm["Folder"]),
-        Generation=vm.get("Generation", OMIT),
-        MemoryStartupBytes=var("memory", _memory(vm["MemoryGB"])),
+        Path=var("folder", group["Folder"]),
+        Generation=group.get("Generation", OMIT),
+        MemoryStartupBytes=var("memory", _memory(group["MemoryGB"])),
         VHDPath=Code("$disk") if disks else OMIT,
     )
-    yield _processor_command(plan, var("cpus", vm["Processors"]))
+    yield _processor_command(plan, var("cpus", group["Processors"]))
     yield "Set-VMMemory -VMName $name -DynamicMemoryEnabled $false"
-    if nics := entries(vm["Nics"]):
+    if nics := entries(group["Nics"]):
         # A new VM comes with a default adapter, which makes way for the planned ones.
         yield "Remove-VMNetworkAdapter -VMName $name"
         yield from _new_nic(nics[0], var)
-    if vm.get("Generation", 1) == 1:  # only this generation comes with a DVD drive
+    if group.get("Generation", 1) == 1:  # only this generation comes with a DVD drive
         yield command("Set-VMDvdDrive", VMName=NAME, Path=image)
     else:
         yield command("Add-VMDvdDrive", VMName=NAME, Path=image)
@@ -231,10 +235,10 @@ def _processor_command(plan: Plan, count: Value) -> str:
     )
 
 
-def _optional_settings(plan: Plan, vm: Entry) -> Iterator[Setting]:
-    for nic in entries(vm["Nics"])[1:]:
+def _optional_settings(plan: Plan, group: Entry) -> Iterator[Setting]:
+    for nic in entries(group["Nics"])[1:]:
         yield tuple(_new_nic(nic, var=lambda _, value: value))  # with values, not variables
-    if vm.get("StaticMac"):
+    if group.get("StaticMac"):
         yield tuple(
             for_each(
                 "nic",
@@ -243,33 +247,34 @@ def _optional_settings(plan: Plan, vm: Entry) -> Iterator[Setting]:
                 "Set-VMNetworkAdapter -VMName $name -Name $nic.Name -StaticMacAddress $mac",
             )
         )
-    if vm.get("MaximumGB"):
+    if group.get("MaximumGB"):
         limits = {
-            "MinimumBytes": _memory(vm["MinimumGB"]),
-            "MaximumBytes": _memory(vm["MaximumGB"]),
+            "MinimumBytes": _memory(group["MinimumGB"]),
+            "MaximumBytes": _memory(group["MaximumGB"]),
         }
         yield (command("Set-VMMemory -VMName $name -DynamicMemoryEnabled $true", **limits),)
-    if (template := vm.get("SecureBoot")) and vm.get("Generation") == 2:
-        setting = "EnableSecureBoot" if template == "Off" else "SecureBootTemplate"
-        firmware = [f"Set-VMFirmware -VMName $name -{setting} {template}"]
-    else:
-        firmware = []
-    if vm.get("Tpm"):  # the template cannot be changed afterward
-        firmware += [
-            "Set-VMKeyProtector -VMName $name -NewLocalKeyProtector",
-            "Enable-VMTPM -VMName $name",
-        ]
-    if firmware:
-        yield tuple(firmware)
-    if vm.get("NoCheckpoints") and at_least(plan.oldest_version, "2016"):
+    if firmware := tuple(_firmware_commands(group)):
+        yield firmware
+    if group.get("NoCheckpoints") and at_least(plan.oldest_version, "2016"):
         yield ("Set-VM -Name $name -CheckpointType Disabled",)
-    if action := vm.get("StopAction"):
+    if action := group.get("StopAction"):
         yield (f"Set-VM -Name $name -AutomaticStopAction {action}",)
-    if vm.get("OwnTime"):
+    if group.get("OwnTime"):
         yield (
             f"Get-VMIntegrationService -VMName $name | Where-Object {{ $_.Id -like "
             f"'*{TIME_SERVICE}' }} | Disable-VMIntegrationService",
         )
+
+
+def _firmware_commands(group: Entry) -> Iterator[str]:
+    """Yield Secure Boot before the virtual TPM, after which the template cannot be changed."""
+    template = group.get("SecureBoot")
+    if template and group.get("Generation") == 2:
+        parameter = "EnableSecureBoot" if template == "Off" else "SecureBootTemplate"
+        yield f"Set-VMFirmware -VMName $name -{parameter} {template}"
+    if group.get("Tpm"):
+        yield "Set-VMKeyProtector -VMName $name -NewLocalKeyProtector"
+        yield "Enable-VMTPM -VMName $name"
 
 
 def configure_commands(plan: Plan) -> Iterator[Commands]:
@@ -315,25 +320,25 @@ def _add_role(plan: Plan) -> str:
 def role_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
     """Yield the commands that make VMs clustered roles, with their priorities and owners."""
 
-    def settings(vm: Entry) -> Iterator[Setting]:
+    def settings(group: Entry) -> Iterator[Setting]:
         resources = "Get-ClusterGroup -Name $name | Get-ClusterResource"
-        if vm.get("Priority") not in (None, PRIORITIES["medium"]) and not is_2008r2(plan):
-            yield (f"(Get-ClusterGroup -Name $name).Priority = {vm['Priority']}",)
-        if "Owners" in vm:
-            yield (command(f"{resources} | Set-ClusterOwnerNode", Owners=vm["Owners"]),)
-        if "StopAction" in vm and not is_2008r2(plan):
-            action = 3 if vm["StopAction"] == "TurnOff" else 2
+        if group.get("Priority") not in (None, PRIORITIES["medium"]) and not is_2008r2(plan):
+            yield (f"(Get-ClusterGroup -Name $name).Priority = {group['Priority']}",)
+        if "Owners" in group:
+            yield (command(f"{resources} | Set-ClusterOwnerNode", Owners=group["Owners"]),)
+        if "StopAction" in group and not is_2008r2(plan):
+            action = 3 if group["StopAction"] == "TurnOff" else 2
             yield (
                 f"{resources} | Where-Object {{ $_.ResourceType -like 'Virtual Machine' }} | "
                 f"Set-ClusterParameter -Name OfflineAction -Value {action}",
             )
 
-    clustered = [vm for vm in groups if vm["HighlyAvailable"]]
-    names = [name for vm in clustered for name in texts(vm["Names"])]
-    if len(names) > MAX_NAMES and len(clustered) == len(groups) and not is_2008r2(plan):
-        yield from _for_vms(
-            Code("(Get-VM | Where-Object { !$_.IsClustered }).Name"), [_add_role(plan)]
-        )
+    clustered = [group for group in groups if group["HighlyAvailable"]]
+    names = [name for group in clustered for name in texts(group["Names"])]
+    are_all_clustered = len(clustered) == len(groups)
+    if len(names) > MAX_NAMES and are_all_clustered and not is_2008r2(plan):
+        vms_without_role = Code("(Get-VM | Where-Object { !$_.IsClustered }).Name")
+        yield from _for_vms(vms_without_role, [_add_role(plan)])
     elif names:
         yield from _for_vms(names, [_add_role(plan)])
     yield from _loop_per_setting(clustered, settings)

@@ -58,6 +58,7 @@ def _volume_commands(plan: Plan, volume: Entry, var: Variable) -> Iterator[str]:
     yield _create_command(volume, var)
     if not _needs_rename(plan, volume):
         return
+    # ``name`` may be a PowerShell variable. Reusing it lets several volumes share these commands.
     folder = name if volume["Folder"] == volume["Name"] else volume["Folder"]
     yield _find_command(volume, name)
     yield "$path = $csv.SharedVolumeInfo[0].FriendlyVolumeName"
@@ -163,9 +164,10 @@ def _find_command(volume: Entry, name: Value) -> str:
     """
     if "Pooled" not in volume:
         return f"$csv = {command('Get-ClusterSharedVolume', Name=name)}"
-    ending = (
-        f'"({name.text})"' if isinstance(name, Code) else literal(f"({volume['Name']})", "Name")
-    )
+    if isinstance(name, Code):  # PowerShell expands a variable only in double quotes
+        ending = f'"({name.text})"'
+    else:
+        ending = literal(f"({volume['Name']})", "Name")
     return f"$csv = Get-ClusterSharedVolume | Where-Object {{ $_.Name.EndsWith({ending}) }}"
 
 
@@ -206,7 +208,8 @@ def _needs_rename(plan: Plan, volume: Entry) -> bool:
     if "Folder" not in volume:
         return False
     is_named_after_volume = at_least(plan.oldest_version, "2019") and "Pooled" in volume
-    return not is_named_after_volume or volume["Folder"] != volume["Name"]
+    gets_planned_name = is_named_after_volume and volume["Folder"] == volume["Name"]
+    return not gets_planned_name
 
 
 def _cache_commands(plan: Plan) -> Iterator[str]:
@@ -261,9 +264,9 @@ def _reaches_all_nodes(plan: Plan, volume: Volume, connected_arrays: set[str]) -
     array = plan.array_by_name.get((volume.array or "").casefold())
     if array is None or uses_storage_replica(plan):
         return False
-    return array.name in connected_arrays and all(
-        is_presented(plan, volume, node) for node in plan.nodes
-    )
+    if array.name not in connected_arrays:
+        return False
+    return all(is_presented(plan, volume, node) for node in plan.nodes)
 
 
 def _expected_io_modes(plan: Plan) -> str:
@@ -274,20 +277,21 @@ def _expected_io_modes(plan: Plan) -> str:
         for array in plan.storage.arrays
         if all(paths_to(plan, node, array) for node in plan.nodes)
     }
-    refs = []
-    direct = []
+    refs_volumes = []
+    direct_volumes = []
     for volume in volumes:
         is_pooled = plan.storage_of(volume) == POOL
         # ReFS is the default in a storage pool, and NTFS on a LUN.
         if (volume.file_system or ("refs" if is_pooled else "ntfs")) == "refs":
-            refs.append(volume)
+            refs_volumes.append(volume)
         elif not is_pooled and _reaches_all_nodes(plan, volume, connected_arrays):
-            direct.append(volume)
+            direct_volumes.append(volume)
     text = ""
-    if direct:
-        names = "" if direct == volumes else f" for {join_names(volume.name for volume in direct)}"
-        text += f" StateInfo shows Direct on every node{names}."
-    if refs:
+    if direct_volumes:
+        names = join_names(volume.name for volume in direct_volumes)
+        scope = "" if direct_volumes == volumes else f" for {names}"
+        text += f" StateInfo shows Direct on every node{scope}."
+    if refs_volumes:
         text += " The state FileSystemRedirected is normal for ReFS volumes."
     return text
 
