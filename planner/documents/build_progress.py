@@ -1,7 +1,12 @@
-"""Tracks build progress by matching recorded attempts to build steps and acceptance tests."""
+"""Tracks build progress by matching recorded attempts to build steps and acceptance tests.
+
+A *task* is a step or a test. Its *places* are where it needs a result: the name of each node, or
+just ``ONCE``. An *attempt* is one result, from a script's log or entered by a user. Attempts
+outlive changes to the plan, so ``TaskIndex`` has to find the task that each belongs to now.
+"""
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -125,8 +130,10 @@ def all_tasks(plan: Plan) -> tuple[Task, ...]:
     groups = (*step_progress(plan, ()), *acceptance_progress(plan, ()))
     tasks = [task for group in groups for task in group.tasks]
     keys = {task.key for task in tasks}
-    migration = (task for group in step_progress(plan, (), moves=()) for task in group.tasks)
-    return (*tasks, *(task for task in migration if task.key not in keys))
+    # A migration without any waves adds the steps that all waves share.
+    for group in step_progress(plan, attempts=(), moves=()):
+        tasks += [task for task in group.tasks if task.key not in keys]
+    return tuple(tasks)
 
 
 def earlier_attempts(groups: Iterable[TaskGroup], attempts: Iterable[Attempt]) -> list[Attempt]:
@@ -136,7 +143,7 @@ def earlier_attempts(groups: Iterable[TaskGroup], attempts: Iterable[Attempt]) -
     """
     ordered = sorted(attempts, key=lambda attempt: attempt.started)
     task_index = TaskIndex((task for group in groups for task in group.tasks), ordered)
-    return [attempt for attempt in ordered if task_index.place_of(attempt) is None]
+    return [attempt for attempt in ordered if task_index.task_and_node(attempt) is None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,11 +158,9 @@ class BuildState:
         if not self.total:
             return "This plan has no build steps."
         sentence = f"{self.done} of {pluralize(self.total, 'build step')} completed."
-        return (
-            f"{sentence} Next step: {self.next.number} {self.next.title}."
-            if self.next
-            else sentence
-        )
+        if self.next is None:
+            return sentence
+        return f"{sentence} Next step: {self.next.number} {self.next.title}."
 
 
 def build_state(stages: Iterable[TaskGroup]) -> BuildState:
@@ -181,15 +186,17 @@ def _latest_attempts(
     oldest_first = sorted(attempts, key=lambda attempt: attempt.started)
     task_index = TaskIndex(tasks, oldest_first)
     for attempt in oldest_first:
-        if match := task_index.place_of(attempt):
+        if match := task_index.task_and_node(attempt):
             task, node = match
             by_number[task.number][node] = attempt
 
     # A step that was split off from another inherits that step's attempts until it has its own.
-    by_key = {task.key: by_number[task.number] for task in tasks}
+    number_by_key = {task.key: task.number for task in tasks}
     for key, original_key in SPLIT_FROM.items():
-        if key in by_key and not by_key[key]:
-            by_key[key].update(by_key.get(original_key, {}))
+        number = number_by_key.get(key)
+        original_number = number_by_key.get(original_key)
+        if number and original_number and not by_number[number]:
+            by_number[number] = dict(by_number[original_number])
     return by_number
 
 
@@ -201,10 +208,10 @@ def _attempts_to_show(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[st
     """
     if task.nodes or not attempts:
         return attempts
-    newest = sorted(
+    successes_last = sorted(
         attempts.values(), key=lambda attempt: (attempt.result == DONE, attempt.started)
     )
-    return {ONCE: newest[-1]}
+    return {ONCE: successes_last[-1]}
 
 
 class TaskIndex:
@@ -214,7 +221,7 @@ class TaskIndex:
     Step numbers may have changed along with the plan, so they are only used to choose between tasks
     that match equally well. A task that was removed counts toward its successor, if it has one.
 
-    ``place_of`` needs all recorded ``attempts`` to tell whether a test followed the work it checks.
+    ``attempts`` are all recorded attempts, which show whether a check followed the work it checks.
     """
 
     def __init__(self, tasks: Iterable[Task], attempts: Iterable[Attempt] = ()) -> None:
@@ -237,21 +244,14 @@ class TaskIndex:
 
     def _candidates(self, step: str, title: str, script: str, key: str) -> list[Task]:
         """Return the tasks that match equally well, starting with the closest step number."""
-        is_test = _is_test(step)
-        key_from_title = key_of_released_title(title)
-        # Failure tests of different components share a title, so only their keys identify them.
-        names = (key,) if key and is_test else (key, title, key_from_title)
-        lookups = [(is_test, plain_title(name)) for name in names]
-        lookups.append((is_test, _script_name(script)))
-        if successor := SUCCESSORS.get(key or key_from_title):
-            lookups.append((successor.is_test, successor.key))
+        recorded_number = _step_number(script) or _step_number(step)
 
-        number = _step_number(script) or _step_number(step)
-        for lookup in lookups:
+        def distance(task: Task) -> tuple[int, ...]:
+            return _distance(_step_number(task.number), recorded_number)
+
+        for lookup in _lookups(step, title, script, key):
             if matches := self._tasks.get(lookup):
-                return sorted(
-                    matches, key=lambda task: _distance(_step_number(task.number), number)
-                )
+                return sorted(matches, key=distance)
         return []
 
     def _is_too_early(self, attempt: Attempt, task: Task) -> bool:
@@ -263,9 +263,9 @@ class TaskIndex:
         for place in (attempt.node.casefold(), ONCE):
             if work_started := self._first_starts.get((task.checks, place)):
                 return attempt.started < work_started
-        return True
+        return True  # the work has not been attempted at all
 
-    def place_of(self, attempt: Attempt) -> tuple[Task, str] | None:
+    def task_and_node(self, attempt: Attempt) -> tuple[Task, str] | None:
         """Return the task and the node that an attempt counts toward, or None if there are none."""
         candidates = self._candidates(attempt.step, attempt.title, attempt.script, attempt.key)
         task = next((task for task in candidates if not self._is_too_early(attempt, task)), None)
@@ -275,6 +275,21 @@ class TaskIndex:
             return task, attempt.node
         node = attempt.node.casefold()
         return next(((task, name) for name in task.nodes if name.casefold() == node), None)
+
+
+def _lookups(step: str, title: str, script: str, key: str) -> Iterator[tuple[bool, str]]:
+    """Yield the (is a test, name) pairs under which to look for a task, most reliable first."""
+    is_test = _is_test(step)
+    key_from_title = key_of_released_title(title)
+    yield is_test, plain_title(key)
+    # Failure tests of different components share a title, so it must not overrule a test's key.
+    is_test_with_key = is_test and bool(key)
+    if not is_test_with_key:
+        yield is_test, plain_title(title)
+        yield is_test, plain_title(key_from_title)
+    yield is_test, _script_name(script)
+    if successor := SUCCESSORS.get(key or key_from_title):
+        yield successor.is_test, successor.key
 
 
 def _is_test(number: str) -> bool:

@@ -46,7 +46,7 @@ def _reuse_warnings(plan: Plan) -> Iterator[str]:
         return
     if any(node.owned for node in plan.nodes):
         yield ERASES_SERVERS
-    if any(array.owned for array in plan.storage.arrays) or any(
-        switch.owned for switch in plan.switches
-    ):
+    reuses_arrays = any(array.owned for array in plan.storage.arrays)
+    reuses_switches = any(switch.owned for switch in plan.switches)
+    if reuses_arrays or reuses_switches:
         yield INTERRUPTS_DEVICES

@@ -56,12 +56,13 @@ def purchases(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Table, 
         for number, change in enumerate(changes, start=1)
         for purchase in change.purchases
     ]
-    lines = () if plan.is_existing or plan.environment == "lab" else bill_of_materials(plan)
+    has_bill = not plan.is_existing and plan.environment != "lab"
+    lines = bill_of_materials(plan) if has_bill else ()
     lines_to_buy = [line for line in lines if line.group not in (OWNED, "Cables")]
     quantities_by_name = by_key((_short_name(line), line.quantity or 0) for line in lines_to_buy)
     for name, quantities in quantities_by_name.items():
-        total = str(sum(quantities)) if all(quantities) else "TBD"
-        rows.append((total, name))
+        are_quantities_known = all(quantities)
+        rows.append((str(sum(quantities)) if are_quantities_known else "TBD", name))
     if not rows:
         return ()
     note = ""
@@ -92,11 +93,13 @@ def _size(piece: Piece) -> str:
 def _row(plan: Plan, line: Material) -> tuple[TableCell, ...]:
     is_in_every_node = line.devices == tuple(node.name for node in plan.nodes)
     names_devices = line.devices and (line.item == "Server" or not is_in_every_node)
+    if line.specification:
+        specification = TableCell(line.specification, note=line.remark)
+    else:
+        specification = TableCell(line.remark)
     return (
         make_cell("TBD" if line.quantity is None else f"{line.quantity:,}", "number"),
         TableCell(line.item, note=names_in_sentence(line.devices) if names_devices else ""),
-        TableCell(line.specification, note=line.remark)
-        if line.specification
-        else TableCell(line.remark),
+        specification,
         TableCell(line.certification),
     )

@@ -62,16 +62,18 @@ def build_record(plan: Plan, info: DocumentInfo) -> tuple[Block, ...]:
     groups = [(day(iso_date), tuple(lines.values())) for iso_date, lines in days.items()]
     if not groups:
         return ()
-    has_earlier = any(task_index.place_of(attempt) is None for attempt in info.attempts)
+    has_earlier = any(task_index.task_and_node(attempt) is None for attempt in info.attempts)
     introduction = Text(INTRODUCTION + (EARLIER_STEPS_NOTE if has_earlier else ""))
     return (introduction, replace(make_grouped_table("", groups, columns), dense=True))
 
 
 def _step(task_index: TaskIndex, attempt: Attempt) -> str:
     """Return a step's recorded title after its current number, which may have changed since."""
-    match = task_index.place_of(attempt)
-    number = match[0].number if match else f"Earlier step {attempt.step}"
-    return f"{number}\u2002{attempt.title}"
+    match = task_index.task_and_node(attempt)
+    if match is None:
+        return f"Earlier step {attempt.step}\u2002{attempt.title}"
+    task, _ = match
+    return f"{task.number}\u2002{attempt.title}"
 
 
 def _time(line: _Line) -> str:
@@ -92,7 +94,8 @@ def _nodes(plan: Plan, counts: Counter[str]) -> str:
 
     ``counts`` maps each node's name to its number of attempts at the step.
     """
-    if len(counts) > 2 and counts == Counter(node.name for node in plan.nodes):
+    one_attempt_per_node = Counter(node.name for node in plan.nodes)
+    if len(counts) > 2 and counts == one_attempt_per_node:
         return f"all {len(counts)} nodes"
     return ", ".join(
         f"{name} ({count} attempts)" if count > 1 else name for name, count in counts.items()

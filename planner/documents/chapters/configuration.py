@@ -80,7 +80,10 @@ def rows_table(
     note: str = "",
     sentences: Mapping[str, str] | None = None,
 ) -> tuple[Table, ...]:
-    """Return a table of ``rows`` without its empty columns, or () if it would say nothing."""
+    """Return a table of ``rows`` without its empty columns, or () if it would say nothing.
+
+    ``sentences`` can replace a column whose rows all have the same value, as ``lean`` describes.
+    """
     first, *others = headers
     headings = (_heading(first, "strong"), *(_heading(header, "text") for header in others))
     cells = tuple(
@@ -133,6 +136,7 @@ def node_rows_table(
     """
     nodes = by_key((row, node.name) for node in plan.nodes for row in dict.fromkeys(rows_of(node)))
     differ = any(len(names) < len(plan.nodes) for names in nodes.values())
+    # If the nodes are alike, their column stays empty, and ``rows_table`` drops it.
     rows = [(*row, names_text(names) if differ else "") for row, names in nodes.items()]
     return rows_table(caption, (*headers, "Nodes"), rows, note=note)
 
@@ -142,6 +146,7 @@ def node_settings(plan: Plan, settings_of: Callable[[Node], Iterable[Setting]]) 
     values_by_label: dict[str, dict[str, list[str]]] = {}
     for node in plan.nodes:
         for label, value in settings_of(node):
+            # A label keeps its position in the table even if the first node has no value for it.
             nodes_by_value = values_by_label.setdefault(label, {})
             if value:
                 nodes_by_value.setdefault(value, []).append(node.name)

@@ -107,19 +107,24 @@ def _nodes(plan: Plan) -> Decision:
     elif are_sizes_known:
         size = sizes.pop()
         decision += f", each with {size}" if count > 1 else f" with {size}"
-    if spares := proven_spares(plan):
-        growth = " and still cover the planned growth" if any(plan.capacity.growth) else ""
-        remaining_nodes = capitalize(in_words(count - spares, "node"))
-        reasons = [f"{remaining_nodes} can run all VMs{growth} (N+{spares})."]
-        if plan.vms and count - spares > 1 and placement_tolerance(plan, spares + 1).fits:
-            reasons.append("The workload alone would fit on fewer nodes.")
-    else:
-        reasons = [node_failure_sentence(plan)]
-        if worst_impact(plan, "node") == FAILOVER and sized_placement(plan).fits is False:
-            reasons.append("However, the nodes do not meet the capacity target (see Sizing).")
+    reasons = list(_describe_spare_nodes(plan))
     if len({node.processor.vendor for node in plan.nodes} - {None}) > 1:
         reasons.append("VMs cannot live migrate between Intel and AMD processors.")
     return Decision("Nodes", decision, reasons)
+
+
+def _describe_spare_nodes(plan: Plan) -> Iterator[str]:
+    spares = proven_spares(plan)
+    if not spares:
+        yield node_failure_sentence(plan)
+        if worst_impact(plan, "node") == FAILOVER and sized_placement(plan).fits is False:
+            yield "However, the nodes do not meet the capacity target (see Sizing)."
+        return
+    remaining_count = len(plan.nodes) - spares
+    growth = " and still cover the planned growth" if any(plan.capacity.growth) else ""
+    yield f"{capitalize(in_words(remaining_count, 'node'))} can run all VMs{growth} (N+{spares})."
+    if plan.vms and remaining_count > 1 and placement_tolerance(plan, spares + 1).fits:
+        yield "The workload alone would fit on fewer nodes."
 
 
 def _operating_system(plan: Plan, today: str) -> Decision:
@@ -194,7 +199,8 @@ def describe_replication(plan: Plan) -> Iterator[str]:
         if not array.replicates_to:
             continue
         pair = frozenset((array.name.casefold(), array.replicates_to.casefold()))
-        if len(pair) == 2 and pair not in seen:
+        replicates_to_itself = len(pair) == 1
+        if not replicates_to_itself and pair not in seen:
             seen.add(pair)
             how = takeover[array.automatic_failover]
             tool = " with Storage Replica" if array.replicated_by == "storage_replica" else ""
@@ -304,10 +310,11 @@ def _describe_votes(plan: Plan) -> Iterator[str]:
         yield "The cluster stops if this disk fails."
         return
     quorum_losses = [row.loss for row in single_failures(plan, "node") if not row.loss.keeps_quorum]
-    if quorum_losses:
-        if any(not loss.is_undecided for loss in quorum_losses):
-            yield "The cluster can lose quorum when a single node fails."
+    if any(not loss.is_undecided for loss in quorum_losses):
+        yield "The cluster can lose quorum when a single node fails."
         return
+    if quorum_losses:
+        return  # the result depends on missing values, so nothing can be claimed
     votes = vote_table(plan)
     yield f"The cluster needs {votes.needed} of {votes.total} votes to keep running."
     if plan.quorum.witness.type == "none":

@@ -70,8 +70,8 @@ def disasters(plan: Plan) -> Iterator[Duty]:
 def _array_loss(plan: Plan) -> Iterator[Duty]:
     arrays = copying_arrays(plan)
     if not all(array.automatic_failover for array in arrays):
-        may_take_over = any(array.automatic_failover is not False for array in arrays)
-        condition = " and the other array has not taken over" if may_take_over else ""
+        is_known_to_be_manual = all(array.automatic_failover is False for array in arrays)
+        condition = "" if is_known_to_be_manual else " and the other array has not taken over"
         yield Duty(
             "Loss of an array",
             (
@@ -101,19 +101,23 @@ def _disaster_recovery(plan: Plan) -> Iterator[Duty]:
     methods = {group.key for group in recovery_groups(plan)} - {None, "stretched_cluster"}
     if not methods:
         return
-    disaster = "Disaster recovery"
-    test = "Testing disaster recovery"
-    yield Duty(disaster, Caution("Make sure that the failed site will remain offline."))
     has_replica = "hyper_v_replica" in methods and runs_at_least(plan, "2012")
+    yield from _failover_to_recovery_site(has_replica=has_replica)
+    yield from _recovery_test(has_replica=has_replica)
+
+
+def _failover_to_recovery_site(*, has_replica: bool) -> Iterator[Duty]:
+    occasion = "Disaster recovery"
+    yield Duty(occasion, Caution("Make sure that the failed site will remain offline."))
     if has_replica:
         yield Duty(
-            disaster,
+            occasion,
             "For VMs that use Hyper-V Replica, run Start-VMFailover on each replica, and connect "
             "its virtual NICs to the recovery site's network.",
             ("REC-02", "REC-10"),
         )
     yield Duty(
-        disaster,
+        occasion,
         (
             "At the recovery site, make sure that DNS and any domain controllers that the VMs "
             "need are running.",
@@ -122,20 +126,27 @@ def _disaster_recovery(plan: Plan) -> Iterator[Duty]:
             "failback.",
         ),
     )
-    yield Duty(test, "Twice a year, recover the VMs on an isolated network at the recovery site.")
     if has_replica:
         yield Duty(
-            disaster,
+            occasion,
             "When you are sure of the recovery point, run Complete-VMFailover, which deletes the "
             "other recovery points.",
         )
+
+
+def _recovery_test(*, has_replica: bool) -> Iterator[Duty]:
+    occasion = "Testing disaster recovery"
+    yield Duty(
+        occasion, "Twice a year, recover the VMs on an isolated network at the recovery site."
+    )
+    if has_replica:
         yield Duty(
-            test,
+            occasion,
             "With Hyper-V Replica, create a test copy with Start-VMFailover -AsTest, and remove it "
             "afterward with Stop-VMFailover.",
         )
         yield Duty(
-            test,
+            occasion,
             "Compare each replica's memory, processors and NICs with those of the primary VM, "
             "because later configuration changes are not replicated.",
             ("REC-15",),

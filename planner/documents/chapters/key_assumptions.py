@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from planner.analysis.failures.phrases import names_text
 from planner.core.assumptions import assumed_places
 from planner.core.formatting import and_list, choice, pluralize, whole_gib
+from planner.core.grouping import common
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.labels import version_name
 from planner.core.paths import path
@@ -40,15 +41,14 @@ def _workload(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
         yield f"The {subject} not needed on the new cluster.", "client"
     if "capacity/growth_percent_per_year" in assumed_fields and any(plan.capacity.growth):
         yield f"A growth reserve of {describe_growth(plan)} is sufficient.", "client"
-    if "capacity/vcpus_per_core_limit" in assumed_fields and (
-        ratio := plan.capacity.vcpus_per_core_limit
-    ):
+    ratio = plan.capacity.vcpus_per_core_limit
+    if "capacity/vcpus_per_core_limit" in assumed_fields and ratio:
         yield f"A ratio of {ratio:g}:1 (vCPUs to physical cores) suits the workload.", "client"
 
 
 def _guests(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
-    places = assumed_places(plan)
-    guests = [vm for vm in plan.vms if path("vms", vm.name, "guest_os") in places]
+    assumed_paths = assumed_places(plan)
+    guests = [vm for vm in plan.vms if path("vms", vm.name, "guest_os") in assumed_paths]
     if guests:
         subject = "The VMs" if len(guests) == len(plan.vms) else "VMs with no known guest OS"
         systems = dict.fromkeys(vm.guest_os or "" for vm in guests)
@@ -58,9 +58,11 @@ def _guests(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
             "client",
         )
     nics = [(vm, nic) for vm in plan.vms for nic in vm.nics]
-    vlans = {nic.vlan for _, nic in nics}
-    is_assumed = all(path("vms", vm.name, "nics", nic.name, "vlan") in places for vm, nic in nics)
-    if is_assumed and len(vlans) == 1 and (vlan := vlans.pop()):
+    vlan = common(nic.vlan for _, nic in nics)
+    is_assumed = all(
+        path("vms", vm.name, "nics", nic.name, "vlan") in assumed_paths for vm, nic in nics
+    )
+    if is_assumed and vlan:
         yield f"All VMs connect to VLAN {vlan}.", "network"
     if plan.is_vmware_migration:
         yield "Any guest OS that Hyper-V does not support will be upgraded or replaced.", "client"
@@ -82,15 +84,15 @@ def _hardware(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
 
 def _arrays(plan: Plan) -> Iterator[Statement]:
     """Yield the assumed controllers and ports, on which the failure analysis and tests rely."""
-    places = assumed_places(plan)
+    assumed_paths = assumed_places(plan)
     for array in physical_arrays(plan):
-        assumed = [
-            port
-            for port in array.ports
-            if path("storage", "arrays", array.name, "ports", port.name, "controller") in places
-        ]
-        controllers = {port.controller for port in assumed}
+        assumed_ports = []
+        for port in array.ports:
+            field_path = path("storage", "arrays", array.name, "ports", port.name, "controller")
+            if field_path in assumed_paths:
+                assumed_ports.append(port)
+        controllers = {port.controller for port in assumed_ports}
         if len(controllers) > 1:
             count = in_words(len(controllers), "controller")
-            ports = in_words(len(assumed), "host port")
+            ports = in_words(len(assumed_ports), "host port")
             yield f"{array.name} has {count} and at least {ports}.", "storage"

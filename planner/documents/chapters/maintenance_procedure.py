@@ -86,11 +86,25 @@ def _pool_needs_all_other_nodes(plan: Plan) -> bool:
 
 def maintenance(plan: Plan) -> Iterator[Duty]:
     limit = maintenance_limit(plan)
-    if limit == "outage":
-        # If a witness would prevent the outage, ask for one and describe the procedure with it.
-        limit = _limit_with_witness(plan)
-        if limit != "outage":
-            yield Duty(MAINTENANCE, Caution(NO_WITNESS))
+    if limit != "outage":
+        yield from _one_node_at_a_time(plan, limit)
+        return
+    limit_with_witness = _limit_with_witness(plan)
+    if limit_with_witness == "outage":
+        yield from _with_downtime(plan)
+    else:
+        # A witness would prevent the outage, so ask for one and describe the procedure with it.
+        yield Duty(MAINTENANCE, Caution(NO_WITNESS))
+        yield from _one_node_at_a_time(plan, limit_with_witness)
+
+
+def _with_downtime(plan: Plan) -> Iterator[Duty]:
+    yield Duty(MAINTENANCE, Caution(LIMITS["outage"]), ("OPS-11",))
+    if has_pool(plan):
+        yield Duty(MAINTENANCE, "Before you begin, check that every volume is Healthy.")
+
+
+def _one_node_at_a_time(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[Duty]:
     lacks_node = limit == "unknown" and unread_nodes(plan)
     text = ALL_NODES_UP if lacks_node else LIMITS[limit].format(others=other_nodes(plan))
     yield Duty(MAINTENANCE, Caution(text), ("OPS-11",))
@@ -98,14 +112,11 @@ def maintenance(plan: Plan) -> Iterator[Duty]:
         yield Duty(
             MAINTENANCE, Caution("If another node fails while one is down, all VMs can stop.")
         )
-    if hosted_arrays(plan) and plan.operations.updating == "cluster_aware" and limit != "outage":
+    if hosted_arrays(plan) and plan.operations.updating == "cluster_aware":
         yield Duty(
             MAINTENANCE, Caution("Cluster-Aware Updating does not wait for the storage software.")
         )
-    if limit != "outage":
-        yield from _maintenance_steps(plan, limit)
-    elif has_pool(plan):
-        yield Duty(MAINTENANCE, "Before you begin, check that every volume is Healthy.")
+    yield from _maintenance_steps(plan, limit)
 
 
 def _maintenance_steps(plan: Plan, limit: MaintenanceLimit | None) -> Iterator[Duty]:

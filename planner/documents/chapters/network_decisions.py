@@ -16,7 +16,7 @@ from planner.documents.chapters.resilience import (
     single_failures,
     worst_impact,
 )
-from planner.schema import Nic, Node
+from planner.schema import Nic, NicTeam, Node
 
 TRAFFIC = {
     "management": "management",
@@ -50,8 +50,8 @@ class Decision(NamedTuple):
 
 def network_decisions(plan: Plan) -> Iterator[Decision]:
     node = typical_node(plan)
-    if node and (uses := _port_uses(plan, node)):
-        yield _networking(plan, node, uses)
+    if node and (traffic_by_nic := _traffic_by_nic(plan, node)):
+        yield _networking(plan, node, traffic_by_nic)
     if uses_network_atc(plan):
         reason = "Network ATC applies the same network settings to every node and corrects drift."
         yield Decision("Network setup", "Network ATC", [reason])
@@ -68,41 +68,47 @@ def _impact(plan: Plan, kind: str, noun: str) -> str:
     return IMPACTS.get(impact, "").format(noun)
 
 
-def _port_uses(plan: Plan, node: Node) -> dict[str, set[str]]:
+def _traffic_by_nic(plan: Plan, node: Node) -> dict[str, set[str]]:
     """Map the name of each NIC in use to the kinds of traffic that it carries."""
-    uses: dict[str, set[str]] = {}
+    traffic_by_nic: dict[str, set[str]] = {}
     for connection in plan.connections_by_node[node.name.casefold()]:
+        host_traffic = set(connection.network.purposes) - {"vm"}
         for nic in connection.nics:
-            uses.setdefault(nic.name, set()).update(set(connection.network.purposes) - {"vm"})
+            traffic_by_nic.setdefault(nic.name, set()).update(host_traffic)
     for switch in vm_switches(plan):
         nics = plan.nics_below(node, switch.name).nics
         for nic in nics:
-            uses.setdefault(nic.name, set()).add("vm")
-    return {name: purposes for name, purposes in uses.items() if purposes}
+            traffic_by_nic.setdefault(nic.name, set()).add("vm")
+    return {name: purposes for name, purposes in traffic_by_nic.items() if purposes}
 
 
-def _networking(plan: Plan, node: Node, uses: dict[str, set[str]]) -> Decision:
+def _networking(plan: Plan, node: Node, traffic_by_nic: dict[str, set[str]]) -> Decision:
     nics_by_team_and_traffic = by_key(
-        ((nic.team, frozenset(uses[nic.name])), nic) for nic in node.nics if nic.name in uses
+        ((nic.team, frozenset(traffic_by_nic[nic.name])), nic)
+        for nic in node.nics
+        if nic.name in traffic_by_nic
     )
     *others, last = (
         _describe_ports(plan, nics, traffic)
         for (_, traffic), nics in nics_by_team_and_traffic.items()
     )
     ports = ", ".join((*others, f"and {last}")) if others else last
-    are_nodes_alike = all(_port_uses(plan, other_node) == uses for other_node in plan.nodes)
+    are_nodes_alike = all(
+        _traffic_by_nic(plan, other_node) == traffic_by_nic for other_node in plan.nodes
+    )
     subject = "Each node" if are_nodes_alike else node.name
-    return Decision("Networking", f"{subject} uses {ports}.", _port_reasons(plan, node, uses))
+    reasons = _port_reasons(plan, node, traffic_by_nic)
+    return Decision("Networking", f"{subject} uses {ports}.", reasons)
 
 
-def _port_reasons(plan: Plan, node: Node, uses: dict[str, set[str]]) -> list[str]:
+def _port_reasons(plan: Plan, node: Node, traffic_by_nic: dict[str, set[str]]) -> list[str]:
     reasons = []
-    storage = [traffic for traffic in uses.values() if traffic & {"iscsi", "smb"}]
+    storage = [traffic for traffic in traffic_by_nic.values() if traffic & {"iscsi", "smb"}]
     if any("vm" in traffic for traffic in storage):
         reasons.append("Sharing ports saves hardware, but storage and VMs compete for bandwidth.")
     elif uses_storage_replica(plan):
         reasons.append("Storage Replica sends every write to the other site over SMB.")
-    elif storage and any("vm" in traffic for traffic in uses.values()):
+    elif storage and any("vm" in traffic for traffic in traffic_by_nic.values()):
         # SMB Multichannel also uses the LAN if the file server can be reached there.
         is_exclusive = not plan.has_storage("smb")
         reasons.append(
@@ -110,8 +116,8 @@ def _port_reasons(plan: Plan, node: Node, uses: dict[str, set[str]]) -> list[str
             if is_exclusive
             else "Separate ports are reserved for storage traffic."
         )
-    smb_nics = [nic for nic in node.nics if "smb" in uses.get(nic.name, ())]
-    if smb_nics and all(has_rdma(nic) and _team_kind(plan, nic) in ("", "set") for nic in smb_nics):
+    smb_nics = [nic for nic in node.nics if "smb" in traffic_by_nic.get(nic.name, ())]
+    if smb_nics and all(_can_use_rdma(plan, nic) for nic in smb_nics):
         reasons.append("RDMA reduces the latency and processor load of SMB storage traffic.")
         if any("roce" in (nic.rdma or "") and not is_direct(nic) for nic in smb_nics):
             reasons.append("The NICs use RoCE, so the switches need Data Center Bridging (DCB).")
@@ -121,10 +127,14 @@ def _port_reasons(plan: Plan, node: Node, uses: dict[str, set[str]]) -> list[str
     return reasons
 
 
-def _team_kind(plan: Plan, nic: Nic) -> str | None:
-    """Return the type of a NIC's team, which is "" without a team and None if it is not set."""
-    team = plan.team_by_name.get((nic.team or "").casefold())
-    return "" if team is None else team.kind
+def _team_of(plan: Plan, nic: Nic) -> NicTeam | None:
+    return plan.team_by_name.get((nic.team or "").casefold())
+
+
+def _can_use_rdma(plan: Plan, nic: Nic) -> bool:
+    """Return whether a NIC has RDMA, which works only without a team or in a SET team."""
+    team = _team_of(plan, nic)
+    return has_rdma(nic) and (team is None or team.kind == "set")
 
 
 def _describe_ports(plan: Plan, nics: list[Nic], traffic: frozenset[str]) -> str:
@@ -132,8 +142,8 @@ def _describe_ports(plan: Plan, nics: list[Nic], traffic: frozenset[str]) -> str
     speed = f"{gbps(nics[0].speed_gbps)} " if len(speeds) == 1 and nics[0].speed_gbps else ""
     cabling = "directly connected " if all(map(is_direct, nics)) else ""
     text = in_words(len(nics), f"{cabling}{speed}port")
-    if (team := _team_kind(plan, nics[0])) != "":
-        text += f" in {TEAMS[team]}"
+    if team := _team_of(plan, nics[0]):
+        text += f" in {TEAMS[team.kind]}"
     kinds = and_list(word for purpose, word in TRAFFIC.items() if purpose in traffic)
     return f"{text} for {kinds} traffic"
 

@@ -54,7 +54,7 @@ def port_tables(plan: Plan, *, fibre_channel: bool = False) -> Iterator[Block]:
 def _ports_without_switch(plan: Plan) -> Iterator[SwitchPort]:
     for port in cabled_ports(plan):
         if isinstance(part_at(plan, port.place), Nic) and not port.switch and not port.loose:
-            yield SwitchPort(BLANK, False, (port,))
+            yield SwitchPort(number=BLANK, is_suggested=False, ends=(port,))
 
 
 def _split_if_long(table: Table) -> list[Table]:
@@ -106,7 +106,10 @@ def _table(plan: Plan, switch: str, ports: Iterable[SwitchPort]) -> Table:
 def _far_end(switch: str, end: CabledPort) -> str:
     if not isinstance(end.device, Switch):
         return f"{end.device.name} {end.name}"
-    return (end.switch or "Uplink") if end.device.name == switch else end.device.name
+    # A link is listed on both of its switches, so name the other one. An uplink has no other.
+    if end.device.name != switch:
+        return end.device.name
+    return end.switch or "Uplink"
 
 
 def _speed(plan: Plan, end: CabledPort) -> float | None:

@@ -50,7 +50,7 @@ IF_UNANSWERED = {COLD_START: "This cluster needs a domain controller to start."}
 def procedure_warnings(plan: Plan, findings: Sequence[Finding]) -> dict[str, list[Caution]]:
     """Return the warnings by procedure. An accepted finding is just as dangerous, so it counts."""
     before_maintenance = BEFORE_MAINTENANCE
-    if maintenance_limit(plan) == "outage":
+    if maintenance_limit(plan) == "outage":  # maintenance then amounts to a shutdown
         before_maintenance = BEFORE_SHUTDOWN | BEFORE_MAINTENANCE
     return {
         SHUTDOWN: _warnings(findings, BEFORE_SHUTDOWN),

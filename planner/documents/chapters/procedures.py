@@ -150,13 +150,12 @@ def _host_level_backup(plan: Plan) -> Iterator[Duty]:
 
 def _everyday_changes(plan: Plan) -> Iterator[Duty]:
     name = "checkpoint" if runs_at_least(plan, "2012r2") else "snapshot"
-    merge = " The space is not freed until the VM is shut down or saved."
-    yield Duty(
-        f"Using {name}s",
+    advice = (
         f"A {name} is not a backup. Delete old ones while the volume has free space for the merge."
-        + ("" if runs_at_least(plan, "2012") else merge),
-        ("VM-12",),
     )
+    if not runs_at_least(plan, "2012"):
+        advice += " The space is not freed until the VM is shut down or saved."
+    yield Duty(f"Using {name}s", advice, ("VM-12",))
     yield Duty(
         "Adding a VM",
         (
@@ -174,26 +173,28 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
             "node.",
         )
     if has_csvs(plan):
-        grow = "Expand the LUN, and rescan the disks on every node."
-        if has_pool(plan):
-            grow = _grow_pooled_volume(plan)
-        after = ""
-        if uses_storage_replica(plan):
-            grow = (
-                "Expand the LUN to the same size on both arrays, and rescan the disks on every "
-                "node. Run Set-SRGroup -AllowVolumeResize $true for the source group."
-            )
-            after = " Afterward, set AllowVolumeResize back to $false."
-        elif copying_arrays(plan):
-            grow = (
-                "Follow the vendor's procedure to expand the LUN and its replica, and rescan the "
-                "disks on every node."
-            )
-        tool = "Resize-Partition" if runs_at_least(plan, "2012") else "diskpart"
-        yield Duty(
-            "Extending a CSV",
-            (grow, f"Extend the partition with {tool} on the CSV's owner node.{after}"),
+        yield _extend_csv(plan)
+
+
+def _extend_csv(plan: Plan) -> Duty:
+    tool = "Resize-Partition" if runs_at_least(plan, "2012") else "diskpart"
+    extend_partition = f"Extend the partition with {tool} on the CSV's owner node."
+    if uses_storage_replica(plan):
+        grow_disk = (
+            "Expand the LUN to the same size on both arrays, and rescan the disks on every node. "
+            "Run Set-SRGroup -AllowVolumeResize $true for the source group."
         )
+        extend_partition += " Afterward, set AllowVolumeResize back to $false."
+    elif copying_arrays(plan):
+        grow_disk = (
+            "Follow the vendor's procedure to expand the LUN and its replica, and rescan the disks "
+            "on every node."
+        )
+    elif has_pool(plan):
+        grow_disk = _grow_pooled_volume(plan)
+    else:
+        grow_disk = "Expand the LUN, and rescan the disks on every node."
+    return Duty("Extending a CSV", (grow_disk, extend_partition))
 
 
 def _grow_pooled_volume(plan: Plan) -> str:
@@ -202,7 +203,8 @@ def _grow_pooled_volume(plan: Plan) -> str:
         resiliency_to_build(plan, volume) for volume in plan.volumes_on("storage_spaces_direct")
     }
     tiered = kinds - RESILIENCY.keys()  # the kinds that have no resiliency setting of their own
-    if plan.is_existing or (tiered and tiered != kinds):
+    are_only_some_tiered = bool(tiered) and tiered != kinds
+    if plan.is_existing or are_only_some_tiered:
         return (
             "If Get-StorageTier lists tiers for the volume, run Resize-StorageTier on each of "
             "them. Otherwise, run Resize-VirtualDisk."

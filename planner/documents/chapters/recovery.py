@@ -152,15 +152,19 @@ def _recovery_time(recovery: GroupRecovery) -> str:
     return f"{after} ({'automatic' if recovery.method.by_itself else 'manual'} failover)"
 
 
+def _replicates_itself(recovery: GroupRecovery) -> bool:
+    return recovery.method is not None and not recovery.method.copies_disks
+
+
 def _required_bandwidth(recovery: GroupRecovery) -> str:
-    if recovery.method is None or recovery.method.copies_disks:
-        return NOT_SET if recovery.needed_mbps is None else mbps(round(recovery.needed_mbps))
-    return NOT_COPIED
+    if _replicates_itself(recovery):
+        return NOT_COPIED
+    return NOT_SET if recovery.needed_mbps is None else mbps(round(recovery.needed_mbps))
 
 
 def _initial_replication(recovery: GroupRecovery) -> str:
     if recovery.gib is None:
-        return NOT_SET if recovery.method is None or recovery.method.copies_disks else NOT_COPIED
+        return NOT_COPIED if _replicates_itself(recovery) else NOT_SET
     size = whole_gib(recovery.gib)
     if not recovery.copy_hours or not recovery.line_mbps:
         return size

@@ -37,15 +37,14 @@ def remediations(plan: Plan, report: Report) -> tuple[Block, ...]:
     )
     unaccepted = as_problems(plan, (finding for finding in report.findings if not finding.accepted))
     groups = by_key((LEVEL_WORDS[problem.level], problem) for problem in unaccepted).items()
-    tables = (
-        [make_grouped_table("", groups, columns, lead=lambda problem: problem.title)]
-        if groups
-        else []
-    )
-    blocks = (*tables, *_accepted_findings_table(report))
+    tables = []
+    if groups:
+        tables.append(make_grouped_table("", groups, columns, lead=lambda problem: problem.title))
+    tables += _accepted_findings_table(report)
     if not plan.is_existing:
-        return blocks
-    return (*unread_warning(plan), *blocks, *notes(plan)) or (Text("There are no findings."),)
+        return tuple(tables)
+    blocks = (*unread_warning(plan), *tables, *notes(plan))
+    return blocks or (Text("There are no findings."),)
 
 
 def _describe(report: Report, rule_findings: Sequence[Finding]) -> str:
@@ -57,8 +56,10 @@ def _describe(report: Report, rule_findings: Sequence[Finding]) -> str:
         summary = f"{capitalize(describe_uncertified(report, set(subjects)))}."
         return f"{summary} {_describe_scope(subjects)}"
     if has_message_per_subject and all(first_field(subject) == "nodes" for subject in subjects):
-        return f"{messages[0]} A similar finding applies to {_list_places(subjects[1:])}."
-    if len(subjects) <= len(messages) <= MAX_MESSAGES:
+        return f"{messages[0]} A similar finding applies to {_list_subjects(subjects[1:])}."
+    # A message that several subjects share cannot name them, so they have to be listed.
+    subjects_share_messages = len(messages) < len(subjects)
+    if len(messages) <= MAX_MESSAGES and not subjects_share_messages:
         return " ".join((*messages, *_vm_group_note(report.plan, subjects)))
     return f"{messages[0]} {_describe_scope(subjects)}"
 
@@ -66,7 +67,7 @@ def _describe(report: Report, rule_findings: Sequence[Finding]) -> str:
 def _describe_scope(subjects: Sequence[str]) -> str:
     if len(subjects) == 1:
         return "Further cases are listed in annex.pdf."
-    return f"This finding applies to {_list_places(subjects)}."
+    return f"This finding applies to {_list_subjects(subjects)}."
 
 
 def _vm_group_note(plan: Plan, subjects: Sequence[str]) -> Iterator[str]:
@@ -76,7 +77,7 @@ def _vm_group_note(plan: Plan, subjects: Sequence[str]) -> Iterator[str]:
             yield f"This applies to every VM in the {vm.name} group ({vm.count} VMs)."
 
 
-def _list_places(subjects: Sequence[str]) -> str:
+def _list_subjects(subjects: Sequence[str]) -> str:
     """List plan objects in ranges, such as "SAN01, and to NIC1 to NIC4 on HV01 to HV08"."""
     devices = []
     parts_by_owner: dict[str, list[str]] = {}
@@ -85,7 +86,7 @@ def _list_places(subjects: Sequence[str]) -> str:
         if len(steps) < PART_DEPTH:
             devices.append(subject_label(subject))
         else:
-            owner, _, part = steps[-3:]
+            owner, _, part = steps[-3:]  # such as "HV01", "nics", "NIC1"
             parts_by_owner.setdefault(owner, []).append(part)
 
     owners_by_parts = by_key(

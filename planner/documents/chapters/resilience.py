@@ -33,6 +33,7 @@ def describe_growth(plan: Plan) -> str:
     differs_by_resource = len(set(growth)) > 1
     if not rate or differs_by_resource:
         return text
+    # Solve (1 + rate) ** years = 1 + reserve, and check that whole years come close enough.
     years = round(math.log1p(growth.memory / 100) / math.log1p(rate / 100))
     if not 1 <= years <= MAX_YEARS:
         return text
@@ -81,14 +82,20 @@ def keeps_running(plan: Plan, down: int) -> bool | None:
     fatal = [loss for loss in losses if not loss.keeps_quorum or loss.volumes_lost]
     if any(not loss.is_undecided for loss in fatal):
         return False
-    return None if fatal else True
+    if fatal:
+        return None  # these failures are fatal only if the missing values turn out badly
+    return True
 
 
 @once_per_plan
 def sized_failures(plan: Plan) -> int:
     """Return the planned number of node failures, or fewer if that many would stop the cluster."""
     planned = min(plan.capacity.node_failures_to_tolerate, len(plan.nodes))
-    return next(down for down in range(planned, -1, -1) if keeps_running(plan, down) is not False)
+    for down in range(planned, 0, -1):
+        certainly_stops = keeps_running(plan, down) is False
+        if not certainly_stops:
+            return down
+    return 0
 
 
 @once_per_plan

@@ -1,4 +1,9 @@
-"""The sizing chapter: a calculation of memory and CPU capacity that a reader can repeat."""
+"""The sizing chapter: a calculation of memory and CPU capacity that a reader can repeat.
+
+``down`` is the number of failed nodes that the calculation assumes. It is less than the planned
+number if that many failures would stop the cluster. A figure is None if a value is missing, and so
+is any ``fits`` that depends on it. *Unread* nodes are those that a cluster report has no data for.
+"""
 
 import math
 from collections.abc import Iterator
@@ -45,6 +50,7 @@ class SizingLine(NamedTuple):
     memory: float | str | None
     vcpus: float | str | None
     is_total: bool = False
+    is_lower_bound: bool = False
 
     @property
     def is_negative(self) -> bool:
@@ -62,7 +68,10 @@ def sizing(plan: Plan) -> tuple[Block, ...]:
         return (text, *storage_sizing(plan))
     down = sized_failures(plan)
     state = NodesDown(
-        down, True, memory_with_nodes_down(plan, down), processors_with_nodes_down(plan, down)
+        down,
+        tolerated=True,
+        memory=memory_with_nodes_down(plan, down),
+        processors=processors_with_nodes_down(plan, down),
     )
     lines = list(_lines(plan, state))
     return (
@@ -119,7 +128,7 @@ def _verdict(plan: Plan, state: NodesDown, headroom: SizingLine) -> str:
         )
     if unread_nodes(plan):
         unread = abbreviate_names(unread_nodes(plan), MAX_NAMES)
-        if isinstance(headroom.memory, str):  # a lower bound
+        if headroom.is_lower_bound:
             return f"Even without {unread}, the nodes have enough total memory for all VMs."
         return f"The calculation cannot be completed without data from {unread}."
     return "The calculation cannot be completed until the open questions are answered."
@@ -167,7 +176,10 @@ def _rounded(
     """Round demand and supply, without rounding a shortfall away."""
     demand = None if required is None else round(required, digits)
     supply = None if available is None else round(available, digits)
-    if required and available and required > available + 1e-6 and demand == supply:
+    if not required or not available:
+        return demand, supply
+    is_short = required > available + 1e-6
+    if is_short and demand == supply:  # 100.3 and 100.1 become 101 and 100
         scale = 10**digits
         return math.ceil(required * scale) / scale, math.floor(available * scale) / scale
     return demand, supply
@@ -188,11 +200,10 @@ def _unclustered(plan: Plan) -> list[Vm]:
 def _unclustered_load(plan: Plan, field: Literal["memory_gib", "vcpus"]) -> int | None:
     """Return what the VMs without high availability need, or None if a size is not set."""
     sizes = [(vm.count, getattr(vm, field)) for vm in _unclustered(plan)]
-    return (
-        round(sum(count * size for count, size in sizes))
-        if all(size for _, size in sizes)
-        else None
-    )
+    if not all(size for _, size in sizes):
+        return None
+    total: float = sum(count * size for count, size in sizes)
+    return round(total)
 
 
 def _headroom_line(memory: float | None, vcpus: float | None) -> SizingLine:
@@ -270,9 +281,13 @@ def _available_and_headroom(
         counted_nodes = in_words(len(plan.nodes) - len(unread) - down, "node")
         exclusion = f"not counting {abbreviate_names(unread, MAX_NAMES)} ({counted_nodes} left)"
         label = f"Available {_scenario(down)}, {exclusion}"
-        available = available._replace(label=label, memory=f"at least {number(min_gib)}")
-        headroom = headroom._replace(memory=f"at least {number(_minus(min_gib, gib_needed))}")
+        available = _as_lower_bound(available._replace(label=label), min_gib)
+        headroom = _as_lower_bound(headroom, _minus(min_gib, gib_needed))
     return available, headroom
+
+
+def _as_lower_bound(line: SizingLine, memory_gib: float | None) -> SizingLine:
+    return line._replace(memory=f"at least {number(memory_gib)}", is_lower_bound=True)
 
 
 def _min_memory_gib(plan: Plan, down: int) -> float | None:
@@ -286,6 +301,7 @@ def _min_memory_gib(plan: Plan, down: int) -> float | None:
 def _node_lines(plan: Plan) -> Iterator[SizingLine]:
     """Yield the capacity of each kind of node, from what is installed to what VMs can use."""
     limit = plan.capacity.vcpus_per_core_limit
+    # Without their names, the memory figures of identical nodes are equal.
     kinds = by_key(
         ((replace(node_memory(plan, node), name=""), node.processor.cores), node.name)
         for node in plan.nodes
@@ -306,7 +322,9 @@ def _node_lines(plan: Plan) -> Iterator[SizingLine]:
                 deducted_gib = None if amount is None else round(amount, 1)
                 yield SizingLine(label, _minus(0, deducted_gib), DASH)
                 usable_gib = _minus(usable_gib, deducted_gib)
-        yield SizingLine(f"Usable {scope}", usable_gib and max(0, usable_gib), vcpus)
+        if usable_gib is not None and usable_gib < 0:
+            usable_gib = 0
+        yield SizingLine(f"Usable {scope}", usable_gib, vcpus)
 
 
 def _node_scope(plan: Plan, names: list[str]) -> str:
@@ -357,17 +375,17 @@ def _sites(plan: Plan) -> Iterator[Block]:
     sites_by_lines: dict[tuple[SizingLine, ...], list[str]] = {}
     for loss in site_losses(plan):
         failure = simulate_failure(plan, [Component("site", (loss.site,))])
-        is_certain_outage = failure.label == OUTAGE
-        if is_certain_outage:
+        if failure.label == OUTAGE:
             sentences.append(f"The loss of {loss.site} causes an outage.")
-        elif failure.effect == OUTAGE:
+            if not loss.fits:
+                sites_by_verdict.setdefault(_describe_site(loss), []).append(loss.site)
+            continue
+        if failure.is_undecided and failure.effect == OUTAGE:
             sentences.append(
                 f"Whether the cluster survives the loss of {loss.site} depends on an open question."
             )
-        if not is_certain_outage:
-            sites_by_lines.setdefault(_site_lines(loss), []).append(loss.site)
-        if not is_certain_outage or not loss.fits:
-            sites_by_verdict.setdefault(_describe_site(loss), []).append(loss.site)
+        sites_by_lines.setdefault(_site_lines(loss), []).append(loss.site)
+        sites_by_verdict.setdefault(_describe_site(loss), []).append(loss.site)
 
     for verdict, sites in sites_by_verdict.items():
         sentences.append(f"If {' or '.join(sites)} fails, {verdict}")

@@ -1,4 +1,9 @@
-"""The storage part of the sizing chapter, in whole GiB that add up."""
+"""The storage part of the sizing chapter, in whole GiB that add up.
+
+A *space* says how a volume, array or pool is used. *Unplaced* disks are virtual disks that have no
+volume. If there are any, ``unplaced_spaces`` returns their space, followed by a total for all
+volumes and disks if every volume has a size.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -40,7 +45,8 @@ class Row(NamedTuple):
 def storage_sizing(plan: Plan) -> tuple[Block, ...]:
     blocks: list[Block] = []
     if spaces := _listed_spaces(plan):
-        text = " ".join((_describe_volumes(plan, spaces), *_describe_needs(plan, spaces)))
+        needs = (*_describe_array_needs(plan, spaces), *_describe_pool_needs(plan, spaces))
+        text = " ".join((_describe_volumes(plan, spaces), *needs))
         blocks += [Text(text), _volumes(plan, spaces)]
     if arrays := [space for space in array_spaces(plan) if space.array.usable_gib is not None]:
         blocks.append(_arrays(plan, arrays))
@@ -79,6 +85,7 @@ def _balance(supply: float | None, uses: Sequence[float | None]) -> list[int | N
     """Return the supply, each of its uses and the headroom, in whole GiB that add up.
 
     If rounding would turn a tight fit into a shortfall, or the reverse, the largest use absorbs it.
+    For example, 5.6 and 4.6 fit into 10.4, so they are shown as 5 and 5 of 10 instead of 6 and 5.
     """
     figures = [None if figure is None else round(figure) for figure in (supply, *uses)]
     if supply is None or None in uses:
@@ -137,7 +144,7 @@ def _diskless_vms(plan: Plan) -> list[str]:
     return [vm.name for vm in plan.vms if vm.highly_available and not vm.disks]
 
 
-def _describe_needs(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
+def _describe_array_needs(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
     """Say how much storage the volumes need, or that there is enough if only a volume is short."""
     for array in plan.storage.arrays:
         if (needed := needed_array_gib(plan, array)) is None:
@@ -154,6 +161,9 @@ def _describe_needs(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
         elif min(spare, default=0) < 0 and not _diskless_vms(plan):
             other = " or redistribute the VMs" if sum(spare) >= 0 else ""
             yield f"{array.name} has enough capacity, so resize the volumes{other}."
+
+
+def _describe_pool_needs(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
     pool = pool_space(plan) if plan.has_storage("storage_spaces_direct") else None
     if pool and not pool.undecided and any((space.spare_gib or 0) < 0 for space in spaces):
         sizes = needed_volume_sizes(plan)
@@ -166,7 +176,8 @@ def _describe_needs(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
 
 def _describe_unplaced(plan: Plan, spaces: list[VolumeSpace]) -> Iterator[str]:
     unplaced, *totals = unplaced_spaces(plan)
-    if spaces == totals:
+    shows_only_total = spaces == totals
+    if shows_only_total:
         yield "The virtual disks are not assigned to volumes, so the table shows only the total."
         return
     size = whole_gib(unplaced.disks_gib)

@@ -64,11 +64,8 @@ def supported_sentence(report: Report) -> str:
 
 def _risks(report: Report) -> str:
     total = report.points[Level.RISK]
-    unaccepted_count = len(
-        group_by_cause(
-            report.plan, (finding for finding in report.at(Level.RISK) if not finding.is_waived)
-        )
-    )
+    unaccepted_risks = [finding for finding in report.at(Level.RISK) if not finding.is_waived]
+    unaccepted_count = len(group_by_cause(report.plan, unaccepted_risks))
     if not unaccepted_count:
         return pluralize(total, "accepted risk")
     return pluralize(unaccepted_count, "risk" if unaccepted_count == total else "unaccepted risk")
@@ -94,7 +91,7 @@ def why_unsupported(report: Report) -> str:
     subjects = {finding.subject for finding in findings if finding.rule.id == NOT_CERTIFIED}
     if not subjects:
         return f"This configuration is not vendor-supported. {_state_first(findings)}"
-    others = len({finding.rule.id for finding in findings}) - 1
+    others = len({finding.rule.id for finding in findings} - {NOT_CERTIFIED})
     suffix = f", and for {pluralize(others, 'other reason')}" if others else ""
     hardware = describe_uncertified(report, subjects)
     return f"Microsoft will not support this cluster because {hardware}{suffix}."
