@@ -104,6 +104,7 @@ def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
     uplink_switches = set(uplinked(plan))
     for network in plan.networks:
         uplink_switches.update(lacking_uplink(plan, network))
+    # A group is a set of switches that are linked to each other, or that a network needs linked.
     groups = {linked_groups(plan)[link.a] for link in links}
     groups |= {switches_by_network(plan)[network.name] for network in _unlinked_networks(plan)}
     loop_switches: set[str] = set()
@@ -147,7 +148,8 @@ def _has_loop(plan: Plan, group: Set[str], uplink_switches: Set[str]) -> bool:
     for link in switch_links(plan):
         if link.a in group and link.b in group:
             ends = frozenset((stack_of(plan, link.a), stack_of(plan, link.b)))
-            if len(ends) == 2:
+            joins_two_stacks = len(ends) == 2
+            if joins_two_stacks:
                 linked_pairs.add(ends)
     is_ring = len(linked_pairs) >= len(stacks)  # without a ring, N switches have N - 1 links
     stacks_with_uplink = {stack_of(plan, name) for name in group & uplink_switches}
