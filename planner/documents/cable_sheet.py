@@ -1,4 +1,8 @@
-"""The build workbook's Cables sheet, with one row per cable, sorted by rack, unit and port."""
+"""The build workbook's Cables sheet, with one row per cable, sorted by rack, unit and port.
+
+The plan part that a cable belongs to shows what kind of cable it is. A NIC, HBA or array port has
+its own cable, a ``Node`` stands for its BMC's cable, and a ``Switch`` for a link or an uplink.
+"""
 
 from typing import NamedTuple
 
@@ -168,19 +172,28 @@ def _cable(plan: Plan, port: CabledPort, cable: Cable) -> Row:
     A value that no user has entered is marked as a suggestion.
     """
     part = part_at(plan, port.place)
-    place = (*port.place, *_field_names(part, "cable"))
+    cable_position = (*port.place, *_field_names(part, "cable"))
+    # The plan has no fields for the cable of a link or uplink, so its cells are only for notes.
     is_link = isinstance(part, Switch)
-    earlier: dict[str, str] = {}  # the labels that older workbooks suggested for a direct cable
-    if port.subject in direct_partners(plan):
-        ends = f"{port.device.name} {port.name}", port.switch_port or ""
-        earlier = {"label": " > ".join(ends), "far_label": " > ".join(reversed(ends))}
-    return tuple(
-        Cell(
-            choices("Cable", field).get(getattr(cable, field), getattr(cable, field)),
-            None if is_link else (*place, field),
+    former_labels = _former_labels(plan, port)
+    cells = []
+    for field in CABLE_HEADS.values():
+        value = getattr(cable, field)
+        cell = Cell(
+            choices("Cable", field).get(value, value),
+            None if is_link else (*cable_position, field),
             proposed=getattr(port.entered, field) is None,
             noted=is_link,
-            earlier=earlier.get(field, ""),
+            earlier=former_labels.get(field, ""),
         )
-        for field in CABLE_HEADS.values()
-    )
+        cells.append(cell)
+    return tuple(cells)
+
+
+def _former_labels(plan: Plan, port: CabledPort) -> dict[str, str]:
+    """Return the labels that older workbooks suggested for a direct cable, by field name."""
+    if port.subject not in direct_partners(plan):
+        return {}
+    near_end = f"{port.device.name} {port.name}"
+    far_end = port.switch_port or ""
+    return {"label": f"{near_end} > {far_end}", "far_label": f"{far_end} > {near_end}"}

@@ -67,6 +67,7 @@ def vms_by_name(plan: Plan) -> SheetLayout:
     """Return the sheet that lists each VM by name. It is empty if the VMs sheet does that."""
     has_groups = any(vm.count > 1 for vm in plan.vms)
     listed_vms = plan.vms if has_groups else ()
+    # A group has one part for each volume that it uses, and its VMs go to those volumes in turn.
     rows = tuple(
         (
             Cell(name),

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import ClassVar
 
+UNNUMBERED = 0  # in place of the number of a step's only action
 MAX_UNBROKEN_LINES = 20  # a longer step may continue on the next page
 BOX_CHARACTERS, ROW_CHARACTERS = 3, 22  # the width of a checkbox, and the room beside a check
 # Splits code into ordinary text and <blanks> to fill in. Angle brackets in quotes are ordinary.
@@ -84,7 +85,7 @@ def plain_lines(body: Iterable[Instruction]) -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True)
 class Actions:
-    """Consecutive actions. ``start`` is the number of the first, or 0 for a step's only action."""
+    """Consecutive actions. ``start`` is the number of the first, or ``UNNUMBERED``."""
 
     texts: tuple[str, ...]
     start: int
@@ -107,10 +108,8 @@ class StepBlock:
 
     @property
     def is_short(self) -> bool:
-        return (
-            sum(len(part.lines) if isinstance(part, Commands) else 1 for part in self.body)
-            <= MAX_UNBROKEN_LINES
-        )
+        line_count = sum(len(part.lines) if isinstance(part, Commands) else 1 for part in self.body)
+        return line_count <= MAX_UNBROKEN_LINES
 
     @property
     def has_few_boxes(self) -> bool:
@@ -121,7 +120,7 @@ class StepBlock:
         """Return the body with its actions numbered, across any warnings and commands."""
         body = instructions(self._body_with_leads())
         action_count = sum(isinstance(part, str) for part in body)
-        number = 1 if action_count > 1 else 0
+        number = 1 if action_count > 1 else UNNUMBERED
         parts: list[Actions | Caution | Commands] = []
         for is_action, group in groupby(body, lambda part: isinstance(part, str)):
             if is_action:

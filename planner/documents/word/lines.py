@@ -1,6 +1,6 @@
 """Helpers that add paragraphs and column layouts to a Word document or a table cell."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Sized
 from math import ceil
 from typing import TypeVar
 
@@ -18,6 +18,11 @@ MIN_LETTERS = 12  # minimum column width, in characters
 
 T = TypeVar("T")
 BlockContainer = WordDocument | _Cell
+
+
+def _is_empty(element: Sized) -> bool:
+    """Return whether a paragraph's XML element has no children, such as text or a style."""
+    return len(element) == 0
 
 
 class Lines:
@@ -41,7 +46,7 @@ class Lines:
         is reused.
         """
         line: Paragraph | None = container.paragraphs[-1] if isinstance(container, _Cell) else None
-        if line is None or len(line._p):
+        if line is None or not _is_empty(line._p):
             line = container.add_paragraph()
         line._p.style = self._style_ids[style]
         return line
@@ -52,6 +57,7 @@ class Lines:
         line = self.line(container, style)
         for fragment, stands_out in runs(text):
             if fragment:
+                # None inherits the style's weight, whereas False would override a bold style.
                 line.add_run(fragment).bold = True if strong or stands_out else None
         return line
 
@@ -67,7 +73,7 @@ class Lines:
     def grid(self, container: BlockContainer, rows: int, columns: int) -> WordTable:
         table = container.add_table(rows, columns)
         before = table._tbl.getprevious()
-        if isinstance(container, _Cell) and before is not None and not len(before):
+        if isinstance(container, _Cell) and before is not None and _is_empty(before):
             container._tc.remove(before)  # the empty paragraph of a new cell
         return table
 

@@ -6,7 +6,14 @@ from docx.text.paragraph import Paragraph
 
 from planner.documents.content.blocks import Strong
 from planner.documents.content.document import tint
-from planner.documents.content.steps import Actions, Caution, Commands, StageOpening, StepBlock
+from planner.documents.content.steps import (
+    UNNUMBERED,
+    Actions,
+    Caution,
+    Commands,
+    StageOpening,
+    StepBlock,
+)
 from planner.documents.word.lines import BlockContainer, Lines
 from planner.documents.word.markup import BOX, TICKED, make_clickable, shade
 from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, TINT, WARNING
@@ -32,9 +39,10 @@ def write_step(lines: Lines, container: BlockContainer, block: StepBlock, _width
     for part in block.parts:
         if isinstance(part, Actions):
             for number, text in enumerate(part.texts, part.start):
-                line = lines.add(container, "Step", f"{number}.\t{text}" if number else text)
+                is_numbered = number != UNNUMBERED
+                line = lines.add(container, "Step", f"{number}.\t{text}" if is_numbered else text)
                 paragraphs.append(line)
-                _set_hanging_indent(line, NUMBER_MM if number else 0)
+                _set_hanging_indent(line, NUMBER_MM if is_numbered else 0)
         elif isinstance(part, Caution):
             line = lines.add(container, "Step", (Strong("Warning: "), part.text))
             paragraphs.append(line)
@@ -62,7 +70,8 @@ def _add_code(line: Paragraph, text: str, *, is_blank: bool = False) -> None:
 
 
 def _commands(lines: Lines, container: BlockContainer, commands: Commands) -> Paragraph:
-    line = lines.add(container, "Command", commands.label and f"{commands.label}\t", strong=True)
+    label = f"{commands.label}\t" if commands.label else ""
+    line = lines.add(container, "Command", label, strong=True)
     for text, is_blank in commands.runs:
         _add_code(line, text, is_blank=is_blank)
     shade(line, CODE_FILL, HAIR)
@@ -78,9 +87,9 @@ def _check(lines: Lines, container: BlockContainer, block: StepBlock) -> list[Pa
     check.add_run(block.result)
     boxes = check if block.has_few_boxes else lines.line(container, "Step")
     for box in block.boxes:
-        boxes.add_run("\u2003" * bool(boxes.runs))
+        boxes.add_run("\N{EM SPACE}" if boxes.runs else "")
         mark = boxes.add_run(TICKED if box.done_on else BOX)
         mark.font.name = BOX_FONT
         make_clickable(mark, BOX_FONT)
         boxes.add_run(f" {box.text}".replace(" ", "\u00a0"))
-    return [check] if boxes is check else [check, boxes]
+    return [check] if block.has_few_boxes else [check, boxes]

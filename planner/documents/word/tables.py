@@ -43,7 +43,8 @@ class _TableWriter:
     def write(self, container: BlockContainer) -> None:
         block = self.block
         has_header = any(heading.label for heading in block.headings)
-        table = self.lines.grid(container, has_header + len(block.rows), len(block.headings))
+        row_count = len(block.rows) + (1 if has_header else 0)
+        table = self.lines.grid(container, row_count, len(block.headings))
         padding = [self.padding(column) for column in range(len(block.headings))]
         widths = column_widths(block, self.width, self.lines.cell_points, padding)
         set_widths(table, widths, CELL_GAP_MM)
@@ -111,16 +112,16 @@ class _TableWriter:
         """
         block = self.block
         last = len(self.block.rows) - 1
-        if index == last and block.note:
-            return True
-        return index < last and (
-            block.is_short or index == last - 1 or self.is_first_of_several(index)
-        )
+        if index == last:
+            return bool(block.note)
+        return block.is_short or index == last - 1 or self.is_first_of_several(index)
 
     def is_first_of_several(self, index: int) -> bool:
         """Return whether a row is the first of several in its table or group."""
-        groups = self.block.groups
-        return (index == 0 or index - 1 in groups) and index + 1 not in groups
+        heading_rows = self.block.groups
+        is_first = index == 0 or index - 1 in heading_rows
+        ends_group = index + 1 in heading_rows
+        return is_first and not ends_group
 
     def write_checkbox(self, cell: _Cell, label: str) -> Paragraph:
         line = self.lines.line(cell, "Box" if label else self.style)
