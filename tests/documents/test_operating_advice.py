@@ -140,3 +140,15 @@ def test_sizing_accounts_for_vms_without_high_availability():
     headroom = [float(each.rows[-1][1].text.replace(",", "")) for each in (table, without)]
     assert gib["2 VMs without high availability"] == "16"
     assert round(headroom[1] - headroom[0], 1) == 16
+
+
+@pytest.mark.parametrize(
+    ("edition", "needs_licenses"), [("hyper_v_server", True), ("datacenter", False)]
+)
+def test_upgrade_advice_uses_the_edition_that_nodes_inherit(edition, needs_licenses):
+    plan = plan_named("answers:2019-sas")
+    nodes = tuple(replace(node, edition=None) for node in plan.nodes)
+
+    advice = procedure(replace(plan, edition=edition, nodes=nodes), "Upgrading Windows Server")
+
+    assert ("an upgrade requires Windows Server licenses" in advice) == needs_licenses

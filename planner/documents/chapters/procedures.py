@@ -350,7 +350,7 @@ def _rare_changes(plan: Plan) -> Iterator[Duty]:
 
 def _upgrade(plan: Plan) -> Iterator[Duty]:
     upgrade = "Upgrading Windows Server"
-    is_free = any(node.edition == "hyper_v_server" for node in plan.nodes)
+    is_free = any(plan.edition_of(node) == "hyper_v_server" for node in plan.nodes)
     if is_free and version_in_operation(plan) == "2019":
         yield Duty(
             upgrade,
