@@ -27,11 +27,11 @@ done since. Most stages simply call ``suggest``, which asks ``may_write`` for th
 
 An entered value changes in only these cases:
 
-- The user chose another storage type in the wizard, or applied a recommended change. These edits
-  can set ``overrides_entered``.
-- An answer in the wizard needs a new network layout (``stages/ports.py`` and ``array_ports.py``).
-  Later stages then refill the entered cables and addresses that went with the old layout. The
-  wizard shows a review before it saves this or another storage type.
+- The user chose the storage type in the wizard, or applied a recommended change. These edits can
+  set ``overrides_entered``, which lets the few stages that they run change any value that is set.
+- The edit ``is_from_wizard``, and needs a new network layout or other cables. Later stages then
+  refill the entered cables and addresses that went with the old layout. A layout is built as a
+  draft, and any other edit discards a draft that loses entered values (``keeps_entered_values``).
 - The value referred to an item that is gone, such as a cable's port on a removed switch.
 """
 
@@ -85,6 +85,11 @@ class Edit:
     overrides_entered: bool = False
     # The wizard's answers that changed, by name. An edit in a grid has none.
     answers: Values = field(default_factory=dict)
+
+    @property
+    def is_from_wizard(self) -> bool:
+        """Return whether the user will review any entered value that the edit replaces."""
+        return bool(self.answers)
 
     # What the designer may change
 

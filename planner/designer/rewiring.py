@@ -162,7 +162,8 @@ def _arrange_vm_traffic(
 def _restore_networks(draft: Plan, original: Plan, edit: Edit, *, keep_unused: bool) -> Plan:
     """Replace the draft's networks with the original's private ones of the same name or role.
 
-    With ``keep_unused``, entered networks stay even if the layout has no use for them.
+    With ``keep_unused``, entered networks stay even if the layout has no use for them, except for
+    storage networks.
     """
     candidates = [network for network in original.networks if private_role(network, original)]
     networks = []

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.paths import replace_at
+from planner.core.paths import replace_at, with_value
 from planner.core.renaming import without_broken_references
 from planner.core.vms import volumes_of
 from planner.designer.design import as_entered, design
@@ -113,3 +113,33 @@ def test_entered_direct_cables_stay_on_their_controllers_when_a_node_is_added():
 
     assert ports[:4] == swapped_ports
     assert len({port.network for port in ports}) == len(ports) == 6
+
+
+def test_entered_rdma_stays_when_a_switchless_pool_gets_another_node():
+    plan = quick_start({"storage": "S2D", "nodes": 2, "storage_cabling": "direct"})
+    plan = design(plan, as_entered(plan, with_value(plan, "nodes/*/nics/*/rdma", "roce_v2")))
+
+    nodes = typed(plan, ("nodes", 2), Node(name="HV03")).nodes
+
+    assert {nic.rdma for node in nodes for nic in node.nics} == {"roce_v2"}
+
+
+def test_entered_virtual_switch_stays_in_a_version_without_set():
+    traffic = ("management", "management", "VMs", "VMs")
+    ports = {f"NIC{number}": [kind] for number, kind in enumerate(traffic, 1)}
+    plan = quick_start({"storage": "FC", "cards": {"Slot 1": "4 x 10"}, "ports": ports})
+    plan = typed(plan, ("virtual_switches", 1, "sr_iov"), True)
+
+    switches = typed(plan, ("windows_server",), "2012r2").virtual_switches
+
+    assert [switch.sr_iov for switch in switches] == [False, True]
+
+
+def test_entered_switch_port_holds_the_cable_of_an_array_port(plan):
+    position = ("storage", "arrays", 0, "ports", 0)
+    first_port, second_port, *_ = plan.storage.arrays[0].ports
+    plan = typed(plan, (*position, "switch_port"), "1")
+
+    port = typed(plan, (*position, "network"), second_port.network).storage.arrays[0].ports[0]
+
+    assert (port.switch, port.switch_port) == (first_port.switch, "1")

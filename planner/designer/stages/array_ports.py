@@ -88,7 +88,7 @@ def _ports_per_network(plan: Plan) -> int:
 
 
 def _fit_ports(plan: Plan, edit: Edit, array: StorageArray) -> tuple[ArrayPort, ...]:
-    """Replace the array's ports with the usual ones, or only extend them if any was entered."""
+    """Replace the array's ports with the usual ones, or adapt them if any was entered."""
     usual_ports = list(_usual_ports(plan, array))
     are_replaceable = all(
         edit.may_replace(*_port_names(array, port), ignoring=("controller", "owned"))
@@ -132,7 +132,6 @@ def _fit_direct_ports(
     array: StorageArray, usual_ports: Sequence[ArrayPort], edit: Edit
 ) -> tuple[ArrayPort, ...]:
     """Put each direct cable's network on one controller: the entered one, or else the usual one."""
-    may_move_entered = bool(edit.answers)  # Only the wizard shows a review before it saves.
     usual_pairs = {(port.controller, port.network) for port in usual_ports}
     ports = list(array.ports)
     entered_networks = set()
@@ -141,7 +140,7 @@ def _fit_direct_ports(
             continue
         names = _port_names(array, port)
         is_entered = edit.is_entered(*names, "network") or edit.is_entered(*names, "address")
-        if port.network and is_entered and not may_move_entered:
+        if port.network and is_entered and not edit.is_from_wizard:
             entered_networks.add(port.network)
         else:
             ports[index] = replace(port, network=None, address=None)

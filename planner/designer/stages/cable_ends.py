@@ -77,7 +77,7 @@ def _ends_alternating_controllers(array: StorageArray) -> list[str]:
 )
 def plug_direct_nics(plan: Plan, edit: Edit) -> Plan:
     """Name the other end of each direct cable, which is the only other port on its network."""
-    is_designed = edit.designs(f"{NICS}/switch_port") or edit.answers
+    is_designed = edit.designs(f"{NICS}/switch_port") or edit.is_from_wizard
     if not (is_designed and has_direct_nics(plan)):
         return plan
     far_ends = _far_ends_of_direct_cables(plan)

@@ -212,7 +212,9 @@ def _needs_storage_cable(
     names: Names, port: Hba | ArrayPort, switches: list[str], plan: Plan, edit: Edit
 ) -> bool:
     if port.switch:
-        return port.switch not in switches and edit.may_write(*names, "switch")
+        is_held_by_port = edit.is_entered(*names, "switch_port") and not edit.is_from_wizard
+        may_move = edit.may_write(*names, "switch") and not is_held_by_port
+        return may_move and port.switch not in switches
     if has_new_type(plan, edit) or _needs_switch(names, port, plan, edit):
         return True
     is_assumed_port = edit.may_write(*names, "name")

@@ -33,7 +33,7 @@ FEATURES = {"x64": True, "hardware_virtualization": True, "slat": True, "dep": T
 
 @stage(reads=[*WORKLOAD])
 def count_nodes(plan: Plan, edit: Edit) -> Plan:
-    """Add or remove nodes until somebody chooses their number or describes one of them."""
+    """Add or remove nodes until their number or memory is entered, or the client owns one."""
     is_still_marked_as_assumed = has_reason(plan, NODE_NAME_FIELD, USUAL_NODE_COUNT)
     is_count_assumed = has_usual_count(edit.before) and is_still_marked_as_assumed
     has_owned_nodes = plan.is_existing or any(node.owned for node in plan.nodes)

@@ -57,11 +57,13 @@ def provide_mesh_ports(plan: Plan, edit: Edit) -> Plan:
     if count == former_count or edit.answers.get("ports") or not edit.designs(f"{NICS}/card"):
         return plan
     for names, _ in parts_at(plan, NICS):
-        if any(edit.is_entered(*names, field) for field in ("card", "speed_gbps", "model")):
+        if any(edit.is_entered(*names, field) for field in ("card", "speed_gbps", "rdma", "model")):
             return plan
     usual_kind = usual_nics(plan)[0]
-    plan = with_spread_nics(plan, (usual_kind,) * count)
-    return edit.suggest(plan, NICS, {"sr_iov": False})
+    draft = with_spread_nics(plan, (usual_kind,) * count)
+    if edit.is_from_wizard or keeps_entered_values(plan, draft, edit):
+        return edit.suggest(draft, NICS, {"sr_iov": False})
+    return plan
 
 
 def _usual_port_count(plan: Plan, *, is_direct: bool) -> int:
@@ -201,7 +203,9 @@ def configure_teams(plan: Plan, edit: Edit) -> Plan:
     has_assumed_kinds = all(may_change_kind(team, edit) for team in plan.teams)
     follows_version = has_assumed_kinds and edit.changed(plan, "windows_server")
     if follows_version and teaming_of(plan) != usual_teaming(plan):
-        plan = with_teaming(plan, usual_teaming(plan))
+        draft = with_teaming(plan, usual_teaming(plan))
+        if edit.is_from_wizard or keeps_entered_values(plan, draft, edit):
+            plan = draft
     set_teams = {team.name for team in plan.teams if team.kind == "set"}
     plan = edit.suggest(
         plan,
