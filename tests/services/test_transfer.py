@@ -62,6 +62,7 @@ def test_transfer_revokes_share_links_unless_keep_links_is_set(
     sign_in(hers.members.get()).post(f"/plans/{row.code}/access/move/", data)
 
     assert client.get(f"/s/{token}/").status_code == (200 if kept else 404)
+    assert bool(row.links.get().sealed) is kept
 
 
 @pytest.mark.parametrize("role", ["editor", "reviewer", "viewer", None])
