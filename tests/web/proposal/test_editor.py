@@ -143,7 +143,7 @@ def test_accepted_order_keeps_its_price_while_design_and_draft_change(
 def test_all_amounts_have_two_decimals_if_one_has_cents(sign_in, alice, project):
     table = sign_in(alice).get(f"/plans/{project['A'].code}/proposal/").context["table"]
 
-    amounts = [cell.amount for _, rows in table.groups for row in rows for cell in row.cells]
+    amounts = [cell.amount for group in table.groups for row in group.rows for cell in row.cells]
     amounts += [text for each in table.totals for text in (each.total, each.vat, each.with_vat)]
     assert all(each[-3] == "." for each in amounts if each)
 

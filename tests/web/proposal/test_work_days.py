@@ -70,7 +70,7 @@ def test_working_phases_are_pointed_out_until_they_have_days_or_zero(web, team, 
     page = web.get(prices)
 
     assert f"“{design.name}”, “{build.name}” and “{migration.name}”" in web.get(send).text
-    services = dict(page.context["table"].groups)["Services"]
+    (services,) = (group.rows for group in page.context["table"].groups if group.key == "services")
     assert [line.cells[0].lacks_days for line in services] == [True, False, True, True, False]
 
     entered = {"days-0-A": "0", "days-2-A": "4", "days-3-A": "6"}
