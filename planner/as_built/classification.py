@@ -72,7 +72,7 @@ def is_deviation(change: Change) -> bool:
     """Return whether a change contradicts the plan rather than filling in an unset value."""
     if change.field == ORDER:
         return False
-    if change.came or change.went:
+    if change.is_addition or change.is_removal:
         return True
     has_planned_value = change.before not in (None, ())
     return has_planned_value or _is_empty_by_decision(change)

@@ -47,7 +47,7 @@ MAX_CHECKS_OF_MANY = 6  # for plans with many VMs, where a check is slow
 MANY_VMS = 1000
 OPPORTUNITIES = ("atc.fits",)  # rules whose finding goes away when the cluster gets worse
 INHERITED_FROM_PLAN = ("windows_server", "edition", "installation")
-GENERAL = (CHANGED, UNEVEN, RESIZED)  # generic consequences; a finding's is more specific
+GENERIC_CONSEQUENCES = (CHANGED, UNEVEN, RESIZED)  # a finding's consequence is more specific
 
 
 class OtherClusterError(ValueError):
@@ -68,8 +68,7 @@ def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") 
     all_changes = list(changes(planned, as_read))
     contradictions = _contradictions(all_changes, planned, as_read)
     # An update that was installed on all nodes alike is normal, and does not count as drift.
-    updates = _uniform_updates(contradictions)
-    drift = [change for change in contradictions if id(change) not in updates]
+    updates, drift = _split_updates_from_drift(contradictions)
     drafts = _drafts(drift, overlay)
 
     findings = compare_findings(
@@ -78,14 +77,15 @@ def compare_with_cluster(plan: Plan, report: ClusterReport, *, today: str = "") 
     new_findings = _new_findings(findings)
     causes = _causes(drafts, new_findings, planned, as_read, today)
     deviations = [_deviation(draft, causes.get(index, [])) for index, draft in enumerate(drafts)]
+    worst_first = sorted(deviations, key=lambda deviation: deviation.level.rank)
 
     return AsBuilt(
         cluster=report.name,
         read_at=report.read_at.isoformat(timespec="seconds").replace("+00:00", "Z"),
-        deviations=tuple(sorted(deviations, key=lambda deviation: deviation.level.rank)),
+        deviations=tuple(worst_first),
         found=_unexplained_notes(new_findings, causes),
         better=_improvement_notes(findings),
-        normal=(*_remark_notes(overlay, RemarkKind.NORMAL), *_update_notes(updates.values())),
+        normal=(*_remark_notes(overlay, RemarkKind.NORMAL), *_update_notes(updates)),
         not_read=_remark_notes(overlay, RemarkKind.UNREAD),
         equal=_count_equal_values(overlay, drift),
         new_values=sum(map(_fills_unset_value, all_changes)),
@@ -109,24 +109,23 @@ def take_over(
 
 
 def _contradictions(all_changes: Iterable[Change], plan: Plan, as_read: Plan) -> list[Change]:
-    """Return the changes in which the cluster contradicts what was planned."""
+    """Return the changes in which the cluster (``as_read``) contradicts what was planned.
+
+    Nodes are compared by the values in effect. For example, a node that inherits its edition from
+    ``plan`` and states the same edition itself in ``as_read`` has not changed.
+    """
     contradictions = []
     for change in filter(is_deviation, all_changes):
         effective = _with_inherited_values(change, plan, as_read)
-        # A node that was not read keeps its planned value as an override if the others differ.
-        if effective.came or effective.went or effective.before != effective.after:
+        if effective.is_addition or effective.is_removal or effective.before != effective.after:
             contradictions.append(effective)
     return contradictions
 
 
 def _with_inherited_values(change: Change, plan: Plan, as_read: Plan) -> Change:
-    """Return a change to a node setting, with unset values replaced by plan-wide defaults.
-
-    This applies to the Windows Server version, edition and installation option. The old value's
-    default comes from ``plan``, and the new value's from ``as_read``, the plan that describes the
-    running cluster.
-    """
-    if change.part is not schema.Node or change.field not in INHERITED_FROM_PLAN:
+    """Fill in the values that a node inherits, from ``plan`` before and ``as_read`` after."""
+    is_inheritable = change.part is schema.Node and change.field in INHERITED_FROM_PLAN
+    if not is_inheritable:
         return change
     return replace(
         change,
@@ -154,7 +153,7 @@ def _drafts(drift: Sequence[Change], overlay: ClusterAsRead) -> list[Draft]:
 
 
 def _new_findings(findings: FindingsComparison) -> list[Finding]:
-    lines = [line for line in findings.came if line.level is not Level.UNKNOWN]
+    lines = [line for line in findings.new if line.level is not Level.UNKNOWN]
     return [finding for line in lines for finding in line.findings]
 
 
@@ -194,23 +193,32 @@ def _doubts(plan: Plan, report: ClusterReport) -> tuple[str, ...]:
     return ()
 
 
-def _uniform_updates(contradictions: Sequence[Change]) -> dict[int, Change]:
-    """Find the Windows update, driver and firmware changes that were applied uniformly.
+def _split_updates_from_drift(
+    contradictions: Sequence[Change],
+) -> tuple[list[Change], list[Change]]:
+    """Return the uniform Windows, driver and firmware updates, and then all other changes.
 
-    A change qualifies if all affected components of the same model went from the same old value to
-    the same new value. The result is keyed by ``id(change)``.
+    An update is uniform if all affected components of the same model went from the same old value
+    to the same new value.
     """
-    groups = by_key(
-        ((qualified_field(change), _model_of(change)), change)
-        for change in contradictions
-        if qualified_field(change) in UPDATES
-    )
-    updates = {}
-    for group in groups.values():
+    changes_by_target = by_key((_update_target(change), change) for change in contradictions)
+    updates = []
+    uniform_targets = set()
+    for target, group in changes_by_target.items():
+        if target is None:
+            continue
         transitions = {(change.before, change.after) for change in group}
         if len(transitions) == 1:
-            updates.update({id(change): change for change in group})
-    return updates
+            updates += group
+            uniform_targets.add(target)
+    drift = [change for change in contradictions if _update_target(change) not in uniform_targets]
+    return updates, drift
+
+
+def _update_target(change: Change) -> tuple[str, str] | None:
+    """Return the field and hardware model that were updated, or None for any other change."""
+    field = qualified_field(change)
+    return (field, _model_of(change)) if field in UPDATES else None
 
 
 def _model_of(change: Change) -> str:
@@ -242,6 +250,7 @@ def _unexplained_notes(
     new_findings: Sequence[Finding], causes: dict[int, list[Finding]]
 ) -> tuple[Note, ...]:
     """Return a note for each new finding that no deviation causes."""
+    # Findings can share a ``_key``, and ``causes`` holds only one of them, so compare by identity.
     explained = {id(finding) for findings in causes.values() for finding in findings}
     return tuple(
         Note(f"{finding.rule.id}:{finding.subject}", finding.message, finding.rule.remedy)
@@ -254,7 +263,7 @@ def _improvement_notes(findings: FindingsComparison) -> tuple[Note, ...]:
     """Return a note for each of the plan's problems that the cluster does not have."""
     return tuple(
         Note(line.rule.id, line.title, line.where)
-        for line in findings.went
+        for line in findings.resolved
         if line.level is not Level.UNKNOWN and line.rule.id not in OPPORTUNITIES
     )
 
@@ -317,8 +326,8 @@ def _deviation(draft: Draft, findings: Sequence[Finding]) -> Deviation:
     worst = min(findings, key=lambda finding: finding.level.rank, default=None)
     level, consequence = draft.level, draft.consequence
     if worst is not None:
-        is_more_specific = worst.level is level and consequence in GENERAL
-        if worst.level.rank < level.rank or is_more_specific:
+        is_more_specific = worst.level is level and consequence in GENERIC_CONSEQUENCES
+        if worst.level.is_worse_than(level) or is_more_specific:
             level, consequence = worst.level, worst.rule.why
     return Deviation(
         key=draft.key,

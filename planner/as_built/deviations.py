@@ -77,15 +77,17 @@ def drafts_of_changes(changes: Iterable[Change]) -> Iterator[Draft]:
         if qualified_field(change) == "Vm.local_device" and change.after:
             (vm,) = change.location.items
             local_vms.add(vm.name)
-        elif change.part is Nic and change.went:
+        elif change.part is Nic and change.is_removal:
             node, nic = change.location.items
             missing_nics.add((node.name, nic.name))
-    object_counts = Counter((change.part, change.came) for change in changes if not change.field)
+    object_counts = Counter(
+        (change.part, change.is_addition) for change in changes if not change.field
+    )
 
     groups: dict[Hashable, list[Change]] = {}
     for change in changes:
-        if not change.field and object_counts[change.part, change.came] > MAX_SINGLE_ITEMS:
-            key: Hashable = (change.part, change.came)
+        if not change.field and object_counts[change.part, change.is_addition] > MAX_SINGLE_ITEMS:
+            key: Hashable = (change.part, change.is_addition)
         else:
             key = _group_key(change, local_vms, missing_nics)
         groups.setdefault(key, []).append(change)
@@ -97,7 +99,7 @@ def _group_key(change: Change, local_vms: set[str], missing_nics: set[tuple[str,
     """Return a key that is equal for the changes that are reported as one deviation."""
     name = qualified_field(change)
     items = change.location.items
-    if change.part in (Nic, Interface) and change.went:
+    if change.part in (Nic, Interface) and change.is_removal:
         # A missing NIC and its missing addresses are one deviation.
         node, component = items
         nic_name = component.via if change.part is Interface else component.name
@@ -114,7 +116,7 @@ def _group_key(change: Change, local_vms: set[str], missing_nics: set[tuple[str,
         # A replaced server or card changes several fields, such as its model and serial number.
         return "hardware", items[0].name, component_names
     if not change.field:
-        return name, subject_of(change), change.came
+        return name, subject_of(change), change.is_addition
     # Otherwise, combine the same change to the same component of several nodes or VMs.
     return change.location.keys, name, component_names, repr(change.before), repr(change.after)
 
@@ -229,7 +231,7 @@ def _many_items_draft(group: Sequence[Change]) -> Draft | None:
         return None
     names = join_names(item_name(change.after or change.before) for change in group)
     count = f"{len(group):,} {item_kind(first.part, len(group))}"
-    if first.came:
+    if first.is_addition:
         text = f"The cluster has {count} that are not in the plan: {names}."
         return Draft(Level.ADVICE, text, NEW)
     level = Level.ADVICE if first.part is Vm else Level.RISK
@@ -244,7 +246,7 @@ def _single_item_draft(change: Change) -> Draft | None:
     name = f"{item_name(item)} on {item_name(owners[0])}" if owners else item_name(item)
     details = _item_details(item)
     subject = subject_of(change)
-    if change.came:
+    if change.is_addition:
         text = f"{name} was found on the cluster but is not in the plan ({details})."
         consequence = CHANGED if owners and isinstance(owners[0], Node) else NEW
         return Draft(Level.ADVICE, text, consequence, subject=subject)

@@ -46,8 +46,8 @@ def _lines(comparison: PlanComparison) -> Iterator[str]:
                 yield f"  {line.what} {'added' if line.before is None else 'removed'}: {line.where}"
             else:
                 yield f"  {line.what}{suffix}: {line.before} → {line.after}"
-    yield from _findings("New findings", reports.came)
-    yield from _findings("Resolved findings", reports.went)
+    yield from _findings("New findings", reports.new)
+    yield from _findings("Resolved findings", reports.resolved)
 
 
 def _findings(title: str, lines: Sequence[FindingLine]) -> Iterator[str]:

@@ -46,14 +46,18 @@ class Change:
     after: Any
 
     @property
-    def came(self) -> bool:
+    def is_addition(self) -> bool:
         """Return whether a list item was added."""
         return not self.field and self.before is None
 
     @property
-    def went(self) -> bool:
+    def is_removal(self) -> bool:
         """Return whether a list item was removed."""
         return not self.field and self.after is None
+
+    # The names under which the Python API released these properties.
+    came = is_addition
+    went = is_removal
 
 
 def changes(before: Plan, after: Plan) -> Iterator[Change]:

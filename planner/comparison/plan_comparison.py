@@ -31,8 +31,8 @@ class PlanComparison:
             "changes": [asdict(changed_value(line)) for line in self.lines],
             "verdict_before": findings.before.verdict,
             "verdict_after": findings.after.verdict,
-            "new_findings": [_finding(line) for line in findings.came],
-            "resolved_findings": [_finding(line) for line in findings.went],
+            "new_findings": [_finding(line) for line in findings.new],
+            "resolved_findings": [_finding(line) for line in findings.resolved],
         }
 
 

@@ -91,4 +91,4 @@ def _alters_design(change: Change) -> bool:
         return False
     # Adding a component counts, but filling in a value that was not set does not.
     replaces_value = change.before not in (None, ())
-    return change.came or replaces_value
+    return change.is_addition or replaces_value
