@@ -6,8 +6,9 @@ from dataclasses import dataclass, replace
 from django.db.models import Count, Max
 
 from planner.core.formatting import pluralize, value_text
-from planner.core.hardware import HardwareModel, LikeParts, model_name, model_of
+from planner.core.hardware import HardwareModel, model_name, model_of
 from planner.core.labels import version_name
+from planner.core.like_parts import LikeParts
 from planner.importers.hardware_list import SLUGS
 from planner.models import Node as NodeRow, Plan as PlanRow
 from planner.schema import Certification, Node

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.core.hardware import like_subjects
+from planner.core.like_parts import like_subjects
 from planner.core.subject_labels import subjects_label
 from tests.support.builders import a_node, a_plan
 

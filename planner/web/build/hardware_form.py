@@ -8,8 +8,9 @@ from django import forms
 from django.utils import timezone
 
 from planner.core.formatting import and_list
-from planner.core.hardware import HardwareKey, HardwareModel, LikeParts, change_parts, with_model
+from planner.core.hardware import HardwareKey, HardwareModel, change_parts, with_model
 from planner.core.labels import version_name
+from planner.core.like_parts import LikeParts
 from planner.core.plan import Plan
 from planner.schema import Certification, Nic, Node
 from planner.schema.field_info import FieldInfo

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field
 
 from planner import schema
 from planner.comparison.changed_values import WHOLE_PLAN
-from planner.core.hardware import like_subjects
 from planner.core.labels import label
+from planner.core.like_parts import like_subjects
 from planner.core.paths import first_field
 from planner.core.plan import Plan
 from planner.core.question_sentences import question_sentence

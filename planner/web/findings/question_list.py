@@ -8,7 +8,7 @@ from itertools import groupby
 from planner import schema
 from planner.core.field_paths import leaves
 from planner.core.grouping import by_key
-from planner.core.hardware import LikeParts, like_parts, like_subjects
+from planner.core.like_parts import LikeParts, like_parts, like_subjects
 from planner.core.paths import find_part, names_in, path
 from planner.core.plan import Plan
 from planner.core.subject_labels import LISTS, field_at, subjects_label

@@ -12,16 +12,10 @@ from django.utils import timezone
 
 from planner.core.formatting import choice, gbps
 from planner.core.grouping import common
-from planner.core.hardware import (
-    HardwareKey,
-    LikeParts,
-    change_parts,
-    entered_card,
-    hardware_kinds,
-    model_name,
-    split_vendor,
-)
+from planner.core.hardware import HardwareKey, change_parts, model_name, split_vendor
+from planner.core.hardware_kinds import entered_card, hardware_kinds
 from planner.core.labels import version_name
+from planner.core.like_parts import LikeParts
 from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
 from planner.schema import Certification, Hba, Nic, Node, StorageArray

@@ -4,7 +4,8 @@ from django.contrib import messages
 from django.db import transaction
 
 from planner.core.formatting import join_names
-from planner.core.hardware import like_parts, model_name
+from planner.core.hardware import model_name
+from planner.core.like_parts import like_parts
 from planner.core.plan import Plan
 from planner.models import Plan as PlanRow, Team
 from planner.plan_json import InvalidPlanError
