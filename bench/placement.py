@@ -22,7 +22,7 @@ from typing import Any
 
 from bench.plans import plan_of
 from planner.analysis.placement import place_all
-from planner.analysis.placement.after_failure import running_placement
+from planner.analysis.placement.after_failure import initial_occupancy
 from planner.analysis.placement.failure_scenarios import failure_scenarios
 from planner.analysis.placement.feasibility import reason_against
 from planner.analysis.placement.model import NO_LIMIT, NodeRoom, VmKind, node_rooms, vm_instances
@@ -73,9 +73,9 @@ def measure_cpu_ms(work: Callable[[], Any]) -> float:
 def first_fit(plan: Plan) -> Callable[[], None]:
     """Return the baseline function, which moves each node's VMs to other nodes by first fit."""
     everyone = vm_instances(plan)
-    kinds = [[everyone[name].kind for name in names] for names in running_placement(plan).on_node]
+    kinds = [[everyone[name].kind for name in names] for names in initial_occupancy(plan).on_node]
     sizes = [sorted([(k.memory, k.vcpus) for k in there], reverse=True) for there in kinds]
-    board = running_placement(plan).capacity
+    board = initial_occupancy(plan).capacity
 
     def work() -> None:
         for lost, leaving in enumerate(sizes):
@@ -104,7 +104,7 @@ def speed(rounds: int, menu: int) -> None:
     for _ in range(rounds):
         fresh = replace(plan)
         took["placement"].append(measure_cpu_ms(lambda plan=fresh: place_all(plan)))
-        running_placement(fresh)
+        initial_occupancy(fresh)
         passes.append(measure_cpu_ms(first_fit(fresh)))
         took["single failures"].append(
             measure_cpu_ms(lambda plan=fresh: list(failure_scenarios(plan, 1)))
