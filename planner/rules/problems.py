@@ -166,6 +166,6 @@ def _outage(plan: Plan, part: Component) -> tuple[Harm, str] | None:
         return None
     if not impact.state.running:
         return Harm.ALL_VMS_STOP, "the cluster stops"
-    if impact.node_matcher.isolates and not impact.node_matcher.stops:
+    if impact.node_matcher.isolates_all_vms and not impact.node_matcher.stops_all_vms:
         return Harm.ALL_VMS_UNREACHABLE, "users can lose access to all VMs"
     return Harm.ALL_VMS_STOP, "all VMs stop"

@@ -23,7 +23,7 @@ def has_redundant_connections(plan: Plan) -> bool:
             or impact.rerouted
             or impact.node_matcher.redirection_checks
         )
-        loses_network = impact.unmanaged or impact.node_matcher.cut
+        loses_network = impact.unmanaged or impact.node_matcher.network_loss_checks
         if _loses_a_node(impact) or loses_storage or loses_network:
             return False
     return True
