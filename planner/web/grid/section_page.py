@@ -8,7 +8,6 @@ from django.http import HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
 
-from planner import rules
 from planner.analysis.connections.cables import cables
 from planner.core.labels import choices
 from planner.core.plan import Plan
@@ -178,7 +177,7 @@ def _form_context(
     # After a conflict, the findings are those of both users' changes together.
     merged_plan = submitted.conflict.plan if submitted.conflict else None
     plan = merged_plan or opened.plan
-    report = opened.report if is_latest_revision else rules.check(plan, *opened.terms)
+    report = opened.report if is_latest_revision else opened.check(plan)
     findings = _findings_context(request, opened, location, plan, report, form)
     questions = (*findings["questions"], *findings["more_questions"], *findings["later"])
     context = {
@@ -221,9 +220,7 @@ def findings_response(
     edited = as_entered(opened.plan, form.apply_changes()) if is_valid else opened.plan
     edited, _ = design_for_saving(opened.row, opened.plan, edited, request.user)
     plan = replace(edited, accepted=accepted)
-    context = _findings_context(
-        request, opened, location, plan, rules.check(plan, *opened.terms), form
-    )
+    context = _findings_context(request, opened, location, plan, opened.check(plan), form)
     dangling_count = len(form.dangling_references)
     context |= {"unreadable": not is_valid, "still_named": dangling_count, "answered": True}
     context |= {"create_offers": form.create_offers, "create_all": form.create_all}

@@ -13,7 +13,6 @@ from django.views.decorators.http import require_http_methods
 
 from planner.comparison.changed_values import changed_values
 from planner.models import Plan as PlanRow
-from planner.rules import check
 from planner.services.plans.designing import held_back, set_held_since
 from planner.services.plans.saving import save_derived_plan
 from planner.web.findings.change_preview import preview_changes
@@ -46,7 +45,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 
 def _render_page(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     suggested_plan = held_back(opened.row, request.user) or opened.plan
-    suggested_report = check(suggested_plan, *opened.terms)
+    suggested_report = opened.check(suggested_plan)
     context = {
         "row": opened.row,
         "editable": opened.editable,

@@ -80,7 +80,8 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _recommendation(request: PageRequest, opened: OpenedPlan) -> Recommendation:
-    return _recommend(opened.plan, *opened.terms, other_clusters(opened.row, request.user))
+    policy, today, stage = opened.terms
+    return _recommend(opened.plan, policy, today, stage, other_clusters(opened.row, request.user))
 
 
 def _keys(recommendation: Recommendation) -> set[str]:

@@ -67,8 +67,8 @@ class Review:
 
     @cached_property
     def preview(self) -> ChangePreview:
-        before = check(self.opened.plan, *self.opened.terms)
-        after = check(self.plan, *self.opened.terms)
+        before = self.opened.check(self.opened.plan)
+        after = self.opened.check(self.plan)
         return preview_changes(before, after, self.opened.row.code)
 
     @cached_property

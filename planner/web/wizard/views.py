@@ -11,7 +11,6 @@ from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
 from planner.designer.answering import with_design
-from planner.rules import check
 from planner.services.clients.client_choice import ClientQuestionError
 from planner.services.offers.options import letter_to_add
 from planner.services.offers.storing import current_offer
@@ -124,7 +123,7 @@ def _render(
     request: PageRequest, opened: OpenedPlan, draft: Draft, extra_context: dict[str, Any]
 ) -> HttpResponse:
     plan = draft.plan or draft.base
-    report = opened.report if plan is opened.plan else check(plan, *opened.terms)
+    report = opened.report if plan is opened.plan else opened.check(plan)
     is_first_run = first_run.is_on(request, opened.row)
     context = {**live_parts(draft, report, is_first_run=is_first_run), "row": opened.row}
     if len(draft.steps) == 1:
