@@ -4,7 +4,7 @@ from pathlib import Path
 from planner.core.plan import VERSIONS
 from planner.rules import RULES
 from planner.validation.forecast import CATEGORIES, TESTS, find_test
-from planner.validation.forecast.tests import CUT
+from planner.validation.forecast.tests import ELLIPSIS
 
 NAMED = json.loads((Path(__file__).parent.parent / "data" / "validation-tests.json").read_text())
 
@@ -24,7 +24,9 @@ def test_catalog_names_and_categories_match_reference_data():
 def test_catalog_marks_test_as_unconfirmed_for_windows_versions_missing_from_reference_data():
     for row in NAMED:
         test = TESTS[row["id"]]
-        told = {v for v in VERSIONS[:4] if test.name_in(v) is not None and v not in test.unseen}
+        told = {
+            v for v in VERSIONS[:4] if test.name_in(v) is not None and v not in test.unconfirmed_in
+        }
         assert told == {version for version in row["names"] if version in VERSIONS[:4]}, test.id
 
 
@@ -35,11 +37,11 @@ def test_find_test_matches_every_name_despite_case_and_whitespace():
 
 
 def test_find_test_matches_full_name_of_truncated_catalog_entry():
-    cut = [test for test in TESTS.values() if test.name.endswith(CUT)]
+    cut = [test for test in TESTS.values() if test.name.endswith(ELLIPSIS)]
 
     assert {test.id for test in cut} == {"HV-09", "HV-10", "HV-11", "HV-12"}
     for test in cut:
-        assert find_test(test.category, test.name.removesuffix(CUT) + "xyz and more") is test
+        assert find_test(test.category, test.name.removesuffix(ELLIPSIS) + "xyz and more") is test
 
 
 def test_find_test_returns_none_for_unknown_name_or_category():
