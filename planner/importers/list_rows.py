@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from planner.core.amounts import AmountReader, unambiguous_text
 from planner.core.formatting import and_list
-from planner.importers.column_headers import ColumnHeader, plain_header
+from planner.importers.column_headers import MAX_HEADER_ROW, ColumnHeader, plain_header
 from planner.importers.columns import text_at
 from planner.importers.import_report import (
     ImportRemark,
@@ -17,7 +17,6 @@ from planner.importers.left_out import hidden_rows_note, reasons_left_out
 from planner.importers.text_tables import unescape_formula
 from planner.importers.vms.workbook import Sheet
 
-MAX_HEADER_ROW = 10  # the header row must be within this many rows of the top
 LONGEST_QUOTE = 120  # characters of a row that a remark repeats
 COMMON = frozenset(map(plain_header, COMMON_HEADERS.split(",")))
 

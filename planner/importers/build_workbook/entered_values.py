@@ -23,7 +23,7 @@ from planner.importers.build_workbook.layout import (
 )
 from planner.importers.build_workbook.plan_fields import Values, convert, value_at
 from planner.importers.build_workbook.upload import NotABuildWorkbookError, UploadedSheet
-from planner.importers.column_headers import plain_header
+from planner.importers.column_headers import MAX_HEADER_ROW, plain_header
 from planner.importers.import_report import (
     ImportReport,
     column_letters,
@@ -31,7 +31,6 @@ from planner.importers.import_report import (
     join_reports,
 )
 
-MAX_HEADER_ROW = 10  # the header row must be within this many rows of the top
 # Placeholders that users type to mean "no value".
 PLACEHOLDERS = frozenset({"", "-", "\u2013", "\u2014", "?", "n/a", "tbd", "none"})
 NO_MATCHING_SHEET = (

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 
 from planner.core.formatting import and_list
 from planner.importers import error_messages
-from planner.importers.column_headers import read_headers
+from planner.importers.column_headers import MAX_HEADER_ROW, read_headers
 from planner.importers.columns import ColumnIndex, SourceTable, texts_of
 from planner.importers.vms.column_meanings import (
     SIZE_KEYS,
@@ -14,7 +14,6 @@ from planner.importers.vms.column_meanings import (
 from planner.importers.vms.list_columns import ListColumns
 from planner.importers.vms.workbook import Sheet
 
-MAX_HEADER_ROW = 10  # the header row must be within this many rows of the top
 ROWS_SEARCHED = 60
 HEADERS_QUOTED = 8
 MARKUP = ("{", "[", "<")  # JSON, XML or HTML
