@@ -55,7 +55,7 @@ class Drawing:
 
 MAX_NAMED = 16  # nodes up to which the bars have room for names and percentages
 MAX_NARROW = 8
-ALMOST_FULL = 99  # percent above which rounding would hide that memory is left
+ALMOST_FULL_PERCENT = 99  # above this, rounding would hide that memory is left
 NOTE = Face("note", 12)
 TOP = 40.0  # where a full bar starts
 HEIGHT = 160.0  # of a full bar
@@ -94,8 +94,10 @@ def _highest_utilization(outcome: Restarts, usable_gib: Mapping[str, float]) -> 
         for name, size_gib in usable_gib.items()
         if size_gib
     )
-    share = 100 * min(1, max(shares, default=0))
-    return percent(math.floor(10 * share) / 10 if share > ALMOST_FULL else round(share))
+    highest_percent = 100 * min(1, max(shares, default=0))
+    if highest_percent > ALMOST_FULL_PERCENT:
+        return percent(math.floor(10 * highest_percent) / 10)
+    return percent(round(highest_percent))
 
 
 def _caption(outcome: Restarts, usable_gib: Mapping[str, float], plan: Plan) -> str:
@@ -107,8 +109,8 @@ def _caption(outcome: Restarts, usable_gib: Mapping[str, float], plan: Plan) -> 
     text += f"{_highest_utilization(outcome, usable_gib)} full"
     if not (total.demand_gib and total.supply_left_gib):
         return f"{text}."
-    share = utilization(total.demand_gib, total.supply_left_gib)
-    return f"{text}, and the VMs need {share} of the memory of all remaining nodes together."
+    overall_use = utilization(total.demand_gib, total.supply_left_gib)
+    return f"{text}, and the VMs need {overall_use} of the memory of all remaining nodes together."
 
 
 def _draw_bars(
