@@ -1,0 +1,32 @@
+"""An edit in a grid changes no entered value, whichever fields the user has entered."""
+
+from planner.core.assumptions import assumed_fields, confirm
+from planner.core.paths import values_at
+from planner.designer.design import as_entered, design
+from tests.designer.test_any_edit import ACTIONS, fewer_nodes, fewer_switches, overwritten, storage
+from tests.support.clusters import any_cluster, for_any_cluster, seeded
+
+ENTERED_FIELDS = 10
+LOST_WITH_REMOVED_ITEM = {
+    fewer_nodes: "controller",
+    fewer_switches: "switch_port",
+    storage: "array",
+}
+
+
+@for_any_cluster(40)
+def test_grid_edit_keeps_entered_values(seed):
+    plan = any_cluster(seed)
+    random = seeded(seed)
+    for field in random.sample(sorted(assumed_fields(plan)), ENTERED_FIELDS):
+        plan = confirm(plan, values_at(plan, field))
+
+    for choose_action in ACTIONS:
+        if edited_plan := choose_action(plan, random).edited:
+            entered_plan = as_entered(plan, edited_plan)
+            lost_values = overwritten(entered_plan, design(plan, entered_plan))
+
+            lost_fields = {value.names[-1] for value in lost_values}
+            assert lost_fields <= {LOST_WITH_REMOVED_ITEM.get(choose_action)}, (
+                choose_action.__name__
+            )
