@@ -14,7 +14,7 @@ LOST_WITH_REMOVED_ITEM = {
 }
 
 
-@for_any_cluster(40)
+@for_any_cluster(200)
 def test_grid_edit_keeps_entered_values(seed):
     plan = any_cluster(seed)
     random = seeded(seed)
