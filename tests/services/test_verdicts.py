@@ -38,7 +38,7 @@ def row(team, alice):
 
 def test_plan_list_recomputes_verdict_after_save(row, alice, sign_in):
     save_plan(row=row, plan=OTHER, version=1, by=alice)
-    assert PlanRow.objects.get().rule_pack == verdicts.OPEN
+    assert PlanRow.objects.get().rule_pack == verdicts.NOT_CHECKED
 
     sign_in(alice).get(reverse("plans"))
 
@@ -56,7 +56,7 @@ def test_verdict_computed_for_old_revision_is_not_stored_after_plan_is_saved_aga
 
     verdicts.settle_verdicts([stale])
 
-    assert PlanRow.objects.get().rule_pack == verdicts.OPEN
+    assert PlanRow.objects.get().rule_pack == verdicts.NOT_CHECKED
     assert stale.counts["unknown"] == check(PLAN, stage="proposal").question_count
 
 
@@ -136,7 +136,7 @@ def test_verdict_computed_for_proposal_stage_is_not_stored_after_release_for_con
 
     verdicts.settle_verdicts([stale])
 
-    assert (stale.verdict, PlanRow.objects.get().rule_pack) == ("supported", verdicts.OPEN)
+    assert (stale.verdict, PlanRow.objects.get().rule_pack) == ("supported", verdicts.NOT_CHECKED)
 
 
 def test_migration_0038_sets_project_stage_of_plans_without_triggering_rule_change_notice(

@@ -92,8 +92,8 @@ def test_recabled_nic_updates_diagram_failure_analysis_and_exports(web, row):
     )
 
     after = now(row)
-    plugs = [plug for device in ethernet_topology(after).devices for plug in device.plugs]
-    assert [plug.rail for plug in plugs if plug.mark == "1/1/9"] == ["switch sw-san-b"]
+    ports = [port for device in ethernet_topology(after).devices for port in device.ports]
+    assert [port.rail for port in ports if port.mark == "1/1/9"] == ["switch sw-san-b"]
     lost = parse_components(after, "switch:SW-SAN-B")
     assert [simulate_failure(plan, lost).effect for plan in (before, after)] == [
         "unnoticed",
@@ -130,8 +130,8 @@ def test_recabled_bmc_and_array_port_update_diagram_and_cable_list(web, row):
 
     after = now(row)
 
-    plugs = [plug for device in ethernet_topology(after).devices for plug in device.plugs]
-    moved = [(each.rail, each.name) for each in plugs if each.mark in ("1/1/40", "1/1/41")]
+    ports = [port for device in ethernet_topology(after).devices for port in device.ports]
+    moved = [(each.rail, each.name) for each in ports if each.mark in ("1/1/40", "1/1/41")]
     assert moved == [("switch sw-lan-b", "BMC"), ("switch sw-lan-b", "A-P0")]
     lines = [[cell.value for cell in line] for line in cables(after).rows]
     listed = {(device, port): line for device, port, *line in lines}
