@@ -52,7 +52,7 @@ class _TableWriter:
         if has_header:
             self.write_header(next(rows))
         for index, row in enumerate(rows):
-            self.write_row(row, index)
+            self.fill_row(row, index)
 
     def write_header(self, row: _Row) -> None:
         """Write the column headers, which are repeated on every page."""
@@ -71,7 +71,7 @@ class _TableWriter:
             if is_chosen:
                 self.lines.mark(line, "Accent")
 
-    def write_row(self, row: _Row, index: int) -> None:
+    def fill_row(self, row: _Row, index: int) -> None:
         """Write one table row, merging its cells if it is a group heading."""
         keep_whole(row)
         block = self.block
