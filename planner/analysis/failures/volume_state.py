@@ -49,7 +49,7 @@ def volume_state(plan: Plan, state: ClusterState) -> VolumeState:
         elif volume is failed_witness:
             offline.add(key)
         elif array := array_of_volume(plan, volume):
-            # Many volumes are alike in all that ``_direct_access`` reads, so they share its result.
+            # Access depends only on the values in this key, so many volumes share one result.
             access_key = (array, volume.presented_to, volume.purpose == "witness")
             if access_key not in access_cache:
                 access_cache[access_key] = _direct_access(plan, state, volume, array)
