@@ -86,3 +86,11 @@ def test_iscsi_path_count_is_not_set_if_array_has_no_ports_and_0_if_none_is_reac
     plan = on_iscsi(a_node(), arrays=(an_array(ports=ports),))
 
     assert texts(expected_paths(plan))[0][-1] == count
+
+
+def test_lun_with_an_empty_node_list_is_presented_to_all_nodes():
+    volumes = (a_volume("V1", array="SAN01", presented_to=()),)
+
+    table = expected_paths(on_iscsi(node("HV01", 1), volumes=volumes))
+
+    assert texts(table) == [("HV01", "SAN01", "N1, N2", "P1, P2", "1", "2")]
