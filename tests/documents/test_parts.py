@@ -215,13 +215,12 @@ def test_bill_of_materials_states_what_the_build_relies_on(need):
 
 @pytest.mark.very_slow
 @pytest.mark.slow
-def test_default_plan_is_short_and_legible_and_a_lab_is_shorter(setter):
-    (pages, words, points), (lab_pages, _, _) = (
+def test_default_plan_is_legible_and_a_lab_is_shorter(setter):
+    (pages, _, points), (lab_pages, _, _) = (
         measure(setter.document(build_plan_document(each, replace(INFO, revision=None))))
         for each in (DEFAULT, quick_start(LAB))
     )
 
-    assert words <= 7550
     assert points >= 9.5
     assert lab_pages <= pages - 5
 

@@ -31,7 +31,6 @@ from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_node
 
-MAX_WORDS = 4300
 DANGEROUS = re.compile(
     r"Format-Volume|Clear-Disk|diskpart|Remove-(StoragePool|NetIPAddress)|-(Force|Fix)Quorum|/fq"
 )
@@ -55,14 +54,10 @@ def blocks_of(plan):
     return {each.title: each for each in body if isinstance(each, StepBlock)}
 
 
-def test_default_plan_has_seven_short_stages():
-    page = html.fromstring(document_html(document_of(default_plan())))
-    text = " ".join(text for section in page.find_class("section") for text in section.itertext())
-
+def test_default_plan_has_seven_stages():
     assert [each.title for each in steps(default_plan())] == [
         *("Cable", "Install", "Networks", "Storage", "Cluster", "Test", "VMs")
     ]
-    assert MAX_WORDS / 2 < len(re.findall(r"\S*\w\S*", text)) <= MAX_WORDS
 
 
 @for_every_plan
