@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from planner.analysis.failures.components import components_text
 from planner.core.plan import Plan
 from planner.diagrams.cluster.description import describe
-from planner.diagrams.cluster.focus import focus_on
+from planner.diagrams.cluster.focus import focus_on, without_details
 from planner.diagrams.cluster.key import KeyEntry, key_entries
 from planner.diagrams.cluster.layout import Layout
 from planner.diagrams.cluster.options import DrawingOptions
@@ -36,6 +36,8 @@ def draw_cluster(plan: Plan, options: DrawingOptions | None = None) -> Drawing:
     """Draw a plan's nodes, VMs, switches, cables and storage."""
     options = options or DrawingOptions()
     cluster = focus_on(read_cluster(plan, options, columns_for(plan, options)), options.focus)
+    if options.compact:
+        cluster = without_details(cluster)
     layout = Layout(cluster, options)
     shapes = layout.shapes()
     title = "Cluster drawing"

@@ -1,8 +1,8 @@
-"""Reduces the model of the drawing to the parts that one design page is about."""
+"""Reduces the model of the drawing to the parts that a page is about."""
 
 from dataclasses import replace
 
-from planner.diagrams.cluster.model import Cluster, Server
+from planner.diagrams.cluster.model import Cluster, Server, Store
 from planner.diagrams.cluster.options import DrawingScope
 from planner.diagrams.cluster.stores import is_witness_box
 
@@ -12,6 +12,26 @@ def focus_on(cluster: Cluster, subject: DrawingScope | None) -> Cluster:
     if subject is None or not cluster.servers:
         return cluster
     return _only_nodes(cluster) if subject == "nodes" else _only_storage(cluster)
+
+
+def without_details(cluster: Cluster) -> Cluster:
+    """Return the cluster with all its devices and cables, but without what is inside them."""
+    sites = tuple(
+        replace(
+            site,
+            servers=tuple(replace(server, vms=(), vm_total=None) for server in site.servers),
+            client_network=site.client_network and replace(site.client_network, note=""),
+            stores=tuple(map(_closed, site.stores)),
+        )
+        for site in cluster.sites
+    )
+    shared = tuple(_closed(box) if isinstance(box, Store) else box for box in cluster.shared)
+    return replace(cluster, sites=sites, shared=shared, notice="")
+
+
+def _closed(store: Store) -> Store:
+    controllers = tuple(replace(controller, part=None) for controller in store.controllers)
+    return replace(store, controllers=controllers, volumes=(), summary=())
 
 
 def _only_nodes(cluster: Cluster) -> Cluster:

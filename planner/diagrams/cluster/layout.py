@@ -44,6 +44,7 @@ from planner.diagrams.cluster.symbols import badge
 from planner.diagrams.cluster.widths import (
     BOTTOM_GAPS,
     NODE_GAPS,
+    WIDE,
     Slot,
     Span,
     Widths,
@@ -54,7 +55,6 @@ from planner.diagrams.cluster.widths import (
 
 ROW_GAP = 14
 BADGE_HEIGHT = 16  # kept free above the nodes
-GAP_WITHOUT_CABLES = 42
 POOL_LINE_GAP = 18
 MESH_CABLE_HEIGHT = 5  # added for each direct cable between two nodes
 GAP_SCALE_IN_SITES = 0.74  # rows are closer together if sites are side by side
@@ -207,7 +207,7 @@ class Layout:
         """Place sites side by side, with their rows at the same height."""
         widths = self._widths
         frames = [(site.part, widths.sites[index]) for index, site in band if site.part]
-        gap_scale = GAP_SCALE_IN_SITES if frames and not self._options.narrow else 1
+        gap_scale = GAP_SCALE_IN_SITES if frames and self._format is WIDE else 1
 
         y = top + max((site_header_height(part, span.width) for part, span in frames), default=0)
         if self._options.links or any(map(badge_text, self._cluster.servers)):
@@ -231,7 +231,7 @@ class Layout:
     def _gap_below_nodes(self, scale: float) -> float:
         if any(cable.b for cable in self._cluster.cables):
             return self._format.upper_gap * scale
-        return ROW_GAP if self._options.focus == "nodes" else GAP_WITHOUT_CABLES
+        return ROW_GAP if self._options.focus == "nodes" else self._format.min_gap
 
     def _count_cables_between_nodes(self, band: Band) -> int:
         node_ports = {port.id for _, site in band for port in ports_of(site.servers, ())}
@@ -239,7 +239,7 @@ class Layout:
 
     def _gap_below_switches(self, scale: float) -> float:
         """Return the height for the lower cables, with a lane for each link that passes there."""
-        gap = GAP_WITHOUT_CABLES + LANE * _count_long_switch_links(self._cluster)
+        gap = self._format.min_gap + LANE * _count_long_switch_links(self._cluster)
         has_array_ports = any(store.ports for store in self._cluster.stores)
         has_uplinks = any(site.client_network for site in self._cluster.sites)
         if has_array_ports or has_uplinks:
@@ -260,7 +260,8 @@ class Layout:
         for index, site in sites:
             pitch = (self._widths.for_nodes(index).width + NODE_GAPS.least) / len(site.servers)
             width = min(width, pitch - NODE_GAPS.least)
-        style = node_style([server for _, site in sites for server in site.servers], width)
+        servers = [server for _, site in sites for server in site.servers]
+        style = node_style(servers, width, compact=self._options.compact)
 
         for index, site in sites:
             slots = [Slot(width, width)] * len(site.servers)
@@ -288,7 +289,8 @@ class Layout:
                 corridors[index] = row.pop()
             for part, (x, width) in zip(site.switches, row, strict=True):
                 switches.append((part, Rect(x, y, width, 0), index))
-        shapes, height = switch_shapes([(part, box) for part, box, _ in switches])
+        boxes = [(part, box) for part, box, _ in switches]
+        shapes, height = switch_shapes(boxes, self._format.switch_height)
         self._network += shapes
         for part, box, index in switches:
             self._places.switches[part.id] = PlacedSwitch(Rect(box.x, y, box.width, height), index)
@@ -384,7 +386,8 @@ class Layout:
                 if box.kind == "pool" and box is boxes[-1]:
                     self._pool = outline
             else:
-                outline = Rect(span.x, y, span.width, pill_height(box, span.width))
+                height = max(self._format.pill_height, pill_height(box, span.width))
+                outline = Rect(span.x, y, span.width, height)
                 pills.append((box, outline))
             row_height = max(row_height, outline.height)
         for part, outline in pills:

@@ -38,11 +38,15 @@ class NodeStyle:
         return self.tray_height + self.chassis_height
 
 
-def node_style(servers: Sequence[Server], width: float) -> NodeStyle:
+def node_style(servers: Sequence[Server], width: float, *, compact: bool) -> NodeStyle:
     labels = [_label(server, width) for server in servers]
     text_width = max((label.width for label in labels), default=0)
     text_height = max((label.height for label in labels), default=0)
     bays = min(MAX_BAYS, int((width - text_width - 36) // BAY_PITCH))
+    if bays < MIN_BAYS:
+        bays = 0
+    if compact:
+        return NodeStyle(width, tray_height=0, chassis_height=text_height + 11, rows=0, bays=bays)
     has_vms = any(server.vms for server in servers)
     is_load_unknown = not has_vms and any(server.is_unread for server in servers)
     return NodeStyle(
@@ -50,7 +54,7 @@ def node_style(servers: Sequence[Server], width: float) -> NodeStyle:
         tray_height=round(max(58, width * 0.4)),
         chassis_height=max(46, text_height + 16),
         rows=0 if is_load_unknown else grid_rows(servers, width - 2 * PADDING),
-        bays=bays if bays >= MIN_BAYS else 0,
+        bays=bays,
     )
 
 
@@ -63,7 +67,8 @@ def node_shape(server: Server, x: float, y: float, style: NodeStyle, noun: str) 
     if server.count > 1:  # two outlines behind the node suggest a stack
         for offset in (8, 4):
             shapes.append(Rect(x + offset, y - offset, style.width, style.height, "d-tray", 6))
-    shapes.append(Rect(x, y, style.width, style.tray_height + 6, "d-tray", 6))
+    if style.tray_height:
+        shapes.append(Rect(x, y, style.width, style.tray_height + 6, "d-tray", 6))
     if style.rows:
         grid = Rect(x + PADDING, y + PADDING, style.width - 2 * PADDING, style.tray_height - 14)
         shapes += memory_grid(server.vms, server.usable_gib, grid, style.rows)

@@ -28,7 +28,8 @@ class DrawingOptions:
     be selected. With ``drain``, the nodes in ``failure.parts`` are drained instead of failed.
 
     ``narrow`` lays the drawing out for a phone. ``anonymous`` is for buyers: it uses plain words,
-    and leaves out every name except those of the sites.
+    and leaves out every name except those of the sites. ``compact`` leaves out the VMs, the volumes
+    and other details, so that the labels stay legible in a small picture.
     """
 
     upto: DrawingScope | None = None
@@ -40,6 +41,7 @@ class DrawingOptions:
     drain: bool = False
     narrow: bool = False
     anonymous: bool = False
+    compact: bool = False
 
     @property
     def node_noun(self) -> str:

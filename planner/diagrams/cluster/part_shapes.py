@@ -39,14 +39,16 @@ def site_shapes(site: Part, frame: Rect) -> list[Shape]:
     return [frame.styled(_style("d-site", site), 10), _group(site, name), *failed]
 
 
-def switch_shapes(switches: Sequence[tuple[Part, Rect]]) -> tuple[list[Shape], float]:
+def switch_shapes(
+    switches: Sequence[tuple[Part, Rect]], min_height: float
+) -> tuple[list[Shape], float]:
     """Return a row of switches with names of one size, and the height that they all get."""
     face = _smallest_name_face(switches)
     labels = []
     for part, box in switches:
         text_width = _switch_text_width(box)
         labels.append(fit(part.title, face, text_width) + fit(part.note, SPEC, text_width))
-    height = max(34, *(label.height + 12 for label in labels))
+    height = max(min_height, *(label.height + 12 for label in labels))
     shapes: list[Shape] = []
     for (part, box), label in zip(switches, labels, strict=True):
         shapes.append(_switch_shape(part, Rect(box.x, box.y, box.width, height), label))
@@ -83,13 +85,15 @@ def pill_label(part: Part, width: float) -> Block:
 
 
 def pill_height(part: Part, width: float) -> float:
-    return max(46, pill_label(part, width).height + 16)
+    return pill_label(part, width).height + 16
 
 
 def pill_shape(part: Part, box: Rect) -> Group:
     """Return a rounded box for something outside the cluster, such as the client's network."""
     label = pill_label(part, box.width).at(box.center, box.y + box.height / 2, "middle")
-    outline = box.styled(_style("d-outside", part), 23 if box.height < 50 else 14)
+    outline = box.styled(
+        _style("d-outside", part), min(23, box.height / 2) if box.height < 50 else 14
+    )
     return _group(part, [outline, *label, *mark(box.right - 10, box.y + 1, part.state)])
 
 

@@ -38,7 +38,7 @@ class Span(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Format:
-    """The measurements of the wide or the narrow drawing.
+    """The measurements of the wide, the narrow or the compact drawing.
 
     ``upper_gap`` and ``lower_gap`` are the heights for the cables above and below the switches.
     """
@@ -51,6 +51,10 @@ class Format:
     switch_gaps: Slot
     upper_gap: float
     lower_gap: float
+    min_gap: float = 42  # between two rows, even without cables
+    switch_height: float = 34
+    pill_height: float = 46
+    extra_for_sites: float = 80  # added to the width if sites are side by side
 
 
 WIDE = Format(
@@ -73,18 +77,34 @@ NARROW = Format(
     upper_gap=96,
     lower_gap=70,
 )
+COMPACT = Format(
+    width=420,
+    margin=2,
+    columns=3,
+    node=Slot(128, 170),
+    switch=Slot(64, 150),
+    switch_gaps=Slot(12, 36),
+    upper_gap=46,
+    lower_gap=32,
+    min_gap=32,
+    switch_height=26,
+    pill_height=28,
+    extra_for_sites=400,
+)
 NODE_GAPS, SITE_GAPS, BOTTOM_GAPS = Slot(14, 18), Slot(14, 14), Slot(10, 36)
-EXTRA_FOR_SITES = 80
 MIN_PITCH, MARK_PITCH = 11, 17  # between the ports of a node
 
 
 def format_of(options: DrawingOptions) -> Format:
+    if options.compact:
+        return COMPACT
     return NARROW if options.narrow else WIDE
 
 
 def columns_for(plan: Plan, options: DrawingOptions) -> int:
     """Return how many nodes fit side by side in the drawing."""
-    drawing_format = format_of(options)
+    is_wide = options.compact and site_count(plan) > 1
+    drawing_format = WIDE if is_wide else format_of(options)
     port_counts = [len(set(map(physical_port, ports(node)))) for node in plan.nodes]
     port_pitch = TOUCH_TARGET if options.links else MIN_PITCH
     node_width = max(port_counts, default=0) * port_pitch + 4
@@ -105,7 +125,7 @@ def _avoids_stack(plan: Plan, options: DrawingOptions) -> bool:
         return False
     if len(plan.nodes) == 3:  # a stack would hide the effect of a failure, or direct cables
         return bool(options.failure or options.links or direct_partners(plan))
-    return len(plan.nodes) == 5 and not options.narrow
+    return len(plan.nodes) == 5 and format_of(options) is WIDE
 
 
 def least_width(slots: Sequence[Slot], gaps: Slot) -> float:
@@ -167,7 +187,7 @@ class Widths:
             self.gutter = margin + site_width + GUTTER_LANE
         else:
             slots = [Slot(width, width + standard_width) for width in min_site_widths]
-            preferred_width = standard_width + (EXTRA_FOR_SITES if self.framed else 0)
+            preferred_width = standard_width + (self.format.extra_for_sites if self.framed else 0)
             self.whole = Span(margin, max(preferred_width, least_width(slots, SITE_GAPS)))
             self.sites = arrange(slots, self.whole, SITE_GAPS)
         self.total = math.ceil(self.whole.width + 2 * margin)
@@ -232,7 +252,7 @@ class Widths:
     def _stack_overhang(self, site: Site) -> float:
         """Return how far a stack in the last column would stick out beyond the margin."""
         is_stack = bool(site.servers) and site.servers[-1].count > 1
-        return 6 if is_stack and self.options.narrow else 0
+        return 6 if is_stack and self.format is not WIDE else 0
 
     def _cables_between_sites(self) -> int:
         sites: dict[str | None, int] = {}
