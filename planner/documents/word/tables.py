@@ -137,7 +137,7 @@ class _TableWriter:
         strong = is_strong or source.kind in ("strong", "is")
         if source.kind == "check":
             return self.write_checkbox(cell, source.text)
-        text: Line = source.text + BLANK if source.kind == "blank" else source.text
+        text: Line = source.text + BLANK if source.kind == "blank" else source.line
         if source.lead:
             text = (Strong(source.lead), f"\n{source.text}".rstrip())
         line = self.lines.add(cell, self.style, text, strong=strong)
@@ -147,7 +147,7 @@ class _TableWriter:
         for run in line.runs:
             run.font.strike = True if source.kind == "was" else None
             run.font.italic = True if source.is_open else None
-            if source.tone:
+            if source.tone and (run.text == source.highlight or not source.highlight):
                 run.font.color.rgb = RGBColor.from_string(TONES[source.tone])
         if source.note:
             self.align(self.lines.add(cell, "Cell Note", source.note), source.kind)
