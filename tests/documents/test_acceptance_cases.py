@@ -30,6 +30,7 @@ BREAKS = re.compile(
 HARMLESS = re.compile(r"\bVMs?\b|guest OS|the spare disk|“Shut down”", re.IGNORECASE)
 DRAINS = re.compile(r"\bdrain\b|Suspend-ClusterNode|-UpdateNow", re.IGNORECASE)
 SHUTDOWN = "core-owner-shutdown"
+LOST_CONTACT = "fail-all-routes"  # fails several components; see test_room_promises.py
 RESTORES = re.compile(
     r"(reconnect|restore|reinsert|power on|power it|bring) [^.]+\. Wait until [^.]+\.$"
 )
@@ -48,7 +49,8 @@ def instructions(plan):
         if step.key in ("create-cluster", "add-node", "remove-node"):
             is_member = step.key != "remove-node"
     assert built or plan.is_existing
-    return [*built, *(printed(e) for e in all_tests(plan) if not e.fails and e.key != SHUTDOWN)]
+    tests = [test for test in all_tests(plan) if test.key not in (SHUTDOWN, LOST_CONTACT)]
+    return [*built, *(printed(test) for test in tests if not test.fails)]
 
 
 def components_in(plan, test):

@@ -11,7 +11,7 @@ from tests.documents import ua
 from tests.documents.tagged import Tagged
 from tests.documents.ua_faults import FAULTS, small_document
 from tests.documents.ua_links import parts_on_the_cover
-from tests.support.builders import EXAMPLES
+from tests.support.builders import EXAMPLES, example
 
 DEFAULT = ("article-3nic-iscsi",)
 NAMES = [
@@ -40,9 +40,9 @@ def test_example_build_plan_passes_pdf_ua_check(tagged, name, statement):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_table_of_contents_parser_finds_the_four_parts(tagged, name):
+def test_table_of_contents_parser_finds_every_part(tagged, name):
     """Guard against the table of contents check passing by comparing two empty lists."""
-    assert len(parts_on_the_cover(tagged(name))) == 4
+    assert len(parts_on_the_cover(tagged(name))) == (3 if example(name).is_existing else 4)
 
 
 @pytest.mark.slow

@@ -12,7 +12,7 @@ from planner.schema import Interface, NicTeam, RecoveryGroup, VirtualSan, VmHba
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES, example
 
-NAMES = sorted(each.stem for each in EXAMPLES.glob("*.json"))
+NAMES = sorted(file.stem for file in EXAMPLES.glob("*.json") if not example(file.stem).is_existing)
 
 
 def read(name):

@@ -26,6 +26,7 @@ from tests.support.offers import offer_for
 
 INFO = DocumentInfo(made_on="2026-12-23")
 DESCRIPTIVE = ("", "Proposed solution", "Resilience and capacity")
+ASSESSMENT = "example:running-2node-2022"  # its proposal describes no solution
 SAMPLED_NODES = 2  # from each end of the list, which keeps the number of pairs small
 
 
@@ -46,7 +47,8 @@ def text_of(*blocks):
 def description_of(name):
     found = sections(plan_named(name), questions=())
     plan = (block for block in found["Project plan"] if isinstance(block, Table))
-    return text_of(*(block for title in DESCRIPTIVE for block in found[title]), *plan)
+    titles = ("",) if name == ASSESSMENT else DESCRIPTIVE
+    return text_of(*(block for title in titles for block in found[title]), *plan)
 
 
 def sixty_vms(**answers):
@@ -110,6 +112,8 @@ def test_proposal_names_only_parts_that_the_plan_has(name):
     }
 
     assert "Microsoft Hyper-V" in text
+    if name == ASSESSMENT:
+        has_part = dict.fromkeys(has_part, False)
     assert {part: part in text for part in has_part} == has_part
     assert [part for part, has in may_have.items() if not has and re.search(part, text)] == []
 
