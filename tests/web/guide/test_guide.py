@@ -3,12 +3,14 @@
 import re
 
 import pytest
-from django.urls import get_resolver
+from django.urls import get_resolver, reverse
 from django.utils.html import strip_tags
 
+from planner.services.plans.today import create_project
 from planner.web.guide.help_links import SECTIONS, help_url
 from planner.web.guide.views import Heading, as_page, user_guide
 from planner.web.navigation import PAGES
+from tests.support.builders import example
 
 MARKDOWN = """# Guide
 
@@ -145,3 +147,18 @@ def test_help_link_mapping_names_only_existing_routes_and_guide_sections():
 )
 def test_page_header_links_to_matching_guide_section(client, db, page, address):
     assert f'<a href="{address}"' in client.get(page).content.decode()
+
+
+@pytest.mark.parametrize(
+    ("name", "anchor"),
+    [
+        ("iscsi-2node-2025", "designing-a-new-cluster"),
+        ("running-2node-2022", "improving-a-running-cluster"),
+    ],
+)
+def test_wizard_links_to_the_help_for_its_job(web, team, alice, name, anchor):
+    row = create_project(team=team, plan=example(name), by=alice)
+
+    page = web.get(reverse("plan-wizard", args=[row.code, "nodes"]))
+
+    assert f'<a href="/guide/#{anchor}"' in page.text
