@@ -47,16 +47,14 @@ def available_changes(plan: Plan) -> tuple[PlannedChange, ...]:
     if not plan.is_existing:
         return ()
     plan = as_change(plan)
-    storage = "file server" if plan.storage.type == "smb" else "array"
+    storage = "Replace the file server" if plan.storage.type == "smb" else "Replace the array"
     growth = "Add a node" if _nodes_to_add(plan) == 1 else "Add a node to each room"
     obstacle_by_change = {
         PlannedChange("add-node", growth, add_node, "nodes"): _node_obstacle,
         PlannedChange(
             "replace-servers", "Replace the servers", replace_servers, "nodes"
         ): _servers_obstacle,
-        PlannedChange(
-            "replace-array", f"Replace the {storage}", replace_array, "storage"
-        ): _array_obstacle,
+        PlannedChange("replace-array", storage, replace_array, "storage"): _array_obstacle,
         PlannedChange(
             "upgrade-windows", "Upgrade Windows", upgrade_windows, "project"
         ): _upgrade_obstacle,
