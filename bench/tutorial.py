@@ -1,4 +1,4 @@
-"""Regenerates the pictures and the sample PDF in docs/: ``.venv/bin/python -m bench.tutorial``.
+"""Regenerates the pictures and the sample PDFs in docs/: ``.venv/bin/python -m bench.tutorial``.
 
 Follows docs/tutorial.md in Chromium against a server with an empty database, and finds fields and
 buttons by their labels. It fails if a label is gone, or if a result that the tutorial quotes is no
@@ -27,6 +27,7 @@ SMOOTH_TEXT = ["--font-render-hinting=none", "--disable-lcd-text"]
 UPDATE_DELAY_MS = 800  # longer than any page waits for more typing before it updates
 PDF_CHAPTERS = ("Summary", "Stage 4: Storage")  # their first pages are shown beside the cover
 
+RUNNING_EXAMPLE = "Running two-node cluster on iSCSI"
 WORKLOAD = {"Small: quantity": "24", "Medium: quantity": "10"}
 NETWORK = {"LAN subnet": "10.20.10.0/24", "Active Directory domain": "corp.contoso.example"}
 COMPONENTS = ("Server", "Network adapter", "Storage array")
@@ -83,6 +84,11 @@ class Reader(Hand):
             label = self.page.get_by_role("button", name="Next: ").inner_text()
             self.find_in_tutorial(label)
             self.press(label)
+
+    def download(self, button: str) -> bytes:
+        with self.page.expect_download() as download:
+            self.page.get_by_role("button", name=button).click()
+        return download.value.path().read_bytes()
 
     def take_picture(self, name: str, down_to: str = ".step") -> None:
         """Take a picture from the top of the page to the first element that matches ``down_to``."""
@@ -155,9 +161,7 @@ def design_cluster(reader: Reader) -> None:
 
 def download_build_plan(reader: Reader) -> None:
     """Keep the PDF as the sample build plan, and take pictures of some of its pages."""
-    with reader.page.expect_download() as download:
-        reader.page.get_by_role("button", name="Download PDF").click()
-    pdf = download.value.path().read_bytes()
+    pdf = reader.download("Download PDF")
     reader.files["sample-build-plan.pdf"] = pdf
     reader.keep_picture("build-plan-pages", render_pages(pdf))
     with pypdfium2.PdfDocument(pdf) as document:
@@ -188,8 +192,8 @@ def simulate_failure(reader: Reader) -> None:
     reader.take_picture("failure", down_to=".simulator .board")
 
 
-def send_proposal(reader: Reader) -> None:
-    """Price and publish the proposal, and open the client's link without being signed in."""
+def send_proposal(reader: Reader) -> str:
+    """Price and publish the proposal, and return the client's link."""
     reader.select("link", "Proposal")
     reader.press("Create proposal")
     reader.select("link", "Cover")
@@ -201,11 +205,30 @@ def send_proposal(reader: Reader) -> None:
     reader.take_picture("prices", down_to="#prices table")
     link = send(reader)
     reader.see("The client's link is ready")
+    return link
 
+
+def open_as_client(reader: Reader, link: str) -> None:
     reader.page.context.clear_cookies()
     reader.page.goto(link)
     reader.see("Accept proposal")
     reader.take_picture("client-page", down_to=".board")
+
+
+def improve_running_cluster(reader: Reader) -> None:
+    """Plan the recommended changes for an example, and keep the PDF as the sample change plan."""
+    reader.select("link", "Plans")
+    reader.press("New plan")
+    reader.press("start from an example, a template or a file")
+    reader.find_in_tutorial(RUNNING_EXAMPLE)
+    reader.page.get_by_role("button", name=RUNNING_EXAMPLE).click()
+    reader.press("Open assessment")
+    reader.see("One failed switch would stop this cluster", "There is no free slot")
+    reader.take_picture("assessment")
+    reader.press("Plan these changes")
+    reader.see("Six tasks, and no VM has to stop")
+    reader.take_picture("change-plan")
+    reader.files["sample-change-plan.pdf"] = reader.download("Download the change plan")
 
 
 def main() -> None:
@@ -223,7 +246,9 @@ def main() -> None:
         design_cluster(reader)
         download_build_plan(reader)
         simulate_failure(reader)
-        send_proposal(reader)
+        link = send_proposal(reader)
+        improve_running_cluster(reader)
+        open_as_client(reader, link)  # last, because it signs out
         browser.close()
     for name, content in reader.files.items():
         (DOCS / name).write_bytes(content)
