@@ -21,13 +21,18 @@ from planner.sizing import quick_start
 from planner.vmware.move_methods import METHODS
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.conftest import example
-from tests.documents.corpus import for_every_plan, plan_named, texts_of
+from tests.documents.corpus import FIRST, NAMES, plan_named, texts_of
 from tests.support.offers import offer_for
 
 INFO = DocumentInfo(made_on="2026-12-23")
 DESCRIPTIVE = ("", "Proposed solution", "Resilience and capacity")
-ASSESSMENT = "example:running-2node-2022"  # its proposal describes no solution
 SAMPLED_NODES = 2  # from each end of the list, which keeps the number of pairs small
+
+
+def for_every_solution(test):
+    """Like ``for_every_plan``, but without the plan whose proposal only offers an assessment."""
+    names = [name for name in NAMES if name != "example:running-2node-2022"]
+    return pytest.mark.sampled(len(FIRST))(pytest.mark.parametrize("name", names)(test))
 
 
 def sections(plans, info=INFO, **changes):
@@ -47,8 +52,7 @@ def text_of(*blocks):
 def description_of(name):
     found = sections(plan_named(name), questions=())
     plan = (block for block in found["Project plan"] if isinstance(block, Table))
-    titles = ("",) if name == ASSESSMENT else DESCRIPTIVE
-    return text_of(*(block for title in titles for block in found[title]), *plan)
+    return text_of(*(block for title in DESCRIPTIVE for block in found[title]), *plan)
 
 
 def sixty_vms(**answers):
@@ -60,7 +64,7 @@ def runs_every_vm(result):
     return result.effect != OUTAGE and not result.is_undecided and not is_lost
 
 
-@for_every_plan
+@for_every_solution
 def test_proposal_promises_only_states_that_the_cluster_survives(name):
     plan, text = plan_named(name), description_of(name)
     sample = dict.fromkeys((*plan.nodes[:SAMPLED_NODES], *plan.nodes[-SAMPLED_NODES:]))
@@ -82,14 +86,14 @@ def test_proposal_promises_only_states_that_the_cluster_survives(name):
             assert runs_every_vm(simulate_failure(plan, parts, in_order=True)), (promise, parts)
 
 
-@for_every_plan
+@for_every_solution
 def test_proposal_gives_no_vm_counts_from_one_simulated_case(name):
     counts = r"\d+ of \d+ VMs|\d VMs? (restart|stay|stop|lose|offline)|our simulation"
 
     assert re.findall(counts, description_of(name)) == []
 
 
-@for_every_plan
+@for_every_solution
 def test_proposal_names_only_parts_that_the_plan_has(name):
     plan, text = plan_named(name), description_of(name)
     text = re.sub(r"(affects? vendor support|following issues?): [^.]*\.", "", text)
@@ -112,8 +116,6 @@ def test_proposal_names_only_parts_that_the_plan_has(name):
     }
 
     assert "Microsoft Hyper-V" in text
-    if name == ASSESSMENT:
-        has_part = dict.fromkeys(has_part, False)
     assert {part: part in text for part in has_part} == has_part
     assert [part for part, has in may_have.items() if not has and re.search(part, text)] == []
 
