@@ -18,6 +18,7 @@ from planner.analysis.connections.direct_cables import (
     second_ends,
     spare_array_ports,
 )
+from planner.analysis.connections.port_speeds import port_speed
 from planner.analysis.connections.racks import Device, in_rack_order
 from planner.core.formatting import UNDECIDED
 from planner.core.grouping import by_key
@@ -52,11 +53,10 @@ Row = tuple[Cell, ...]
 
 
 class _Facts(NamedTuple):
-    """The read-only cells in a row of the Cables sheet: the port's card, networks and speed."""
+    """The read-only cells in a row of the Cables sheet: the port's card and networks."""
 
     card: str | None = None
     networks: str | None = None
-    speed_gbps: float | None = None
 
 
 def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> SheetLayout:
@@ -100,7 +100,7 @@ def _row(plan: Plan, port: CabledPort, cable: Cable) -> Row:
         Cell(facts.card),
         *_other_end(plan, port),
         Cell(facts.networks),
-        Cell(facts.speed_gbps),
+        Cell(port_speed(plan, port)),
         *_cable(plan, port, cable),
     )
 
@@ -155,7 +155,7 @@ def _facts(plan: Plan, port: CabledPort) -> _Facts:
             networks = choices("Hba", "kind").get(part.kind)
         else:
             networks = carried_networks(plan, port)
-        return _Facts(card_text(part), networks, part.speed_gbps)
+        return _Facts(card_text(part), networks)
     if isinstance(part, ArrayPort) and isinstance(device, StorageArray):
         network = plan.network_by_name.get((part.network or "").casefold())
         kind = choices("Hba", "kind").get(plan.type_of(device))

@@ -4,7 +4,9 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from planner.analysis.connections.cable_counts import MEDIA
 from planner.core.formatting import (
+    WRITE_IN,
     and_list,
     choice,
     gbps,
@@ -14,6 +16,7 @@ from planner.core.grouping import by_key
 from planner.core.host_ports import physical_port, ports
 from planner.core.ownership import added_cards, existing_server, is_owned
 from planner.core.plan import Plan
+from planner.offers.connectors import port_type
 from planner.offers.materials import (
     CERTIFIED,
     NOT_CERTIFIED,
@@ -23,7 +26,7 @@ from planner.offers.materials import (
     not_set,
 )
 from planner.offers.owned_materials import mark_if_owned
-from planner.offers.upgrades import card_piece
+from planner.offers.upgrades import card_piece, device_to_fit
 from planner.schema import Hba, Nic, Node
 
 ONBOARD = re.compile(r"on-?board|embedded|integrated|\blom\b", re.IGNORECASE)
@@ -71,26 +74,30 @@ def _card_line(plan: Plan, node: Node, card: Card, *, per_server: bool = False) 
         port_count = max(port_count, _largest_card_size(node, nics_to_match))
 
     port_text = pluralize(port_count, "port")
-    if not is_installed:
-        port_text = f"at least {port_text}"
     if speed:
         port_text += f" at {gbps(speed)}"
     if per_server:
         port_text += " per server"
-    cards_to_match = dict.fromkeys(
-        nic.card or nic.name for nic in nics_to_match if is_owned(node, nic)
-    )
-    if cards_to_match:
-        noun = "controller" if any(map(ONBOARD.search, cards_to_match)) else "model"
-        port_text += f", same {noun} as {and_list(cards_to_match)}"
+    installed_match = next((nic for nic in nics_to_match if is_owned(node, nic)), None)
+    features = [*_features(nics, hbas), _likeness(installed_match)]
+    brief = specification = join_details(model, port_text, *features)
+    if not is_installed:
+        medium = "ethernet" if nics else MEDIA.get(hbas[0].kind)
+        connector = "" if model or installed_match else port_type(plan, medium, speed)
+        specification = join_details(model, f"at least {port_text}", connector, *features)
+        if installed_match:
+            specification += f" ({installed_match.model or f'model {WRITE_IN}'})"
+        specification = join_details(specification, device_to_fit(node))
+    remarks = not_set({"speed": speed}), _teaming_remark(nics_to_match, installed_match)
     line = Material(
         group="Servers",
         item=_item_name(nics, hbas),
         quantity=1,
-        specification=join_details(model, port_text, *_features(nics, hbas)),
-        remark=f"{not_set({'speed': speed})} {_teaming_remark(node, nics_to_match)}".strip(),
+        specification=specification,
+        remark=" ".join(remarks).strip(),
         certification=_worst_certification(plan, node, card, model),
         devices=(node.name,),
+        brief=brief,
     )
     if node.owned and not is_installed:
         return replace(line, remark=f"{line.remark} {FREE_SLOT}".strip(), piece=card_piece(card))
@@ -147,13 +154,22 @@ def _features(nics: Sequence[Nic], hbas: Sequence[Hba]) -> Iterator[str]:
         yield "NPIV"
 
 
-def _teaming_remark(node: Node, nics_to_match: Sequence[Nic]) -> str:
-    if not nics_to_match:
+def _likeness(installed: Nic | None) -> str:
+    """Say what a new card must have in common with the installed NIC that it is teamed with."""
+    if installed is None:
         return ""
-    if node.owned:
-        names = and_list(nic.name for nic in nics_to_match)
-        return f"For teaming, it must have the same controller and driver as {names}."
-    return "Adapters in the same SET team must be identical."
+    if ONBOARD.search(installed.card or ""):
+        return "same chipset as the onboard ports"
+    return "same model as the installed card"
+
+
+def _teaming_remark(nics_to_match: Sequence[Nic], installed: Nic | None) -> str:
+    if installed and not installed.model:
+        return (
+            f"It is teamed with {installed.name}, so ask the client for the model that "
+            "Get-NetAdapter shows for that port."
+        )
+    return "Adapters in the same SET team must be identical." if nics_to_match else ""
 
 
 def _worst_certification(plan: Plan, node: Node, card: Card, model: str) -> str:

@@ -9,13 +9,16 @@ from dataclasses import replace
 from planner.analysis.capacity.array_space import is_calculated_minimum
 from planner.analysis.capacity.storage_need import is_too_small
 from planner.analysis.capacity.storage_pool import drive_roles
+from planner.analysis.connections.cable_counts import MEDIA
 from planner.analysis.connections.file_servers import needs_lan_connection
+from planner.analysis.connections.port_speeds import array_speed
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.formatting import (
     TIMES,
     and_list,
     choice,
+    gbps,
     gib,
     pluralize,
     storage_size,
@@ -28,6 +31,7 @@ from planner.core.plan import Plan
 from planner.core.rooms import mirror_array, primary_arrays
 from planner.offers.adapter_materials import adapter_lines
 from planner.offers.clusters import clusters_of
+from planner.offers.connectors import port_type
 from planner.offers.license_materials import license_lines
 from planner.offers.materials import (
     OWNED,
@@ -43,7 +47,7 @@ from planner.offers.open_upgrades import open_upgrade_lines
 from planner.offers.owned_materials import TOO_SMALL, mark_if_owned
 from planner.offers.pieces import Hardware, drives_of, hardware, has_pool, pieces
 from planner.offers.schema import Piece
-from planner.offers.upgrades import UPGRADES
+from planner.offers.upgrades import UPGRADES, device_to_fit
 from planner.schema import Node, StorageArray, Switch
 
 __all__ = [
@@ -69,6 +73,8 @@ UPGRADE_REMARKS = {
     "processor": "Confirm that the server and its heat sinks suit this processor.",
     "interface": "Confirm that the array can be converted. Otherwise, it has to be replaced.",
 }
+BOOT_DRIVES = "2 mirrored boot SSDs of at least 480\u202fGB"
+SUGGESTED_MEDIA = "SSDs are a suggestion. Confirm the performance with the vendor."
 POOL_BOOT_SIZE = "of at least 200\u202fGB outside the pool"
 POOL_CONTROLLER = "storage controller in pass-through mode"
 DOMAIN_CONTROLLER = Material(
@@ -77,6 +83,7 @@ DOMAIN_CONTROLLER = Material(
     1,
     "Small server with a Windows Server license, unless the client has a spare host",
     "The proposal does not include this server.",
+    brief="Small licensed server, unless the client has a spare host",
 )
 
 
@@ -115,6 +122,7 @@ def replication_lines(plan: Plan) -> Iterator[Material]:
         1,
         f"Synchronous replication between {array.name} and {mirror.name}{mediator}",
         "Ask the vendor whether the price of the arrays includes it.",
+        brief=f"Synchronous, between {array.name} and {mirror.name}",
     )
 
 
@@ -128,7 +136,7 @@ def hardware_lines(plan: Plan, *, built_in_adapters: bool = True) -> Iterator[Ma
         if node.owned or built_in_adapters:
             yield from adapter_lines(plan, node)
     yield from _lines_of_kinds(plan, parts, "drive", "storage", "switch")
-    yield from _upgrades(parts)
+    yield from _upgrades(plan, parts)
     yield from _other_drives(plan)
     if plan.baseline and adds_domain_controller(plan.baseline, plan):
         yield DOMAIN_CONTROLLER
@@ -155,11 +163,12 @@ def _owned_line(plan: Plan, line: Material, part: Hardware) -> Material:
     return line
 
 
-def _upgrades(parts: Sequence[Hardware]) -> Iterator[Material]:
+def _upgrades(plan: Plan, parts: Sequence[Hardware]) -> Iterator[Material]:
     """Yield what is added to the client's servers and arrays, apart from cards and drives."""
     for part in parts:
         piece, device = part.piece, part.device
-        if piece.kind != "upgrade" or piece.type not in UPGRADE_REMARKS or device is None:
+        is_upgrade = piece.kind == "upgrade" and piece.type in UPGRADE_REMARKS
+        if not is_upgrade or not isinstance(device, Node | StorageArray):
             continue
         amount = join_details(
             piece.model,
@@ -167,14 +176,18 @@ def _upgrades(parts: Sequence[Hardware]) -> Iterator[Material]:
             piece.size_gib and f"{storage_size(piece.size_gib, with_gib=True)} usable",
             *piece.inside,
         )
+        details = [amount, "" if device.model else device_to_fit(device)]
+        if isinstance(device, StorageArray) and piece.type == "interface":
+            details += _host_ports(plan, device)
         yield Material(
             "Servers" if isinstance(device, Node) else "Storage",
             UPGRADES[piece.type],
             part.count,
-            amount,
+            join_details(*details),
             UPGRADE_REMARKS[piece.type],
             devices=(device.name,),
             piece=piece,
+            brief=amount,
         )
 
 
@@ -209,7 +222,7 @@ def _uncounted_accessories(plan: Plan) -> Iterator[str]:
 
 
 def _uncounted_connections(plan: Plan) -> Iterator[str]:
-    yield "Transceivers, where optical cables are used"
+    yield "Transceivers for any Ethernet fiber and for links between sites"
     if not all(node.management_switch for node in plan.nodes):
         yield "Switch ports for the BMCs, for example on a separate management switch"
     devices = ["switches"] if plan.switches else []
@@ -275,7 +288,7 @@ def _server_details(plan: Plan, node: Node) -> Iterator[str]:
     elif node.gpu_model:
         yield node.gpu_model
     if not node.owned:
-        yield f"mirrored boot drives {POOL_BOOT_SIZE}" if has_pool(plan) else "mirrored boot drives"
+        yield f"{BOOT_DRIVES} outside the pool" if has_pool(plan) else BOOT_DRIVES
         yield "BMC with remote console"
         if has_pool(plan) and _has_drive_controller(node):
             yield POOL_CONTROLLER
@@ -334,11 +347,16 @@ def _drive_line(drives: Hardware) -> Material:
         values = {"media type": piece.type, "size": piece.size_gib, "quantity": has_quantity}
         remark = not_set(values)
     size = tb(piece.size_gib, 2) if piece.size_gib else ""
+    brief = join_details(piece.model, piece.type, size)
+    server = (
+        device_to_fit(drives.device) if drives.is_added and isinstance(drives.device, Node) else ""
+    )
     return Material(
         group="Storage",
         item="Drive",
         quantity=drives.count if has_quantity else None,
-        specification=join_details(piece.model, piece.type, size),
+        specification=join_details(brief, server),
+        brief=brief,
         remark=remark,
         certification="Confirm with the server vendor",
         devices=(drives.device.name,) if drives.device else (),
@@ -375,18 +393,19 @@ def _array_line(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
         details = ["SMB 3", *_file_server_details(plan, array)]
     else:
         item = "Storage array"
-        controllers = {port.controller.casefold() for port in array.ports if port.controller}
-        ports = pluralize(len(array.ports), f"{protocol} port".strip())
+        controllers = _count_controllers(array)
         lacks_reservations = array.persistent_reservations is False  # None means not set
         details = [
-            pluralize(len(controllers), "controller") if controllers else "",
-            f"at least {ports}" if array.ports and not array.owned else protocol,
+            pluralize(controllers, "controller") if controllers else "",
+            *([protocol] if array.owned else _host_ports(plan, array)),
             "" if lacks_reservations else "SCSI-3 persistent reservations",
         ]
         required_values |= {"controllers": controllers, "ports": array.ports}
+    is_new_hardware = not array.owned and not is_hosted(plan, array)
     if array.usable_gib:
         minimum = "at least " if is_calculated_minimum(plan, planned) else ""
-        details.append(f"{minimum}{storage_size(array.usable_gib, with_gib=True)} usable")
+        media = " on SSDs" if is_new_hardware else ""
+        details.append(f"{minimum}{storage_size(array.usable_gib, with_gib=True)} usable{media}")
     if _needs_replication(plan, array):
         details.append("replication")
     if len(array.power_feeds) > 1 and not is_hosted(plan, array):
@@ -396,7 +415,38 @@ def _array_line(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
     remark = not_set(required_values)
     if is_too_small(plan, planned):
         remark = f"{remark} {TOO_SMALL}".strip()
-    return Material("Storage", item, 1, specification, remark, status, (array.name,), piece)
+    if is_new_hardware and array.usable_gib:
+        remark = f"{remark} {SUGGESTED_MEDIA}".strip()
+    brief = join_details(piece.model, *_array_sizes(plan, array))
+    return Material(
+        "Storage", item, 1, specification, remark, status, (array.name,), piece, brief=brief
+    )
+
+
+def _array_sizes(plan: Plan, array: StorageArray) -> Iterator[str]:
+    if array.usable_gib:
+        yield f"{storage_size(array.usable_gib)} usable"
+    if not is_hosted(plan, array):
+        if controllers := _count_controllers(array):
+            yield pluralize(controllers, "controller")
+        yield _ports_and_speed(plan, array)
+
+
+def _count_controllers(array: StorageArray) -> int:
+    return len({port.controller.casefold() for port in array.ports if port.controller})
+
+
+def _ports_and_speed(plan: Plan, array: StorageArray) -> str:
+    kind = plan.type_of(array) or ""
+    noun = f"{'Ethernet' if kind == 'smb' else STORAGE_TYPES.get(kind, 'host')} port"
+    ports = pluralize(len(array.ports), noun) if array.ports else f"{noun}s"
+    speed = array_speed(plan, array)
+    return f"{ports} at {gbps(speed)}" if speed else ports
+
+
+def _host_ports(plan: Plan, array: StorageArray) -> Iterator[str]:
+    yield ("at least " if array.ports else "") + _ports_and_speed(plan, array)
+    yield port_type(plan, MEDIA.get(plan.type_of(array)), array_speed(plan, array))
 
 
 def _needs_replication(plan: Plan, array: StorageArray) -> bool:
@@ -412,11 +462,12 @@ def _needs_replication(plan: Plan, array: StorageArray) -> bool:
 
 
 def _file_server_details(plan: Plan, array: StorageArray) -> Iterator[str]:
-    controllers = {port.controller.casefold() for port in array.ports if port.controller}
-    if len(controllers) > 1:
-        yield pluralize(len(controllers), "controller")
-    if array.ports:
-        lan = " for storage plus redundant LAN ports" if needs_lan_connection(plan, array) else ""
-        yield pluralize(len(array.ports), "Ethernet port") + lan
+    controllers = _count_controllers(array)
+    if controllers > 1:
+        yield pluralize(controllers, "controller")
+    if not array.owned:
+        yield from _host_ports(plan, array)
+        if array.ports and needs_lan_connection(plan, array):
+            yield "additional redundant LAN ports"
     if any(volume.continuously_available for volume in plan.volumes_on("smb")):
         yield "continuously available shares"

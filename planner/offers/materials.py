@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Literal, get_args
 
-from planner.core.formatting import and_list
+from planner.core.formatting import WRITE_IN, and_list
 from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.offers.schema import Piece
@@ -22,6 +22,7 @@ Group = Literal[
 ]
 OWNED: Group = "Owned by the client (do not order)"
 CERTIFIED, NOT_CERTIFIED = "Certified", "Not certified"
+FILL_IN = f"Fill in each blank ({WRITE_IN}) with the value from the site before you order."
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +33,7 @@ class Material:
     all say what is still open. ``devices`` names the nodes, arrays or switches that the line is
     for. ``piece`` is the item under which a proposal prices the line. It is None for adapters
     that are priced with their server, and for what a proposal does not sell, such as cables.
+    ``brief`` is what a summary prints instead of the specification, if that is too long for it.
     """
 
     group: Group
@@ -43,6 +45,7 @@ class Material:
     devices: tuple[str, ...] = ()
     piece: Piece | None = None
     cluster: str = ""
+    brief: str = ""
 
 
 def merge_identical(lines: Iterable[Material]) -> list[Material]:
@@ -61,6 +64,10 @@ def merge_identical(lines: Iterable[Material]) -> list[Material]:
         devices = dict.fromkeys(name for line in group for name in line.devices)
         merged_lines.append(replace(template, quantity=total, devices=tuple(devices)))
     return merged_lines
+
+
+def has_blanks(lines: Iterable[Material]) -> bool:
+    return any(WRITE_IN in line.specification for line in lines)
 
 
 def in_group_order(lines: Iterable[Material]) -> tuple[Material, ...]:

@@ -1,18 +1,23 @@
 """The switches and cables in a bill of materials."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from planner.analysis.connections.cable_counts import (
     CableKind,
     Medium,
     Purpose,
     cable_counts,
+    cable_kinds,
     switch_port_counts,
 )
-from planner.analysis.connections.cabled_ports import BMC, cabled_ports
+from planner.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
+from planner.analysis.connections.cables import device_at_other_end
+from planner.analysis.connections.direct_cables import direct_partners
 from planner.analysis.connections.joining_links import joining_links
+from planner.analysis.connections.port_speeds import BMC_GBPS, port_speed, switch_speed
 from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import (
     frame_bytes,
@@ -23,13 +28,14 @@ from planner.analysis.connections.switch_networks import (
     switch_mtu,
     switches_by_network,
 )
-from planner.core.formatting import NARROW, and_list, gbps, number, pluralize
-from planner.core.grouping import by_key
+from planner.core.formatting import NARROW, WRITE_IN, and_list, gbps, number, pluralize
+from planner.core.grouping import by_key, common
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
+from planner.offers.connectors import OPEN_CONNECTOR, RJ45, cable_type, connector, port_type
 from planner.offers.materials import OWNED, Material, join_details, not_set
-from planner.offers.owned_cables import owned_cables
+from planner.offers.owned_cables import is_owned_cable, owned_cables
 from planner.offers.pieces import priced_ports
 from planner.offers.schema import Piece
 from planner.schema import Switch
@@ -59,15 +65,18 @@ PORT_USES: dict[Purpose, str] = {
     "uplink": "for uplinks",
     "bmc": "for BMCs",
 }
-# What decides the choice of a cable for which a plan has no speed.
 ADVICE: dict[Purpose, str] = {
-    "array": "Confirm the speed of the storage ports before you order.",
-    "link": "The cables must be at least as fast as the server ports whose traffic they carry.",
-    "stack": "Use the switch vendor's stacking cable.",
     "site_link": "Choose the transceivers and fiber type for the distance between the sites.",
-    "uplink": "Confirm the speed and connector type with the client's network team.",
-    "bmc": "",
+    "uplink": "Ask the client's network team for the speed and connector.",
 }
+
+
+class _CableOrder(NamedTuple):
+    """What decides the cable to order, apart from its kind. None is printed as a blank."""
+
+    speed_gbps: float | None = None
+    length_metres: float | None = None
+    joins_new_devices: bool = False
 
 
 def switch_line(plan: Plan, piece: Piece, switch: Switch | None) -> Material:
@@ -104,6 +113,8 @@ def _switch_details(plan: Plan, piece: Piece, switch: Switch) -> Iterator[str]:
     counts = switch_port_counts(plan, switch)
     if counts:
         yield _describe_ports(counts, piece)
+        if not switch.owned:
+            yield from _switch_connectors(plan, switch, counts)
     if switch.kind == "ethernet" and _has_mixed_speeds(counts):
         yield "speed configurable per port"
     if mtu := switch_mtu(plan, switch.name):
@@ -114,6 +125,17 @@ def _switch_details(plan: Plan, piece: Piece, switch: Switch) -> Iterator[str]:
         yield "stackable"
     if len(switch.power_feeds) > 1:
         yield "redundant power supplies"
+
+
+def _switch_connectors(plan: Plan, switch: Switch, kinds: Iterable[CableKind]) -> Iterator[str]:
+    speeds = sorted({kind.speed_gbps for kind in kinds if kind.speed_gbps})
+    if switch.kind == "fibre_channel":
+        yield f"{port_type(plan, switch.kind, None)} and licenses for the ports in use"
+    elif speeds and not switch.model:
+        yield port_type(plan, switch.kind, speeds[-1])
+        slowest, fastest = (connector(plan, switch.kind, speeds[end]) for end in (0, -1))
+        if slowest == RJ45 != fastest:
+            yield f"{RJ45} ports or transceivers for {gbps(speeds[0])}"
 
 
 def _unconnected_storage(plan: Plan, switch: Switch) -> Iterator[str]:
@@ -190,29 +212,57 @@ def cable_lines(plan: Plan) -> Iterator[Material]:
     plan = with_ownership(plan)
     owned = owned_cables(plan)
     for kind, count in owned.items():
-        yield replace(_cable(kind, count, "Confirm that the client has these cables."), group=OWNED)
-    for kind, count in (Counter(cable_counts(plan)) - owned).items():
-        open_values = {"port type": kind.medium, "speed": kind.speed_gbps}
-        remark = ADVICE.get(kind.purpose, not_set(open_values))
-        if kind.medium == "sas":
-            remark = f"{remark} Confirm the connector types and cable lengths.".strip()
-        if kind.purpose in ("node", "bmc") and any(node.chassis for node in plan.nodes):
-            remark = f"{remark} Connections inside a chassis need no cable.".strip()
-        yield _cable(kind, count, remark)
+        text = _speed_and_route(kind, kind.speed_gbps)
+        yield Material(
+            OWNED, _cable_name(kind), count, text, "Confirm that the client has these cables."
+        )
+    ports_by_kind = by_key((kind, port) for port, kind in cable_kinds(plan))
+    has_chassis = any(node.chassis for node in plan.nodes)
+    for kind, total in (Counter(cable_counts(plan)) - owned).items():
+        remark = not_set({"port type": kind.medium})
+        if kind.purpose in ("node", "bmc") and has_chassis:
+            remark += " Connections inside a chassis need no cable."
+        for order, count in _cable_orders(plan, ports_by_kind[kind], total).items():
+            yield _cable(plan, kind, order, count, remark)
     yield from _omitted_cables(plan)
+
+
+def _cable_orders(plan: Plan, ports: Sequence[CabledPort], total: int) -> Mapping[_CableOrder, int]:
+    """Describe the ``total`` cables to buy for ``ports``, of which the others reuse a cable."""
+    new_ports = [port for port in ports if not is_owned_cable(plan, port)]
+    orders = [
+        _cable_order(plan, port) for port in (new_ports if len(new_ports) >= total else ports)
+    ]
+    if len(orders) == total:
+        return Counter(orders)
+    # Any of the ports may get a new cable, so only the values that they share are certain.
+    speeds, lengths, are_new = zip(*orders, strict=True)
+    return {_CableOrder(common(speeds), common(lengths), all(are_new)): total}
+
+
+def _cable_order(plan: Plan, port: CabledPort) -> _CableOrder:
+    far_device = device_at_other_end(plan, port)
+    has_owned_end = port.device.owned or (far_device and far_device.owned)
+    length = port.entered.length_metres
+    if partner := direct_partners(plan).get(port.subject):
+        length = length or partner.entered.length_metres
+    return _CableOrder(port_speed(plan, port), length, not has_owned_end)
 
 
 def _omitted_cables(plan: Plan) -> Iterator[Material]:
     """Yield the cables for the storage ports, links, uplinks and BMCs that the plan omits."""
     is_direct = any(kind.purpose == "node_to_array" for kind in cable_counts(plan))
     if not is_direct and any(not (array.ports or array.owned) for array in physical_arrays(plan)):
-        yield _cable(CableKind("array", None), None, "Order one cable per storage port.")
+        yield _cable(
+            plan, CableKind("array", None), _CableOrder(), None, "Order one cable per storage port."
+        )
     remark = "The quantity assumes two cables per link."
     for kind, links in _omitted_links(plan).items():
-        yield _cable(kind, CABLES_PER_LINK * links, f"{remark} {ADVICE[kind.purpose]}")
+        order = _CableOrder(kind.speed_gbps, joins_new_devices=not _owned_switches(plan))
+        yield _cable(plan, kind, order, CABLES_PER_LINK * links, remark)
     if switches := _switches_without_uplink(plan) - _owned_switches(plan):
-        remark = f"The quantity assumes one uplink per switch. {ADVICE['uplink']}"
-        yield _cable(CableKind("uplink", "ethernet"), len(switches), remark)
+        remark = "The quantity assumes one uplink per switch."
+        yield _cable(plan, CableKind("uplink", "ethernet"), _CableOrder(), len(switches), remark)
     connected = {port.device.name for port in cabled_ports(plan) if port.name == BMC}
     unconnected_nodes = (
         node for node in plan.nodes if node.name not in connected and not node.owned
@@ -220,7 +270,8 @@ def _omitted_cables(plan: Plan) -> Iterator[Material]:
     if count := len({(node.chassis or node.name).casefold() for node in unconnected_nodes}):
         unit = "server or chassis" if any(node.chassis for node in plan.nodes) else "server"
         remark = f"The quantity assumes one cable per {unit}."
-        yield _cable(CableKind("bmc", "ethernet"), count, remark)
+        order = _CableOrder(BMC_GBPS, joins_new_devices=True)
+        yield _cable(plan, CableKind("bmc", "ethernet"), order, count, remark)
 
 
 def _owned_switches(plan: Plan) -> set[str]:
@@ -234,7 +285,7 @@ def _omitted_links(plan: Plan) -> Counter[CableKind]:
     for medium, names in _switches_to_join(plan):
         for pair, purpose in joining_links(plan, names):
             if not owned_switches.issuperset(pair):
-                kind_by_pair[pair] = CableKind(purpose, medium)
+                kind_by_pair[pair] = CableKind(purpose, medium, switch_speed(plan, pair))
     return Counter(kind_by_pair[pair] for pair in sorted(kind_by_pair))
 
 
@@ -256,7 +307,33 @@ def _switches_to_join(plan: Plan) -> Iterator[tuple[Medium, Iterable[str]]]:
         yield "fibre_channel", members
 
 
-def _cable(kind: CableKind, count: int | None, remark: str) -> Material:
-    item = f"{MEDIA[kind.medium]} cable" if kind.medium else "Cable"
-    speed = kind.speed_gbps and gbps(kind.speed_gbps)
-    return Material("Cables", item, count, join_details(speed, ROUTES[kind.purpose]), remark)
+def _cable(
+    plan: Plan, kind: CableKind, order: _CableOrder, count: int | None, remark: str
+) -> Material:
+    speed = order.speed_gbps
+    details = [gbps(speed) if speed else f"{WRITE_IN}{NARROW}Gbit/s"]
+    if kind.purpose == "stack":
+        details = ["The switch vendor's cable"]
+    elif kind.purpose == "site_link":
+        details.append(f"fiber type {WRITE_IN}")
+    else:
+        details.append(
+            cable_type(plan, kind.medium, speed) if order.joins_new_devices else OPEN_CONNECTOR
+        )
+    length = number(order.length_metres) if order.length_metres else WRITE_IN
+    return Material(
+        "Cables",
+        _cable_name(kind),
+        count,
+        join_details(*details, f"{length}{NARROW}m", ROUTES[kind.purpose]),
+        f"{remark} {ADVICE.get(kind.purpose, '')}".strip(),
+        brief=_speed_and_route(kind, speed),
+    )
+
+
+def _cable_name(kind: CableKind) -> str:
+    return f"{MEDIA[kind.medium]} cable" if kind.medium else "Cable"
+
+
+def _speed_and_route(kind: CableKind, speed: float | None) -> str:
+    return join_details(speed and gbps(speed), ROUTES[kind.purpose])

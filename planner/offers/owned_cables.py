@@ -18,7 +18,7 @@ from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
 def owned_cables(plan: Plan) -> Counter[CableKind]:
     """Count the planned cables that need not be bought. ``plan`` comes from ``with_ownership``."""
     if plan.baseline is None:
-        return Counter(count_cables(plan, partial(_is_owned_cable, plan)))
+        return Counter(count_cables(plan, partial(is_owned_cable, plan)))
     spare = _reusable_cables(plan, plan.baseline)
     planned = Counter(cable_counts(plan))
     kept = planned & spare
@@ -59,7 +59,7 @@ def _can_serve_as(old: CableKind, kind: CableKind) -> bool:
     return replace(old, purpose=kind.purpose) == kind
 
 
-def _is_owned_cable(plan: Plan, port: CabledPort) -> bool:
+def is_owned_cable(plan: Plan, port: CabledPort) -> bool:
     """Return whether a port's cable is marked as the client's, or joins two owned devices."""
     part = part_at(plan, port.place)
     if (

@@ -19,7 +19,7 @@ from planner.core.baseline import (
     with_renames_recorded,
     without_baseline,
 )
-from planner.core.formatting import and_list, gib, pluralize, storage_size
+from planner.core.formatting import and_list, gbps, gib, number, pluralize, storage_size
 from planner.core.grouping import by_key
 from planner.core.host_ports import physical_port
 from planner.core.labels import lower_first
@@ -35,7 +35,7 @@ from planner.offers.license_materials import license_lines
 from planner.offers.materials import OWNED, Material
 from planner.offers.network_materials import cable_lines
 from planner.offers.open_upgrades import open_upgrade_lines
-from planner.schema import Node, Switch
+from planner.schema import Hba, Nic, Node, Switch
 
 __all__ = [
     "Purchase",
@@ -167,7 +167,9 @@ def _supplies_to_order(plan: Plan) -> list[Material]:
 
 def _item(line: Material) -> _Item:
     is_whole_device = line.piece is not None and line.piece.kind in WHOLE_DEVICES
-    return _Item(line.item, line.devices, "" if is_whole_device else line.specification)
+    return _Item(
+        line.item, line.devices, "" if is_whole_device else line.brief or line.specification
+    )
 
 
 def _count(lines: Iterable[Material]) -> Counter[_Item]:
@@ -210,16 +212,15 @@ def _order_text(plan: Plan, line: Material) -> str:
 
 
 def _text(plan: Plan, line: Material) -> str:
-    piece, details = line.piece, line.specification
+    piece, details = line.piece, line.brief or line.specification
     if line.quantity is None:
         details = ", ".join(
             filter(None, (details if piece else lower_first(details), "quantity not set"))
         )
     elif piece and piece.kind == "server":
         return _server_text(piece.model, plan.node_by_name[line.devices[0].casefold()])
-    elif piece and piece.kind in WHOLE_DEVICES:
-        size = f"{storage_size(piece.size_gib)} usable" if piece.size_gib else ""
-        details = ", ".join(filter(None, (piece.model, size, *piece.inside)))
+    elif piece and piece.kind == "switch":
+        details = piece.model or ", ".join(piece.inside)
     elif piece and piece.type == "memory":
         return f"{gib(piece.memory_gib)} memory kit"
     elif piece and piece.type in ("controller", "interface"):
@@ -236,12 +237,23 @@ def _server_text(model: str, node: Node) -> str:
         details.append(f"{cores} {vendor} cores" if vendor else f"{cores} cores")
     if node.memory_gib:
         details.append(f"{gib(node.memory_gib)} of memory")
+    if node.gpu_count:
+        details.append(pluralize(node.gpu_count, "GPU"))
     if node.nics:
-        details.append(pluralize(len(set(map(physical_port, node.nics))), "network port"))
+        details.append(_ports_text(node.nics, "network port"))
     if node.hbas:
-        details.append(pluralize(len(node.hbas), "HBA port"))
+        details.append(_ports_text(node.hbas, "HBA port"))
     name = f"{model} server" if model else "Server"
     return f"{name} with {and_list(details)}" if details else name
+
+
+def _ports_text(ports: Sequence[Nic | Hba], noun: str) -> str:
+    """Count ports, with their speeds unless one is unknown or only that of a partition."""
+    count = len(set(map(physical_port, ports)))
+    speeds = sorted({port.speed_gbps or 0 for port in ports})
+    if count < len(ports) or not all(speeds):
+        return pluralize(count, noun)
+    return f"{pluralize(count, noun)} at {and_list([*map(number, speeds[:-1]), gbps(speeds[-1])])}"
 
 
 def _destination(plan: Plan, lines: Sequence[Material]) -> str:

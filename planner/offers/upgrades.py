@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.core.formatting import choice, number, pluralize
+from planner.core.formatting import WRITE_IN, choice, number, pluralize
 from planner.core.hardware import model_name
 from planner.core.host_ports import physical_port
 from planner.core.ownership import (
@@ -64,6 +64,14 @@ def card_piece(card: Sequence[Nic | Hba]) -> Piece:
         model=next((port.model for port in card if port.model), ""),
         inside=(count, f"{number(speed)} Gbit/s") if speed else (count,),
     )
+
+
+def device_to_fit(device: Node | StorageArray) -> str:
+    """Name the client's model that a part must fit, with a blank if the plan lacks it."""
+    if not device.owned:
+        return ""
+    noun = "server" if isinstance(device, Node) else "array"
+    return f"for {model_name(device)}" if device.model else f"for {noun} model {WRITE_IN}"
 
 
 def _target_model(device: Node | StorageArray) -> tuple[str, ...]:

@@ -94,7 +94,7 @@ def test_server_with_shared_storage_is_ordered_with_a_boot_drive():
     plan = wizard_plan()
     (server,) = (line for line in bill_of_materials(plan) if line.item == "Server")
 
-    assert "boot drive" in server.specification
+    assert "boot SSDs of at least 480" in server.specification
     assert not [each for each in not_included(plan) if each.startswith("Boot drives")]
 
 

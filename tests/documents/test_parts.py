@@ -71,7 +71,10 @@ def test_summary_compares_a_risky_design_with_the_recommended_one():
 def test_summary_gives_the_size_of_the_servers_to_buy():
     servers = tables_in(blocks_of(DEFAULT, "summary"))["What to buy"].rows[0]
 
-    assert servers[1].text == f"Server with 24 cores, {gib(384)} of memory and 4 network ports"
+    assert (
+        servers[1].text
+        == f"Server with 24 cores, {gib(384)} of memory and 4 network ports at 25\u202fGbit/s"
+    )
 
 
 @pytest.mark.slow

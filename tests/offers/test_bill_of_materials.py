@@ -88,7 +88,7 @@ def test_number_of_cards_stays_open_if_ports_have_no_card():
     nics = (a_nic("A", card=None, speed_gbps=10), a_nic("B", card=None, speed_gbps=10))
 
     assert lines(a_plan(a_node(nics=nics)), "adapter") == [
-        (None, "At least 2 ports at 10 Gbit/s per server")
+        (None, "At least 2 ports at 10 Gbit/s per server, SFP+")
     ]
 
 
@@ -98,33 +98,38 @@ def test_switch_has_ports_for_servers_links_and_uplinks():
     assert count == 2
     assert specification == (
         "24 ports at 10 Gbit/s (the design uses 8 for servers, 2 for inter-switch links and "
-        "1 for uplinks), redundant power supplies"
+        "1 for uplinks), SFP+, redundant power supplies"
     )
 
 
 def test_links_and_uplinks_that_the_plan_omits_get_the_usual_minimum():
     found = lines(without_links(example("iscsi-2node-2025")), "cable")
 
-    assert (2, "Between two switches") in found
-    assert (2, "From a switch to the client's network") in found
+    assert (2, "25 Gbit/s, SFP28 DAC or AOC, ____ m, between two switches") in found
+    assert (
+        2,
+        "____ Gbit/s, connector ____, ____ m, from a switch to the client's network",
+    ) in found
 
 
 def test_fabric_that_spans_sites_without_links_gets_two_cables_per_fabric():
     found = lines(plan_named("design:two_sites"), "Fibre Channel cable")
 
-    assert (4, "Between switches in different sites") in found
+    assert (4, "32 Gbit/s, fiber type ____, ____ m, between switches in different sites") in found
 
 
 def test_every_server_gets_a_bmc_cable():
     found = lines(plan_named("answers:2019-sas"), "cable")
 
-    assert (4, "From a server's BMC to a switch") in found
+    assert (4, "1 Gbit/s, RJ45 Cat 6, ____ m, from a server's BMC to a switch") in found
 
 
 def test_direct_cables_are_counted_once_and_ask_nothing_of_the_switches():
     plan = plan_named("design:switchless_three_2022")
 
-    assert (6, "25 Gbit/s, directly between two servers") in lines(plan, "cable")
+    assert (6, "25 Gbit/s, SFP28 DAC or AOC, ____ m, directly between two servers") in lines(
+        plan, "cable"
+    )
     assert not [text for _, text in lines(plan, "switch") if "jumbo" in text or "DCB" in text]
     assert "DCB" in lines(plan_named("design:converged_direct_2025"), "switch")[0][1]
 

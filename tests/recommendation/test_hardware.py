@@ -37,7 +37,7 @@ def test_drawn_cluster_gets_its_reasons_and_objections():
         "It has 114 GiB for VMs. They need 176 GiB now, and 234 GiB with the assumed growth."
     )
     assert (memory.objection, memory.assumptions) == ("The server can't take this much", ())
-    assert "same model as Card 2" in card.purchases[0].item
+    assert "same model as the installed card" in card.purchases[0].item
 
 
 def test_servers_on_order_get_larger_processors_although_a_model_is_entered():

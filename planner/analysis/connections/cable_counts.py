@@ -59,7 +59,7 @@ def count_cables(plan: Plan, is_counted: Callable[[CabledPort], bool]) -> Mappin
     """
     counts: Counter[CableKind] = Counter()
     unpaired: Counter[CableKind] = Counter()
-    for port, kind in _cables(plan):
+    for port, kind in cable_kinds(plan):
         if not is_counted(port):
             continue
         if kind.purpose == "node_to_node" and port.subject not in direct_partners(plan):
@@ -73,7 +73,7 @@ def count_cables(plan: Plan, is_counted: Callable[[CabledPort], bool]) -> Mappin
 def switch_port_counts(plan: Plan, switch: Switch) -> Mapping[CableKind, int]:
     """Return the number of cables of each kind that end at a switch, without stacking cables."""
     counts: Counter[CableKind] = Counter()
-    for port, kind in _cables(plan):
+    for port, kind in cable_kinds(plan):
         if kind.purpose != "stack" and port.ends_at(switch):
             counts[replace(kind, medium=None)] += 1
     return _sort_counts(counts)
@@ -90,7 +90,7 @@ def _sort_counts(counts: Counter[CableKind]) -> dict[CableKind, int]:
 
 
 @once_per_plan
-def _cables(plan: Plan) -> tuple[tuple[CabledPort, CableKind], ...]:
+def cable_kinds(plan: Plan) -> tuple[tuple[CabledPort, CableKind], ...]:
     """Return one end of each cable with its kind. Devices that share a port share the cable."""
     by_socket: dict[tuple[str, ...], tuple[CabledPort, CableKind]] = {}
     for port in cabled_ports(plan):

@@ -21,7 +21,7 @@ from planner.documents.content.blocks import (
 from planner.documents.content.groups import join_groups
 from planner.documents.prerequisites.model import names_in_sentence
 from planner.offers.bill_of_materials import Material, bill_of_materials, not_included
-from planner.offers.materials import OWNED
+from planner.offers.materials import FILL_IN, OWNED, has_blanks
 from planner.offers.purchases import purchases, with_cables_combined
 from planner.recommendation import RecommendedChange
 
@@ -32,18 +32,19 @@ TO_BUY: tuple[Column[tuple[str, str]], ...] = (
 CHECK_OWNED = "Check the client's own hardware against this list, as details may be assumed. "
 CAPACITY_ONLY = "Storage is sized for capacity only. Have the vendor confirm its performance."
 HEADINGS = (
-    Heading("Qty", 7, "number"),
-    Heading("Item", 21, "text"),
-    Heading("Specification", 57, "text"),
-    Heading("Certification", 15, "text"),
+    Heading("Qty", 6, "number"),
+    Heading("Item", 19, "text"),
+    Heading("Specification", 62, "text"),
+    Heading("Certification", 13, "text"),
 )
 
 
 def materials(plan: Plan) -> tuple[Block, ...]:
-    groups = by_key((line.group, _row(plan, line)) for line in bill_of_materials(plan))
+    lines = bill_of_materials(plan)
+    has_owned = any(line.group == OWNED for line in lines)
     return (
-        replace(join_groups(HEADINGS, groups.items()), dense=True),
-        Text(CHECK_OWNED + CAPACITY_ONLY if OWNED in groups else CAPACITY_ONLY),
+        material_table(plan, lines),
+        Text(CHECK_OWNED + CAPACITY_ONLY if has_owned else CAPACITY_ONLY),
         Text((Strong("Not included: "), "; ".join(map(lower_first, not_included(plan))) + ".")),
     )
 
@@ -65,6 +66,12 @@ def purchase_table(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Ta
         note = "The bill of materials has the details"
         note += ", but not the changes." if changes else "."
     return (replace(table("What to buy", rows, TO_BUY, note=note), dense=True),)
+
+
+def material_table(plan: Plan, lines: Sequence[Material]) -> Table:
+    groups = by_key((line.group, _row(plan, line)) for line in lines)
+    note = FILL_IN if has_blanks(lines) else ""
+    return replace(join_groups(HEADINGS, groups.items()), note=note, dense=True)
 
 
 def _row(plan: Plan, line: Material) -> tuple[TableCell, ...]:

@@ -10,7 +10,7 @@ from planner.core.grouping import by_key
 from planner.documents.register_sheets import materials
 from planner.importers.table_export import CONTENT_TYPES, ExportTable, write_workbook
 from planner.offers.bill_of_materials import bill_of_materials, not_included
-from planner.offers.materials import OWNED
+from planner.offers.materials import FILL_IN, OWNED, has_blanks
 from planner.offers.sold_materials import Sale
 from planner.services.offers.accepted import accepted_sale
 from planner.web.document_response import file_name
@@ -40,6 +40,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "differences": list(sale.differences()) if sale else (),
         "unconfirmed": sale.unconfirmed_materials if sale else (),
         "uncounted": sum(line.quantity is None for line in lines if line.group != OWNED),
+        "fill_in": FILL_IN if has_blanks(lines) else "",
         "has_owned": any(line.group == OWNED for line in lines),
         "has_purchases": any(line.group != OWNED for line in lines),
         "is_existing": opened.plan.is_existing,

@@ -1,0 +1,67 @@
+"""The speed of each cabled port, for the order list, the team sheets and the workbook.
+
+A plan states only the speeds of the nodes' adapters. New arrays and the links between switches
+must keep up with those. The speeds of an uplink and of the client's own array are unknown.
+"""
+
+from collections.abc import Collection, Iterable
+
+from planner.analysis.connections.cabled_ports import CabledPort
+from planner.analysis.connections.port_numbers import link_of
+from planner.analysis.connections.storage_paths import network_of
+from planner.analysis.connections.switch_networks import link_networks, network_nics
+from planner.core.host_ports import ports
+from planner.core.ownership import with_ownership
+from planner.core.paths import part_at
+from planner.core.plan import Plan
+from planner.schema import Hba, Nic, Node, StorageArray
+
+BMC_GBPS = 1
+
+
+def port_speed(plan: Plan, port: CabledPort) -> float | None:
+    """Return a port's speed in Gbit/s, or None if only the site can supply it."""
+    part = part_at(plan, port.place)
+    if isinstance(part, Nic | Hba):
+        return part.speed_gbps
+    if isinstance(port.device, StorageArray):
+        return array_speed(plan, port.device)
+    if isinstance(part, Node):
+        is_new = _is_new(plan, with_ownership(plan).node_by_name[part.name.casefold()])
+        return BMC_GBPS if is_new else None
+    link = link_of(plan, port)
+    if link is None or link.stacked or (plan.is_existing and not plan.is_change):
+        return None
+    nics = (nic for network in link_networks(plan, link) for nic in network_nics(plan, network))
+    return _fastest(nic for nic in nics if nic.switch) or switch_speed(plan, (link.a, link.b))
+
+
+def array_speed(plan: Plan, array: StorageArray) -> float | None:
+    """Return the speed that an array's host ports need, or None if the client already has them."""
+    marked = with_ownership(plan).array_by_name[array.name.casefold()]
+    kind = plan.type_of(array)
+    if not kind or not (_is_new(plan, marked) or marked.owned_type):
+        return None
+    adapters: list[Nic | Hba] = [
+        hba for node in plan.nodes for hba in node.hbas if hba.kind == kind
+    ]
+    if kind in ("iscsi", "smb"):
+        networks = {network for port in array.ports if (network := network_of(plan, port))}
+        for network in networks or plan.networks_for(kind):
+            adapters += network_nics(plan, network)
+    return _fastest(adapters)
+
+
+def switch_speed(plan: Plan, switches: Collection[str]) -> float | None:
+    """Return the speed of the fastest adapter that is connected to any of these switches."""
+    keys = {name.casefold() for name in switches}
+    adapters = (port for node in plan.nodes for port in ports(node))
+    return _fastest(port for port in adapters if (port.switch or "").casefold() in keys)
+
+
+def _is_new(plan: Plan, device: Node | StorageArray) -> bool:
+    return device.owned is False if plan.is_existing else not device.owned
+
+
+def _fastest(adapters: Iterable[Nic | Hba]) -> float | None:
+    return max((port.speed_gbps for port in adapters if port.speed_gbps), default=None)

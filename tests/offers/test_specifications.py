@@ -1,0 +1,93 @@
+"""Tests for the values that a distributor needs in order to quote."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.core.paths import map_parts
+from planner.documents.cable_sheet import cables
+from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.materials import OWNED
+from planner.offers.purchases import purchases
+from planner.schema import Cable
+from planner.sizing import quick_start
+from tests.support.purchases import client_hardware
+
+
+def specifications(plan, item):
+    return [
+        (line.quantity, line.specification.replace("\u202f", " "))
+        for line in bill_of_materials(plan)
+        if line.item == item and line.group != OWNED
+    ]
+
+
+def test_every_cable_has_a_speed_connector_and_length_or_a_blank():
+    assert specifications(quick_start({}), "Ethernet cable") == [
+        (12, "25 Gbit/s, SFP28 DAC or AOC, ____ m, from a server to a switch"),
+        (4, "25 Gbit/s, SFP28 DAC or AOC, ____ m, from the storage to a switch"),
+        (2, "25 Gbit/s, SFP28 DAC or AOC, ____ m, between two switches"),
+        (2, "____ Gbit/s, connector ____, ____ m, from a switch to the client's network"),
+        (3, "1 Gbit/s, RJ45 Cat 6, ____ m, from a server's BMC to a switch"),
+    ]
+
+
+def test_entered_cable_lengths_get_their_own_line():
+    def measure(_, nic):
+        return replace(nic, cable=Cable(length_metres=1.5)) if nic.name == "NIC1" else nic
+
+    plan = map_parts(quick_start({}), "nodes/*/nics/*", measure)
+
+    lines = specifications(plan, "Ethernet cable")[:2]
+    assert [(count, text.split(", ")[2]) for count, text in lines] == [(3, "1.5 m"), (9, "____ m")]
+
+
+@pytest.mark.parametrize(
+    ("storage", "item", "ports"),
+    [
+        ("iSCSI", "Storage array", "4 iSCSI ports at 25 Gbit/s, SFP28"),
+        ("FC", "Storage array", "4 Fibre Channel ports at 32 Gbit/s, shortwave LC"),
+        ("SAS", "Storage array", "4 SAS ports at 12 Gbit/s, Mini-SAS HD"),
+        ("SMB", "File server", "4 Ethernet ports at 25 Gbit/s, SFP28"),
+    ],
+)
+def test_new_storage_has_ports_that_match_the_nodes(storage, item, ports):
+    ((_, text),) = specifications(quick_start({"storage": storage, "nodes": 2}), item)
+
+    assert ports in text
+    assert "usable on SSDs" in text
+
+
+def test_ports_of_the_clients_array_are_not_guessed():
+    plan = quick_start({"owned": "storage", "nics": "4 x 10"})
+
+    blank_cables = (4, "____ Gbit/s, connector ____, ____ m, from the storage to a switch")
+    assert blank_cables in specifications(plan, "Ethernet cable")
+    assert "SFP+" not in str(bill_of_materials(plan))
+
+
+@pytest.mark.parametrize(("model", "printed"), [(None, "model ____"), ("Intel E810", "Intel E810")])
+def test_card_for_a_team_names_the_model_to_match(model, printed):
+    def describe(_, nic):
+        return replace(nic, model=model) if nic.card == "Card 1" else replace(nic, owned=False)
+
+    plan = map_parts(client_hardware(False), "nodes/*/nics/*", describe)
+
+    ((_, text),) = specifications(plan, "Network adapter")
+    assert text.endswith(f"same model as the installed card ({printed}), for server model ____")
+
+
+def test_summary_states_the_sizes_of_the_array_and_the_cables():
+    lines = purchases(quick_start({}))
+
+    assert {
+        "Storage array (12.1 TB usable, 2 controllers, 4 iSCSI ports at 25 Gbit/s)",
+        "Ethernet cable (25 Gbit/s, between two switches)",
+    } <= {line.item.replace("\u202f", " ") for line in lines}
+
+
+def test_workbook_has_the_speeds_of_the_order_list():
+    sheet = cables(quick_start({}))
+
+    speeds = [row[sheet.headers.index("Gbit/s")].value for row in sheet.rows]
+    assert (speeds.count(25), speeds.count(None)) == (18, 2)
