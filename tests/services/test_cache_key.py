@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from planner.documents.html import STEPS_STYLE, STYLE
 from planner.rules.pack import PACK_FOLDERS
 from planner.services.documents import cache_key
 from planner.services.documents.cache_key import (
@@ -41,6 +42,10 @@ def test_document_cache_key_depends_on_every_project_module_that_pdf_process_imp
 
     assert ours - in_the_pack - set(document_source_files()) == set()
     assert ROOT / "planner" / "diagrams" / "svg.py" in ours
+
+
+def test_document_cache_key_covers_the_printed_style_sheets():
+    assert {STYLE, STEPS_STYLE} <= set(document_source_files())
 
 
 def test_library_version_change_changes_document_cache_key(monkeypatch):
