@@ -4,6 +4,7 @@
 """
 
 import ipaddress
+import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
@@ -28,6 +29,7 @@ from planner.documents.build_steps.repetition import Variable
 from planner.schema import Network, Node
 
 ETHERNET_HEADER = 14  # drivers include it in the frame size
+MAX_VARIABLE_LENGTH = 24
 
 
 class AdapterSetting(NamedTuple):
@@ -81,9 +83,25 @@ def temporary_commands(plan: Plan, node: Node, var: Variable) -> Iterator[str]:
 
 
 def address_variable(plan: Plan, connection: Connection, var: Variable) -> Value:
-    """Return a connection's IP address as a variable that has the same name in every step."""
-    number = plan.connections_by_node[connection.node.name.casefold()].index(connection) + 1
-    return var(f"ip{number}", connection.interface.address or placeholder("IP address"))
+    """Return a connection's IP address as a variable that is named after its network.
+
+    The name is the same in every step, and has a number if the node would otherwise use it twice.
+    """
+    name = _variable_name(connection.network)
+    namesakes = [
+        other
+        for other in plan.connections_by_node[connection.node.name.casefold()]
+        if _variable_name(other.network).lower() == name.lower()
+    ]
+    if len(namesakes) > 1:
+        name += f"_{namesakes.index(connection) + 1}"
+    return var(name, connection.interface.address or placeholder("IP address"))
+
+
+def _variable_name(network: Network) -> str:
+    """Return a name such as ipIscsiA. The prefix keeps it apart from variables such as $host."""
+    words = re.findall(r"[A-Za-z0-9]+", network.name)
+    return f"ip{''.join(word.capitalize() for word in words)}"[:MAX_VARIABLE_LENGTH]
 
 
 def remove_temporary_commands(plan: Plan, connection: Connection) -> Iterator[str]:

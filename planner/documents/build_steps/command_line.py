@@ -109,9 +109,9 @@ def block(head: str, lines: Iterable[str]) -> Iterator[str]:
 
 
 def _stays_with(piece: str, word: str) -> bool:
-    """Return whether a word is a parameter's argument or part of a script block."""
+    """Return whether a word is a parameter's argument, or part of an assignment or script block."""
     is_in_script_block = piece.count("{") > piece.count("}")
-    if word in ("{", "|") or is_in_script_block:
+    if word in ("{", "|", "=") or piece.endswith(" =") or is_in_script_block:
         return True
     return bool(PARAMETER.fullmatch(piece)) and not word.startswith("-")
 

@@ -15,6 +15,7 @@ from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.acceptance.vms import MAINTENANCE
 from planner.documents.build_plan import build_plan
 from planner.documents.build_steps import steps
+from planner.documents.build_steps.address_commands import address_variable
 from planner.documents.build_steps.command_line import command
 from planner.documents.build_steps.repetition import per_node
 from planner.documents.chapters.build_steps import stages
@@ -25,6 +26,7 @@ from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
 from planner.former_wording.released_titles import SUCCESSORS
 from planner.rules import check
+from planner.schema import Interface, Network
 from planner.sizing import quick_start
 from tests.documents.build_steps.plans import by_key, printed, read
 from tests.documents.conftest import INFO
@@ -189,3 +191,32 @@ def test_lab_is_warned_of_switches_whose_failure_is_an_outage():
     assert ("switch", "outage") in {
         (e.part.kind, why) for e, why in choose_failover_tests(plan).untested
     }
+
+
+def test_address_variables_are_named_after_their_networks():
+    blocks = blocks_of(default_plan())
+    first_node = next(
+        part
+        for part in blocks["Assign IP addresses to the host adapters"].body
+        if isinstance(part, Commands)
+    )
+
+    assert "NIC3 -IPAddress $ipIscsiA " in printed(blocks["Assign IP addresses to the NICs"])
+    assert first_node.lines == (
+        "$ipLan = '10.0.0.11'; $ipHeartbeat = '10.0.10.11';",
+        "    $ipLiveMigration = '10.0.11.11'",
+    )
+
+
+def test_similar_network_names_get_distinct_variables():
+    names = ("SAN-A", "Sana", "Host", "管理", "存储")
+    interfaces = tuple(Interface(network=name, via="NIC1") for name in names)
+    plan = replace(
+        default_plan(),
+        networks=tuple(Network(name=name) for name in names),
+        nodes=(replace(default_plan().nodes[0], interfaces=interfaces),),
+    )
+
+    variables = [address_variable(plan, each, lambda name, _: name) for each in plan.connections]
+
+    assert variables == ["ipSanA_1", "ipSana_2", "ipHost", "ip_1", "ip_2"]
