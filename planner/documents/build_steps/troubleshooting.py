@@ -3,13 +3,15 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from planner.analysis.placement.live_migration import can_live_migrate
 from planner.core.plan import Plan
+from planner.documents.acceptance.conditions import has_cno
 from planner.documents.build_steps.connections import is_tagged, temporary_interface
 from planner.documents.build_steps.data_file import validation_data
 from planner.documents.build_steps.handover import ACCEPTANCE
 from planner.documents.build_steps.model import run
 from planner.documents.build_steps.plan_terms import BLOCK, is_2008r2, is_rolling_upgrade
-from planner.documents.content.steps import Caution, Instructions
+from planner.documents.content.steps import Caution, Instruction, Instructions
 
 
 class Remedy(NamedTuple):
@@ -57,12 +59,8 @@ def remedies(plan: Plan) -> Iterator[Remedy]:
         "Continue, because the driver offers only one protocol.",
     )
     yield from _storage(plan)
-    if validation_data(plan):
-        yield Remedy(
-            "validate-configuration",
-            "A test name is not found",
-            "On a non-English installation, use the names from Test-Cluster -List.",
-        )
+    yield from _validation(plan)
+    yield Remedy("create-cluster", "The cluster is not created", tuple(_creation_actions(plan)))
     if plan.quorum.witness.type == "cloud" and plan.oldest_version == "2016":
         yield Remedy(
             "configure-quorum",
@@ -77,12 +75,61 @@ def remedies(plan: Plan) -> Iterator[Remedy]:
         "MAC address ranges overlap",
         "Change one node's range in Hyper-V Manager.",
     )
+    yield Remedy("test-vm-migration", "The VM does not migrate", tuple(_migration_actions(plan)))
     if not is_rolling_upgrade(plan):
         yield Remedy(
             ACCEPTANCE,
             "A role or disk stays Failed",
             "Repeated tests can exceed its failover limit. Bring it online manually.",
         )
+
+
+def _validation(plan: Plan) -> Iterator[Remedy]:
+    reservations = (
+        "If a storage test fails, check that no node lists a LUN twice, and "
+        "that the array's host type supports SCSI-3 persistent reservations."
+    )
+    yield Remedy(
+        "validate-cluster" if is_rolling_upgrade(plan) else "validate-configuration",
+        "Validation fails",
+        (
+            "If a network test fails, check the VLAN, MTU and firewall (UDP 3343) on the path that "
+            "it names.",
+            reservations if plan.has_storage(*BLOCK) else "",
+            "Correct what the report lists, and repeat the whole validation before you continue.",
+        ),
+    )
+    if validation_data(plan):
+        yield Remedy(
+            "validate-configuration",
+            "A test name is not found",
+            "On a non-English installation, use the names from Test-Cluster -List.",
+        )
+
+
+def _creation_actions(plan: Plan) -> Iterator[Instruction]:
+    if has_cno(plan):
+        yield (
+            "If access is denied or the name exists, check that a prestaged CNO is disabled and "
+            "that you have Full Control of it. Without one, you need the right to create computer "
+            "objects in the OU."
+        )
+    else:
+        yield "If access is denied, check that your account is an administrator on every node."
+    yield "After a timeout, check name resolution and port 3343 between the nodes."
+    yield Caution("Never clear a node that belongs to a working cluster.")
+    yield "If the failed attempt left a node joined, run Clear-ClusterNode on it and try again."
+
+
+def _migration_actions(plan: Plan) -> Iterator[str]:
+    yield "Read the cause in the VM's critical events, or in the Hyper-V-VMMS log of both nodes."
+    yield "Check that the virtual switch names match and that the VM has no local disk or ISO file."
+    if can_live_migrate(plan):
+        yield "If the connection fails, check the live migration network and TCP port 6600."
+    yield (
+        "If the processors are incompatible, match the firmware versions and settings, or shut "
+        "down the VM and enable processor compatibility."
+    )
 
 
 def _storage(plan: Plan) -> Iterator[Remedy]:

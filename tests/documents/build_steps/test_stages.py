@@ -220,3 +220,20 @@ def test_similar_network_names_get_distinct_variables():
     variables = [address_variable(plan, each, lambda name, _: name) for each in plan.connections]
 
     assert variables == ["ipSanA_1", "ipSana_2", "ipHost", "ip_1", "ip_2"]
+
+
+@pytest.mark.parametrize(
+    ("key", "advice"),
+    [
+        ("validate-configuration", "persistent reservations"),
+        ("create-cluster", "CNO is disabled"),
+        ("test-vm-migration", "port 6600"),
+    ],
+)
+def test_steps_that_often_fail_have_a_remedy(key, advice):
+    plan = default_plan()
+    *_, remedies = stages(plan, check(plan), INFO)
+
+    numbers = [remedy.number for remedy in remedies.body if advice in printed(remedy)]
+
+    assert numbers == [by_key(plan)[key].number]
