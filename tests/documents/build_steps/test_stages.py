@@ -237,3 +237,12 @@ def test_steps_that_often_fail_have_a_remedy(key, advice):
     numbers = [remedy.number for remedy in remedies.body if advice in printed(remedy)]
 
     assert numbers == [by_key(plan)[key].number]
+
+
+def test_spare_port_has_no_cable_test():
+    ports = {"NIC1": "management, VMs", "NIC2": "heartbeat, live migration", "NIC3": "iSCSI"}
+    plan = quick_start({"nodes": 2, "nics": "4 x 10", "storage": "iSCSI", "ports": ports})
+
+    failures = [test.fails for test in choose_failover_tests(plan).tests]
+
+    assert [part.last for part in failures if part.kind == "nic"] == ["NIC1", "NIC2", "NIC3"]
