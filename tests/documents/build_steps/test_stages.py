@@ -20,6 +20,7 @@ from planner.documents.build_steps.command_line import command
 from planner.documents.build_steps.repetition import per_node
 from planner.documents.chapters.build_steps import stages
 from planner.documents.chapters.operation import duties, handover
+from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Section
 from planner.documents.content.steps import Actions, Caution, Commands, StepBlock
 from planner.documents.html import document_html
@@ -246,3 +247,10 @@ def test_spare_port_has_no_cable_test():
     failures = [test.fails for test in choose_failover_tests(plan).tests]
 
     assert [part.last for part in failures if part.kind == "nic"] == ["NIC1", "NIC2", "NIC3"]
+
+
+def test_cabling_drawing_names_the_lan_on_ports_that_also_carry_cluster_traffic():
+    svg = cabling(default_plan())[0].svg
+
+    assert ">LAN, management, VMs<" in svg
+    assert ">Other<" not in svg
