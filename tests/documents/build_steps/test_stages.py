@@ -254,3 +254,14 @@ def test_cabling_drawing_names_the_lan_on_ports_that_also_carry_cluster_traffic(
 
     assert ">LAN, management, VMs<" in svg
     assert ">Other<" not in svg
+
+
+@pytest.mark.parametrize(
+    ("array", "looked_up"), [("certified", ["storage array"]), ("not certified", [])]
+)
+def test_uncertified_hardware_is_not_looked_up(array, looked_up):
+    plan = quick_start({"certification": f"server not certified, NIC not certified, array {array}"})
+
+    how = by_key(plan)["check-certifications"].how
+
+    assert re.findall(r"Catalog entries for the ([^.]+)", how) == looked_up
