@@ -9,7 +9,7 @@ from django.utils.safestring import SafeString
 from planner.documents.content import blocks
 from planner.documents.content.blocks import Column, Heading, Section, Strong, TableCell, table
 from planner.documents.content.document import Document, change_texts, tint
-from planner.documents.content.steps import Caution, Commands, StageOpening, StepBlock
+from planner.documents.content.steps import Caution, Commands, StepBlock
 from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
 from planner.schema.fields import printable_text
@@ -35,13 +35,14 @@ BLOCKS = (
     blocks.Panels((blocks.Panel("One panel", (blocks.Text("Inside"),)),)),
     blocks.Definitions((("Term", "What it means"),)),
     blocks.Signatures((("For us", ("Place", "Signature")),)),
-    StageOpening("The goal", "A need", (True, False)),
+    blocks.StageOpening("The goal", "A need", ("Cable", "Install"), 2, blocks.Figure(SVG, "Paths")),
     StepBlock("1.1", "A step", ("An action", Caution("A risk"), Commands(("Get-Disk",)))),
 )
 WORDS = (
     *(cell.text for cell in CELLS),
     *("All cells", "A note", "Nothing to list", "A picture", "Some strong words"),
     *("A list", "Second", "42", "the answer", "Mind this", "Boxed text"),
+    *("The goal", "A need", "1 Cable", "2 Install", "Paths"),
     *("One panel", "Inside", "Term", "What it means", "For us", "Signature"),
 )
 

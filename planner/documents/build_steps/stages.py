@@ -93,7 +93,7 @@ def network_stage(plan: Plan) -> BuildStage:
     # Without temporary addresses, the Install stage has already given the NICs their own.
     address_steps = nic_addresses(plan) if joins_with_temporary_addresses(plan) else ()
     steps = (*address_steps, *switch_steps(plan), *rdma_steps(plan))
-    return BuildStage("Networks", goal=goal, steps=steps)
+    return BuildStage("Networks", goal=goal, steps=steps, drawing="networks")
 
 
 def _storage_stage(plan: Plan) -> BuildStage:
@@ -107,6 +107,7 @@ def _storage_stage(plan: Plan) -> BuildStage:
         goal="the storage is ready for the cluster",
         steps=(*initiators(plan), *prepare_storage(plan), *connect_storage(plan), *disks(plan)),
         needs=and_list(needs),
+        drawing="storage" if physical_arrays(plan) else None,
     )
 
 

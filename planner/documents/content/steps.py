@@ -159,14 +159,3 @@ class StepBlock:
             if isinstance(instruction, Commands):
                 yield instruction.lead
             yield instruction
-
-
-@dataclass(frozen=True, slots=True)
-class StageOpening:
-    """A stage's goal and what it needs, below a bar that shows which stages have been reached."""
-
-    template: ClassVar[str] = "documents/_stage.html"
-
-    goal: str
-    needs: str
-    reached: tuple[bool, ...]

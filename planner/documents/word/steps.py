@@ -6,7 +6,7 @@ from docx.enum.text import WD_COLOR_INDEX
 from docx.shared import Mm, Pt
 from docx.text.paragraph import Paragraph
 
-from planner.documents.content.blocks import Column, Strong, Table, table
+from planner.documents.content.blocks import Column, StageOpening, Strong, Table, table
 from planner.documents.content.document import tint
 from planner.documents.content.steps import (
     UNNUMBERED,
@@ -14,21 +14,26 @@ from planner.documents.content.steps import (
     Caution,
     Checklist,
     Commands,
-    StageOpening,
     StepBlock,
 )
 from planner.documents.word.lines import BlockContainer, Lines
-from planner.documents.word.markup import BOX, TICKED, make_clickable, shade
-from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, TINT, WARNING
+from planner.documents.word.markup import BOX, TICKED, make_clickable, paint, shade
+from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, SOFT, TINT, WARNING
 from planner.documents.word.tables import write_table
 
 CODE_FILL, CODE_POINTS = "f2f2ee", 9
 NUMBER_MM, LABEL_MM = 6, 32
 
 
-def write_stage(
-    lines: Lines, container: BlockContainer, block: StageOpening, _width: float
-) -> None:
+def write_stage(lines: Lines, container: BlockContainer, block: StageOpening, width: float) -> None:
+    for number, (cell, title) in enumerate(lines.columns(container, block.stages, width, gap=1), 1):
+        is_current = number == block.number
+        other_color = SOFT if number < block.number else HAIR
+        paint(cell, top=(lines.accent if is_current else other_color, 24))
+        label = lines.add(cell, "Label", f"{number} {title}", strong=is_current)
+        label.paragraph_format.keep_with_next = True
+        if is_current:
+            lines.mark(label, "Accent")
     lines.add(container, "Lead", block.goal).paragraph_format.keep_with_next = True
     if block.needs:
         needs = lines.add(container, "Normal", (Strong("You need: "), block.needs))

@@ -32,6 +32,7 @@ from planner.sizing import quick_start
 from tests.documents.build_steps.plans import by_key, printed, read
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named
+from tests.project.test_text_stays_text import no_pictures
 from tests.support.builders import a_node
 
 DANGEROUS = re.compile(
@@ -169,7 +170,7 @@ def test_word_has_every_command_and_warning_in_a_box():
     document = document_of(default_plan())
     page = html.fromstring(document_html(document))
 
-    word = docx.Document(io.BytesIO(write_word(document, lambda *_: [])))
+    word = docx.Document(io.BytesIO(write_word(document, no_pictures)))
 
     boxed = [
         e.text.rpartition("\t")[2]
@@ -265,3 +266,15 @@ def test_uncertified_hardware_is_not_looked_up(array, looked_up):
     how = by_key(plan)["check-certifications"].how
 
     assert re.findall(r"Catalog entries for the ([^.]+)", how) == looked_up
+
+
+def test_stage_is_named_in_its_bar_and_page_header_and_drawn_where_that_helps():
+    plan = default_plan()
+    page = html.fromstring(document_html(build_plan(plan, check(plan), INFO, "build")))
+
+    drawn = page.xpath("//div[div[@class='stage']][.//figure]")
+
+    assert [each.xpath("h2/@data-part | .//*[@aria-current]/text()") for each in drawn] == [
+        ["Part 3: Build · Stage 3: Networks", "3 Networks"],
+        ["Part 3: Build · Stage 4: Storage", "4 Storage"],
+    ]
