@@ -49,7 +49,7 @@ def test_failures_are_tested_before_the_cluster_has_a_workload(name):
 
     assert "Create a test VM" in before
     assert {"Create the VMs", "Convert the VMs"}.isdisjoint(before)
-    assert "Only the test VM" in acceptance_tests(plan, check(plan), INFO)[0].text
+    assert "Only the test VM" in acceptance_tests(plan, check(plan), INFO)[0].body[0].text
 
 
 @pytest.mark.parametrize(("version", "is_affected"), [("2022", False), ("2025", True)])

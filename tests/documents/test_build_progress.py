@@ -16,6 +16,7 @@ from planner.documents.build_progress import (
     build_state,
     step_progress,
 )
+from planner.documents.chapters.acceptance import acceptance_tests
 from planner.documents.chapters.build_steps import stages
 from planner.documents.content.document_info import Attempt, DocumentInfo
 from planner.documents.content.steps import StepBlock
@@ -52,7 +53,7 @@ def section(title, *attempts):
 
 
 def ticked(title, *attempts):
-    """Return the date next to each checkbox of a step or test, given the recorded attempts."""
+    """Return the date next to each checkbox of a step, given the recorded attempts."""
     found = stages(PLAN, check(PLAN), replace(INFO, attempts=attempts))
     blocks = (each for stage in found for each in stage.body if isinstance(each, StepBlock))
     return [box.done_on for box in next(each for each in blocks if each.title == title).boxes]
@@ -68,9 +69,11 @@ def test_completed_acceptance_tests_are_checked_with_date():
     task = acceptance_progress(PLAN, ())[0].tasks[0]
     nodes = task.nodes or (ONCE,)
 
-    boxes = ticked(task.title, *(attempt(task, each) for each in nodes))
+    info = replace(INFO, attempts=tuple(attempt(task, each) for each in nodes))
 
-    assert set(boxes) == {"21 Dec"}
+    _, table, *_ = acceptance_tests(PLAN, check(PLAN), info)
+
+    assert {box.done_on for box in table.tests[0].boxes} == {"21 Dec"}
 
 
 def test_build_record_lists_failed_attempts_and_shows_nodes_with_same_result_in_one_row():

@@ -9,7 +9,7 @@ from django.utils.safestring import SafeString
 from planner.documents.content import blocks
 from planner.documents.content.blocks import Column, Heading, Section, Strong, TableCell, table
 from planner.documents.content.document import Document, change_texts, tint
-from planner.documents.content.steps import Caution, Commands, StepBlock
+from planner.documents.content.steps import AcceptanceTable, Caution, Checkbox, Commands, StepBlock
 from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
 from planner.schema.fields import printable_text
@@ -36,6 +36,17 @@ BLOCKS = (
     blocks.Definitions((("Term", "What it means"),)),
     blocks.Signatures((("For us", ("Place", "Signature")),)),
     blocks.StageOpening("The goal", "A need", ("Cable", "Install"), 2, blocks.Figure(SVG, "Paths")),
+    AcceptanceTable(
+        (
+            StepBlock(
+                "A1",
+                "A test",
+                (Caution("Take care"), "Pull it", Commands(("Get-VM",))),
+                result="It runs",
+                boxes=(Checkbox("HV01"),),
+            ),
+        )
+    ),
     StepBlock("1.1", "A step", ("An action", Caution("A risk"), Commands(("Get-Disk",)))),
 )
 WORDS = (
@@ -43,6 +54,7 @@ WORDS = (
     *("All cells", "A note", "Nothing to list", "A picture", "Some strong words"),
     *("A list", "Second", "42", "the answer", "Mind this", "Boxed text"),
     *("The goal", "A need", "1 Cable", "2 Install", "Paths"),
+    *("A1", "A test", "Warning: Take care", "Pull it", "Get-VM", "It runs", "HV01"),
     *("One panel", "Inside", "Term", "What it means", "For us", "Signature"),
 )
 

@@ -9,6 +9,7 @@ from planner.analysis.failures.components import with_kind
 from planner.analysis.failures.impact import Impact
 from planner.analysis.failures.phrases import names_text
 from planner.core.formatting import and_list
+from planner.core.name_ranges import list_items
 from planner.core.plan import Plan
 from planner.documents.acceptance.conditions import (
     POOL_IS_REPAIRED,
@@ -23,7 +24,7 @@ from planner.documents.acceptance.expected_results import (
     lost_paths,
 )
 from planner.documents.build_steps.plan_terms import cluster_manager, uses_storage_replica
-from planner.documents.content.steps import Caution
+from planner.documents.content.steps import Caution, Instruction
 from planner.schema import Node, StorageArray, Switch
 
 TITLES = {
@@ -53,6 +54,10 @@ REPAIRS = {
     "witness": ("bring it back", "it is Online"),
     "node": ("power it on", "it is Up"),
 }
+SWITCH_PRECAUTIONS = Caution(
+    "Save each switch's configuration before it loses power. If other systems use the switches, "
+    "arrange a maintenance window."
+)
 
 
 def failure_title(parts: Sequence[Component]) -> str:
@@ -73,14 +78,9 @@ def precautions(impact: Impact) -> Iterator[Caution]:
             "drive."
         )
     if part.kind == "site":
-        yield Caution(
-            "Save the switch configurations first, and schedule a window, because the test affects "
-            "everything that uses the site's network or storage."
-        )
-    elif impact.state.broken.switches:
-        yield Caution(
-            "Save the configuration first. If production uses the switch, schedule a window."
-        )
+        yield Caution("Schedule a window for all users of the site's network or storage.")
+    if part.kind == "site" or impact.state.broken.switches:
+        yield SWITCH_PRECAUTIONS
     if part.kind == "feed":
         stops_some_devices = impact.state.broken.nodes or impact.state.broken.switches
         device = "dual-powered device" if stops_some_devices else "device"
@@ -146,7 +146,7 @@ def drive_text(plan: Plan, part: Component) -> str:
 
 
 def _fail_site(plan: Plan, site: str) -> str:
-    devices = and_list([*_names_at_site(site, plan.nodes), *_names_at_site(site, plan.switches)])
+    devices = and_list(list_items(_names_at_site(site, (*plan.nodes, *plan.switches))))
     text = (
         f"With the test VM running at {with_kind('site', site)}, cut the power to {devices} "
         "all at once."
@@ -167,9 +167,32 @@ def how_to_restore(impact: Impact) -> str:
     """Return the instruction that undoes a failure and waits until the cluster is healthy."""
     signs = [*_signs_of_cluster_recovery(impact), *_signs_of_storage_recovery(impact)]
     text = f"Check the result, then {_repair_action(impact)}. Wait until {and_list(signs)}."
-    if uses_storage_replica(impact.plan) and _interrupts_replication(impact):
+    if _may_move_csvs(impact):
         text += " Move any CSV that failed over back to a node at its original site."
     return text
+
+
+def routine_instructions(impact: Impact) -> Iterator[Instruction]:
+    """Yield those of a test's instructions that ``failure_routine`` and the warning cover."""
+    yield SWITCH_PRECAUTIONS
+    if impact.parts[0].kind != "site" and not _may_move_csvs(impact):
+        yield how_to_restore(impact)
+
+
+def failure_routine(plan: Plan) -> str:
+    """Return how to run any failure test, with every sign of recovery that the plan needs."""
+    text = (
+        "Cause one failure at a time, once for each box. Check the result, undo the failure, and "
+        "wait until all devices, links, storage paths and cluster resources are back to normal."
+    )
+    signs = storage_is_repaired(plan)
+    if any(array.replicates_to for array in plan.storage.arrays):
+        signs.append("replication is back in sync")
+    return f"{text} Do not continue until {and_list(signs)}." if signs else text
+
+
+def _may_move_csvs(impact: Impact) -> bool:
+    return uses_storage_replica(impact.plan) and _interrupts_replication(impact)
 
 
 def _repair_action(impact: Impact) -> str:
@@ -178,7 +201,7 @@ def _repair_action(impact: Impact) -> str:
     if part.kind == "site":
         # What the nodes depend on starts before the nodes.
         groups = (plan.switches, plan.storage.arrays, plan.nodes)
-        names = [and_list(_names_at_site(part.last, devices)) for devices in groups]
+        names = [and_list(list_items(_names_at_site(part.last, devices))) for devices in groups]
         return "reconnect everything and power on " + ", then ".join(filter(None, names))
     action, _ = REPAIRS[part.kind]
     if part.kind == "feed" and impact.state.broken.nodes:

@@ -9,6 +9,8 @@ from typing import ClassVar
 UNNUMBERED = 0  # in place of the number of a step's only action
 MAX_UNBROKEN_LINES = 20  # a longer step may continue on the next page
 BOX_CHARACTERS, ROW_CHARACTERS = 3, 22  # the width of a checkbox, and the room beside a check
+MAX_COLUMN_BOXES, COLUMN_CHARACTERS = 8, 26  # what fits in the last column of the table of tests
+LONG_RESULT = 160  # characters, beyond which a result needs that column too
 # Splits code into ordinary text and <blanks> to fill in. Angle brackets in quotes are ordinary.
 QUOTED_OR_BLANK = re.compile(r"""('[^']*'|"[^"]*"|[^<'"]+)+|(?P<blank><[^<>]*>)|.""")
 
@@ -138,6 +140,14 @@ class StepBlock:
         return sum(BOX_CHARACTERS + len(checkbox.text) for checkbox in self.boxes) <= ROW_CHARACTERS
 
     @property
+    def boxes_fit_column(self) -> bool:
+        """Return whether a test's boxes stand beside its result, rather than below the row."""
+        if len(self.boxes) > 1 and len(self.result) > LONG_RESULT:
+            return False
+        are_short = all(len(checkbox.text) <= COLUMN_CHARACTERS for checkbox in self.boxes)
+        return are_short and len(self.boxes) <= MAX_COLUMN_BOXES
+
+    @property
     def parts(self) -> list[Actions | Caution | Commands | Checklist]:
         """Return the body with its actions numbered, across any warnings and commands."""
         body = instructions(self._body_with_leads())
@@ -159,3 +169,13 @@ class StepBlock:
             if isinstance(instruction, Commands):
                 yield instruction.lead
             yield instruction
+
+
+@dataclass(frozen=True, slots=True)
+class AcceptanceTable:
+    """The acceptance tests, one in each row. ``columns`` has the headers and widths in percent."""
+
+    template: ClassVar[str] = "documents/_tests.html"
+    columns: ClassVar = (("Test", 6), ("Do this", 40), ("Expect", 28), ("Passed", 26))
+
+    tests: tuple[StepBlock, ...]

@@ -10,16 +10,26 @@ from planner.documents.content.blocks import Column, StageOpening, Strong, Table
 from planner.documents.content.document import tint
 from planner.documents.content.steps import (
     UNNUMBERED,
+    AcceptanceTable,
     Actions,
     Caution,
+    Checkbox,
     Checklist,
     Commands,
     StepBlock,
 )
 from planner.documents.word.lines import BlockContainer, Lines
-from planner.documents.word.markup import BOX, TICKED, make_clickable, paint, shade
-from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, SOFT, TINT, WARNING
-from planner.documents.word.tables import write_table
+from planner.documents.word.markup import (
+    BOX,
+    TICKED,
+    keep_whole,
+    make_clickable,
+    paint,
+    set_widths,
+    shade,
+)
+from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, INK, SOFT, TINT, WARNING
+from planner.documents.word.tables import CELL_GAP_MM, write_table
 
 CODE_FILL, CODE_POINTS = "f2f2ee", 9
 NUMBER_MM, LABEL_MM = 6, 32
@@ -104,10 +114,47 @@ def _check(lines: Lines, container: BlockContainer, block: StepBlock) -> list[Pa
         _add_code(check, f"{block.verify} ")
     check.add_run(block.result)
     boxes = check if block.has_few_boxes else lines.line(container, "Step")
-    for box in block.boxes:
-        boxes.add_run("\N{EM SPACE}" if boxes.runs else "")
-        mark = boxes.add_run(TICKED if box.done_on else BOX)
+    _add_boxes(boxes, block.boxes)
+    return [check] if block.has_few_boxes else [check, boxes]
+
+
+def _add_boxes(line: Paragraph, boxes: tuple[Checkbox, ...]) -> None:
+    for box in boxes:
+        line.add_run("\N{EN SPACE} " if line.runs else "")
+        mark = line.add_run(TICKED if box.done_on else BOX)
         mark.font.name = BOX_FONT
         make_clickable(mark, BOX_FONT)
-        boxes.add_run(f" {box.text}".replace(" ", "\u00a0"))
-    return [check] if block.has_few_boxes else [check, boxes]
+        line.add_run(f" {box.text}".replace(" ", "\u00a0"))
+
+
+def write_tests(
+    lines: Lines, container: BlockContainer, block: AcceptanceTable, width: float
+) -> None:
+    grid = lines.grid(container, len(block.tests) + 1, len(block.columns))
+    set_widths(grid, [width * percent / 100 for _, percent in block.columns], CELL_GAP_MM)
+    header, *rows = grid.rows
+    keep_whole(header, is_header=True)
+    for cell, (label, _) in zip(header.cells, block.columns, strict=True):
+        paint(cell, bottom=(INK, 8))
+        lines.add(cell, "Table Head", label)
+    for row, test in zip(rows, block.tests, strict=True):
+        keep_whole(row)
+        number, action, result, boxes = row.cells
+        for cell in (number, action, result, boxes):
+            paint(cell, bottom=(HAIR, 4), right_mm=0 if cell is boxes else None)
+        lines.add(number, "Dense Cell", test.number, strong=True)
+        _write_test_action(lines, action, test)
+        lines.add(result, "Dense Cell", test.result)
+        _add_boxes(lines.line(boxes, "Dense Cell"), test.boxes)
+    lines.gap(container)
+
+
+def _write_test_action(lines: Lines, cell: BlockContainer, test: StepBlock) -> None:
+    lines.add(cell, "Dense Cell", test.title, strong=True)
+    for part in test.parts:
+        if isinstance(part, Actions):
+            lines.add(cell, "Dense Cell", "\n".join(part.texts))
+        elif isinstance(part, Commands):
+            _add_code(lines.line(cell, "Dense Cell"), "\n".join(part.lines))
+        else:
+            lines.add(cell, "Dense Cell", (Strong("Warning: "), part.text))

@@ -18,6 +18,7 @@ from planner.documents.build_steps import steps
 from planner.documents.build_steps.address_commands import address_variable
 from planner.documents.build_steps.command_line import command
 from planner.documents.build_steps.repetition import per_node
+from planner.documents.chapters.acceptance import acceptance_tests
 from planner.documents.chapters.build_steps import stages
 from planner.documents.chapters.operation import duties, handover
 from planner.documents.chapters.wiring import cabling
@@ -115,7 +116,8 @@ def test_step_with_pages_of_commands_runs_its_script_instead():
 
 
 def test_every_failure_trial_has_a_box():
-    blocks = blocks_of(default_plan())
+    _, table, *_ = acceptance_tests(default_plan(), None, INFO)
+    blocks = {test.title: test for test in table.tests}
     tests = choose_failover_tests(default_plan()).tests
 
     assert [len(blocks[each.title].boxes) for each in tests[:-1]] == [6, 6, 2, 2, 2, 1]
@@ -278,3 +280,25 @@ def test_stage_is_named_in_its_bar_and_page_header_and_drawn_where_that_helps():
         ["Part 3: Build · Stage 3: Networks", "3 Networks"],
         ["Part 3: Build · Stage 4: Storage", "4 Storage"],
     ]
+
+
+def test_tests_share_one_warning_and_one_routine():
+    _, table, *_ = acceptance_tests(default_plan(), None, INFO)
+
+    warning, start, routine = blocks_of(default_plan())["Run the acceptance tests"].body
+
+    assert "Save the switch configurations" in warning.text
+    assert start == "Run the tests in order."
+    assert "undo the failure" in routine
+    assert [test.number for test in table.tests] == [f"A{number}" for number in range(1, 13)]
+    assert table.tests[4].body == ("Power off the switch.",)
+
+
+@pytest.mark.parametrize(
+    ("name", "sign"),
+    [("s2d-4node-2022", "no running repair jobs"), ("fc-8node-2025", "back in sync")],
+)
+def test_routine_waits_for_the_storage_to_recover(name, sign):
+    step, *_ = acceptance_tests(replace(read(name), requirements=()), None, INFO)
+
+    assert sign in printed(step)
