@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.analysis.network_atc import uses_network_atc
-from planner.core.formatting import and_list
+from planner.core.formatting import and_list, choice
 from planner.core.plan import Connection, Plan, at_least
 from planner.documents.build_steps.address_commands import remove_temporary_commands
 from planner.documents.build_steps.address_steps import host_address_steps
@@ -268,6 +268,8 @@ def _vendor_team_actions(plan: Plan, team: NicTeam) -> Iterator[Instruction]:
     nics = _members(plan, plan.nodes[0], team) if plan.nodes else ()
     members = f" from {and_list(nic.name for nic in nics)}" if nics else ""
     yield f"Create the team{members} with the NIC vendor's teaming software."
+    if team.mode:
+        yield f"Select the teaming mode that corresponds to “{choice(team.mode, 'NicTeam.mode')}”."
     adapters = [
         f"{interface_alias(plan, connection)} ({vlan_text(connection.network)})"
         for connection in vlan_adapters(plan, team)

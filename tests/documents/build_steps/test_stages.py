@@ -21,6 +21,7 @@ from planner.documents.build_steps.repetition import per_node
 from planner.documents.chapters.acceptance import acceptance_tests
 from planner.documents.chapters.build_steps import stages
 from planner.documents.chapters.operation import duties, handover
+from planner.documents.chapters.vms import vms
 from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Section
 from planner.documents.content.steps import Actions, Caution, Commands, StepBlock
@@ -28,11 +29,11 @@ from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
 from planner.former_wording.released_titles import SUCCESSORS
 from planner.rules import check
-from planner.schema import Interface, Network
+from planner.schema import Interface, Network, Vm
 from planner.sizing import quick_start
 from tests.documents.build_steps.plans import by_key, printed, read
 from tests.documents.conftest import INFO
-from tests.documents.corpus import for_every_plan, plan_named
+from tests.documents.corpus import for_every_plan, plan_named, texts_of
 from tests.project.test_text_stays_text import no_pictures
 from tests.support.builders import a_node
 
@@ -302,3 +303,28 @@ def test_routine_waits_for_the_storage_to_recover(name, sign):
     step, *_ = acceptance_tests(replace(read(name), requirements=()), None, INFO)
 
     assert sign in printed(step)
+
+
+def test_build_for_2008_r2_lists_its_values_once():
+    plan = read("article-2nic-lab")
+
+    sections = build_plan(plan, check(plan), INFO, "build").sections
+
+    assert [each.title for each in sections[:4]] == [
+        *("Values", "Cabling", "Virtual machines", "Before you start")
+    ]
+    assert list(texts_of(sections)).count("IP addresses") == 1
+
+
+@pytest.mark.parametrize(
+    ("last_vcpus", "first_row"), [(2, "APP-*"), (4, "APP-A, APP-B, APP-C and APP-D")]
+)
+def test_wildcard_stands_only_for_all_vms_with_its_prefix(last_vcpus, first_row):
+    machines = (
+        *(Vm(name=f"APP-{letter}", vcpus=2) for letter in "ABCD"),
+        Vm(name="APP-E", vcpus=last_vcpus),
+    )
+
+    sizes, *_ = vms(replace(default_plan(), vms=machines), brief=True)
+
+    assert sizes.rows[0][0].text == first_row
