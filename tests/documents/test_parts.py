@@ -158,7 +158,7 @@ def test_value_found_on_site_is_a_blank_until_the_plan_has_it(label, field, valu
     def cells(given):
         plan = map_parts(plan_named("example:article-fc"), f"nodes/*/{field}", lambda *_: given)
         rows = (row for each in values(plan, check(plan)) for row in each.labeled_rows)
-        return {(cell.kind, cell.text) for row in rows for name, cell in row if name == label}
+        return {(cell.kind, cell.text) for row in rows for name, cell in row if label in name}
 
     assert (cells(None), cells(value)) == ({("blank", "")}, {("code", value)})
 
@@ -167,7 +167,7 @@ def test_cabling_shows_the_suggested_ports_and_does_not_call_a_nic_a_nic():
     drawing, *tables = cabling(DEFAULT)
 
     assert drawing.svg.count(">8</text>") == 2  # the array's second port on each switch
-    assert "LAN-B port 10" in texts_of(tuple(tables))
+    assert "LAN-B ports 9 and 10" in texts_of(tuple(tables))
     assert "NIC" not in texts_of(tuple(tables))
 
 

@@ -6,12 +6,21 @@ from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.documents.build_steps.plan_terms import hbas_for
 from planner.documents.chapters import storage
-from planner.documents.chapters.configuration import Setting, rows_table, settings_table, tidy
+from planner.documents.chapters.configuration import (
+    Header,
+    Setting,
+    even_parts,
+    rows_table,
+    settings_table,
+    tidy,
+)
 from planner.documents.chapters.nodes import address_tables
 from planner.documents.chapters.open_points import open_questions
 from planner.documents.chapters.settings import credential_guard
 from planner.documents.content.blocks import BLANK, Block, Table
 from planner.rules import Report
+
+WWPNS_PER_TABLE = 3
 
 
 def values(plan: Plan, report: Report, left_out: Collection[str] = ()) -> tuple[Block, ...]:
@@ -51,12 +60,20 @@ def _found_on_site(plan: Plan) -> Iterator[Table]:
         (node.name, node.management_address or BLANK, node.serial or BLANK) for node in plan.nodes
     )
     yield from rows_table("Servers", ("Node", ("BMC address", "code"), "Serial number"), nodes)
-    initiators = [
-        (node.name, hba.name, hba.wwpn or BLANK)
-        for node in plan.nodes
-        for hba in hbas_for(node, "fibre_channel")
-    ]
-    yield from rows_table("", ("Node", "HBA port", ("WWPN", "code")), initiators)
+    yield from _wwpns(plan)
     if plan.has_storage("iscsi") and not all(node.iscsi_initiator for node in plan.nodes):
         names = ((node.name, node.iscsi_initiator or BLANK) for node in plan.nodes)
         yield from rows_table("", ("Node", ("IQN", "code")), names)
+
+
+def _wwpns(plan: Plan) -> Iterator[Table]:
+    """Yield tables with one row per node and one column per HBA port."""
+    wwpns_by_node = {
+        node.name: {hba.name: hba.wwpn or BLANK for hba in hbas_for(node, "fibre_channel")}
+        for node in plan.nodes
+    }
+    all_ports = dict.fromkeys(port for wwpns in wwpns_by_node.values() for port in wwpns)
+    for ports in even_parts(list(all_ports), WWPNS_PER_TABLE):
+        headers: list[Header] = [(f"WWPN of {port}", "code") for port in ports]
+        rows = [(node, *map(wwpns.get, ports)) for node, wwpns in wwpns_by_node.items()]
+        yield from rows_table("", ("Node", *headers), rows)

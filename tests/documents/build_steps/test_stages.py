@@ -21,6 +21,7 @@ from planner.documents.build_steps.repetition import per_node
 from planner.documents.chapters.acceptance import acceptance_tests
 from planner.documents.chapters.build_steps import stages
 from planner.documents.chapters.operation import duties, handover
+from planner.documents.chapters.values import values
 from planner.documents.chapters.vms import vms
 from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Section
@@ -328,3 +329,13 @@ def test_wildcard_stands_only_for_all_vms_with_its_prefix(last_vcpus, first_row)
     sizes, *_ = vms(replace(default_plan(), vms=machines), brief=True)
 
     assert sizes.rows[0][0].text == first_row
+
+
+def test_ports_of_a_node_or_link_share_a_row():
+    plan = read("fc-8node-2025")
+    blocks = (*values(plan, check(plan)), *cabling(plan))
+
+    rows = [[cell.text for cell in row] for block in blocks for row in getattr(block, "rows", ())]
+
+    assert ["FHV-A01", *(hba.wwpn for hba in plan.nodes[0].hbas)] in rows
+    assert ["TOR-A1 ports 5 and 6", "TOR-A2 ports 5 and 6", "2"] in rows
