@@ -8,6 +8,8 @@ from typing import ClassVar
 
 UNNUMBERED = 0  # in place of the number of a step's only action
 MAX_UNBROKEN_LINES = 20  # a longer step may continue on the next page
+MAX_UNBROKEN_COMMANDS = 40  # lines; a longer block would leave most of a page empty
+LABEL_CHARACTERS, SHORT_COMMAND = 18, 58  # what fits in a label, and beside a wide one
 BOX_CHARACTERS, ROW_CHARACTERS = 3, 22  # the width of a checkbox, and the room beside a check
 MAX_COLUMN_BOXES, COLUMN_CHARACTERS = 8, 26  # what fits in the last column of the table of tests
 LONG_RESULT = 160  # characters, beyond which a result needs that column too
@@ -45,6 +47,10 @@ class Commands:
     lines: tuple[str, ...]
     label: str = ""
     lead: str = ""
+
+    @property
+    def is_long(self) -> bool:
+        return len(self.lines) > MAX_UNBROKEN_COMMANDS
 
     @property
     def runs(self) -> list[tuple[str, bool]]:
@@ -134,6 +140,13 @@ class StepBlock:
         line_count = sum(len(part.lines) if isinstance(part, Commands) else 1 for part in self.body)
         line_count += sum(len(part.rows) for part in self.body if isinstance(part, Checklist))
         return line_count <= MAX_UNBROKEN_LINES
+
+    @property
+    def has_wide_labels(self) -> bool:
+        """Return whether the labels need more room, and their commands can spare it."""
+        labeled = [part for part in self.body if isinstance(part, Commands) and part.label]
+        has_room = all(len(line) <= SHORT_COMMAND for part in labeled for line in part.lines)
+        return has_room and any(len(part.label) > LABEL_CHARACTERS for part in labeled)
 
     @property
     def has_few_boxes(self) -> bool:
