@@ -252,7 +252,7 @@ def _netsh_dns(plan: Plan, network: Network, nic: str) -> Iterator[str]:
             "interface ipv4 set dnsservers",
             name=nic,
             source="static",
-            address=servers[0] if servers else "none",
+            address=(servers[0] or placeholder("DNS server")) if servers else "none",
             register="none" if skips_dns_registration else "primary",
         )
     for server in servers[1:]:

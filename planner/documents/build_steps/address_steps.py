@@ -205,7 +205,7 @@ def _rename_virtual_adapters(
 def _unknown_dns(plan: Plan, connections: Sequence[Connection]) -> list[str]:
     """Return the instruction to set DNS servers that the scripts cannot take from the plan."""
     if any(lacks_dns_servers(plan, connection.network) for connection in connections):
-        return ["Ask the client which DNS servers to set."]
+        return ["Use the DNS servers that the directory team gave you."]
     return []
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator
 
 from planner.core.formatting import and_list
+from planner.core.name_resolution import dns_servers
 from planner.core.plan import Plan
 from planner.documents.build_steps.plan_terms import hbas_for
 from planner.documents.chapters import storage
@@ -50,9 +51,16 @@ def _cluster(plan: Plan) -> Iterator[Setting]:
     if plan.directory.mode != "workgroup":
         yield "Domain", plan.directory.domain or BLANK
     yield "Default gateway", and_list(gateways)
-    yield "DNS servers", and_list(plan.directory.dns_servers) or BLANK
+    yield "DNS servers", _dns_servers(plan)
     yield "Time zone", plan.host.time_zone or BLANK
     yield "Credential Guard", credential_guard(plan)
+
+
+def _dns_servers(plan: Plan) -> str:
+    networks = plan.networks_for("management")
+    servers = dict.fromkeys(server for network in networks for server in dns_servers(plan, network))
+    unknown = BLANK if plan.directory.mode == "workgroup" else "Provided by the directory team"
+    return and_list(servers or plan.directory.dns_servers) or unknown
 
 
 def _found_on_site(plan: Plan) -> Iterator[Table]:

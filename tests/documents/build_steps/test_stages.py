@@ -339,3 +339,12 @@ def test_ports_of_a_node_or_link_share_a_row():
 
     assert ["FHV-A01", *(hba.wwpn for hba in plan.nodes[0].hbas)] in rows
     assert ["TOR-A1 ports 5 and 6", "TOR-A2 ports 5 and 6", "2"] in rows
+
+
+def test_build_does_not_ask_for_the_dns_servers_again():
+    plan = default_plan()
+
+    settings = {name.text: value.text for name, value in values(plan, check(plan))[0].rows}
+
+    assert "directory team" in settings["DNS servers"]
+    assert "directory team" in by_key(plan)["assign-temporary-address"].how
