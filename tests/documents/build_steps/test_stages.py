@@ -9,6 +9,7 @@ import docx
 import pytest
 from lxml import html
 
+from planner.documents import register_sheets
 from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.acceptance.test_cases import choose_failover_tests
@@ -348,3 +349,9 @@ def test_build_does_not_ask_for_the_dns_servers_again():
 
     assert "directory team" in settings["DNS servers"]
     assert "directory team" in by_key(plan)["assign-temporary-address"].how
+
+
+def test_workbook_has_the_command_of_a_test():
+    rows = register_sheets.acceptance_tests(default_plan()).rows
+
+    assert "Cluster-Aware Updating. Run Set-CauClusterRole -UpdateNow -Force." in str(rows)
