@@ -25,7 +25,9 @@ def without_details(cluster: Cluster) -> Cluster:
         )
         for site in cluster.sites
     )
-    shared = tuple(_closed(box) if isinstance(box, Store) else box for box in cluster.shared)
+    shared = tuple(
+        _closed(box) if isinstance(box, Store) else replace(box, note="") for box in cluster.shared
+    )
     return replace(cluster, sites=sites, shared=shared, notice="")
 
 

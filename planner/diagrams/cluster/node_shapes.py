@@ -46,7 +46,10 @@ def node_style(servers: Sequence[Server], width: float, *, compact: bool) -> Nod
     if bays < MIN_BAYS:
         bays = 0
     if compact:
-        return NodeStyle(width, tray_height=0, chassis_height=text_height + 11, rows=0, bays=bays)
+        padding = 16 if any(server.count > 1 for server in servers) else 11  # for a stack's badge
+        return NodeStyle(
+            width, tray_height=0, chassis_height=text_height + padding, rows=0, bays=bays
+        )
     has_vms = any(server.vms for server in servers)
     is_load_unknown = not has_vms and any(server.is_unread for server in servers)
     return NodeStyle(

@@ -183,7 +183,7 @@ class StoreShape:
             self.left_text, self.right_text = name + note, Block()
 
         self.name_height = self.left_text.height + 11
-        rows_height = max(GAP, self.controllers.height_with_gap + self.volumes.height_with_gap)
+        rows_height = self.controllers.height_with_gap + self.volumes.height_with_gap
         self.height = PADDING - 4 + rows_height + self.name_height
 
     def shapes(self, x: float, y: float) -> list[Shape]:

@@ -84,12 +84,12 @@ COMPACT = Format(
     node=Slot(128, 170),
     switch=Slot(64, 150),
     switch_gaps=Slot(12, 36),
-    upper_gap=46,
-    lower_gap=32,
-    min_gap=32,
+    upper_gap=42,
+    lower_gap=28,
+    min_gap=28,
     switch_height=26,
     pill_height=28,
-    extra_for_sites=400,
+    extra_for_sites=460,
 )
 NODE_GAPS, SITE_GAPS, BOTTOM_GAPS = Slot(14, 18), Slot(14, 14), Slot(10, 36)
 MIN_PITCH, MARK_PITCH = 11, 17  # between the ports of a node
@@ -152,7 +152,8 @@ def arrange(slots: Sequence[Slot], row: Span, gaps: Slot) -> list[Span]:
 def box_slot(box: Store | Part) -> Slot:
     """Return the slot of an array, the pool, or a part outside the cluster."""
     if isinstance(box, Store):
-        return Slot(min_store_width(box), 200 if box.kind == "missing" and not box.volumes else 350)
+        is_empty = not box.volumes and not any(controller.part for controller in box.controllers)
+        return Slot(min_store_width(box), 230 if is_empty else 350)
     natural = pill_label(box, 240).width + 36
     return Slot(102 if box.id == CLIENT_NETWORK else 112, max(140, natural))
 

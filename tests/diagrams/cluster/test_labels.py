@@ -66,7 +66,7 @@ def faults(drawing):
 @pytest.mark.sampled(8)
 @pytest.mark.parametrize("name", [*SIZED, *ODD, *INCOMPLETE, *REAL])
 def test_no_label_is_cut_off_or_covered(name):
-    for options in ({}, {"narrow": True, "marks": True}, {"anonymous": True}):
+    for options in ({}, {"narrow": True, "marks": True}, {"anonymous": True}, {"compact": True}):
         assert faults(draw_cluster(plans()[name], DrawingOptions(**options))) == []
 
 
