@@ -12,7 +12,7 @@ class Part(NamedTuple):
     contents: str
 
 
-SUMMARY = "summary"  # the first page of the design, which is also a document of its own
+SUMMARY = "summary"  # a page of its own; the design opens with a variant of it
 PARTS = {
     SUMMARY: Part("Summary", "Everyone", "The design, its risks and the recommended changes"),
     "design": Part("Design", "The approver", "Summary, sizing and points to confirm"),

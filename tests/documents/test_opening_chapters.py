@@ -20,6 +20,7 @@ from planner.documents.chapters.remediations import remediations
 from planner.documents.chapters.resilience import sized_failures
 from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.summary import describe_design
+from planner.documents.chapters.summary_failures import failures_by_kind, name_kinds
 from planner.documents.content.blocks import Table
 from planner.rules import check
 from planner.schema import Certification, Quorum, Witness
@@ -99,8 +100,12 @@ def test_headlines_agree_with_the_analysis(name):
     for kind, noun in (("nic", "NIC"), ("switch", "switch")):
         if f"Any one {noun} can fail" in text:
             assert {e.loss.effect for e in singles if e.parts[0].kind == kind} == {"unnoticed"}
+    rows = failures_by_kind(plan).rows
+    outages = " ".join(parts.text for parts, result in rows if result.tone == "bad").lower()
     for row in singles:
-        assert row.loss.label != "outage" or row.title in text or "annex.pdf" in text
+        assert (
+            row.loss.label != "outage" or name_kinds(plan, [row.parts[0].kind]).lower() in outages
+        )
 
 
 def test_cluster_that_loses_quorum_is_never_called_resilient():
@@ -115,7 +120,7 @@ def test_cluster_that_loses_quorum_is_never_called_resilient():
 
     assert all(claims(sound))
     assert not any(claims(plan))
-    assert "The failure of a single node can cause an outage." in summary_of(plan)
+    assert "One failed node can cause an outage." in summary_of(plan)
 
 
 def test_failure_table_names_lost_vm_network_before_redirected_storage():

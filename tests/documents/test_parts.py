@@ -9,16 +9,15 @@ import pytest
 import clusterwright
 from bench.build_plan import LAB, measure
 from planner import plan_json
-from planner.analysis.failures.effects import Outage
 from planner.cli import main
 from planner.core.formatting import gib
 from planner.core.paths import map_parts
-from planner.documents.chapters.bill_of_materials import materials, purchase_table
-from planner.documents.chapters.failure_summary import OUTAGES, failures_by_kind
+from planner.documents.chapters.bill_of_materials import materials
+from planner.documents.chapters.summary_failures import failures_by_kind
+from planner.documents.chapters.summary_tables import purchase_table
 from planner.documents.chapters.values import values
 from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Bullets, Panels, Table
-from planner.documents.content.one_page import MIN_ROWS
 from planner.documents.optional_chapters import PARTS
 from planner.documents.printing import build_plan_document
 from planner.offers.bill_of_materials import bill_of_materials
@@ -45,21 +44,18 @@ def tables_in(blocks):
     return {each.caption: each for each in blocks if isinstance(each, Table)}
 
 
-def test_parts_add_up_to_the_whole_and_the_summary_is_its_first_page():
-    summary, *parts = (build_plan_document(DEFAULT, INFO, key).sections for key in PARTS)
+def test_parts_add_up_to_the_whole():
+    _, *parts = (build_plan_document(DEFAULT, INFO, key).sections for key in PARTS)
     whole = build_plan_document(DEFAULT, INFO).sections
 
     assert sum(parts, ()) == whole
-    assert summary[0].body == whole[0].body
 
 
 def test_summary_compares_a_risky_design_with_the_recommended_one():
     blocks = blocks_of(RISKY, "summary")
     tables = tables_in(blocks)
     (drawings,) = (each.panels for each in blocks if isinstance(each, Panels))
-    switch = next(
-        e for e in tables["What happens when a component fails"].rows if e[0].text == "Switch"
-    )
+    switch = next(e for e in tables["What happens when a part fails"].rows if e[0].text == "Switch")
 
     assert len(tables["Recommended changes"].rows) == len(recommend(RISKY).changes)
     assert drawings[0].body != drawings[1].body
@@ -231,26 +227,13 @@ def test_default_plan_is_legible_and_a_lab_is_shorter(setter):
 def test_worst_switch_failure_is_the_one_that_stops_the_vms():
     results = {kinds.text: result.text for kinds, result in failures_by_kind(quick_start(LAB)).rows}
 
-    assert results["Switch, array"] == OUTAGES[Outage.NO_STORAGE]
+    assert results["Switch or array"] == "All VMs stop."
 
 
 def test_only_an_owned_switch_must_be_checked_for_ports_in_use():
     assert [
         "No other system uses" in str(blocks_of(e, "preparation")) for e in (DEFAULT, RISKY)
     ] == [False, True]
-
-
-def test_summary_cuts_the_failures_before_the_purchases():
-    plan = map_parts(drawn_design(), "storage/arrays/*/owned", lambda *_: False)
-    plan = replace(plan, title="A title that takes up several lines of the page")
-    changes = recommend(plan).changes
-
-    summary = build_plan_document(plan, replace(INFO, paper="letter"), "summary")
-
-    tables = tables_in(summary.sections[0].body)
-    assert len(tables["What happens when a component fails"].rows) == MIN_ROWS
-    assert len(tables["Recommended changes"].rows) == len(changes)
-    assert (tables["What to buy"],) == purchase_table(plan, changes)
 
 
 def test_purchases_name_the_server_that_gets_more_memory():

@@ -76,7 +76,8 @@ def test_assessment_states_the_problem_and_the_outage_that_remains():
     text = text_of(TODAY, "summary")
 
     assert "One failed switch would stop this cluster" in text
-    assert "One failed array can still cause an outage." in text
+    assert "Whole array" in text
+    assert "This outage remains possible." in text
     assert "No VM has to stop for the work." in text
     assert "annex.pdf" not in text
 

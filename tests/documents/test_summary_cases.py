@@ -75,12 +75,6 @@ def test_rack_failure_is_not_called_harmless_at_best():
     assert "HV01 to HV04 and SAN01. At worst, the failure causes an outage." in text
 
 
-def test_summary_describes_the_cluster_before_its_findings():
-    text = summary_of(plan_named("example:article-fc"))
-
-    assert text.index("is designed to run") < text.index("Unresolved problems")
-
-
 def test_sizing_without_quorum_states_the_headroom_with_a_node_down():
     plan = replace(plan_named(TWO_NODES), quorum=Quorum(witness=Witness(type="none")))
     memory = memory_with_nodes_down(plan, 1)

@@ -20,7 +20,7 @@ from planner.core.baseline import start_change
 from planner.core.paths import map_parts
 from planner.core.purchase_marking import with_upgrades_marked
 from planner.designer.planned_changes import available_changes
-from planner.documents.chapters.bill_of_materials import purchase_table
+from planner.documents.chapters.summary_tables import purchase_table
 from planner.documents.proposal.preparation import prepare
 from planner.models import Plan as PlanRow, User
 from planner.offers.bill_of_materials import bill_of_materials

@@ -8,10 +8,10 @@ from planner.change_plan.model import task_numbers
 from planner.core.formatting import hours
 from planner.core.plan import Plan
 from planner.documents.change_chapters.phrases import describe_change
-from planner.documents.chapters.assessment import fitted_drawings, page_height_mm, what_remains
 from planner.documents.chapters.configuration import rows_table
 from planner.documents.chapters.cover import NOT_CHOSEN
 from planner.documents.chapters.resilience import in_words
+from planner.documents.chapters.summary_tables import what_remains
 from planner.documents.content.blocks import (
     BLANK,
     Block,
@@ -24,7 +24,8 @@ from planner.documents.content.blocks import (
     Tone,
 )
 from planner.documents.content.document_info import DocumentInfo
-from planner.documents.content.one_page import height_mm
+from planner.documents.content.drawn import fitted_drawings
+from planner.documents.content.one_page import height_mm, page_height_mm
 from planner.rules import Report
 
 UNTESTED = "The commands have not been run on Windows. Try them in a lab first."
@@ -41,8 +42,6 @@ CONFIRMATION_HEADINGS = (
     Heading("True", 6, "check"),
 )
 MIN_DRAWING_MM = 42
-# Height estimates allow for a caption above every table, which the signature lines lack.
-CAPTION_MM = 6
 
 
 def change_title(plan: Plan) -> str:
@@ -59,7 +58,7 @@ def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block
     """Return the page. It has the assumptions to confirm only if they leave room for drawings."""
     change = change_plan(plan)
     opening = [Callout("Not chosen", NOT_CHOSEN, is_warning=True)] if info.is_not_chosen else []
-    page_mm = page_height_mm(info, change_title(plan))
+    page_mm = page_height_mm(info, change_title(plan), change_subtitle(plan))
     states = {"Today": plan.baseline or plan, "Afterward": plan}
     if not change.tasks:
         return (*opening, *_why_no_tasks(change), *fitted_drawings(states, page_mm))
@@ -68,7 +67,7 @@ def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block
     signature = rows_table("", ("Approved by", "Date", "Signature"), [(BLANK, BLANK, BLANK)])
     closing: tuple[Text | Table, ...] = (*what_remains(report), *signature)
     tasks = _task_table(change)
-    free_mm = page_mm - height_mm((*opening, tasks, *closing)) + CAPTION_MM
+    free_mm = page_mm - height_mm((*opening, tasks, *closing))
     checks = confirmations(plan)
     if free_mm - height_mm(checks) < MIN_DRAWING_MM:
         checks = ()

@@ -75,7 +75,7 @@ def describe_assumed(plan: Plan) -> str:
     if not plan.is_existing or not has_assumed_values(plan):
         return ""
     example = ", such as the volumes" if _has_assumed_volumes(plan) else ""
-    return f"The drawing and the results include assumed details{example}."
+    return f"The results include assumed details{example}."
 
 
 def _has_assumed_volumes(plan: Plan) -> bool:

@@ -2,33 +2,24 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from operator import itemgetter
 
 from planner.core.grouping import by_key
 from planner.core.labels import lower_first
 from planner.core.plan import Plan
 from planner.documents.content.blocks import (
     Block,
-    Column,
     Heading,
     Strong,
     Table,
     TableCell,
     Text,
     make_cell,
-    table,
 )
 from planner.documents.content.groups import join_groups
 from planner.documents.prerequisites.model import names_in_sentence
 from planner.offers.bill_of_materials import Material, bill_of_materials, not_included
 from planner.offers.materials import FILL_IN, OWNED, has_blanks
-from planner.offers.purchases import purchases, with_cables_combined
-from planner.recommendation import RecommendedChange
 
-TO_BUY: tuple[Column[tuple[str, str]], ...] = (
-    Column("Quantity", 12, itemgetter(0)),
-    Column("Item", 88, itemgetter(1)),
-)
 CHECK_OWNED = "Check the client's own hardware against this list, as details may be assumed. "
 CAPACITY_ONLY = "Storage is sized for capacity only. Have the vendor confirm its performance."
 HEADINGS = (
@@ -47,25 +38,6 @@ def materials(plan: Plan) -> tuple[Block, ...]:
         Text(CHECK_OWNED + CAPACITY_ONLY if has_owned else CAPACITY_ONLY),
         Text((Strong("Not included: "), "; ".join(map(lower_first, not_included(plan))) + ".")),
     )
-
-
-def purchase_table(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Table, ...]:
-    """Return the summary's short list of what to buy."""
-    rows = [
-        (str(purchase.quantity), f"{purchase.item} (only for change {number})")
-        for number, change in enumerate(changes, start=1)
-        for purchase in with_cables_combined(change.purchases)
-    ]
-    has_bill = (plan.is_change or not plan.is_existing) and plan.environment != "lab"
-    lines = purchases(plan) if has_bill else ()
-    rows += [(str(line.quantity), line.item) for line in with_cables_combined(lines)]
-    if not rows:
-        return ()
-    note = ""
-    if lines:
-        note = "The bill of materials has the details"
-        note += ", but not the changes." if changes else "."
-    return (replace(table("What to buy", rows, TO_BUY, note=note), dense=True),)
 
 
 def material_table(plan: Plan, lines: Sequence[Material]) -> Table:

@@ -1,6 +1,7 @@
 """The design decisions chapter. Each reason is derived from the plan and its analysis."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from planner.analysis.capacity.licenses import windows_guests
 from planner.analysis.capacity.storage_pool import pool_volumes
@@ -82,13 +83,13 @@ def decisions(plan: Plan, today: str) -> tuple[Block, ...]:
         *_identity(plan),
     )
     columns: tuple[Column[Decision], ...] = (
-        Column("Topic", 14, lambda row: row.topic, "strong"),
-        Column("Decision", 37, lambda row: row.decision),
+        Column("Topic", 13, lambda row: row.topic, "strong"),
+        Column("Decision", 34, lambda row: row.decision),
         Column(
-            "Reason and consequences", 49, lambda row: " ".join(filter(None, row.reasons)) or DASH
+            "Reason and consequences", 53, lambda row: " ".join(filter(None, row.reasons)) or DASH
         ),
     )
-    return (table("", rows, columns),)
+    return (replace(table("", rows, columns), dense=True),)
 
 
 def _size(node: Node) -> str:

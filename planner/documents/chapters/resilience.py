@@ -65,6 +65,12 @@ def is_redundant(plan: Plan, *kinds: str) -> bool:
     return worst_impact(plan, *kinds) == UNNOTICED
 
 
+def is_usual_limit(plan: Plan, kind: str) -> bool:
+    """Return whether even a sound design may depend on one component of this kind."""
+    is_stretched = len({node.site for node in plan.nodes if node.site}) > 1
+    return kind in ("array", "rack", "site") and not is_stretched
+
+
 def keeps_running(plan: Plan, down: int) -> bool | None:
     """Return whether quorum and volumes survive ``down`` failed nodes, or None if undecided."""
     if not down:

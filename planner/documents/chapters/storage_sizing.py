@@ -107,7 +107,7 @@ def _figures_table(caption: str, headers: Sequence[str], rows: list[Row], note: 
         is_supply_or_headroom = index in (0, len(figure_headers) - 1)
         if is_supply_or_headroom or any(row.figures[index] != 0 for row in rows):
             columns.append(_figure_column(header, index))
-    return table(caption, rows, tuple(columns), note=note)
+    return replace(table(caption, rows, tuple(columns), note=note), dense=True)
 
 
 def _figure_column(header: str, index: int) -> Column[Row]:

@@ -47,19 +47,22 @@ def supported_sentence(report: Report) -> str:
 
     The caveats are the end of Windows support, risks, hardware certification and validation.
     """
-    is_certification_open = report.is_certification_later
     if text := describe_ended_support(report):
         if report.points[Level.RISK] > 1:  # the end of support is itself a risk
             text += f" The design has {_risks(report)}."
-        if is_certification_open:
+        if report.is_certification_later:
             text += " Hardware certification has not been confirmed yet."
         return text
     opening = _all_clear(report)
     if report.counts[Level.RISK]:
         noun = "cluster" if report.plan.is_existing else "plan"
         opening = f"{_all_clear(report, as_planned=False)}, but the {noun} has {_risks(report)}"
-    certified = "its hardware is certified and " if is_certification_open else ""
-    return f"{opening}. Microsoft supports a cluster only if {certified}it passes validation."
+    return f"{opening}. {support_conditions(report)}"
+
+
+def support_conditions(report: Report) -> str:
+    certified = "its hardware is certified and " if report.is_certification_later else ""
+    return f"Microsoft supports a cluster only if {certified}it passes validation."
 
 
 def _risks(report: Report) -> str:

@@ -1,54 +1,94 @@
-"""Estimates the height of blocks, so that the summary fits one page in PDF, Word and browsers."""
+"""Estimates the height of blocks, so that the summary fits one page in PDF, Word and browsers.
 
-from collections.abc import Iterable, Sequence
+The measurements are those of the dense type in ``print-document.css``.
+"""
+
+from collections.abc import Iterable
 from dataclasses import replace
-from textwrap import wrap
 
-from planner.documents.content.blocks import Callout, Table, Text
+from planner.core.paper import PAPERS
+from planner.diagrams.text import SLACK, Face, width_of
+from planner.documents.content.blocks import TEXT_WIDTH_MM, Callout, Table, Text
+from planner.documents.content.document_info import DocumentInfo
 
-LINE_MM, ROW_GAP_MM, TABLE_HEAD_MM, BOX_MM = 4.5, 1.4, 17, 9.5
-CHARACTERS = 108  # across the page
-TITLE_PERCENT = 75  # the share of those that fit in the larger type of a callout's title
+MM_PER_POINT = 25.4 / 72
+TITLE = Face("title", 20, strong=True)
+SUBTITLE = Face("subtitle", 11)
+CALLOUT_TITLE = Face("callout-title", 10.8, strong=True)
+BODY = Face("body", 9.5)
+CELL = Face("cell", 9)
+STRONG_CELL = Face("strong-cell", 9, strong=True)
+NOTE = Face("note", 8.6)
+LINE_HEIGHT, CELL_LINE_HEIGHT, TITLE_LINE_HEIGHT = 1.42, 1.32, 1.16
+FRAME_MM = 42  # the page margins and the letterhead
+LOGO_MM, AUTHOR_MM = 8, 2
+PARAGRAPH_GAP_MM, BOX_MM, BOX_PADDING_MM = 3, 9, 9.2
+CAPTION_MM, TABLE_HEAD_MM, ROW_GAP_MM, CELL_GAP_MM = 6.7, 9.2, 1.35, 3
 MIN_ROWS = 2
+
+
+def page_height_mm(info: DocumentInfo, title: str, subtitle: str) -> float:
+    """Return the height that a first page has left below its title and subtitle."""
+    heading_mm = _text_mm(title, TITLE, line_height=TITLE_LINE_HEIGHT)
+    heading_mm += _text_mm(subtitle, SUBTITLE) + PARAGRAPH_GAP_MM
+    if info.logo:
+        heading_mm += LOGO_MM
+    elif info.team or info.author:
+        heading_mm += AUTHOR_MM
+    return PAPERS[info.paper].height_mm - FRAME_MM - heading_mm
 
 
 def height_mm(blocks: Iterable[Text | Callout | Table]) -> float:
     total = 0.0
     for block in blocks:
         if isinstance(block, Table):
-            total += TABLE_HEAD_MM + _text_mm(block.note)
-            for row in block.rows:
-                cells = zip(row, block.headings, strict=True)
-                total += ROW_GAP_MM + max(
-                    _text_mm(cell.full_text, heading.width - 1) for cell, heading in cells
-                )
+            total += _table_mm(block)
         elif isinstance(block, Callout):
-            title_mm = max(LINE_MM, _text_mm(block.title, TITLE_PERCENT))
-            total += BOX_MM + title_mm + _text_mm("".join(block.text))
+            width_mm = TEXT_WIDTH_MM - BOX_PADDING_MM
+            total += BOX_MM + _text_mm(block.title, CALLOUT_TITLE, width_mm)
+            total += _text_mm("".join(block.text), BODY, width_mm)
+        elif block.role == "small":
+            total += ROW_GAP_MM + _text_mm("".join(block.text), NOTE)
         else:
-            total += LINE_MM + _text_mm("".join(block.text))
+            total += PARAGRAPH_GAP_MM + _text_mm("".join(block.text), BODY)
     return total
 
 
-def _text_mm(text: str, percent: int = 100) -> float:
-    return LINE_MM * sum(len(wrap(line, CHARACTERS * percent // 100)) for line in text.splitlines())
+def _table_mm(table: Table) -> float:
+    total = TABLE_HEAD_MM + (CAPTION_MM if table.caption else 0)
+    if table.note:
+        total += ROW_GAP_MM + _text_mm(table.note, NOTE)
+    for row in table.rows:
+        heights = []
+        for cell, heading in zip(row, table.headings, strict=True):
+            face = CELL if cell.kind == "text" else STRONG_CELL
+            width_mm = TEXT_WIDTH_MM * heading.width / 100 - CELL_GAP_MM
+            heights.append(_text_mm(cell.full_text or " ", face, width_mm, CELL_LINE_HEIGHT))
+        total += ROW_GAP_MM + max(heights)
+    return total
 
 
-def shorten(tables: Sequence[tuple[Table, str]], room_mm: float) -> list[Table]:
-    """Cut the last rows of the longest tables until all fit, and note where the rest is.
+def _text_mm(
+    text: str, face: Face, width_mm: float = TEXT_WIDTH_MM, line_height: float = LINE_HEIGHT
+) -> float:
+    # Documents embed their font, so they need no slack for a wider one.
+    line_width = width_mm / MM_PER_POINT * SLACK
+    lines = 0.0
+    for paragraph in text.splitlines():
+        used = line_width
+        for word in paragraph.split(" "):
+            used += width_of(f" {word}", face)
+            if used > line_width:
+                full_lines, used = divmod(width_of(word, face), line_width)
+                lines += 1 + full_lines
+    return lines * face.size * line_height * MM_PER_POINT
 
-    Each table comes with the place that lists all of its rows.
-    """
-    short_tables = [table for table, _ in tables]
-    while height_mm(short_tables) > room_mm:
-        candidates = [
-            index for index, table in enumerate(short_tables) if len(table.rows) > MIN_ROWS
-        ]
-        if not candidates:
-            break
-        index = max(candidates, key=lambda index: len(short_tables[index].rows))
-        full_table, place = tables[index]
-        rows = short_tables[index].rows[:-1]
-        note = f"See {place} for {len(full_table.rows) - len(rows)} more. {full_table.note}"
-        short_tables[index] = replace(full_table, rows=rows, note=note.strip())
-    return short_tables
+
+def shorten(table: Table, room_mm: float, place: str) -> Table:
+    """Cut a table's last rows until it fits, and note the ``place`` that lists the rest."""
+    short_table = table
+    while _table_mm(short_table) > room_mm and len(short_table.rows) > MIN_ROWS:
+        rows = short_table.rows[:-1]
+        note = f"See {place} for {len(table.rows) - len(rows)} more. {table.note}"
+        short_table = replace(table, rows=rows, note=note.strip())
+    return min(table, short_table, key=_table_mm)

@@ -1,0 +1,154 @@
+"""The summary's lists of changes, purchases and problems."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.analysis.failures.effects import OUTAGE
+from planner.core.formatting import LEVEL_WORDS, and_list, pluralize
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.documents.chapters.resilience import capitalize, in_words
+from planner.documents.chapters.summary_failures import kinds_causing, name_kinds
+from planner.documents.chapters.verdict_reason import NOT_CERTIFIED, describe_uncertified
+from planner.documents.content.blocks import Heading, Strong, Table, TableCell, Text
+from planner.offers.purchases import CablePurchase, purchases, with_cables_combined
+from planner.recommendation import Recommendation, RecommendedChange
+from planner.rules import Report
+from planner.rules.problems import Problem, as_problems
+
+MAX_PROBLEMS = 4
+# The messages of these rules only say that what the change adds is missing.
+CONSEQUENCES = {
+    "quorum.two-nodes-alone": "With two nodes and no witness, one failed node can stop both.",
+    "directory.no-domain-controller-outside": (
+        "If the cluster is down, so is every domain controller, and no one can sign in."
+    ),
+}
+CHANGE_HEADINGS = (
+    Heading("No.", 5, "text"),
+    Heading("Change", 35, "text"),
+    Heading("Reason", 60, "text"),
+)
+
+
+def change_table(advice: Recommendation, *, brief: bool) -> Table:
+    """Return the changes with their reasons. ``brief`` omits background and alternatives."""
+    rows = []
+    numbers_by_reason: dict[str, int] = {}
+    for number, change in enumerate(advice.changes, start=1):
+        reason = _reason(change, brief=brief)
+        if (first := numbers_by_reason.setdefault(reason, number)) != number:
+            reason = f"The same as for change {first}."
+        rows.append(
+            (TableCell(str(number), "strong"), TableCell(change.title, "strong"), TableCell(reason))
+        )
+    points = advice.considerations
+    sentences = [
+        f"{point.title}." if brief else f"{point.title}. {point.text}"
+        for point in points
+        if point.is_decisive
+    ]
+    titles = [point.title for point in points if not point.is_decisive]
+    if titles and not brief:
+        sentences.append(f"Not addressed: {'. '.join(titles)}.")
+    note = " ".join((*sentences, *advice.notes))
+    return Table("Recommended changes", CHANGE_HEADINGS, tuple(rows), note=note, dense=True)
+
+
+def _reason(change: RecommendedChange, *, brief: bool) -> str:
+    premises = (premise.text for premise in change.assumptions)
+    alternative = "" if brief else change.alternative
+    return " ".join((_main_reason(change), *premises, alternative)).strip()
+
+
+def _main_reason(change: RecommendedChange) -> str:
+    """Return a reason that neither the change's title nor the table of failures already gives."""
+    if change.explanation == f"{change.reason}.":
+        return change.evidence
+    for finding in change.resolves:
+        if finding.message == change.evidence and finding.rule.id in CONSEQUENCES:
+            return CONSEQUENCES[finding.rule.id]
+    return change.explanation
+
+
+def purchase_table(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Table, ...]:
+    """Return what to buy for the changes and for the design."""
+    lines = [
+        (line, str(number))
+        for number, change in enumerate(changes, start=1)
+        for line in change.purchases
+    ]
+    headings = [Heading("Qty", 5, "text"), Heading("Item", 87 if lines else 95, "text")]
+    if lines:
+        headings.append(Heading("Change", 8, "number"))
+    if (plan.is_change or not plan.is_existing) and plan.environment != "lab":
+        lines += [(line, "") for line in purchases(plan)]
+
+    cables = [line for line, _ in lines if isinstance(line, CablePurchase)]
+    lines = [(line, number) for line, number in lines if not isinstance(line, CablePurchase)]
+    lines += [(line, "") for line in with_cables_combined(cables)]
+    rows = []
+    for line, number in lines:
+        cells = (TableCell(str(line.quantity)), TableCell(line.item), TableCell(number, "number"))
+        rows.append(cells[: len(headings)])
+    table = Table("What to buy", tuple(headings), tuple(rows), dense=True)
+    return (table,) if rows else ()
+
+
+def describe_owned(plan: Plan) -> str:
+    """Name the hardware that a new cluster reuses, which is therefore not among the purchases."""
+    if plan.is_existing or plan.is_change:
+        return ""
+    owned = []
+    if count := sum(bool(node.owned) for node in plan.nodes):
+        owned.append(in_words(count, "server"))
+    if count := sum(bool(switch.owned) for switch in plan.switches):
+        owned.append(in_words(count, "switch", "switches"))
+    owned += [array.name for array in plan.storage.arrays if array.owned]
+    return f"You already own {and_list(owned)}." if owned else ""
+
+
+def unresolved_problems(report: Report, *, brief: bool) -> tuple[Table | Text, ...]:
+    """Return the risks and worse findings with their remediations, or ``brief`` without them."""
+    problems = _faults(report)
+    if not problems:
+        return ()
+    if brief:
+        return (Text((Strong("Unresolved problems. "), " ".join(_worst_titles(report)))),)
+    titles_by_remedy = by_key((problem.remedy, _title(report, problem)) for problem in problems)
+    rows = tuple(
+        (TableCell("\n".join(titles)), TableCell(remedy))
+        for remedy, titles in titles_by_remedy.items()
+    )
+    headings = (Heading("Problem", 42, "text"), Heading("Remediation", 58, "text"))
+    return (Table("Unresolved problems", headings, rows, dense=True),)
+
+
+def what_remains(report: Report) -> tuple[Text, ...]:
+    """Return the outages and problems that the changed cluster in ``report`` still has."""
+    sentences = []
+    if kinds := kinds_causing(report.plan, OUTAGE):
+        sentences.append(f"One failed {name_kinds(report.plan, kinds)} can still cause an outage.")
+    sentences += _worst_titles(report)
+    return (Text((Strong("After the changes: "), " ".join(sentences))),) if sentences else ()
+
+
+def _faults(report: Report) -> list[Problem]:
+    return [problem for problem in as_problems(report.plan, report.findings) if problem.is_fault]
+
+
+def _worst_titles(report: Report) -> Iterator[str]:
+    problems = _faults(report)
+    yield from (_title(report, problem) for problem in problems[:MAX_PROBLEMS])
+    if others := problems[MAX_PROBLEMS:]:
+        yield f"We found {pluralize(len(others), 'more problem')}."
+
+
+def _title(report: Report, problem: Problem) -> str:
+    uncertified = {
+        finding.subject for finding in problem.findings if finding.rule.id == NOT_CERTIFIED
+    }
+    title = capitalize(describe_uncertified(report, uncertified)) if uncertified else problem.title
+    level = LEVEL_WORDS[problem.level]
+    if all(finding.accepted for finding in problem.findings):
+        level += " (accepted)"
+    return f"{level}: {title}."

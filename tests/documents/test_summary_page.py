@@ -1,0 +1,130 @@
+"""Tests that the summary stands alone: a plain verdict, reasons, every outage and purchases."""
+
+import io
+from dataclasses import replace
+from functools import cache
+
+import docx
+import pypdf
+import pytest
+from lxml import html
+
+from planner.diagrams.cluster.labels import SPEC
+from planner.documents.content.blocks import TEXT_WIDTH_MM, Callout, Figure, Panels, Table
+from planner.documents.content.drawn import fitted_drawings
+from planner.documents.html import document_html
+from planner.documents.printing import build_plan_document
+from planner.documents.word.writer import write_word
+from planner.sizing import quick_start
+from tests.documents.conftest import INFO
+from tests.documents.corpus import plan_named, texts_of
+from tests.documents.proposal.reading import no_pictures
+from tests.support.running import running_cluster
+
+FAILURES = "What happens when a part fails"
+SOUND = quick_start({})
+
+
+@cache
+def crowded_summary(paper="letter"):
+    plan = running_cluster(
+        scenario="new_cluster",
+        owned="servers, storage, switches",
+        witness="none",
+        domain_controllers="inside",
+    )
+    return build_plan_document(plan, replace(INFO, paper=paper), "summary")
+
+
+def blocks(document, kind):
+    return [block for block in document.sections[0].body if isinstance(block, kind)]
+
+
+def rows(document, caption):
+    (table,) = (table for table in blocks(document, Table) if table.caption == caption)
+    return [[" ".join(cell.text.split()) for cell in row] for row in table.rows]
+
+
+def verdict(plan):
+    (box,) = blocks(build_plan_document(plan, INFO, "summary"), Callout)
+    return " ".join(texts_of(box))
+
+
+def test_sound_design_gets_a_plain_verdict_with_figures():
+    assert verdict(SOUND).startswith(
+        "This design survives the failure of any one part except a whole array. With one node "
+        "down, 689 GiB of memory remains, and the VMs need 617 GiB, including growth."
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("answers", "words"),
+    [
+        ({"rooms": 2}, "on the conditions below. With one room down, 689 GiB"),
+        ({"rooms": 2, "arrays": 1}, "room can cause an outage"),
+        ({"switches": 1}, "works, but one failed switch can cause an outage"),
+    ],
+)
+def test_verdict_follows_the_failure_analysis(answers, words):
+    assert words in verdict(quick_start(answers))
+
+
+def test_open_failure_results_are_not_called_survived():
+    assert "any one part" not in verdict(plan_named("design:switchless_2022"))
+
+
+@pytest.mark.slow
+def test_crowded_page_keeps_every_outage_and_refers_to_no_annex():
+    failures = {part: results for part, *results in rows(crowded_summary(), FAILURES)}
+
+    assert failures["Switch"] == ["All VMs stop.", "All VMs keep running."]
+    assert failures["Node"] == ["All VMs can stop.", "Its VMs restart on the other node."]
+    assert failures["Whole array"] == ["All VMs stop.", "This outage remains possible."]
+    assert "annex" not in " ".join(texts_of(crowded_summary()))
+
+
+@pytest.mark.slow
+def test_reasons_give_causes_and_figures():
+    reasons = {title: reason for _, title, reason in rows(crowded_summary(), "Recommended changes")}
+
+    assert "depend on LAN-A" in reasons["Add a second switch"]
+    assert "114 GiB for VMs" in reasons["Add 256 GiB of memory to HD-HV2"]
+    assert "can stop both" in reasons["Use a disk witness"]
+    assert "sign in" in reasons["Run a domain controller outside the cluster"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("paper", ["a4", "letter"])
+def test_crowded_summary_is_one_page(setter, paper):
+    assert len(pypdf.PdfReader(io.BytesIO(setter.document(crowded_summary(paper)))).pages) == 1
+
+
+def test_only_the_key_words_of_a_result_are_colored():
+    summary = build_plan_document(SOUND, INFO, "summary")
+    word = docx.Document(io.BytesIO(write_word(summary, no_pictures)))
+    table = next(table for table in word.tables if table.cell(0, 0).text == "Part")
+
+    assert [e.text for e in html.fromstring(document_html(summary)).find_class("bad")] == ["stop"]
+    assert [e.text for e in table.cell(1, 1).paragraphs[0].runs if e.font.color.rgb] == ["stop"]
+
+
+@pytest.mark.parametrize("free_mm", [45, 70, 130])
+def test_drawing_loses_details_instead_of_shrinking_its_labels(free_mm):
+    (figure,) = fitted_drawings({"": SOUND}, free_mm)
+    width_points = TEXT_WIDTH_MM * figure.width_percent / 100 * 72 / 25.4
+
+    assert SPEC.size * width_points / figure.size[0] >= 6
+    assert (">CSV01<" in figure.svg) == (free_mm == 130)
+
+
+def test_drawing_that_would_be_illegible_is_left_out():
+    assert fitted_drawings({"Before": SOUND, "After": SOUND}, 30) == ()
+
+
+def test_first_chapter_repeats_neither_the_drawing_nor_the_verdict_of_the_cover():
+    document = build_plan_document(SOUND, INFO, "design")
+
+    assert "Microsoft supports" in document.cover.text
+    assert "Microsoft supports" not in " ".join(texts_of(document.sections[0]))
+    assert blocks(document, Figure | Panels) == []
