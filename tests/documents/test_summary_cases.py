@@ -18,6 +18,7 @@ from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.content.blocks import DASH, Table
 from planner.documents.html import document_html
+from planner.recommendation import recommend
 from planner.rules import check
 from planner.rules.stages import stage_of
 from planner.schema import Quorum, Witness
@@ -25,6 +26,7 @@ from planner.sizing import quick_start
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.documents.test_opening_chapters import TWO_NODES, summary_of, text_of
+from tests.support.running import running_cluster
 
 SAS = "answers:2019-sas"
 OLD_CLUSTER = {
@@ -215,3 +217,18 @@ def test_finding_about_a_row_of_vms_says_how_many_it_affects():
     text = " ".join(texts_of(remediations(plan, check(plan))))
 
     assert f"every VM in the {first.name} group (7 VMs)." in text
+
+
+def test_sizing_is_not_called_sufficient_if_a_node_failure_leaves_too_little_memory():
+    text = text_of(sizing(running_cluster(witness="none")))
+
+    assert "GiB short" in text
+    assert "sufficient" not in text
+
+
+def test_no_finding_moves_traffic_to_the_slow_ports_that_the_changes_retired():
+    plan = running_cluster(scenario="new_cluster", owned="servers, storage, switches")
+
+    rules = {finding.rule.id for finding in recommend(plan).report.findings}
+
+    assert "network.management-beside-vms" not in rules

@@ -121,10 +121,13 @@ def _verdict(plan: Plan, state: NodesDown, headroom: SizingLine) -> str:
     if headroom.is_negative:
         return "The highly available VMs fit, but the other VMs may not."
     if state.fits and tolerance.fits:
+        if state.down < plan.capacity.node_failures_to_tolerate:
+            return f"The VMs fit {_scenario(state.down)}."
         return "Memory and CPU are both sufficient."
     if state.processors.limit is None and tolerance.fits:
         return (
-            "Memory is sufficient. To assess CPU capacity, agree on a maximum vCPU-to-core ratio."
+            f"Memory is sufficient {_scenario(state.down)}. To assess CPU capacity, agree on a "
+            "maximum vCPU-to-core ratio."
         )
     if unread_nodes(plan):
         unread = abbreviate_names(unread_nodes(plan), MAX_NAMES)
