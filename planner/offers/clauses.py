@@ -108,7 +108,7 @@ class Clause(Enum):
         "Your cluster is in working order, matches our records and is compatible with any parts "
         "that we add."
     )
-    TWO_CIRCUITS = "Your server room has two separate power circuits."
+    TWO_CIRCUITS = "Two separate power circuits are available wherever the servers are located."
     CLIENT_HARDWARE = (
         "The hardware marked “provided by you” is available and suitable for this design."
     )

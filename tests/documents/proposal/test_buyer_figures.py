@@ -143,7 +143,7 @@ def test_signed_assumptions_cover_power_circuits_and_backups_unless_the_provider
         for duties in (None, own)
     )
 
-    assert "Your server room has two separate power circuits." in usual
+    assert "Two separate power circuits are available wherever the servers are located." in usual
     assert "You will set up backups" in usual
     assert "You will set up backups" not in provided
 
