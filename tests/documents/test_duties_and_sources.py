@@ -11,7 +11,6 @@ from planner.documents.chapters import (
     sources,
 )
 from planner.documents.chapters.procedures import procedures
-from planner.documents.content.blocks import Signatures
 from planner.documents.content.steps import prose
 from planner.rules import check
 from planner.rules.facts import facts
@@ -126,4 +125,4 @@ def test_only_a_build_ends_with_signatures(scenario, is_signed):
 
     blocks = operation.handover(plan, check(plan), INFO)
 
-    assert isinstance(blocks[-1], Signatures) is is_signed
+    assert ("Sign-off" in str(blocks[-1])) is is_signed
