@@ -6,48 +6,52 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from planner.change_plan import ChangePlan, Task, change_plan
-from planner.core.formatting import TIMES
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.documents.build_steps.hosts import setup_sees_luns
 from planner.documents.change_chapters import team_values as values
 from planner.documents.change_chapters.team_values import Subject, Values
+from planner.documents.chapters.bill_of_materials import material_table
 from planner.documents.confirmed_values import confirmed_values
 from planner.documents.content.blocks import (
     Block,
-    Bullets,
     Heading,
     Section,
     Table,
     TableCell,
     Text,
 )
-from planner.offers.purchases import purchases
+from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.materials import OWNED
 
 
 class Topic(NamedTuple):
-    """A table of a sheet. ``during_setup`` is a node's value while Windows is reinstalled."""
+    """A table of a sheet. ``during_setup`` is a node's value while Windows is reinstalled.
+
+    ``details_of`` completes the new values, but a detail alone is no reason for a row.
+    """
 
     title: str
     values_of: Callable[[Plan], Values]
     absent: str = "None"
     during_setup: str = ""
+    details_of: Callable[[Plan], Values] | None = None
 
 
 TOPICS_BY_TEAM = {
     "network": (
-        Topic("Network", values.networks),
-        Topic("Switch link", values.links),
-        Topic("Cable from", values.ethernet_ports, "Unplugged"),
+        Topic("Network", values.networks, details_of=values.frame_settings),
+        Topic("Switch link", values.links, details_of=values.port_speeds),
+        Topic("Cable from", values.ethernet_ports, "Unplugged", details_of=values.port_speeds),
         Topic("Port channel", values.port_channels, during_setup="Off during Setup"),
         Topic("RoCE ports of", values.lossless_ports),
         Topic("IP address", values.addresses),
     ),
     "storage": (
         Topic("Array port", values.array_ports),
-        Topic("Volume", values.volumes, "Not presented"),
+        Topic("Volume", values.volumes, "Not presented", details_of=values.serial_numbers),
         Topic("Host access", values.host_access, during_setup="No LUNs during Setup"),
-        Topic("Cable from", values.fibre_channel_ports, "Unplugged"),
+        Topic("Cable from", values.fibre_channel_ports, "Unplugged", details_of=values.port_speeds),
         Topic("Zone for", values.zones),
     ),
     "directory": (
@@ -79,9 +83,9 @@ class Row(NamedTuple):
 def team_sheets(plan: Plan, *, own_pages: bool) -> Iterator[Section]:
     """Yield the sheets, each kept whole. With ``own_pages``, they can be handed out separately."""
     bodies = {team: _sheet(plan, topics) for team, topics in TOPICS_BY_TEAM.items()}
-    if parts := tuple(f"{line.quantity} {TIMES} {line.item}" for line in purchases(plan)):
+    if parts := [line for line in bill_of_materials(plan) if line.group != OWNED]:
         lead = "Have these purchases on site before task 1, with space and power for new devices:"
-        bodies["site"] = (Bullets(lead, parts, "box"),)
+        bodies["site"] = (Text(lead), material_table(plan, parts))
     affected_teams = [team for team, body in bodies.items() if body]
     for index, team in enumerate(affected_teams):
         starts_page = own_pages or index == 0
@@ -120,18 +124,22 @@ def _rows(plan: Plan, topic: Topic) -> Iterator[Row]:
         temporary = _temporary_vlans(change)
     else:
         temporary = _interim_values(topic, tasks, states)
+    details = topic.details_of(plan) if topic.details_of else {}
     for subject in {*today, *afterward, *temporary}:
         if today.get(subject) == afterward.get(subject) and subject not in temporary:
             continue
         during, temporary_tasks = temporary.get(subject, ("", ()))
         numbers = tuple(sorted({*temporary_tasks, *_task_numbers(tasks, states, subject)}))
+        new_value = afterward.get(subject)
+        if new_value and details.get(subject):
+            new_value += f", {details[subject]}"
         yield Row(
             numbers,
             subject not in afterward,
             subject,
             today.get(subject) or topic.absent,
             during,
-            afterward.get(subject) or topic.absent,
+            new_value or topic.absent,
             is_assumed=subject in today and confirmed.get(subject) != today[subject],
         )
 
@@ -198,10 +206,10 @@ def _temporary_vlans(change: ChangePlan) -> dict[Subject, tuple[str, tuple[int, 
 
 def _table(topic: Topic, rows: Sequence[Row]) -> Table:
     has_temporary = any(row.temporary for row in rows)
-    headings = [Heading(topic.title, 21, "text"), Heading("Today", 35, "text")]
+    headings = [Heading(topic.title, 20, "text"), Heading("Today", 31, "text")]
     if has_temporary:
-        headings[1:] = [Heading("Today", 14, "text"), Heading("During the work", 21, "text")]
-    headings += [Heading("Afterward", 34, "text"), Heading("Task", 10, "text")]
+        headings[1:] = [Heading("Today", 13, "text"), Heading("During the work", 18, "text")]
+    headings += [Heading("Afterward", 40, "text"), Heading("Task", 9, "text")]
     lines = []
     for row in rows:
         cells = [

@@ -9,16 +9,18 @@ from typing import NamedTuple
 
 from planner.analysis.connections.cabled_ports import cabled_ports
 from planner.analysis.connections.fibre_channel_zones import build_fabric_zones
+from planner.analysis.connections.port_speeds import port_speed
 from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.analysis.connections.switch_networks import link_networks, uplink_networks
-from planner.core.formatting import and_list, gib, pluralize
+from planner.core.formatting import NARROW, WRITE_IN, and_list, gbps, gib, pluralize
 from planner.core.grouping import by_key
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.core.traffic_classes import roce_nics, traffic_classes
-from planner.documents.build_steps.plan_terms import jumbo_mtu
+from planner.documents.build_steps.plan_terms import BLOCK, jumbo_mtu
 from planner.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.documents.chapters.configuration import switch_port_text
+from planner.documents.content.blocks import BLANK
 from planner.schema import Network, Switch
 
 
@@ -51,6 +53,17 @@ def networks(plan: Plan) -> Values:
             network.subnet,
             network.gateway and f"gateway {network.gateway}",
             f"MTU {network.mtu}" if jumbo_mtu(network) else "",
+        )
+        for network in plan.networks
+    }
+
+
+def frame_settings(plan: Plan) -> Values:
+    """Return each network's flow control, and its MTU unless ``networks`` states it."""
+    return {
+        Subject(network.name): _join(
+            "" if jumbo_mtu(network) else f"MTU {network.mtu or WRITE_IN}",
+            "flow control as on the array" if "iscsi" in network.purposes else "",
         )
         for network in plan.networks
     }
@@ -90,6 +103,19 @@ def _switch_ports(plan: Plan, *, fibre_channel: bool) -> Iterator[tuple[Subject,
             far_end = switch_port_text(switch.name, port.switch_port)
             value = _join(far_end, untagged, tagged and f"tagged {tagged}")
             yield Subject(port.device.name, port.name), value
+
+
+def port_speeds(plan: Plan) -> Values:
+    """Return the speed of each port, link and uplink, with a blank if only the site knows it."""
+    values = {}
+    for port in cabled_ports(plan):
+        name = port.device.name
+        subject = Subject(name, port.name)
+        if isinstance(port.device, Switch):
+            subject = link_subject((name, port.switch)) if port.switch else Subject(name, "uplink")
+        speed = port_speed(plan, port)
+        values[subject] = gbps(speed) if speed else f"{WRITE_IN}{NARROW}Gbit/s"
+    return values
 
 
 def port_channels(plan: Plan) -> Values:
@@ -142,6 +168,11 @@ def volumes(plan: Plan) -> Values:
         for volume in plan.storage.volumes
         if volume.array
     }
+
+
+def serial_numbers(plan: Plan) -> Values:
+    luns = plan.volumes_on(*BLOCK)
+    return {Subject(lun.array, lun.name): f"serial number {BLANK * 2}" for lun in luns if lun.array}
 
 
 def host_access(plan: Plan) -> Values:
