@@ -74,7 +74,7 @@ UPGRADE_REMARKS = {
     "interface": "Confirm that the array can be converted. Otherwise, it has to be replaced.",
 }
 BOOT_DRIVES = "2 mirrored boot SSDs of at least 480\u202fGB"
-SUGGESTED_MEDIA = "SSDs are a suggestion. Confirm the performance with the vendor."
+SUGGESTED_MEDIA = "SSDs are a suggestion, because the plan states no media."
 POOL_BOOT_SIZE = "of at least 200\u202fGB outside the pool"
 POOL_CONTROLLER = "storage controller in pass-through mode"
 DOMAIN_CONTROLLER = Material(
@@ -222,7 +222,7 @@ def _uncounted_accessories(plan: Plan) -> Iterator[str]:
 
 
 def _uncounted_connections(plan: Plan) -> Iterator[str]:
-    yield "Transceivers for any Ethernet fiber and for links between sites"
+    yield "Transceivers, unless a line lists them"
     if not all(node.management_switch for node in plan.nodes):
         yield "Switch ports for the BMCs, for example on a separate management switch"
     devices = ["switches"] if plan.switches else []

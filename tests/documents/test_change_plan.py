@@ -102,7 +102,11 @@ def test_network_sheet_has_the_old_temporary_and_new_values_of_what_changes():
         "Also VLANs 12, 14",
         "2 cables, LAN network, 10\u202fGbit/s",
     ]
-    assert rows["HD-HV2 NIC6"] == ["LAN-A port 12, VLAN 14*", "LAN-A port 12, LAN network", "4"]
+    assert rows["HD-HV2 NIC6"] == [
+        "LAN-A port 12, VLAN 14*",
+        "LAN-A port 12, LAN network, 10\u202fGbit/s",
+        "4",
+    ]
     assert {"SAN01 A0", "HD-HV1 NIC5"}.isdisjoint(rows)
 
 

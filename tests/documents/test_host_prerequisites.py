@@ -8,7 +8,7 @@ from planner.documents.build_steps import steps
 from planner.documents.cable_sheet import cables
 from planner.documents.chapters.prerequisites import firewall_table
 from planner.documents.prerequisites import prerequisites
-from tests.documents.test_port_tables import rows_of
+from tests.documents.test_port_tables import one_row_per_port
 from tests.support.builders import a_vm, a_vm_nic, example
 
 ISCSI = example("iscsi-2node-2025")
@@ -32,7 +32,7 @@ def test_vlan_that_only_vms_name_is_on_the_node_ports_links_and_uplinks():
     nic = a_vm_nic(virtual_switch=ISCSI.virtual_switches[0].name, vlan=3100)
     plan = replace(ISCSI, vms=(a_vm(nics=(nic,)),))
 
-    ends = {end for _, _, end, _, tagged in rows_of(plan) if "3100" in tagged}
+    ends = {end for _, _, end, _, tagged in one_row_per_port(plan) if "3100" in tagged}
 
     assert ends >= {"SW-LAN-A", "SW-LAN-B", "Uplink", f"{plan.nodes[0].name} SET-1"}
     assert "3100" in str(cables(plan).rows)

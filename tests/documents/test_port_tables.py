@@ -1,5 +1,6 @@
 """Tests for the tables of switch ports on the teams' sheets."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -29,7 +30,7 @@ def rows_of(plan):
     blocks += [each.body[0] for e in blocks if isinstance(e, Panels) for each in e.panels]
     rows = (
         (
-            each.caption.removesuffix(" (continued)"),
+            each.caption or row[0][1].text,
             {label: cell.text.strip(DASH) for label, cell in row},
         )
         for each in blocks
@@ -42,14 +43,52 @@ def rows_of(plan):
     ]
 
 
+def expand(text):
+    """Yield the names in a list such as "HV01 to HV03 and HV07"."""
+    for item in re.split(", | and ", text):
+        if match := re.fullmatch(r"(.*?)(\d+)(\D*) to \1(\d+)\3", item):
+            start, first, end, last = match.groups()
+            for number in range(int(first), int(last) + 1):
+                yield f"{start}{number:0{len(first)}}{end}"
+        else:
+            yield item
+
+
+def one_row_per_port(plan):
+    for switch, ports, far_end, *vlans in rows_of(plan):
+        mark = "*" if ports.endswith("*") else ""
+        numbers = list(expand(ports.rstrip("*")))
+        ends = [far_end] * len(numbers)
+        names, is_merged, devices = far_end.partition(" of ")
+        if is_merged and switch != "Not chosen yet":
+            ends = [f"{device} {name}" for device in expand(devices) for name in expand(names)]
+        for number, end in zip(numbers, ends, strict=True):
+            yield (switch, number + mark, end, *vlans)
+
+
+def test_more_nodes_add_no_rows():
+    small, large = (rows_of(quick_start({"nodes": count})) for count in (4, 8))
+
+    assert len(small) == len(large)
+    assert small[0] == ("LAN-A", "1, 3, 5, 7", "NIC1 of HV01 to HV04", "LAN", "10, 11")
+
+
+def test_spare_port_gets_no_switch():
+    def add_spare_port(_, node):
+        return replace(node, nics=(*node.nics, a_nic("Spare", switch=None)))
+
+    plan = quick_start({})
+
+    assert rows_of(map_parts(plan, "nodes/*", add_spare_port)) == rows_of(plan)
+
+
 def test_default_design_numbers_the_ports_of_the_array_the_link_and_the_uplink():
     assert [row[1:] for row in rows_of(quick_start({})) if row[0] == "LAN-B"][4:] == [
         ("5", "HV03 NIC2", "LAN", "10, 11"),
         ("6", "HV03 NIC4", "13", ""),
         ("7*", "SAN01 A1", "13", ""),
         ("8*", "SAN01 B1", "13", ""),
-        ("9*", "LAN-A", "LAN", "10, 11"),
-        ("10*", "LAN-A", "LAN", "10, 11"),
+        ("9, 10*", "LAN-A", "LAN", "10, 11"),
         ("11*", "Uplink", "LAN", ""),
     ]
 
@@ -57,7 +96,7 @@ def test_default_design_numbers_the_ports_of_the_array_the_link_and_the_uplink()
 @for_every_plan
 def test_every_cable_has_a_port_that_carries_its_networks(name):
     plan = plan_named(name)
-    rows = rows_of(plan)
+    rows = list(one_row_per_port(plan))
     ends = {end: row for row in rows for end in row[2].split(", ")}
     numbers = [(switch, port.rstrip("*")) for switch, port, *_ in rows]
 
@@ -82,7 +121,9 @@ def test_storage_vlan_is_tagged_only_if_the_node_tags_it(rdma, setup, is_tagged)
     )
     vlan = str(plan.networks_for("smb")[0].vlan)
 
-    (row,) = (e for e in rows_of(plan) if e[2].startswith(plan.nodes[0].name) and vlan in e[3:])
+    (row,) = (
+        e for e in one_row_per_port(plan) if e[2].startswith(plan.nodes[0].name) and vlan in e[3:]
+    )
 
     assert row[3:] == (("", vlan) if is_tagged else (vlan, ""))
 

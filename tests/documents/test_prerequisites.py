@@ -6,6 +6,7 @@ import pytest
 
 from planner.documents.chapters.prerequisites import firewall_table
 from planner.documents.prerequisites import Owner, prerequisites
+from planner.documents.prerequisites.facilities import rack_rows
 from planner.rules.facts import facts
 from planner.schema import (
     Cluster,
@@ -57,11 +58,9 @@ def test_rack_space_prerequisite_counts_rack_units_shared_by_blades_only_once():
         for index, unit in enumerate((10, 10, 12))
     ]
 
-    room = asked(a_plan(*blades, a_node("HV04", rack="R1", height_units=1)), "facilities")
+    (row,) = rack_rows(a_plan(*blades, a_node("HV04", rack="R1", height_units=1)))
 
-    assert room[
-        "Rack space, power and cooling are available in rack R1 for HV00 to HV02 and HV04"
-    ].values == ("HV00 to HV02 and HV04 need 5 rack units in total.",)
+    assert row[:4] == ("HV00 to HV02 and HV04", "", "R1", "5")
 
 
 @pytest.mark.parametrize("name", [name for name in NAMES if name != "broken-everything"])
@@ -143,6 +142,8 @@ def test_iscsi_prerequisites_list_target_initiators_and_luns():
         "SAN01 supports SCSI-3 persistent reservations",
         "The same version of the vendor's DSM is available for all nodes",
         "The iSCSI target and portals are configured on SAN01",
+        "Flow control (802.3x) is on for all iSCSI ports, unless the array's vendor specifies "
+        "otherwise",
         "The LUNs are provisioned, and no host outside this cluster can access them",
         "A storage administrator is available to register the nodes on SAN01 and present the LUNs",
         "Each controller can serve every volume on SAN01",
@@ -263,7 +264,7 @@ def test_dns_prerequisite_mentions_node_management_addresses():
         n for n in prerequisites(example("article-fc"))["directory"] if n.facts == ("AD-21",)
     )
 
-    assert need.values[0] == "Each node needs a record for its management IP address."
+    assert "FHV01 and FHV02 are 172.16.8.11 and 172.16.8.12" in need.values[0]
 
 
 def test_facilities_prerequisites_list_space_and_power_per_rack():
@@ -281,34 +282,29 @@ def test_facilities_prerequisites_list_space_and_power_per_rack():
 
     needs = asked(a_plan(*nodes), "facilities")
 
-    assert needs[
-        "Rack space, power and cooling are available in rack R1 for HV1 and HV2"
-    ].values == ("HV1 and HV2 need 4 rack units and 800\u202fW in total.",)
-    assert needs["Power outlets are available for every device"].values == (
-        "Use feeds A and B for all devices.",
+    assert list(rack_rows(a_plan(*nodes))) == [
+        ("HV1 and HV2", "", "R1", "4", "800", "A and B"),
+        ("HV3", "", "R2", "2", "400", "A and B"),
+    ]
+    assert needs["Every device has an outlet on each of its feeds"].values == (
         "Each feed must be able to supply the full load on its own.",
     )
-    assert "Rack space, power and cooling are available in rack R2 for HV3" in needs
 
 
 def test_switch_counts_toward_rack_totals_if_height_and_power_are_set():
     node = a_node("HV1", rack="R1", height_units=2, power_watts=400, power_feeds=("A", "B"))
     known = a_switch("SW1", rack="R1", height_units=1, power_watts=90, power_feeds=("A", "B"))
 
-    needs = asked(a_plan(node, switches=(known, a_switch("SW2", rack="R1"))), "facilities")
+    plan = a_plan(node, switches=(known, a_switch("SW2", rack="R1")))
 
-    assert needs[
-        "Rack space, power and cooling are available in rack R1 for HV1, SW1 and SW2"
-    ].values == ("HV1 and SW1 need 3 rack units and 490\u202fW in total.",)
-    assert "The vendor has confirmed the height and power draw of SW2" in needs
+    assert [row[3:5] for row in rack_rows(plan)] == [("2", "400"), ("1", "90"), ("____", "____")]
+    assert any("power draw" in need for need in asked(plan, "facilities"))
 
 
 def test_power_prerequisite_claims_no_redundancy_for_single_feed():
     needs = asked(replace(example("article-2nic-lab"), environment="production"), "facilities")
 
-    power = " ".join(value for need in needs.values() for value in need.values)
-    assert "360\u202fW in total" in power
-    assert "on its own" not in power
+    assert needs["Every device has an outlet on each of its feeds"].values == ()
 
 
 def test_installation_media_prerequisite_names_minimum_windows_build_for_processor_model():
@@ -336,7 +332,7 @@ def words(plan):
 def test_details_are_whole_sentences(name):
     for needs in prerequisites(plan_named(name)).values():
         for text in (text for need in needs for text in need.values):
-            assert text.endswith(".")
+            assert text.endswith((".", "____"))
             assert not text.startswith(tuple("abcdefghjklmnopqrstuvwxyz"))  # but iSCSI-A
             assert not {";", "\u2013"} & {*text}
 
@@ -416,4 +412,4 @@ def test_a_dash_in_an_entered_value_is_kept():
     details = [value for need in prerequisites(plan)["directory"] for value in need.values]
 
     assert f"The planned OU is {unit}." in details
-    assert "in rack Hall \u2013 R1 for HV01" in prerequisites(plan)["facilities"][0].what
+    assert "Hall \u2013 R1" in next(rack_rows(plan))

@@ -65,9 +65,9 @@ def test_each_option_states_its_own_number_of_fibers():
 
 
 def test_both_arrays_need_the_same_registrations():
-    counts = re.findall(r"(\d+) registrations", printed("preparation"))
+    counts = re.findall(r"SAN01 and SAN02 support .*?(\d+) registrations", printed("preparation"))
 
-    assert counts == [str(8 * len(rooms().nodes))] * 2
+    assert counts == [str(8 * len(rooms().nodes))]
 
 
 def test_node_count_is_explained_by_the_loss_of_a_site():

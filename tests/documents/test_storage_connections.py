@@ -19,7 +19,7 @@ SMB, FC, POOL = "answers:2012r2-smb", "answers:2008r2-fc", "design:switchless_20
         (SMB, "each of the Storage-1 and Storage-2 networks."),
         (SMB, "IP addresses are available to connect FS01 to the LAN"),
         (SMB, "allow client access (role 3) on the Storage-1 and Storage-2 networks"),
-        ("wizard:0", "FS01 A0"),
+        ("wizard:0", "A0 and B0 of FS01"),
         (FC, "Do not connect SAN-A to SAN-B"),
         (FC, "which WWPN is logged in on each switch port"),
         (FC, "Ask the storage team for the WWPNs of the ports on SAN01."),

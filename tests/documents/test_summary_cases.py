@@ -195,7 +195,7 @@ def test_existing_vm_network_is_not_assumed_to_be_unused():
 
     *_, unused, in_use = next(e for e in sheets_of(plan)[0].body if isinstance(e, Table)).rows
 
-    assert (unused[-1].text, in_use[-1].text) == ("Whole subnet", DASH)
+    assert (unused[-1].text, in_use[-1].text) == ("Whole subnet, not routed", DASH)
 
 
 def test_summary_says_when_a_harmless_failure_stops_live_migration():

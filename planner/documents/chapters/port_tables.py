@@ -1,124 +1,173 @@
-"""A table for each switch, with the cable, speed and VLANs of every port."""
+"""The tables of switch ports, with the cable, speed and VLANs of every port."""
 
-from collections.abc import Iterable, Iterator
-from dataclasses import replace
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
-from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
-from planner.analysis.connections.port_numbers import SwitchPort, link_of, ports_by_switch
-from planner.analysis.connections.switch_networks import link_networks, network_nics
-from planner.core.formatting import number
-from planner.core.name_ranges import natural_sorted
+from planner.analysis.connections.cabled_ports import cabled_ports
+from planner.analysis.connections.port_numbers import SwitchPort, ports_by_switch
+from planner.analysis.connections.port_speeds import port_speed
+from planner.core.formatting import WRITE_IN, number
+from planner.core.grouping import by_key
+from planner.core.name_ranges import name_ranges, natural_sorted
 from planner.core.paths import part_at
 from planner.core.plan import Plan
+from planner.diagrams.wiring import network_family
 from planner.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
-from planner.documents.chapters.configuration import rows_table, with_swatches
-from planner.documents.content.blocks import BLANK, Block, Panel, Panels, Table, Text
-from planner.documents.content.lean import LINE, fit_columns
-from planner.schema import Hba, Network, Nic, Switch
+from planner.documents.chapters.configuration import names_text
+from planner.documents.content.blocks import Block, Heading, Panel, Panels, Table, TableCell, Text
+from planner.documents.content.lean import LINE, fit_columns, lean
+from planner.schema import Network, Nic, Node, StorageArray, Switch
 
-HEADERS = ("Port", "Cable to", "Gbit/s", "Untagged", "Tagged")
-MAX_ROWS_BESIDE, MAX_CHARACTERS_BESIDE = 20, 30  # of a table that takes half the page's width
-MAX_ROWS_ALONE = 12  # a single switch with more ports is set in two columns
+HEADINGS = (
+    Heading("Port", 1, "strong"),
+    *(Heading(label, 1, "text") for label in ("Cable to", "Gbit/s", "Untagged", "Tagged")),
+)
+MAX_CHARACTERS_BESIDE = 35  # of a table that takes half the page's width
+MAX_ROWS_BESIDE = 10
 TRUNK_NOTE = "Ports with tagged VLANs are trunks."
+ORDER_NOTE = "Devices are listed in port order."
 SUGGESTION_NOTE = "* Suggested port. If it is in use, write in another."
 
 
+class _Settings(NamedTuple):
+    """What the ports in one row have in common."""
+
+    is_suggested: bool
+    speed: str
+    untagged: str
+    tagged: str
+    swatch: str
+
+
 def port_tables(plan: Plan, *, fibre_channel: bool = False) -> Iterator[Block]:
-    """Yield the tables of the Ethernet or the Fibre Channel switches, in pairs if they fit."""
+    """Yield the ports of the Ethernet or the Fibre Channel switches.
+
+    Two small switches are set side by side. Otherwise, one row covers the same port of all nodes.
+    """
     plan = with_guest_vlans(plan)
-    ports_by_caption = {
-        switch.name: ports_by_switch(plan)[switch.name]
+    switches = {
+        switch.name: ports
         for switch in plan.switches
         if (switch.kind == "fibre_channel") == fibre_channel
+        and (ports := ports_by_switch(plan)[switch.name])
     }
-    if not fibre_channel:
-        ports_by_caption["Switch not chosen yet"] = tuple(_ports_without_switch(plan))
-    tables = [_table(plan, caption, ports) for caption, ports in ports_by_caption.items() if ports]
-    if not tables:
+    if not fibre_channel and (unassigned := tuple(_ports_without_switch(plan))):
+        switches["Not chosen yet"] = unassigned
+    if not switches:
         return
-    if len(tables) == 1:
-        tables = _split_if_long(tables[0])
-    yield from _side_by_side(tables)
-
+    all_ports = [port for ports in switches.values() for port in ports]
     notes = []
     if not fibre_channel:
-        # A table keeps its last column only if some port has tagged VLANs.
-        has_trunks = any(table.headings[-1].label == HEADERS[-1] for table in tables)
+        has_trunks = any(_settings(plan, port).tagged for port in all_ports)
         notes.append(TRUNK_NOTE if has_trunks else "All ports are access ports.")
-    if any(port.is_suggested for ports in ports_by_caption.values() for port in ports):
+    panels = _side_by_side(plan, switches)
+    if panels is None:
+        notes.append(ORDER_NOTE)
+    if any(port.is_suggested for port in all_ports):
         notes.append(SUGGESTION_NOTE)
-    if notes:
+    yield panels or _combined_table(plan, switches, " ".join(notes))
+    if panels and notes:
         yield Text(" ".join(notes), "small")
 
 
+def _combined_table(plan: Plan, switches: Mapping[str, Sequence[SwitchPort]], note: str) -> Table:
+    rows = tuple(
+        (TableCell(name, "strong"), *row)
+        for name, ports in switches.items()
+        for row in _rows(plan, name, ports, merge_devices=True)
+    )
+    headings = (Heading("Switch", 1, "strong"), *HEADINGS)
+    return fit_columns(lean(Table("", headings, rows, note=note, dense=True)))
+
+
 def _ports_without_switch(plan: Plan) -> Iterator[SwitchPort]:
+    """Yield the NICs that still need a switch. A spare port needs none."""
     for port in cabled_ports(plan):
-        if isinstance(part_at(plan, port.place), Nic) and not port.switch and not port.loose:
-            yield SwitchPort(number=BLANK, is_suggested=False, ends=(port,))
+        needs_switch = port.uses and not port.switch and not port.loose
+        if needs_switch and isinstance(part_at(plan, port.place), Nic):
+            yield SwitchPort(number=WRITE_IN, is_suggested=False, ends=(port,))
 
 
-def _split_if_long(table: Table) -> list[Table]:
-    if len(table.rows) <= MAX_ROWS_ALONE or not _fits_half_width(table):
-        return [table]
-    middle = (len(table.rows) + 1) // 2
-    return [
-        replace(table, rows=table.rows[:middle]),
-        replace(table, caption=f"{table.caption} (continued)", rows=table.rows[middle:]),
+def _side_by_side(plan: Plan, switches: Mapping[str, Sequence[SwitchPort]]) -> Panels | None:
+    if len(switches) != 2:
+        return None
+    tables = [
+        lean(Table(name, HEADINGS, _rows(plan, name, ports, merge_devices=False), dense=True))
+        for name, ports in switches.items()
     ]
-
-
-def _side_by_side(tables: list[Table]) -> Iterator[Block]:
-    for start in range(0, len(tables), 2):
-        pair = tables[start : start + 2]
-        if len(pair) == 2 and all(map(_fits_half_width, pair)):
-            narrow_tables = [fit_columns(table, LINE // 2) for table in pair]
-            yield Panels(tuple(Panel("", (table,)) for table in narrow_tables))
-        else:
-            yield from pair
+    if not all(map(_fits_half_width, tables)):
+        return None
+    return Panels(tuple(Panel("", (fit_columns(table, LINE // 2),)) for table in tables))
 
 
 def _fits_half_width(table: Table) -> bool:
-    width = sum(max(len(cell.text) for cell in column) for column in zip(*table.rows, strict=True))
+    width = 0
+    for index, heading in enumerate(table.headings):
+        width += max(len(heading.label), *(len(row[index].text) for row in table.rows))
     return len(table.rows) <= MAX_ROWS_BESIDE and width <= MAX_CHARACTERS_BESIDE
 
 
-def _table(plan: Plan, switch: str, ports: Iterable[SwitchPort]) -> Table:
+def _rows(
+    plan: Plan, switch: str, ports: Sequence[SwitchPort], *, merge_devices: bool
+) -> tuple[tuple[TableCell, ...], ...]:
+    uses = Counter(port.number for port in ports)
+
+    def row_key(port: SwitchPort) -> tuple[str, _Settings]:
+        end = port.ends[0]
+        name = _far_ends(switch, [port])
+        # A port that is entered twice keeps both rows, so that the mistake is visible.
+        is_single = len(port.ends) == 1 and (uses[port.number] == 1 or port.number == WRITE_IN)
+        if merge_devices and is_single and not isinstance(end.device, Switch):
+            name = f"node {end.name}" if isinstance(end.device, Node) else end.device.name
+        return name, _settings(plan, port)
+
     rows = []
-    networks_by_row = []
-    for port in ports:
-        untagged: list[Network] = []
-        tagged: list[Network] = []
-        for end in port.ends:
-            end_untagged, end_tagged = cable_networks(plan, end)
-            untagged += end_untagged
-            tagged += end_tagged
-        name = port.number or "Stack"
-        if port.is_suggested:
-            name += "*"
-        ends = ", ".join(_far_end(switch, end) for end in port.ends)
-        speed = _speed(plan, port.ends[0]) if len(port.ends) == 1 else None
-        rows.append((name, ends, number(speed), _vlans(untagged), _vlans(tagged)))
-        networks_by_row.append(untagged + tagged)
-    (table,) = rows_table(switch, HEADERS, rows)
-    return with_swatches(table, column=1, networks_by_row=networks_by_row)
+    for (_, settings), group in by_key((row_key(port), port) for port in ports).items():
+        numbers = ", ".join(name_ranges(port.number or "Stack" for port in group))
+        rows.append(
+            (
+                TableCell(f"{numbers}*" if settings.is_suggested else numbers, "strong"),
+                TableCell(_far_ends(switch, group), swatch=settings.swatch),
+                *map(TableCell, (settings.speed, settings.untagged, settings.tagged)),
+            )
+        )
+    return tuple(rows)
 
 
-def _far_end(switch: str, end: CabledPort) -> str:
-    if not isinstance(end.device, Switch):
-        return f"{end.device.name} {end.name}"
-    # A link is listed on both of its switches, so name the other one. An uplink has no other.
-    if end.device.name != switch:
-        return end.device.name
-    return end.switch or "Uplink"
+def _settings(plan: Plan, port: SwitchPort) -> _Settings:
+    untagged: list[Network] = []
+    tagged: list[Network] = []
+    for end in port.ends:
+        end_untagged, end_tagged = cable_networks(plan, end)
+        untagged += end_untagged
+        tagged += end_tagged
+    networks = untagged + tagged
+    swatch = network_family(networks[0]) if networks else "other"
+    return _Settings(
+        port.is_suggested, _speed(plan, port), _vlans(untagged), _vlans(tagged), swatch
+    )
 
 
-def _speed(plan: Plan, end: CabledPort) -> float | None:
-    """Return the speed of an adapter, or for a link, that of the fastest NIC that relies on it."""
-    if link := link_of(plan, end):
-        nics = (nic for network in link_networks(plan, link) for nic in network_nics(plan, network))
-        return max((nic.speed_gbps for nic in nics if nic.switch and nic.speed_gbps), default=None)
-    part = part_at(plan, end.place)
-    return part.speed_gbps if isinstance(part, Nic | Hba) else None
+def _speed(plan: Plan, port: SwitchPort) -> str:
+    if not port.number:  # a stacking cable
+        return ""
+    # The speeds of a NIC's partitions do not say how fast their port is.
+    speed = port_speed(plan, port.ends[0]) if len(port.ends) == 1 else None
+    return number(speed) if speed else WRITE_IN
+
+
+def _far_ends(switch: str, ports: Sequence[SwitchPort]) -> str:
+    ends = [end for port in ports for end in port.ends]
+    first = ends[0]
+    if isinstance(first.device, Switch):
+        # A link is listed on both of its switches, so name the other one. An uplink has no other.
+        return first.device.name if first.device.name != switch else first.switch or "Uplink"
+    if len(ports) == 1:
+        return ", ".join(f"{end.device.name} {end.name}" for end in ends)
+    if isinstance(first.device, StorageArray):
+        return f"{names_text(end.name for end in ends)} of {first.device.name}"
+    return f"{first.name} of {names_text(end.device.name for end in ends)}"
 
 
 def _vlans(networks: Iterable[Network]) -> str:

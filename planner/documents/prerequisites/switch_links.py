@@ -126,7 +126,7 @@ def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
         )
     elif private_networks and loop_switches & uplink_switches:
         details.append(
-            "Spanning tree must block an uplink, never the link that carries "
+            "Spanning tree must block an uplink, never the link for "
             f"{and_list(private_networks)} traffic."
         )
     yield need(

@@ -1,0 +1,83 @@
+"""Tests for the values and blanks that let a team work from its sheet alone."""
+
+import pypdfium2
+import pytest
+
+import clusterwright
+from planner.documents.change_chapters.team_sheets import team_sheets as change_sheets
+from planner.documents.chapters.prerequisites import team_sheets
+from planner.documents.content.blocks import Panels, Table
+from planner.documents.content.document_info import DocumentInfo
+from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.materials import OWNED
+from planner.rules import check
+from planner.sizing import quick_start
+from tests.support.purchases import answered, client_hardware
+
+
+def sheet(team, **answers):
+    plan = quick_start(answers)
+    sections = team_sheets(plan, check(plan), DocumentInfo(made_on="2026-12-28"))
+    return next(section.body for section in sections if team in section.title)
+
+
+def column(blocks, label):
+    """Return the texts under a header in all tables, with "blank" for a line to write on."""
+    texts = []
+    for block in blocks:
+        if isinstance(block, Panels):
+            texts += column(block.panels[0].body, label)
+        elif isinstance(block, Table):
+            rows = (
+                row for index, row in enumerate(block.labeled_rows) if index not in block.groups
+            )
+            texts += [cell.text or cell.kind for row in rows for name, cell in row if name == label]
+    return texts
+
+
+def test_network_sheet_has_every_mtu_vlan_and_speed_or_a_blank():
+    blocks = sheet("network")
+
+    assert column(blocks, "MTU") == ["1500"] * 5
+    assert column(blocks, "VLAN") == ["____ untagged", "10", "11", "12", "13"]
+    assert column(blocks, "Gbit/s") == ["25"] * 9 + ["____"]
+
+
+@pytest.mark.parametrize("team", ["network", "storage"])
+@pytest.mark.parametrize("storage", ["iSCSI", "FC"])
+def test_flow_control_is_asked_for_only_with_iscsi(team, storage):
+    assert ("802.3x" in str(sheet(team, storage=storage))) is (storage == "iSCSI")
+
+
+def test_luns_in_two_rooms_have_a_mirror_and_a_blank_for_the_serial_number():
+    blocks = sheet("storage", rooms=2, nodes=4)
+
+    assert set(column(blocks, "Replicated to")) == {"SAN02"}
+    assert set(column(blocks, "Serial number")) == {"blank"}
+
+
+def test_unknown_wwpns_are_blanks():
+    blocks = sheet("storage", storage="FC", nodes=2)
+
+    assert column(blocks, "Initiator WWPN") == column(blocks, "WWPN") == ["blank"] * 4
+
+
+def test_directory_sheet_has_the_addresses_of_the_dns_records():
+    assert "HV01 to HV03 are 10.0.0.11 to 10.0.0.13" in str(sheet("directory"))
+
+
+def test_sheets_of_a_change_have_the_values_of_the_order_list():
+    plan = answered(client_hardware(True), nodes=4)
+    network, *_, site = change_sheets(plan, own_pages=True)
+
+    lines = [line.specification for line in bill_of_materials(plan) if line.group != OWNED]
+    assert column(site.body, "Specification") == lines
+    assert sum("25\u202fGbit/s" in text for text in column(network.body, "Afterward")) == 4
+
+
+@pytest.mark.slow
+def test_each_sheet_of_the_default_plan_fits_on_us_letter():
+    pdf = clusterwright.pdf(quick_start({}), paper="letter", part="preparation")
+
+    with pypdfium2.PdfDocument(pdf) as document:
+        assert len(document) == 1 + 4  # with the cover
