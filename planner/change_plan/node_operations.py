@@ -24,6 +24,7 @@ from planner.change_plan.work import (
     UpgradeWindows,
     VisitNode,
 )
+from planner.core.added_parts import new_gpus
 from planner.core.hosted_arrays import storage_vms
 from planner.core.paths import Names, find_item
 from planner.core.plan import VERSIONS, Plan, at_least
@@ -64,6 +65,8 @@ def visit_nodes(backlog: Backlog) -> None:
         if planned is None:
             continue
         new = _with_fields(old, planned, CAPACITY_FIELDS)
+        if new_gpus(old, planned):
+            new = _with_fields(new, planned, ("gpu_count", "gpu_model"))
         gets_set_later = at_least(backlog.target.version_of(planned), "2016") and not at_least(
             backlog.current.version_of(old), "2016"
         )

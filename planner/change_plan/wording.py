@@ -145,6 +145,8 @@ def _hardware_clauses(work: kinds.VisitNode) -> Iterator[str]:
     if work.removed_ports:
         yield f"remove {and_list(_cards(work.removed_ports))}"
     parts = list(_cards(work.installed_ports))
+    if work.added_gpus:
+        parts.append(_count(work.added_gpus, "a", "GPU"))
     if work.added_memory_gib > 0:
         parts.insert(0, f"{gib(work.added_memory_gib)} of memory")
     elif work.changes_memory:

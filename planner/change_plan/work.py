@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from typing import ClassVar, Literal, NamedTuple
 
 from planner.change_plan.differences import Difference, differences
+from planner.core.added_parts import new_gpus
 from planner.core.host_ports import ports
 from planner.core.plan import Plan
 from planner.schema import (
@@ -128,6 +129,10 @@ class VisitNode(Work):
         return self.new.memory_gib not in (None, self.old.memory_gib)
 
     @property
+    def added_gpus(self) -> int:
+        return new_gpus(self.old, self.new)
+
+    @property
     def changes_processors(self) -> bool:
         return any(differences(self.old.processor, self.new.processor))
 
@@ -160,7 +165,7 @@ class VisitNode(Work):
 
     @property
     def powers_off(self) -> bool:
-        changes_cards = bool(self.installed_ports or self.removed_ports)
+        changes_cards = bool(self.installed_ports or self.removed_ports or self.added_gpus)
         return self.changes_memory or self.changes_processors or changes_cards
 
     @property

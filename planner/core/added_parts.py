@@ -39,6 +39,20 @@ def is_other_processor(old: Processor, new: Processor) -> bool:
     return differs(old.cores_per_socket, new.cores_per_socket) or differs(old.model, new.model)
 
 
+def count_gpus(node: Node) -> int:
+    """Return a node's number of GPUs. A model without a number stands for one."""
+    return int(bool(node.gpu_model)) if node.gpu_count is None else node.gpu_count
+
+
+def new_gpus(old: Node, node: Node) -> int:
+    """Count the GPUs that a server gains. As with cards, one that lists none has none."""
+    if differs(old.gpu_model, node.gpu_model):
+        return count_gpus(node)
+    if old.gpu_model and old.gpu_count is None:
+        return 0
+    return max(0, count_gpus(node) - count_gpus(old))
+
+
 def upgraded_server(old: Node, node: Node) -> Node:
     """Return ``node`` as the client's server ``old`` with upgrades."""
     node = without_marks(node, owned=True)
@@ -52,6 +66,8 @@ def upgraded_server(old: Node, node: Node) -> Node:
             owned_cores_per_socket=old.processor.cores_per_socket,
             owned_processor_model=old.processor.model,
         )
+    if gpus := new_gpus(old, node):
+        node = replace(node, owned_gpu_count=count_gpus(node) - gpus)
     node = with_cards_marked(node, new_cards(old, node))
     return replace(node, drives=tuple(_marked_drives(old.drives, node.drives)))
 

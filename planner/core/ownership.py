@@ -10,6 +10,7 @@ from functools import partial
 
 from planner.core.added_parts import (
     cards_of,
+    count_gpus,
     increase,
     is_other_processor,
     upgraded_array,
@@ -98,6 +99,11 @@ def added_processors(node: Node) -> int:
     return int(increase(existing.sockets, node.processor.sockets))
 
 
+def added_gpus(node: Node) -> int:
+    """Return the number of GPUs to buy for a server that the client owns."""
+    return int(increase(node.owned_gpu_count, count_gpus(node))) if node.owned else 0
+
+
 def _existing_processor(node: Node) -> Processor:
     planned = node.processor
     if not node.owned:
@@ -121,6 +127,9 @@ def existing_server(node: Node) -> Node:
     """Return a node as it is before its upgrades."""
     if not node.owned:
         return node
+    if added_gpus(node):
+        kept = node.owned_gpu_count
+        node = replace(node, gpu_count=kept, gpu_model=node.gpu_model if kept else None)
     added = [port for card in added_cards(node) for port in card]
     return replace(
         node,

@@ -14,6 +14,7 @@ MARK_FIELDS = (
     "owned_sockets",
     "owned_cores_per_socket",
     "owned_processor_model",
+    "owned_gpu_count",
     "owned_usable_gib",
     "owned_type",
 )

@@ -16,6 +16,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.formatting import (
     TIMES,
+    WRITE_IN,
     and_list,
     choice,
     gbps,
@@ -71,6 +72,7 @@ UPGRADE_REMARKS = {
     "capacity": "Ask the vendor which drives or shelves provide this capacity.",
     "controller": "Confirm that the array has a slot for another controller.",
     "processor": "Confirm that the server and its heat sinks suit this processor.",
+    "gpu": "Confirm the slots, power and cooling, and any GPU software licenses.",
     "interface": "Confirm that the array can be converted. Otherwise, it has to be replaced.",
 }
 BOOT_DRIVES = "2 mirrored boot SSDs of at least 480\u202fGB"
@@ -179,6 +181,8 @@ def _upgrades(plan: Plan, parts: Sequence[Hardware]) -> Iterator[Material]:
         details = [amount, "" if device.model else device_to_fit(device)]
         if isinstance(device, StorageArray) and piece.type == "interface":
             details += _host_ports(plan, device)
+        elif piece.type == "gpu" and not piece.model:
+            details.append(f"GPU model {WRITE_IN}")
         yield Material(
             "Servers" if isinstance(device, Node) else "Storage",
             UPGRADES[piece.type],

@@ -1,33 +1,68 @@
-"""Lists the upgrades that cannot be counted, because Today lacks a size that a change sets."""
+"""Lists the upgrades that cannot be counted, because Today does not describe the hardware."""
 
 from collections.abc import Iterator
 
-from planner.core.baseline import existing_device
+from planner.core.baseline import Device, devices, existing_device
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
-from planner.core.ownership import added_processors, with_ownership
+from planner.core.ownership import added_gpus, added_processors, existing_array, with_ownership
 from planner.core.plan import Plan
-from planner.offers.materials import Material
+from planner.offers.materials import Group, Material
 from planner.offers.upgrades import UPGRADES
-from planner.schema import Node
+from planner.schema import Node, StorageArray, Switch
 
 ITEMS = {  # by what Today does not describe
     "memory": UPGRADES["memory"],
     "processors": "Processor upgrade",
+    "GPUs": UPGRADES["gpu"],
     "drives": "Drive upgrade",
     "usable capacity": UPGRADES["capacity"],
 }
+GROUPS: dict[type, Group] = {Node: "Servers", StorageArray: "Storage", Switch: "Switches"}
+NOT_PRICED = "The proposal does not price this item."
 
 
 def open_upgrade_lines(plan: Plan) -> Iterator[Material]:
     for size, names in unknown_sizes(plan).items():
         yield Material(
-            "Servers" if size in ("memory", "processors") else "Storage",
+            "Servers" if size in ("memory", "processors", "GPUs") else "Storage",
             ITEMS[size],
             None,
             f"Depends on today's {size} in {and_list(names)}",
             f"Enter the {size} in Today. Until then, the proposal does not price this item.",
         )
+    yield from _possible_upgrade_lines(plan)
+
+
+def _possible_upgrade_lines(plan: Plan) -> Iterator[Material]:
+    """Yield the parts that a change needs, but that a device may already have without using."""
+    for device in devices(with_ownership(plan)):
+        if old := existing_device(plan, device):
+            for item, need in _possible_upgrades(old, device):
+                yield Material(
+                    GROUPS[type(device)],
+                    item,
+                    1,
+                    f"{need}, unless already installed",
+                    NOT_PRICED,
+                    devices=(device.name,),
+                )
+
+
+def _possible_upgrades(old: Device, new: Device) -> Iterator[tuple[str, str]]:
+    if 0 < len(old.power_feeds) < len(new.power_feeds):
+        yield "Power supply", "For the added power feed"
+    if isinstance(old, Node) and isinstance(new, Node):
+        if old.tpm in ("none", "1.2") and new.tpm == "2.0":
+            yield "TPM module", "TPM 2.0"
+        if old.ecc_memory is False and new.ecc_memory:
+            yield "ECC memory kit", "For all of the memory"
+        if old.controller_mode == "raid" and new.controller_mode == "pass_through":
+            yield "Drive controller", "With pass-through mode"
+    elif isinstance(old, StorageArray) and isinstance(new, StorageArray):
+        ports = len(existing_array(new).ports)
+        if 0 < len(old.ports) < ports and not new.owned_type and not new.runs_on_nodes:
+            yield "Host port module", f"For {ports} ports on the existing controllers"
 
 
 def unknown_sizes(plan: Plan) -> dict[str, list[str]]:
@@ -49,6 +84,8 @@ def _unknown_server_sizes(old: Node, node: Node) -> Iterator[str]:
     sets_processors = _fills_in(old.processor, node.processor, "sockets", "cores_per_socket")
     if sets_processors and not added_processors(node):
         yield "processors"
+    if _fills_in(old, node, "gpu_count") and not added_gpus(node):
+        yield "GPUs"
     kept_rows = {row.name: row for row in node.drives if row.owned is not False}
     if any(_fills_in(row, kept_rows.get(row.name, row), "count", "size_gib") for row in old.drives):
         yield "drives"

@@ -9,6 +9,7 @@ from planner.core.ownership import (
     added_capacity_gib,
     added_cards,
     added_controllers,
+    added_gpus,
     added_memory_gib,
     added_processors,
 )
@@ -19,6 +20,7 @@ from planner.schema import Hba, Nic, Node, StorageArray
 UPGRADES = {  # by ``Piece.type``
     "memory": "Memory upgrade",
     "processor": "Processor",
+    "gpu": "GPU",
     "nic": "Network adapter",
     "fibre_channel": "Fibre Channel HBA",
     "sas": "SAS HBA",
@@ -38,6 +40,10 @@ def server_upgrades(node: Node) -> Iterator[Piece]:
         model = node.processor.model or ""
         yield Piece(
             kind="upgrade", type="processor", model=model, inside=size + _target_model(node)
+        )
+    if added_gpus(node):
+        yield Piece(
+            kind="upgrade", type="gpu", model=node.gpu_model or "", inside=_target_model(node)
         )
     yield from map(card_piece, added_cards(node))
 

@@ -354,5 +354,12 @@ class Node:
         unique=False,
         added=True,
     )
+    owned_gpu_count: Count | None = optional(
+        "Existing GPUs",
+        "If the client's server gets new GPUs, enter the number of its GPUs that it keeps.",
+        empty="No upgrade",
+        client_data=True,
+        added=True,
+    )
     former_name: Name | None = former_name_field("server")
     replacement: bool | None = replacement_field("server")

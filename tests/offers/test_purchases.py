@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.change_plan import change_plan
 from planner.core.baseline import start_change, without_baseline
 from planner.core.ownership import as_today
 from planner.core.paths import map_parts, replace_at, with_value
@@ -265,3 +266,47 @@ def test_restoring_removed_memory_is_no_added_purchase():
     larger = replace_at(smaller, ("nodes", 1, "memory_gib"), 384)
 
     assert added_purchases(smaller, larger) == ((1, "128\u202fGiB memory kit for HV02"),)
+
+
+def with_nodes_changed(today, afterward):
+    def update(plan, values):
+        return map_parts(plan, "nodes/*", lambda _, node: replace(node, **values))
+
+    running = replace(client_hardware(False), scenario="existing_cluster")
+    return update(start_change(update(running, today)), afterward)
+
+
+@pytest.mark.parametrize(
+    ("model", "count", "per_node"),
+    [(None, None, 2), ("L4", 1, 1), ("T4", 2, 2), ("l4", 2, 0), ("L4", 3, 0)],
+)
+def test_added_gpus_are_bought_and_installed(model, count, per_node):
+    plan = with_nodes_changed(
+        {"gpu_model": model, "gpu_count": count}, {"gpu_model": "L4", "gpu_count": 2}
+    )
+
+    assert ordered(plan)["GPU"] == 3 * per_node
+    visits = [task.work for task in change_plan(plan).tasks if task.kind == "visit_node"]
+    assert sum(visit.added_gpus for visit in visits if visit.powers_off) == 3 * per_node
+
+
+def test_number_of_gpus_to_buy_is_open_if_today_does_not_count_them():
+    plan = with_nodes_changed({"gpu_model": "L4"}, {"gpu_count": 2})
+
+    assert [line.quantity for line in bill_of_materials(plan) if line.item == "GPU"] == [None]
+
+
+@pytest.mark.parametrize(
+    ("field", "old", "new", "item"),
+    [
+        ("tpm", "1.2", "2.0", "TPM module"),
+        ("ecc_memory", False, True, "ECC memory kit"),
+        ("power_feeds", ("A",), ("A", "B"), "Power supply"),
+        ("controller_mode", "raid", "pass_through", "Drive controller"),
+    ],
+)
+def test_feature_that_a_server_gains_is_on_the_order_list(field, old, new, item):
+    assert [
+        (line.quantity, line.item.split(" (")[0])
+        for line in purchases(with_nodes_changed({field: old}, {field: new}))
+    ] == [(3, item)]

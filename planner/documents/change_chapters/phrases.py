@@ -42,6 +42,8 @@ def _subjects(tasks: Sequence[Task]) -> Iterator[str]:
             yield one if kinds.count(kind) == 1 else several
     if cards := sum(map(_card_count, visits)):
         yield in_words(cards, "adapter card")
+    if gpus := sum(visit.added_gpus for visit in visits):
+        yield in_words(gpus, "GPU")
     if any(visit.added_memory_gib > 0 for visit in visits):
         yield "more memory"
     yield from (result for kind, result in RESULTS.items() if kind in kinds)
@@ -59,6 +61,8 @@ def task_needs(task: Task) -> Iterator[str]:
             yield f"{gib(work.added_memory_gib)} of memory"
         if work.changes_processors:
             yield "the processors"
+        if work.added_gpus:
+            yield in_words(work.added_gpus, "GPU")
         if cards := _card_count(work):
             yield in_words(cards, "card")
         if work.recabled_ports:

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.core.formatting import and_list, gib
+from planner.core.added_parts import count_gpus
+from planner.core.formatting import TIMES, and_list, gib
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.documents.build_steps.address_steps import new_nic_commands
@@ -31,6 +32,10 @@ def fit_parts(change: Transition) -> Iterator[Step]:
     if visit.changes_processors:
         work.append("fit and configure the planned processors")
         results.insert(0, "the new processors")
+    if visit.added_gpus:
+        gpus = f"{count_gpus(new)} {TIMES} {new.gpu_model or 'GPU'}"
+        work.append(f"bring the GPUs to {gpus}")
+        results.insert(0, gpus)
     if not work:
         return
     yield once(
@@ -45,6 +50,7 @@ def fit_parts(change: Transition) -> Iterator[Step]:
             "new ports unplugged."
             if added
             else "Start it.",
+            *(["Install the GPU driver that all nodes will use."] if visit.added_gpus else []),
         ),
         expected=f"The BMC reports {and_list(results)}, and BitLocker is on again if it was "
         "before.",

@@ -40,6 +40,8 @@ NETWORK_SETTINGS = (
 NODE_FIELDS = (
     "memory_gib",
     "numa_nodes",
+    "gpu_count",
+    "gpu_model",
     "sockets",
     "cores_per_socket",
     "model",

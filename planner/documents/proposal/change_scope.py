@@ -28,6 +28,7 @@ class Measure(Enum):
     ADD_STORAGE_CARDS = auto()
     ADD_MEMORY = auto()
     ADD_PROCESSORS = auto()
+    ADD_GPUS = auto()
     ADD_DRIVES = auto()
     EXPAND_ARRAYS = auto()
     REMOVE_SERVERS = auto()
@@ -46,6 +47,7 @@ DEVICE_MEASURES = {
 UPGRADE_MEASURES = {  # by ``Piece.type``
     "memory": Measure.ADD_MEMORY,
     "processor": Measure.ADD_PROCESSORS,
+    "gpu": Measure.ADD_GPUS,
     "nic": Measure.ADD_NETWORK_CARDS,
     "fibre_channel": Measure.ADD_STORAGE_CARDS,
     "sas": Measure.ADD_STORAGE_CARDS,

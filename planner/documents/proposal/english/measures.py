@@ -29,6 +29,7 @@ PHRASES: dict[Measure, tuple[str, ...]] = {
     Measure.ADD_STORAGE_CARDS: ("a storage adapter", "{count} storage adapters"),
     Measure.ADD_MEMORY: ("more memory",),
     Measure.ADD_PROCESSORS: ("a new processor", "{count} new processors"),
+    Measure.ADD_GPUS: ("a GPU", "{count} GPUs"),
     Measure.ADD_DRIVES: ("a new drive", "{count} new drives"),
     Measure.EXPAND_ARRAYS: ("more storage capacity",),
     Measure.REMOVE_SERVERS: ("the removal of a server", "the removal of {count} servers"),
