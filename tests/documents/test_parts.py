@@ -207,7 +207,7 @@ def test_findings_state_the_licenses_to_buy_and_all_traffic_on_a_shared_nic():
     assert "Live migration" in messages["traffic.iscsi-with-heartbeat"]
 
 
-@pytest.mark.parametrize("need", ["remote console", "mirrored boot drives", "capacity only"])
+@pytest.mark.parametrize("need", ["remote console", "mirrored boot SSDs", "capacity only"])
 def test_bill_of_materials_states_what_the_build_relies_on(need):
     assert need in " ".join(texts_of(materials(DEFAULT)))
 
