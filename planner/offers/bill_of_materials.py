@@ -31,6 +31,7 @@ from planner.core.ownership import existing_array, existing_server, with_ownersh
 from planner.core.plan import Plan
 from planner.core.rooms import mirror_array, primary_arrays
 from planner.offers.adapter_materials import adapter_lines
+from planner.offers.cable_materials import cable_lines
 from planner.offers.clusters import clusters_of
 from planner.offers.connectors import port_type
 from planner.offers.license_materials import license_lines
@@ -43,11 +44,11 @@ from planner.offers.materials import (
     merge_identical,
     not_set,
 )
-from planner.offers.network_materials import cable_lines, owned_switch_line, switch_line
 from planner.offers.open_upgrades import open_upgrade_lines
 from planner.offers.owned_materials import TOO_SMALL, mark_if_owned
 from planner.offers.pieces import Hardware, drives_of, hardware, has_pool, pieces
 from planner.offers.schema import Piece
+from planner.offers.switch_materials import owned_switch_line, switch_line
 from planner.offers.upgrades import UPGRADES, device_to_fit
 from planner.schema import Node, StorageArray, Switch
 

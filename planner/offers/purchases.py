@@ -30,10 +30,10 @@ from planner.offers.bill_of_materials import (
     hardware_lines,
     replication_lines,
 )
+from planner.offers.cable_materials import cable_lines
 from planner.offers.clusters import clusters_of
 from planner.offers.license_materials import license_lines
 from planner.offers.materials import OWNED, Material
-from planner.offers.network_materials import cable_lines
 from planner.offers.open_upgrades import open_upgrade_lines
 from planner.schema import Hba, Nic, Node, Switch
 

@@ -1,8 +1,7 @@
-"""The switches and cables in a bill of materials."""
+"""The cables in a bill of materials."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from planner.analysis.connections.cable_counts import (
@@ -11,41 +10,31 @@ from planner.analysis.connections.cable_counts import (
     Purpose,
     cable_counts,
     cable_kinds,
-    switch_port_counts,
 )
 from planner.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
 from planner.analysis.connections.cables import device_at_other_end
 from planner.analysis.connections.direct_cables import direct_partners
 from planner.analysis.connections.joining_links import joining_links
 from planner.analysis.connections.port_speeds import BMC_GBPS, port_speed, switch_speed
-from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import (
-    frame_bytes,
-    lacking_uplink,
     lacks_link,
-    linked_groups,
-    needs_flow_control,
-    switch_mtu,
     switches_by_network,
 )
-from planner.core.formatting import NARROW, WRITE_IN, and_list, gbps, number, pluralize
+from planner.core.formatting import NARROW, WRITE_IN, gbps, number
 from planner.core.grouping import by_key, common
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
-from planner.offers.connectors import OPEN_CONNECTOR, RJ45, cable_type, connector, port_type
+from planner.offers.connectors import OPEN_CONNECTOR, cable_type
 from planner.offers.materials import OWNED, Material, join_details, not_set
 from planner.offers.owned_cables import is_owned_cable, owned_cables
-from planner.offers.pieces import priced_ports
-from planner.offers.schema import Piece
-from planner.schema import Switch
+from planner.offers.switch_materials import (
+    MEDIA,
+    switches_in_split_fabrics,
+    switches_without_uplink,
+)
 
 CABLES_PER_LINK = 2
-MEDIA: dict[str | None, str] = {
-    "ethernet": "Ethernet",
-    "fibre_channel": "Fibre Channel",
-    "sas": "SAS",
-}
 ROUTES: dict[Purpose, str] = {
     "node": "from a server to a switch",
     "array": "from the storage to a switch",
@@ -56,14 +45,6 @@ ROUTES: dict[Purpose, str] = {
     "site_link": "between switches in different sites",
     "uplink": "from a switch to the client's network",
     "bmc": "from a server's BMC to a switch",
-}
-PORT_USES: dict[Purpose, str] = {
-    "node": "for servers",
-    "array": "for storage",
-    "link": "for inter-switch links",
-    "site_link": "for links between sites",
-    "uplink": "for uplinks",
-    "bmc": "for BMCs",
 }
 ADVICE: dict[Purpose, str] = {
     "site_link": "Choose the transceivers and fiber type for the distance between the sites.",
@@ -77,134 +58,6 @@ class _CableOrder(NamedTuple):
     speed_gbps: float | None = None
     length_metres: float | None = None
     joins_new_devices: bool = False
-
-
-def switch_line(plan: Plan, piece: Piece, switch: Switch | None) -> Material:
-    """Return the line for a switch, or for the switches that the plan still lacks."""
-    item = f"{MEDIA[piece.type]} switch" if piece.type else "Switch"
-    if switch is None:
-        remark = "The switches have not been chosen yet."
-        return Material("Switches", item, None, remark=remark, piece=piece)
-    specification = join_details(switch.model, *_switch_details(plan, piece, switch))
-    uncounted_uses = []
-    if switch.name in _switches_without_link(plan) | _switches_in_split_fabrics(plan):
-        uncounted_uses.append("links to other switches")
-    if switch.name in _switches_without_uplink(plan):
-        uncounted_uses.append("uplinks")
-    uncounted_uses += _unconnected_storage(plan, switch)
-    remark = f"Allow additional ports for {and_list(uncounted_uses)}." if uncounted_uses else ""
-    return Material(
-        "Switches", item, 1, specification, remark, "Not required", (switch.name,), piece
-    )
-
-
-def owned_switch_line(plan: Plan, line: Material, switch: Switch) -> Material:
-    """Word the design's needs as a question, because a plan does not describe a switch's ports."""
-    needs = ", ".join(_switch_details(plan, Piece(kind="switch"), switch))
-    remark = (
-        f"{line.remark} Confirm that it meets the design's needs: {needs}."
-        if needs
-        else line.remark
-    )
-    return replace(line, specification=switch.model or "", remark=remark.strip())
-
-
-def _switch_details(plan: Plan, piece: Piece, switch: Switch) -> Iterator[str]:
-    counts = switch_port_counts(plan, switch)
-    if counts:
-        yield _describe_ports(counts, piece)
-        if not switch.owned:
-            yield from _switch_connectors(plan, switch, counts)
-    if switch.kind == "ethernet" and _has_mixed_speeds(counts):
-        yield "speed configurable per port"
-    if mtu := switch_mtu(plan, switch.name):
-        yield f"jumbo frames of at least {number(frame_bytes(mtu))} bytes"
-    if needs_flow_control(plan, switch.name):
-        yield "Data Center Bridging (DCB)"
-    if any(link.stacked and switch.name in (link.a, link.b) for link in switch_links(plan)):
-        yield "stackable"
-    if len(switch.power_feeds) > 1:
-        yield "redundant power supplies"
-
-
-def _switch_connectors(plan: Plan, switch: Switch, kinds: Iterable[CableKind]) -> Iterator[str]:
-    speeds = sorted({kind.speed_gbps for kind in kinds if kind.speed_gbps})
-    if switch.kind == "fibre_channel":
-        yield f"{port_type(plan, switch.kind, None)} and licenses for the ports in use"
-    elif speeds and not switch.model:
-        yield port_type(plan, switch.kind, speeds[-1])
-        slowest, fastest = (connector(plan, switch.kind, speeds[end]) for end in (0, -1))
-        if slowest == RJ45 != fastest:
-            yield f"{RJ45} ports or transceivers for {gbps(speeds[0])}"
-
-
-def _unconnected_storage(plan: Plan, switch: Switch) -> Iterator[str]:
-    """Yield the storage devices that need ports on this kind of switch, but have none assigned."""
-    if any(kind.purpose == "node_to_array" for kind in cable_counts(plan)):
-        return
-    types = ("fibre_channel",) if switch.kind == "fibre_channel" else ("iscsi", "smb")
-    for array in physical_arrays(plan):
-        if plan.type_of(array) in types and not any(port.switch for port in array.ports):
-            yield array.name
-
-
-def _describe_ports(counts: Mapping[CableKind, int], piece: Piece) -> str:
-    """Describe the ports to order for a switch that has ``counts`` cables.
-
-    ``piece`` is the switch as the proposal sells it. If that has enough ports, its size is ordered:
-    "24 ports at 25 Gbit/s (the design uses 6 for servers)". Otherwise, the text gives the minimum:
-    "at least 6 ports at 25 Gbit/s for servers".
-    """
-    needed = sum(counts.values())
-    if priced_ports(piece) >= needed:
-        ports_and_speed = [text.replace(" Gbit/s", f"{NARROW}Gbit/s") for text in piece.inside]
-        stated = [] if _has_mixed_speeds(counts) else ports_and_speed
-        uses = and_list(f"{count} {_port_use(kind, stated)}" for kind, count in counts.items())
-        return f"{' at '.join(ports_and_speed)} (the design uses {uses})"
-    minimum = f"at least {pluralize(needed, 'port')}"
-    if len(counts) == 1:
-        (only_kind,) = counts
-        return f"{minimum} {_port_use(only_kind)}"
-    uses = and_list(f"{count} {_port_use(kind)}" for kind, count in counts.items())
-    return f"{minimum} ({uses})"
-
-
-def _port_use(kind: CableKind, stated: Collection[str] = ()) -> str:
-    """Return a phrase such as "at 25 Gbit/s for servers", without a speed already ``stated``."""
-    speed = gbps(kind.speed_gbps)
-    if kind.speed_gbps and speed not in stated:
-        return f"at {speed} {PORT_USES[kind.purpose]}"
-    return PORT_USES[kind.purpose]
-
-
-def _has_mixed_speeds(kinds: Iterable[CableKind]) -> bool:
-    """Return whether servers and storage connect to a switch at more than one speed."""
-    device_cables = (kind for kind in kinds if kind.purpose in ("node", "array"))
-    return len({kind.speed_gbps for kind in device_cables if kind.speed_gbps}) > 1
-
-
-def _switches_without_link(plan: Plan) -> set[str]:
-    unlinked_networks = (network for network in plan.networks if lacks_link(plan, network))
-    return {
-        name for network in unlinked_networks for name in switches_by_network(plan)[network.name]
-    }
-
-
-def _switches_in_split_fabrics(plan: Plan) -> set[str]:
-    """Return the switches of each SAN fabric that the plan's links do not hold together."""
-    fabrics = by_key(
-        (switch.fabric.casefold(), switch.name) for switch in plan.switches if switch.fabric
-    )
-    split_names: set[str] = set()
-    for names in fabrics.values():
-        reachable_from_first = linked_groups(plan)[names[0]]
-        if any(name not in reachable_from_first for name in names):
-            split_names.update(names)
-    return split_names
-
-
-def _switches_without_uplink(plan: Plan) -> set[str]:
-    return {name for network in plan.networks for name in lacking_uplink(plan, network)}
 
 
 def cable_lines(plan: Plan) -> Iterator[Material]:
@@ -260,7 +113,7 @@ def _omitted_cables(plan: Plan) -> Iterator[Material]:
     for kind, links in _omitted_links(plan).items():
         order = _CableOrder(kind.speed_gbps, joins_new_devices=not _owned_switches(plan))
         yield _cable(plan, kind, order, CABLES_PER_LINK * links, remark)
-    if switches := _switches_without_uplink(plan) - _owned_switches(plan):
+    if switches := switches_without_uplink(plan) - _owned_switches(plan):
         remark = "The quantity assumes one uplink per switch."
         yield _cable(plan, CableKind("uplink", "ethernet"), _CableOrder(), len(switches), remark)
     connected = {port.device.name for port in cabled_ports(plan) if port.name == BMC}
@@ -300,7 +153,7 @@ def _switches_to_join(plan: Plan) -> Iterator[tuple[Medium, Iterable[str]]]:
         is_part_of_larger_set = any(names < other for other in unlinked_sets)
         if not is_part_of_larger_set:
             yield "ethernet", names
-    split_names = _switches_in_split_fabrics(plan)
+    split_names = switches_in_split_fabrics(plan)
     switches = (switch for switch in plan.switches if switch.name in split_names)
     fabrics = by_key(((switch.fabric or "").casefold(), switch.name) for switch in switches)
     for members in fabrics.values():
