@@ -181,6 +181,7 @@ def _cable(
         join_details(*details, f"{length}{NARROW}m", ROUTES[kind.purpose]),
         f"{remark} {ADVICE.get(kind.purpose, '')}".strip(),
         brief=_speed_and_route(kind, speed),
+        speed_gbps=speed,
     )
 
 

@@ -46,6 +46,7 @@ class Material:
     piece: Piece | None = None
     cluster: str = ""
     brief: str = ""
+    speed_gbps: float | None = None  # of a cable
 
 
 def merge_identical(lines: Iterable[Material]) -> list[Material]:

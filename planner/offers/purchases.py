@@ -54,9 +54,23 @@ class Purchase(NamedTuple):
     quantity: int
     item: str
 
+    def with_quantity(self, quantity: int) -> "Purchase":
+        return Purchase(quantity, self.item)
+
 
 class CablePurchase(Purchase):
-    __slots__ = ()
+    """A purchase of cables, with the line of the bill of materials that says which."""
+
+    line: Material
+
+    def with_quantity(self, quantity: int) -> Purchase:
+        return _cable_purchase(quantity, self.item, self.line)
+
+
+def _cable_purchase(quantity: int, item: str, line: Material) -> CablePurchase:
+    purchase = CablePurchase(quantity, item)
+    purchase.line = line  # not a field, because callers unpack a purchase as a pair
+    return purchase
 
 
 class _Item(NamedTuple):
@@ -103,10 +117,25 @@ def purchases_by_step(start: Plan, plans: Sequence[Plan]) -> list[tuple[Purchase
 
 
 def with_cables_combined(lines: Sequence[Purchase]) -> list[Purchase]:
-    """Return the purchases with one last line for all kinds of cables, for a summary."""
-    others = [line for line in lines if not isinstance(line, CablePurchase)]
-    cables = sum(line.quantity for line in lines if isinstance(line, CablePurchase))
-    return [*others, Purchase(cables, "Cable")] if cables else others
+    """Return the purchases for a summary, ending with one line for the cables of each medium."""
+    result = [line for line in lines if not isinstance(line, CablePurchase)]
+    cables = (line for line in lines if isinstance(line, CablePurchase))
+    for name, group in by_key((cable.line.item, cable) for cable in cables).items():
+        counts: Counter[float] = Counter()
+        for cable in group:
+            counts[cable.line.speed_gbps or 0] += cable.quantity
+        result.append(Purchase(counts.total(), f"{name} ({_cable_speeds(counts)})"))
+    return result
+
+
+def _cable_speeds(counts: Counter[float]) -> str:
+    speeds = sorted(counts, reverse=True)
+    if len(speeds) == 1:
+        return gbps(speeds[0]) if speeds[0] else "speed to be confirmed"
+    return and_list(
+        f"{counts[speed]} at {gbps(speed) if speed else 'a speed to be confirmed'}"
+        for speed in speeds
+    )
 
 
 def _added_hardware(before: Plan, after: Plan) -> Iterator[Material]:
@@ -187,8 +216,10 @@ def _describe(plan: Plan, lines: Iterable[Material], counts: Counter[_Item]) -> 
     )
     for text, group in by_key(texts).items():
         quantity = sum(counts[_item(line)] for line in group)
-        kind = CablePurchase if group[0].group == "Cables" else Purchase
-        yield kind(quantity, text + _destination(plan, group))
+        if group[0].group == "Cables":
+            yield _cable_purchase(quantity, text, group[0])
+        else:
+            yield Purchase(quantity, text + _destination(plan, group))
 
 
 def _order_text(plan: Plan, line: Material) -> str:

@@ -143,7 +143,7 @@ class Trial:
             by_item = lines[self.main_steps[step]]
             for purchase in purchases:
                 earlier = by_item[purchase.item].quantity if purchase.item in by_item else 0
-                by_item[purchase.item] = purchase._replace(quantity=earlier + purchase.quantity)
+                by_item[purchase.item] = purchase.with_quantity(earlier + purchase.quantity)
         return {step: tuple(by_item.values()) for step, by_item in lines.items()}
 
     @cached_property

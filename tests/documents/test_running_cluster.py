@@ -100,5 +100,6 @@ def test_new_cluster_on_owned_servers_buys_and_installs_their_new_parts():
     assert "not part of this design" not in text
     assert "not part of this design" in text_of(owned, "design")
     items = set(texts_of(tuple(line.item for line in with_cables_combined(purchases(improved)))))
-    assert {"256 GiB memory kit for HD-HV2", "Cable"} <= items
+    assert "256 GiB memory kit for HD-HV2" in items
+    assert any(item.startswith("Ethernet cable (") for item in items)
     assert items <= set(text_of(improved, "summary").splitlines())

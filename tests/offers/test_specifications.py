@@ -8,7 +8,7 @@ from planner.core.paths import map_parts
 from planner.documents.cable_sheet import cables
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
-from planner.offers.purchases import purchases
+from planner.offers.purchases import purchases, with_cables_combined
 from planner.schema import Cable
 from planner.sizing import quick_start
 from tests.support.purchases import client_hardware
@@ -78,11 +78,11 @@ def test_card_for_a_team_names_the_model_to_match(model, printed):
 
 
 def test_summary_states_the_sizes_of_the_array_and_the_cables():
-    lines = purchases(quick_start({}))
+    lines = with_cables_combined(purchases(quick_start({})))
 
     assert {
         "Storage array (12.1 TB usable, 2 controllers, 4 iSCSI ports at 25 Gbit/s)",
-        "Ethernet cable (25 Gbit/s, between two switches)",
+        "Ethernet cable (18 at 25 Gbit/s, 3 at 1 Gbit/s and 2 at a speed to be confirmed)",
     } <= {line.item.replace("\u202f", " ") for line in lines}
 
 
