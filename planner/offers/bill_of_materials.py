@@ -208,7 +208,7 @@ def not_included(plan: Plan) -> tuple[str, ...]:
     ]
     is_guess = is_assumed(plan, "directory", "domain_controllers_outside_cluster")
     if plan.directory.controller_outside and not is_guess and not plan.is_existing:
-        items.append("A domain controller outside the cluster, if the client has none yet")
+        items.append("One domain controller outside the cluster, if the client has none yet")
     if plan.quorum.witness.type == "cloud":
         items.append("An Azure subscription for the cloud witness")
     return tuple(items)

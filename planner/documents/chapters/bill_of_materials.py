@@ -24,9 +24,9 @@ CHECK_OWNED = "Check the client's own hardware against this list, as details may
 CAPACITY_ONLY = "Storage is sized for capacity only. Have the vendor confirm its performance."
 HEADINGS = (
     Heading("Qty", 6, "number"),
-    Heading("Item", 19, "text"),
-    Heading("Specification", 62, "text"),
-    Heading("Certification", 13, "text"),
+    Heading("Item", 20, "text"),
+    Heading("Specification", 60, "text"),
+    Heading("Certification", 14, "text"),
 )
 
 
