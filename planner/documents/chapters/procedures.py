@@ -156,7 +156,7 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
     )
     if not runs_at_least(plan, "2012"):
         advice += " The space is not freed until the VM is shut down or saved."
-    yield Duty(f"Using {name}s", advice, ("VM-12",))
+    yield Duty("Backup", advice, ("VM-12",))
     reserve = " even with one site down" if spans_sites(plan) else ""
     yield Duty(
         "Adding a VM",
