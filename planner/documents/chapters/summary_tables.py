@@ -25,13 +25,13 @@ CONSEQUENCES = {
 }
 CHANGE_HEADINGS = (
     Heading("No.", 5, "text"),
-    Heading("Change", 35, "text"),
-    Heading("Reason", 60, "text"),
+    Heading("Change", 33, "text"),
+    Heading("Reason", 62, "text"),
 )
 
 
 def change_table(advice: Recommendation, *, brief: bool) -> Table:
-    """Return the changes with their reasons. ``brief`` omits background and alternatives."""
+    """Return the changes with their reasons. ``brief`` omits considerations and alternatives."""
     rows = []
     numbers_by_reason: dict[str, int] = {}
     for number, change in enumerate(advice.changes, start=1):
@@ -41,14 +41,9 @@ def change_table(advice: Recommendation, *, brief: bool) -> Table:
         rows.append(
             (TableCell(str(number), "strong"), TableCell(change.title, "strong"), TableCell(reason))
         )
-    points = advice.considerations
-    sentences = [
-        f"{point.title}." if brief else f"{point.title}. {point.text}"
-        for point in points
-        if point.is_decisive
-    ]
-    titles = [point.title for point in points if not point.is_decisive]
-    if titles and not brief:
+    points = () if brief else advice.considerations
+    sentences = [f"{point.title}. {point.text}" for point in points if point.is_decisive]
+    if titles := [point.title for point in points if not point.is_decisive]:
         sentences.append(f"Not addressed: {'. '.join(titles)}.")
     note = " ".join((*sentences, *advice.notes))
     return Table("Recommended changes", CHANGE_HEADINGS, tuple(rows), note=note, dense=True)
