@@ -160,10 +160,8 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
     reserve = " even with one site down" if spans_sites(plan) else ""
     yield Duty(
         "Adding a VM",
-        (
-            f"Check that the cluster has spare capacity{reserve}.",
-            "Create the VM as a clustered role on cluster storage, with a unique name.",
-        ),
+        f"If the cluster has spare capacity{reserve}, create a clustered VM with a unique name "
+        "on cluster storage.",
         ("NAME-07", "VM-09", "MEM-01"),
     )
     if shares_tpm_certificates(plan):
@@ -359,6 +357,8 @@ def _upgrade(plan: Plan) -> Iterator[Duty]:
             "Hyper-V Server 2019 has no successor, so an upgrade requires Windows Server licenses.",
         )
     if not runs_at_least(plan, "2012r2"):
+        if plan.environment == "lab":  # it is simply rebuilt
+            return
         yield Duty(
             upgrade,
             "This Windows Server version does not support rolling upgrades, so an upgrade means "
