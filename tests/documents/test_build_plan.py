@@ -58,7 +58,7 @@ def test_build_plan_pdf_has_no_orphans_and_stays_within_its_margins(drawn, name)
         pages = [lines_of(page) for page in document]
         boxes = [ink_box(page) for page in document]
 
-    assert list(starts.values())[:3] == [0, 1, 2]  # the cover and the summary take a page each
+    assert list(starts.values())[:2] == [0, 1]  # the cover takes one page
     assert all(left > 17 and top > 6 and right < 195 for left, top, right in boxes)
     assert min(map(len, pages)) > 3  # the footer and more than two lines
     assert all(

@@ -40,13 +40,13 @@ def test_subtitle_adds_what_the_title_does_not_say(title, client, expected):
 
 
 @pytest.mark.slow
-def test_cluster_drawing_is_on_the_cover_and_in_the_summary():
+def test_cluster_drawing_is_only_on_the_cover():
     plan = example("iscsi-2node-2025")
     svg = standalone_svg(draw_cluster(plan))
 
     cover, _, chapters = document_html(build_plan(plan, check(plan), INFO)).partition("<h2")
 
-    assert (cover.count(svg), chapters.count(svg)) == (1, 1)
+    assert (cover.count(svg), chapters.count(svg)) == (1, 0)
 
 
 def test_cover_of_a_plan_without_nodes_has_no_drawing():
