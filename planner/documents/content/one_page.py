@@ -3,12 +3,13 @@
 The measurements are those of the dense type in ``print-document.css``.
 """
 
+import re
 from collections.abc import Iterable
 from dataclasses import replace
 
 from planner.core.paper import PAPERS
 from planner.diagrams.text import SLACK, Face, width_of
-from planner.documents.content.blocks import TEXT_WIDTH_MM, Callout, Table, Text
+from planner.documents.content.blocks import DASH, TEXT_WIDTH_MM, Callout, Line, Table, Text, runs
 from planner.documents.content.document_info import DocumentInfo
 
 MM_PER_POINT = 25.4 / 72
@@ -25,6 +26,7 @@ LOGO_MM, AUTHOR_MM = 8, 2
 PARAGRAPH_GAP_MM, BOX_MM, BOX_PADDING_MM = 3, 9, 9.2
 CAPTION_MM, TABLE_HEAD_MM, ROW_GAP_MM, CELL_GAP_MM = 6.7, 9.2, 1.15, 3
 MIN_ROWS = 2
+WORD_OR_BREAK = re.compile(r"[^ \n]+|\n")
 
 
 def page_height_mm(info: DocumentInfo, title: str, subtitle: str) -> float:
@@ -46,11 +48,11 @@ def height_mm(blocks: Iterable[Text | Callout | Table]) -> float:
         elif isinstance(block, Callout):
             width_mm = TEXT_WIDTH_MM - BOX_PADDING_MM
             total += BOX_MM + _text_mm(block.title, CALLOUT_TITLE, width_mm)
-            total += _text_mm("".join(block.text), BODY, width_mm)
+            total += _text_mm(block.text, BODY, width_mm)
         elif block.role == "small":
-            total += ROW_GAP_MM + _text_mm("".join(block.text), NOTE)
+            total += ROW_GAP_MM + _text_mm(block.text, NOTE)
         else:
-            total += PARAGRAPH_GAP_MM + _text_mm("".join(block.text), BODY)
+            total += PARAGRAPH_GAP_MM + _text_mm(block.text, BODY)
     return total
 
 
@@ -63,23 +65,27 @@ def _table_mm(table: Table) -> float:
         for cell, heading in zip(row, table.headings, strict=True):
             face = CELL if cell.kind == "text" else STRONG_CELL
             width_mm = TEXT_WIDTH_MM * heading.width / 100 - CELL_GAP_MM
-            heights.append(_text_mm(cell.full_text or " ", face, width_mm, CELL_LINE_HEIGHT))
+            heights.append(_text_mm(cell.full_text or DASH, face, width_mm, CELL_LINE_HEIGHT))
         total += ROW_GAP_MM + max(heights)
     return total
 
 
 def _text_mm(
-    text: str, face: Face, width_mm: float = TEXT_WIDTH_MM, line_height: float = LINE_HEIGHT
+    text: Line, face: Face, width_mm: float = TEXT_WIDTH_MM, line_height: float = LINE_HEIGHT
 ) -> float:
     # Documents embed their font, so they need no slack for a wider one.
     line_width = width_mm / MM_PER_POINT * SLACK
     lines = 0.0
-    for paragraph in text.splitlines():
-        used = line_width
-        for word in paragraph.split(" "):
-            used += width_of(f" {word}", face)
+    used = line_width
+    for fragment, is_strong in runs(text):
+        fragment_face = replace(face, strong=True) if is_strong else face
+        for word in WORD_OR_BREAK.findall(fragment):
+            if word == "\n":
+                used = line_width
+                continue
+            used += width_of(f" {word}", fragment_face)
             if used > line_width:
-                full_lines, used = divmod(width_of(word, face), line_width)
+                full_lines, used = divmod(width_of(word, fragment_face), line_width)
                 lines += 1 + full_lines
     return lines * face.size * line_height * MM_PER_POINT
 
