@@ -109,11 +109,14 @@ def _vm_values(vm: Vm, plan: Plan, edit: Edit) -> Values:
         "priority": vm.priority or "medium",
         "virtual_fibre_channel": bool(vm.virtual_fibre_channel or vm.hbas),
     }
-    former_vm = edit.former("vms", vm.name) or vm
-    former_default = _usual_generation(edit.before.windows_server, former_vm.guest_os or guest_os)
-    if vm.generation in (None, former_default):
+    if vm.generation is None or vm.generation == _former_usual_generation(vm, guest_os, edit):
         values["generation"] = _usual_generation(plan.windows_server, guest_os)
     return values
+
+
+def _former_usual_generation(vm: Vm, guest_os: str, edit: Edit) -> int:
+    former_vm = edit.former("vms", vm.name) or vm
+    return _usual_generation(edit.before.windows_server, former_vm.guest_os or guest_os)
 
 
 def _disk_values(disk: VmDisk, plan: Plan, edit: Edit) -> Values:

@@ -123,7 +123,13 @@ def assign_vm_volumes(plan: Plan, edit: Edit) -> Plan:
     if not (volume_names and completes_vms(plan, edit)):
         return plan
     vms = [_with_disks_together(vm, edit) for vm in plan.vms]
-    movable_rows = [row for row, vm in enumerate(vms) if _is_movable(vm, plan, edit)]
+    # Volumes that follow the workload must hold all of it.
+    places_all = any(
+        edit.may_write("storage", "volumes", name, "size_gib") for name in volume_names
+    )
+    movable_rows = [
+        row for row, vm in enumerate(vms) if _is_movable(vm, plan, edit, places_all=places_all)
+    ]
     if _starts_placement_over(plan, edit):
         unplaced_rows = movable_rows
     else:
@@ -173,7 +179,7 @@ def _with_disks_together(vm: Vm, edit: Edit) -> Vm:
     return replace(vm, disks=tuple(disks))
 
 
-def _is_movable(vm: Vm, plan: Plan, edit: Edit) -> bool:
+def _is_movable(vm: Vm, plan: Plan, edit: Edit, *, places_all: bool) -> bool:
     """Return whether the designer may choose a VM's volume."""
     has_physical_disk = any(disk.format == "pass_through" for disk in vm.disks)
     if not vm.disks or has_physical_disk or _is_pinned(vm, edit):
@@ -181,12 +187,9 @@ def _is_movable(vm: Vm, plan: Plan, edit: Edit) -> bool:
     disk_names = ("vms", vm.name, "disks", vm.disks[0].name)
     if edit.is_installed(*disk_names) and not edit.today(*disk_names, "volume"):
         return False  # Nobody knows where it is.
-    if vm.disks[0].volume or edit.may_write(*disk_names, "volume"):
+    if places_all or vm.disks[0].volume or edit.may_write(*disk_names, "volume"):
         return True
     # The VM has no volume, and an empty value normally stays empty. The exceptions follow.
-    for volume in shared_volumes(plan):
-        if edit.may_write("storage", "volumes", volume.name, "size_gib"):
-            return True  # Volumes that follow the workload must hold all of it.
     former_volume = edit.former(*disk_names, "volume")
     has_lost_volume = bool(former_volume) and former_volume.casefold() not in plan.volume_by_name
     return has_lost_volume or edit.is_new(*disk_names)
