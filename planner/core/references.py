@@ -8,8 +8,9 @@ node.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, fields
+from operator import attrgetter
 from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
 
@@ -186,6 +187,45 @@ def reference_faults(plan: Plan, stored: Plan | None = None) -> tuple[ReferenceF
     return tuple(_faults(plan, (), Targets(plan), already_checked(plan, stored)))
 
 
+def dangling_references(plan: Plan, stored: Plan | None = None) -> tuple[Position, ...]:
+    """Return the positions of those ``reference_faults`` that are not duplicate names."""
+    targets = Targets(plan)
+    skip = already_checked(plan, stored)
+    # Thousands of VMs share a few references, so checking those is faster than visiting each VM.
+    if "vms" not in skip and all(
+        _has_target(name, ref, targets) for name, ref in distinct_references(plan.vms)
+    ):
+        skip |= {"vms"}
+    faults = _faults(plan, (), targets, skip)
+    return tuple(fault.place for fault in faults if fault.names is not None)
+
+
+def _has_target(name: str, ref: Ref, targets: Targets) -> bool:
+    return any(name.casefold() in targets[kind] for kind in ref.to)
+
+
+def distinct_references(parts: Sequence[Any]) -> Iterator[tuple[str, Ref]]:
+    """Yield each value of each reference field once, for objects of one class and their parts."""
+    if not parts:
+        return
+    refs, nested = references_in(type(parts[0]))
+    for name, ref in refs:
+        yield from ((text, ref) for text in set(_field_values(parts, name)))
+    for name in nested:
+        yield from distinct_references(_field_values(parts, name))
+
+
+def _field_values(parts: Iterable[Any], name: str) -> list[Any]:
+    """Return the values that the objects have in a field, with lists flattened."""
+    values: list[Any] = []
+    for value in filter(None, map(attrgetter(name), parts)):
+        if isinstance(value, (tuple, list)):
+            values.extend(value)
+        else:
+            values.append(value)
+    return values
+
+
 def _faults(
     part: Any, place: Position, targets: Targets, skip: Set[str] = frozenset()
 ) -> Iterator[ReferenceFault]:
@@ -226,7 +266,7 @@ def _dangling_faults(
     value: str | tuple[str, ...] | None, ref: Ref, place: Position, targets: Targets
 ) -> Iterator[ReferenceFault]:
     for position, name in _names_with_positions(value or (), place):
-        if not any(name.casefold() in targets[kind] for kind in ref.to):
+        if not _has_target(name, ref, targets):
             *others, last = (WORDS[kind] for kind in ref.to)
             kinds = f"{', '.join(others)} or {last}" if others else last
             message = f"refers to “{name}”, but there is no {kinds} with that name"
