@@ -105,7 +105,11 @@ class Quantity:
     def _without_harmless_words(self, text: str) -> str:
         """Leave two spaces for each, so that the numbers around it do not join into one."""
         words = rf",?(?:(?<![a-z])|(?![a-z]))(?:{HARMLESS}|{self.harmless})(?![a-z])"
-        return re.sub(words, "  ", text, flags=re.IGNORECASE).strip()
+        rest = re.sub(words, "  ", text, flags=re.IGNORECASE).strip()
+        unit_in = self.amounts.unit_in
+        if self.amounts.remark_in(text) and unit_in(text) == unit_in("") != unit_in(rest):
+            return text  # The rest of the remark in "4 each,about" would be taken for a unit.
+        return rest
 
     def _unread_words(self, text: str) -> str:
         return self.amounts.remark_in(text)

@@ -23,13 +23,14 @@ def quick_start(
     ``AnswersError``, a ``ValueError``, which names the invalid answer. Remarks on the export and on
     the answers are each one ``UserWarning``, with the ``stacklevel`` of ``warnings.warn``.
     """
-    from planner.designer.answering import derive  # lazy: the designer imports this package
-    from planner.designer.questions.answer_file import answer_warnings, read_answers
+    # These imports are lazy, because the designer imports this package.
+    from planner.designer.questions.answer_file import read_answers
+    from planner.designer.quick_start import derive_with_warnings
 
     reports: list[ImportReport] = []
     parsed_answers = read_answers(json.dumps(dict(answers)), folder, reports)
-    plan = derive(parsed_answers)
-    if answer_remarks := answer_warnings(parsed_answers, plan):
+    plan, answer_remarks = derive_with_warnings(parsed_answers)
+    if answer_remarks:
         warnings.warn("\n".join(["Review these answers:", *answer_remarks]), stacklevel=stacklevel)
     if remarks := [str(remark) for report in reports for remark in report.remarks]:
         text = "\n".join(["Review these remarks on the VM export:", *remarks])

@@ -6,11 +6,12 @@ from random import Random
 import pytest
 
 from planner.core.quantities import GIB_PER_TB
-from planner.designer.answering import derive
-from planner.designer.questions.answer_file import answer_warnings, read_answers
+from planner.designer.answering import answers_of
+from planner.designer.questions.answer_file import read_answers
 from planner.designer.questions.answers import default_answers
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
+from planner.designer.quick_start import derive_with_warnings
 
 SERVERS = """DL380 Gen11, HPE ProLiant DL360 Gen10 Plus, HPE DL385 Gen10 Plus v2, HP DL380p G8,
 HPE DL380 Gen10 8SFF, HPE Synergy 480 Gen10, Dell PowerEdge R740xd2, Dell R760xs, Dell AX-750,
@@ -38,9 +39,8 @@ def read(**answers):
 
 
 def plan_and_warnings(**texts):
-    answers = read(**texts)
-    plan = derive(answers)
-    return plan, " ".join(answer_warnings(answers, plan))
+    plan, warnings = derive_with_warnings(read(**texts))
+    return plan, " ".join(warnings)
 
 
 @pytest.mark.parametrize("name", listed(SERVERS))
@@ -148,11 +148,13 @@ def test_quoted_spelling_gives_the_answers_of_the_plain_one(key, quoted, plain):
         ("server", "Xeon 6430 x2", "x2", {"sockets": None}),
         ("storage", "iSCSI, ME5024 (40 TB raw)", "raw", {"usable_gib": None}),
         ("storage", "iSCSI, 12 x 4 TB", "12 x 4 TB", {"drives": None}),
-        ("storage", "iSCSI, no switch", "no switch", {"array_model": None}),
+        ("storage", "iSCSI, no switch redundancy", "redundancy", {"storage_cabling": None}),
         ("storage", "iSCSI, 2-way mirror", "2-way mirror", {"array_model": None}),
         ("storage", "S2D, all-flash", "all-flash", {"array_model": None}),
         ("storage", "S2D, 6 x 4 TB SATA", "SATA", {"drive_media": "ssd"}),
         ("nodes", "4 (per site)", "per site", {"nodes": 4}),
+        ("nodes", "5 each,about", "each", {"nodes": 5}),
+        ("server", "0 GB, 256 GB", "0 GB", {"memory_gib": 256}),
         ("lan", "VLAN 20, untagged", "untagged", {"vlan": 20}),
         ("lan", "VLAN 20, VLAN 30", "20", {"vlan": 30}),
         ("node_names", "R01-40", "R01-40", {"node_names": ("R01-40",)}),
@@ -165,6 +167,61 @@ def test_unread_words_are_quoted_in_a_warning(key, text, quote, values):
     (warning,) = answers.warnings
     assert (warning.place, quote in warning.message) == (key, True)
     assert {name: getattr(answers, name) for name in values} == values
+
+
+@pytest.mark.parametrize(
+    ("texts", "quote", "values"),
+    [
+        (
+            {"node_names": "N1, n1.b.example"},
+            "N1, n1.b.example",
+            {"node_names": ("N1",), "nodes": 2},
+        ),
+        ({"node_names": "N1 - N8", "nodes": 2}, "N1 - N8", {"node_names": ("N1", "N2")}),
+        ({"node_names": "N01 - N99"}, "N01 - N99", {"node_names": ("N01",), "nodes": 3}),
+        (
+            {"storage": "FC, MSA 2060 single controller, standby"},
+            "single controller",
+            {"standby": True},
+        ),
+        ({"storage": "FC, 3 fabrics, 1 fabric"}, "FC, 3 fabrics, 1 fabric", {"fabrics": 1}),
+        ({"storage": "SMB, no switch"}, "no switch", {"storage": "smb"}),
+        ({"storage": "iSCSI, no switch, one subnet"}, "no switch", {"single_subnet": True}),
+        (
+            {"storage": "FC, no switch", "storage_cabling": "switches"},
+            "no switch",
+            {"storage_cabling": None},
+        ),
+    ],
+)
+def test_reading_that_gives_no_plan_falls_back_with_a_warning(texts, quote, values):
+    plan, (warning,) = derive_with_warnings(read(**texts))
+
+    assert f"“{quote}” could not be used as written." in warning
+    assert {name: getattr(answers_of(plan), name) for name in values} == values
+
+
+@pytest.mark.parametrize(
+    ("texts", "field"),
+    [
+        ({"node_names": "N1, n1"}, "node_names"),
+        ({"storage": "FC, 1 controller, standby"}, "standby"),
+        ({"storage": "SMB, no switch", "storage_cabling": "direct"}, "storage_cabling"),
+        ({"node_names": "N1 - N3", "domain": "-"}, "domain"),
+    ],
+)
+def test_plain_contradiction_is_refused(texts, field):
+    with pytest.raises(AnswersError) as refusal:
+        plan_and_warnings(**texts)
+
+    assert refusal.value.field == field
+
+
+@pytest.mark.parametrize("words", ["no switch", "(without a switch)", "no SAN switches"])
+def test_storage_without_a_switch_is_cabled_directly(words):
+    direct_plan, _ = plan_and_warnings(storage="FC, MSA 2060, direct")
+
+    assert plan_and_warnings(storage=f"FC, MSA 2060 {words}") == (direct_plan, "")
 
 
 def test_drives_keep_their_bus():

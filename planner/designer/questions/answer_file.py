@@ -10,14 +10,11 @@ from pathlib import Path
 from typing import Any
 
 from planner.core.formatting import plain_text
-from planner.core.plan import Plan
 from planner.designer.nic_cards import PORTS_PER_CARD
-from planner.designer.questions.addresses import wrapped_series
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.answers import QUESTIONS, Answers, default_answers
 from planner.designer.questions.cards import CARD_FIELDS, Card, NodeCards
-from planner.designer.questions.name_texts import complete_names, distinguished_name
-from planner.designer.questions.network_texts import unmet_sides
+from planner.designer.questions.name_texts import complete_names, distinguished_name, name_fallbacks
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import ServerEntry
 from planner.designer.stages.storage import POOL
@@ -25,12 +22,11 @@ from planner.importers.import_report import ImportReport
 from planner.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory
 from planner.importers.vms.scenario import scenario_after_import
 from planner.schema.fields import Version, normalize_line
-from planner.sizing.plan_limits import limit_fault
 from planner.sizing.vms import count_powered_off, running_vms
 
 PARSERS = {question.key: question.parse for question in QUESTIONS.values() if question.parse}
 JSON_TYPES = {question.key: question.json_type for question in QUESTIONS.values() if question.parse}
-ADDITIVE = {"networks", "warnings"}  # Several keys contribute to these.
+ADDITIVE = {"networks", "warnings", "fallbacks"}  # Several keys contribute to these.
 ALTERNATIVES = (("server", "servers"), ("nics", "cards"), ("layout", "ports"))
 SUGGESTED_CARDS = tuple(
     Card(name, PORTS_PER_CARD, speed_gbps=0, assumed=frozenset(CARD_FIELDS))
@@ -49,7 +45,8 @@ def read_answers(
     read. The report on that export is appended to ``reports``.
     """
     answers: dict[str, Any] = {}
-    for key, value in _read_values(_load_object(text)).items():
+    values = _read_values(_load_object(text))
+    for key, value in values.items():
         if key == "vms" and value.startswith("file:") and folder is not None:
             file = folder / value.removeprefix("file:").strip()
             version = default_answers(**answers).windows_server
@@ -57,7 +54,8 @@ def read_answers(
             answers = export | answers  # An entered scenario overrides that of the export.
         else:
             answers = _merge_answers(answers, PARSERS[key](value), key)
-    return default_answers(**_with_implied_answers(_with_complete_names(answers)))
+    answers = _with_complete_names(answers, ", ".join(values.get("node_names", ())))
+    return default_answers(**_with_implied_answers(answers))
 
 
 def _load_object(text: bytes | str) -> dict[str, Any]:
@@ -87,23 +85,15 @@ def _read_values(document: Mapping[str, Any]) -> dict[str, Any]:
     return values
 
 
-def answer_warnings(answers: Answers, plan: Plan) -> list[str]:
-    """Return what the wizard would have refused in an answer file, given the resulting plan."""
-    warnings = [str(warning) for warning in answers.warnings]
-    warnings += [f"ports: {message}" for message in unmet_sides(plan, answers.iscsi_sides)]
-    for network, message in wrapped_series(plan).items():
-        warnings.append(f"{'lan' if network == 'LAN' else 'networks'}: {message}")
-    if fault := limit_fault(None, plan):
-        warnings.append(f"vms: {fault}")
-    return warnings
-
-
-def _with_complete_names(answers: dict[str, Any]) -> dict[str, Any]:
+def _with_complete_names(answers: dict[str, Any], names_text: str) -> dict[str, Any]:
     answers = dict(answers)
     warnings = list(answers.get("warnings", ()))
     if names := answers.get("node_names"):
         reader = ValueReader("node_names", warnings)
         answers |= complete_names(names, answers.get("nodes"), answers.get("domain"), reader)
+        answers["fallbacks"] += name_fallbacks(
+            names_text, answers["node_names"], answers.get("nodes")
+        )
     if unit := answers.get("organizational_unit"):
         reader = ValueReader("organizational_unit", warnings)
         answers["organizational_unit"] = distinguished_name(unit, answers.get("domain"), reader)
@@ -144,6 +134,7 @@ def _merge_answers(
     earlier: Mapping[str, Any], added: Mapping[str, Any], key: str
 ) -> dict[str, Any]:
     """Add the answers in one more key, which must agree with the earlier ones."""
+    earlier = _without_overruled(earlier, added, key)
     for name in sorted(earlier.keys() & added.keys()):
         if name not in ADDITIVE and earlier[name] != added[name]:
             message = (
@@ -154,6 +145,21 @@ def _merge_answers(
     answers = {**earlier, **added}
     for name in ADDITIVE:
         answers[name] = earlier.get(name, ()) + added.get(name, ())
+    return answers
+
+
+def _without_overruled(
+    earlier: Mapping[str, Any], added: Mapping[str, Any], key: str
+) -> dict[str, Any]:
+    """Let a key decide the answers for which an earlier text has a fallback."""
+    answers = {**earlier, "fallbacks": ()}
+    for fallback in earlier.get("fallbacks", ()):
+        decided = {name: added[name] for name in fallback.values if name in added}
+        if not decided:
+            answers["fallbacks"] += (fallback,)
+        elif any(earlier.get(name) != value for name, value in decided.items()):
+            answers["warnings"] += (fallback.warning(f"It contradicts “{key}”. Remove one."),)
+            answers |= decided
     return answers
 
 

@@ -5,12 +5,24 @@ Where a form would ask the user to correct a doubtful value, a file gets a warni
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
 from planner.core.amounts import AmbiguousError
 from planner.core.faults import FieldFault
 from planner.core.quantities import Percentage, Quantity, UnreadWordsError
 from planner.designer.questions.question import AnswersError
+
+
+class Fallback(NamedTuple):
+    """The answers to use if the likeliest reading of a text gives no plan. None is the default."""
+
+    key: str
+    text: str
+    values: Mapping[str, Any]
+    outdated_warning: FieldFault | None = None
+
+    def warning(self, reason: str) -> FieldFault:
+        return FieldFault(self.key, f"“{self.text}” could not be used as written. {reason}")
 
 
 @dataclass(slots=True)
@@ -19,6 +31,7 @@ class ValueReader:
 
     key: str
     warnings: list[FieldFault] = field(default_factory=list)
+    fallbacks: dict[str, Fallback] = field(default_factory=dict)  # by the answer's name
 
     def amount(self, quantity: Quantity, text: str) -> float:
         text = text.strip()
@@ -62,13 +75,18 @@ class ValueReader:
         """Add what ``text`` says to the ``values``, unless it contradicts them."""
         added = {name: value for name, value in added.items() if value is not None}
         if any(values.get(name, value) != value for name, value in added.items()):
-            self.warn(f"“{text}” was not used, because it contradicts another value. Remove one.")
+            self.warnings.append(self.contradiction(text))
         else:
             values.update(added)
 
+    def contradiction(self, text: str) -> FieldFault:
+        message = f"“{text}” was not used, because it contradicts another value. Remove one."
+        return FieldFault(self.key, message)
+
     def answers(self, **values: Any) -> dict[str, Any]:
-        """Return a parser's result, which includes the warnings."""
-        return {**values, "warnings": tuple(dict.fromkeys(self.warnings))}
+        """Return a parser's result, which includes the warnings and the fallbacks."""
+        warnings = tuple(dict.fromkeys(self.warnings))
+        return {**values, "warnings": warnings, "fallbacks": tuple(self.fallbacks.values())}
 
     def warn(self, message: str) -> None:
         self.warnings.append(FieldFault(self.key, message))

@@ -34,6 +34,7 @@ from planner.designer.questions import (
     storage_texts,
     switches as switching,
 )
+from planner.designer.questions.answer_values import Fallback
 from planner.designer.questions.cards import (
     Card,
     NodeCards,
@@ -568,6 +569,7 @@ class Answers:
     others: tuple[Plan, ...] = ()
     leaving: tuple[str, ...] = ()
     warnings: tuple[FieldFault, ...] = field(default=(), compare=False)  # about an answer file
+    fallbacks: tuple[Fallback, ...] = field(default=(), compare=False)
     # The ports for which an answer file names an iSCSI network, such as ("NIC3", "iSCSI B")
     iscsi_sides: tuple[tuple[str, str], ...] = field(default=(), compare=False)
 

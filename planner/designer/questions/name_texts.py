@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from planner.designer.questions.answer_checks import DOMAIN
-from planner.designer.questions.answer_values import ValueReader
+from planner.designer.questions.answer_values import Fallback, ValueReader
 
 RANGE_SIGN = re.compile(r"(?<=\d)(?: ?(?:[-\u2013\u2014\u2026]|\.{2,3}) ?| to | through )(?=\w)")
 FULL_RANGE = re.compile(r"(.{0,62}\D)(\d{1,3})-\1(\d{1,3})", re.IGNORECASE)
@@ -67,6 +67,20 @@ def complete_names(
     if len(short_names) == 1:
         short_names = _expand_short_range(short_names[0], node_count, reader)
     return {**answers, "node_names": tuple(short_names)}
+
+
+def name_fallbacks(text: str, names: Sequence[str], node_count: int | None) -> tuple[Fallback, ...]:
+    """Return what to use if the ``names`` from a range or from DNS names do not fit the cluster."""
+    if list(names) == re.findall(r"[^\s,;]+", text):
+        return ()
+    unique_names: dict[str, str] = {}
+    for name in names:
+        unique_names.setdefault(name.casefold(), name)
+    fitting_names = tuple(unique_names.values())[:node_count]
+    return (
+        Fallback("node_names", text, {"node_names": fitting_names}),
+        Fallback("node_names", text, {"node_names": fitting_names[:1], "nodes": node_count}),
+    )
 
 
 def _expand_short_range(name: str, node_count: int | None, reader: ValueReader) -> list[str]:

@@ -56,7 +56,7 @@ DETAILS = details_pattern(
         rf"|\d\d?{TIMES}(?:1|10|25|40|100) ?gb?"
     ),
     memory=rf"(?:(?:ram|memory):? )?{MEMORY}(?: ?\({MEMORY}\))?",
-    sockets_and_cores=rf"(?:{COUNT})(?:(?: (?:socket|cpu)s?)?{TIMES}|(?<=[a-z])[ -]){CORES}",
+    sockets_and_cores=rf"(?:{COUNT})(?:(?: (?:socket|cpu)s?)?{TIMES}\(?|(?<=[a-z])[ -]){CORES}",
     cores=CORES,
     sockets=(
         r"(?<!-)(?:\d\d?|(?a:one|single|two|dual|four|quad))(?:"
@@ -200,6 +200,9 @@ class _Description:
         return has_processor and not cores.lower().endswith("cores")
 
     def _add(self, text: str, **values: Any) -> None:
+        for name in ("sockets", "cores_per_socket", "memory_gib"):
+            if values.get(name) and self.values.get(name) == 0:  # The zero has its own warning.
+                del self.values[name]
         self.reader.add(self.values, values, text)
 
 

@@ -14,7 +14,7 @@ from planner.designer.questions.answer_texts import (
     read_count,
     split_parts,
 )
-from planner.designer.questions.answer_values import ValueReader
+from planner.designer.questions.answer_values import Fallback, ValueReader
 from planner.designer.questions.descriptions import (
     BYTES,
     FIGURES,
@@ -70,6 +70,7 @@ DETAILS = details_pattern(  # those that are also recognized among other words
     capacity=rf"(?!\d\d? ?g)(?:usable:? )?{FULL_SIZE}(?: \(?(?:usable|net|capacity))*",
     controllers=r"(?:one|single|1|two|dual|2)[ -]controllers?",
     resiliency=r"(?:(?:nested )?(?:2|two)|3|three)[ -]?way[ -]mirror(?:ing)?",
+    direct=r"(?:no|without(?: an?)?) (?:(?:storage|san|iscsi|fc) )?switch(?:es)?",
 )
 STANDBY = re.compile(
     r"(?:(?:one|1) (?:controller )?(?:on )?|active[/-])?standby(?: controller)?", re.IGNORECASE
@@ -109,18 +110,7 @@ STORAGE_EXAMPLES: dict[str, str] = {
 
 def storage(text: str) -> dict[str, Any]:
     """Parse the storage type, followed by the optional details of the array or the drives."""
-    type_text, *parts = split_parts(text) or [text]
-    type_match = STORAGE_TYPE.match(type_text)
-    if type_match is None:
-        message = (
-            f"“{type_text}” is not a recognized storage type. Start the answer with iSCSI, FC, "
-            "SAS, SMB or S2D."
-        )
-        raise AnswersError("storage", message)
-
-    storage_type = str(type_match.lastgroup)
-    if rest := trim(type_text[type_match.end() :]):
-        parts.insert(0, rest)
+    storage_type, type_name, parts = _split_type(text)
     descriptions = []
     values: dict[str, Any] = {"storage": storage_type}
     reader = ValueReader("storage")
@@ -129,21 +119,42 @@ def storage(text: str) -> dict[str, Any]:
             continue  # A link speed is no answer, and must not be taken for a capacity.
         if detail := _parse_detail(part, reader):
             if not _applies_to(storage_type, detail):
-                raise AnswersError(
-                    "storage", f"“{part}” does not apply to {type_match[0]}. Remove it."
-                )
+                raise AnswersError("storage", f"“{part}” does not apply to {type_name}. Remove it.")
             _check_one_capacity_tier(values, detail)
             _add_detail(values, detail, part, reader)
+            for name, value in detail.items():
+                if values.get(name, value) != value:  # The earlier value may be impossible.
+                    warning = reader.contradiction(part)
+                    reader.fallbacks[name] = Fallback("storage", text, detail, warning)
         else:
             descriptions.append(part)
     for part in descriptions:  # A detail by itself takes precedence over one among other words.
         _read_description(part, values, reader)
+    _complete_media(values, reader)
+    return reader.answers(**values)
+
+
+def _split_type(text: str) -> tuple[str, str, list[str]]:
+    """Return the storage type, its name in the text, and the other parts of the text."""
+    type_text, *parts = split_parts(text) or [text]
+    type_match = STORAGE_TYPE.match(type_text)
+    if type_match is None:
+        message = (
+            f"“{type_text}” is not a recognized storage type. Start the answer with iSCSI, FC, "
+            "SAS, SMB or S2D."
+        )
+        raise AnswersError("storage", message)
+    if rest := trim(type_text[type_match.end() :]):
+        parts.insert(0, rest)
+    return str(type_match.lastgroup), type_match[0], parts
+
+
+def _complete_media(values: dict[str, Any], reader: ValueReader) -> None:
     if "drive_bus" in values and "drive_media" not in values:
         values["drive_media"] = "ssd"
         reader.warn(
             f"The “{values['drive_bus'].upper()}” drives were read as SSDs. Add “SSD” or “HDD”."
         )
-    return reader.answers(**values)
 
 
 def _add_detail(
@@ -170,9 +181,14 @@ def _read_description(part: str, values: dict[str, Any], reader: ValueReader) ->
             raise AnswersError("storage", message)
         reader.warn(message)
     for kind, text in phrases:
-        may_not_be_usable = kind == "capacity" and unread_names  # as in "40 TB raw"
-        if kind != NAME and not may_not_be_usable:
-            _add_detail(values, _parse_phrase(kind, text, reader), text, reader)
+        # Unread words can change the meaning, as in "40 TB raw" or "no switch redundancy".
+        if kind == NAME or (kind in ("capacity", "direct") and unread_names):
+            continue
+        detail = _parse_phrase(kind, text, reader)
+        new_names = [name for name in detail if name not in values]
+        _add_detail(values, detail, text, reader)
+        if added_names := [name for name in new_names if name in values]:
+            reader.fallbacks[added_names[0]] = Fallback("storage", text, dict.fromkeys(added_names))
 
 
 def _read_model(name: str, part: str, values: dict[str, Any]) -> bool:
@@ -189,6 +205,8 @@ def _parse_phrase(kind: str, text: str, reader: ValueReader) -> dict[str, Any]:
     if kind == "resiliency":
         words = text.lower().replace("2", "two").replace("3", "three").removesuffix("ing")
         return _parse_detail(words, reader)
+    if kind == "direct":
+        return PHRASES["direct"]
     if kind == "controllers":
         return _parse_detail(text, reader)
     if kind == "capacity":

@@ -1,0 +1,53 @@
+"""Designs the plan for an answer file, with a warning wherever the wizard would have asked."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from planner.core.plan import Plan
+from planner.designer.answering import derive
+from planner.designer.questions.addresses import wrapped_series
+from planner.designer.questions.answer_values import Fallback
+from planner.designer.questions.answers import Answers
+from planner.designer.questions.network_texts import unmet_sides
+from planner.designer.questions.question import AnswersError
+from planner.sizing.plan_limits import limit_fault
+
+
+def derive_with_warnings(answers: Answers) -> tuple[Plan, list[str]]:
+    """Return the plan for the result of ``read_answers``, or raise ``AnswersError``."""
+    plan, answers = _derive_or_fall_back(answers)
+    warnings = list(dict.fromkeys(map(str, answers.warnings)))
+    warnings += [f"ports: {message}" for message in unmet_sides(plan, answers.iscsi_sides)]
+    for network, message in wrapped_series(plan).items():
+        warnings.append(f"{'lan' if network == 'LAN' else 'networks'}: {message}")
+    if fault := limit_fault(None, plan):
+        warnings.append(f"vms: {fault}")
+    return plan, warnings
+
+
+def _derive_or_fall_back(answers: Answers) -> tuple[Plan, Answers]:
+    """Return the plan and the answers that gave it. Try each fallback alone, then all together."""
+    try:
+        return derive(answers), answers
+    except AnswersError as error:
+        attempts: list[Sequence[Fallback]] = [[fallback] for fallback in answers.fallbacks]
+        if len(attempts) > 1:
+            attempts.append(answers.fallbacks)
+        for fallbacks in attempts:
+            other_answers = _with_fallbacks(answers, fallbacks, error.message)
+            try:
+                return derive(other_answers), other_answers
+            except AnswersError:
+                continue
+        raise
+
+
+def _with_fallbacks(answers: Answers, fallbacks: Sequence[Fallback], reason: str) -> Answers:
+    for fallback in fallbacks:
+        for name, value in fallback.values.items():
+            answers = (
+                answers.with_defaults(name) if value is None else answers.given(**{name: value})
+            )
+        warnings = [warning for warning in answers.warnings if warning != fallback.outdated_warning]
+        answers = replace(answers, warnings=(*warnings, fallback.warning(reason)))
+    return answers
