@@ -4,9 +4,10 @@ The table (``Ports``) lists each NIC with the traffic that it carries. The *sugg
 one that the designer would choose by itself. It supplies the table if the user has entered none.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cache
+from string import ascii_uppercase
 
 from planner.analysis.network_layout.cables import TO_CLIENTS, is_cabled_directly, port_groups
 from planner.analysis.network_layout.requirements import storage_kind
@@ -114,6 +115,7 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
 
     if missing_traffic(ports, plan):  # The table is empty or incomplete.
         ports = _suggested_ports(plan, suggestion(), is_direct=is_direct)
+    ports = _in_order_of_sides(ports, edit.answers.get("iscsi_sides", ()))
     wiring = Wiring(ports, _choose_teaming(plan, edit), is_direct, has_one_subnet)
     if _is_in_place(plan, edit, wiring):
         return plan
@@ -122,6 +124,18 @@ def chosen_layout(plan: Plan, edit: Edit, suggest: Callable[[], Plan | None]) ->
     if draft is None or ports != ports_of(draft):
         draft = apply_wiring(plan, edit, wiring)
     return _with_storage_cable_type(without_stale_cables(draft, plan), is_direct=is_direct)
+
+
+def _in_order_of_sides(ports: Ports, sides: Sequence[tuple[str, str]]) -> Ports:
+    """Move the port for iSCSI A or B to its place, since the paths are lettered in their order."""
+    rows = list(ports)
+    places = [index for index, (_, traffic) in enumerate(rows) if is_storage_path(traffic)]
+    for letter, place in zip(ascii_uppercase, places, strict=False):
+        for index in places:
+            if (rows[index][0], letter) in sides:
+                rows[place], rows[index] = rows[index], rows[place]
+                break
+    return tuple(rows)
 
 
 def _choose_teaming(plan: Plan, edit: Edit) -> str:

@@ -12,6 +12,7 @@ from planner.designer.questions.answers import default_answers
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import derive_with_warnings
+from planner.rules import check
 
 SERVERS = """DL380 Gen11, HPE ProLiant DL360 Gen10 Plus, HPE DL385 Gen10 Plus v2, HP DL380p G8,
 HPE DL380 Gen10 8SFF, HPE Synergy 480 Gen10, Dell PowerEdge R740xd2, Dell R760xs, Dell AX-750,
@@ -234,17 +235,30 @@ def test_drives_keep_their_bus():
     assert not warnings
 
 
-@pytest.mark.parametrize(("sides", "is_met"), [("AB", True), ("BA", False)])
-def test_port_on_another_iscsi_network_is_reported(sides, is_met):
-    ports = {
-        "NIC1, NIC2": "management, VMs",
-        "NIC3": f"iSCSI {sides[0]}",
-        "NIC4": f"iSCSI {sides[1]}",
-    }
+def storage_ports(third, fourth):
+    return {"NIC1, NIC2": "management, VMs", "NIC3": third, "NIC4": fourth}
 
-    _, warnings = plan_and_warnings(ports=ports)
 
-    assert not warnings if is_met else "NIC3 is on iSCSI-A instead of “iSCSI B”" in warnings
+@pytest.mark.parametrize(
+    ("fourth", "others"),
+    [("iSCSI A", {}), ("iSCSI", {"switches": 4}), ("iscsi-a", {"storage_cabling": "direct"})],
+)
+def test_port_joins_the_iscsi_network_that_it_names(fourth, others):
+    usual_plan, _ = plan_and_warnings(ports=storage_ports("iSCSI", "iSCSI"), **others)
+
+    plan, warnings = plan_and_warnings(ports=storage_ports("iSCSI B", fourth), **others)
+
+    for node in plan.nodes:
+        networks = {interface.via: interface.network[:7] for interface in node.interfaces}
+        assert (networks["NIC3"], networks["NIC4"]) == ("iSCSI-B", "iSCSI-A")
+    assert not warnings
+    assert len(check(plan).findings) == len(check(usual_plan).findings)
+
+
+def test_port_on_another_iscsi_network_is_reported():
+    _, warnings = plan_and_warnings(ports=storage_ports("iSCSI A", "iSCSI A"))
+
+    assert "NIC4 is on iSCSI-B instead of “iSCSI A”" in warnings
 
 
 def test_addresses_that_wrap_around_are_reported():

@@ -397,6 +397,9 @@ class Answers:
         parse=network_texts.ports,
         json_type=dict,
     )
+    iscsi_sides: tuple[tuple[str, str], ...] = question(  # such as ("NIC3", "B"), with ``ports``
+        empty=(), read=lambda _: None, is_applied_by_stages=True, key="ports"
+    )
     teaming: str | None = question(
         "teams/*/kind",
         "teams/*/mode",
@@ -570,8 +573,6 @@ class Answers:
     leaving: tuple[str, ...] = ()
     warnings: tuple[FieldFault, ...] = field(default=(), compare=False)  # about an answer file
     fallbacks: tuple[Fallback, ...] = field(default=(), compare=False)
-    # The ports for which an answer file names an iSCSI network, such as ("NIC3", "iSCSI B")
-    iscsi_sides: tuple[tuple[str, str], ...] = field(default=(), compare=False)
 
     def given(self, **values: Any) -> "Answers":
         """Return a copy with these answers entered, so that they are no longer defaults."""

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from string import digits
 from typing import Any
 
 from planner.core import quantities
@@ -99,13 +100,13 @@ def ports(texts: Mapping[str, str]) -> dict[str, Any]:
         traffic = _parse_traffic(text)
         for name in split_parts(names.upper().replace(" ", "")):
             table[name] = traffic.union(table.get(name, ()))
-            sides += [(name, side) for side in re.findall(r"(?i)iscsi[ _-]?[ab]\b", text)]
+            sides += [(name, side) for side in re.findall(r"ISCSI[ _-]?([AB])\b", text.upper())]
     return {"ports": tuple(table.items()), "iscsi_sides": tuple(sides)}
 
 
 def unmet_sides(plan: Plan, sides: Sequence[tuple[str, str]]) -> Iterator[str]:
     """Describe each port that is on another iSCSI network than the answer file names."""
-    names_by_port = by_key(sides)
+    names_by_port = by_key((port, f"iSCSI {side}") for port, side in sides)
     for connection in plan.connections_by_node[plan.nodes[0].name.casefold()]:
         network = connection.network
         for nic in connection.nics:
@@ -113,11 +114,11 @@ def unmet_sides(plan: Plan, sides: Sequence[tuple[str, str]]) -> Iterator[str]:
             if (
                 names
                 and "iscsi" in network.purposes
-                and name_key(network.name) not in map(name_key, names)
+                and name_key(network.name).rstrip(digits) not in map(name_key, names)
             ):
                 yield (
-                    f"{nic.name} is on {network.name} instead of “{names[0]}”, because the iSCSI "
-                    "networks follow the order of the ports. Check their subnets and VLANs."
+                    f"{nic.name} is on {network.name} instead of “{names[0]}”. Check the iSCSI "
+                    "networks' subnets and VLANs."
                 )
 
 
