@@ -17,6 +17,10 @@ SHORT_RANGE = re.compile(r"(.{0,62}\D)(\d{1,3})-(\d{1,3})")
 JOINERS = ("and", "&", "-", "\u2013", "\u2014", "/", "+")
 
 
+class IncompleteUnitError(ValueError):
+    """Raised for a text that gives no distinguished name. The message can follow that text."""
+
+
 def node_names(texts: Sequence[str]) -> dict[str, Any]:
     return {"node_names": split_names(",".join(texts))}
 
@@ -95,6 +99,15 @@ def _expand_short_range(name: str, node_count: int | None, reader: ValueReader) 
 
 
 def distinguished_name(text: str, domain: str | None, reader: ValueReader) -> str:
+    """Return ``read_unit`` of a text, or else warn and return the text itself."""
+    try:
+        return read_unit(text, domain)
+    except IncompleteUnitError as error:
+        reader.warn(f"“{text}” {error}.")
+        return text
+
+
+def read_unit(text: str, domain: str | None) -> str:
     """Complete a unit such as "Servers" or "corp.example.com/Servers", as PowerShell needs it."""
     if re.search(r"(?i)(?:^|,) *dc *=", text):
         return text
@@ -108,9 +121,8 @@ def distinguished_name(text: str, domain: str | None, reader: ValueReader) -> st
         if [unit.lower() for unit in units] == ["computers"]:  # the default container
             parts = ["CN=Computers"]
     if not (domain and parts) or re.search(r"\\\w|>", text):
-        reader.warn(
-            f"“{text}” does not give the unit's full path. Use the format "
-            "“corp.contoso.com/Servers” or “OU=Servers,DC=corp,DC=contoso,DC=com”."
+        raise IncompleteUnitError(
+            "does not give the unit's full path. Use the format "
+            "“corp.contoso.com/Servers” or “OU=Servers,DC=corp,DC=contoso,DC=com”"
         )
-        return text
     return ",".join([*parts, *(f"DC={label}" for label in domain.split("."))])

@@ -5,12 +5,14 @@ from collections.abc import Callable, Iterator, Sequence
 from django.http import QueryDict
 from django.utils.functional import cached_property
 
+from planner.core.assumptions import is_assumed
 from planner.core.create_referenced import create_referenced
-from planner.core.paths import part_at, path
+from planner.core.paths import part_at, path, replace_at
 from planner.core.plan import Plan
 from planner.core.references import ReferenceFault, reference_faults
 from planner.core.renaming import canonical
 from planner.core.subject_labels import position_text
+from planner.designer.questions.name_texts import IncompleteUnitError, read_unit
 from planner.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import sentence
 from planner.web.forms.part_form import PartForm
@@ -29,6 +31,7 @@ from planner.web.grid.page_grid import PageGrid
 from planner.web.grid.page_table import PageError, errors_of_form
 
 NEW_ITEM = "\n"  # stands for the name in the path of an item that is not saved yet
+UNIT = ("cluster", "organizational_unit")
 
 
 class ExtraActionError(ValueError):
@@ -157,6 +160,10 @@ class PageForm:
         except ExtraActionError as error:
             self.add_error(str(error))
             return False
+        except IncompleteUnitError as error:
+            for block in self.blocks:
+                block.attach_error(UNIT, str(error))
+            return False
         if exceeded_limit := limit_fault(self.plan, new_plan):
             self.add_error(exceeded_limit)
             return False
@@ -183,6 +190,7 @@ class PageForm:
         plan = self.plan
         for block in self.blocks:
             plan = block.apply_to_plan(plan, self.ref_kind)
+        plan = _with_complete_unit(self.plan, plan)
         for table in self.tables:
             plan = table.apply_to(plan)
         # The cells of one grid still hold the old names of another's rows, so these come last.
@@ -274,3 +282,13 @@ class PageForm:
         not show it.
         """
         return next(filter(None, (table.anchor(subject, missing) for table in self.tables)), None)
+
+
+def _with_complete_unit(before: Plan, plan: Plan) -> Plan:
+    """Complete a changed organizational unit with the domain, which the same page may change."""
+    unit, domain = plan.cluster.organizational_unit, plan.directory.domain
+    if not unit or unit == before.cluster.organizational_unit:
+        return plan
+    is_example = domain == before.directory.domain and is_assumed(before, "directory", "domain")
+    completed: Plan = replace_at(plan, UNIT, read_unit(unit, None if is_example else domain))
+    return completed
