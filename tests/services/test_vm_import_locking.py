@@ -43,7 +43,7 @@ def import_vms(row, alice):
             summary="Imported",
             vm_import=held,
             import_history=(),
-        )
+        ).row
 
     return work
 

@@ -20,4 +20,4 @@ def add_export(*, row, by, inventory, file_name):
         summary="VMs imported",
         upload=upload,
         import_history=joined.import_history,
-    )
+    ).row

@@ -1,6 +1,8 @@
 """Views that copy or remove an item in one of a plan section's lists."""
 
 from collections.abc import Callable
+from functools import partial
+from typing import TypeVar
 from uuid import UUID
 
 from django.contrib import messages
@@ -22,6 +24,8 @@ from planner.web.grid.sections import PlanSection
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version
+
+T = TypeVar("T")
 
 
 @plan_page
@@ -98,9 +102,14 @@ def save_from_button(
     ``summary`` describes the new revision, and ``save`` is the function that stores it. If the save
     conflicts with another change, show an error message and return None.
     """
+    return try_saving(request, opened, partial(save, plan=plan, summary=summary))
+
+
+def try_saving(request: PageRequest, opened: OpenedPlan, save: Callable[..., T]) -> T | None:
+    """Call ``save`` with the row, the posted version and the user, or report a conflict."""
     version = read_version(request, opened.row)
     try:
-        return save(row=opened.row, plan=plan, version=version, by=request.user, summary=summary)
+        return save(row=opened.row, version=version, by=request.user)
     except StaleSaveError as error:
         other_author = error.by or "someone"
         messages.error(
