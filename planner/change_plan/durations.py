@@ -5,7 +5,7 @@ from math import ceil
 from planner.change_plan import work as kinds
 from planner.change_plan.effect import Effect
 from planner.core.plan import Plan
-from planner.core.vms import total_load
+from planner.core.vms import disks_by_volume, total_load
 
 ROUNDED_TO = 30
 MINUTES = {
@@ -56,6 +56,7 @@ BASE_ACTIVITIES: dict[kinds.Kind, str] = {
     "full_validation": "Validate",
     "validate": "Validate",
 }
+FIXED_AT_CREATION = ("storage/volumes/*/resiliency", "storage/volumes/*/file_system")
 MAX_TIMED_SHUTDOWNS = 24  # Any more VMs are shut down in parallel.
 
 
@@ -95,7 +96,21 @@ def _activities(work: kinds.Work, cluster: Plan) -> Activities:
             activities["Install a new node"] = len(cluster.nodes)
         case kinds.Validate():
             activities["Test a switch failure"] = len(work.tested_switches)
+        case kinds.Manual():
+            activities = _recreation_activities(work, cluster)
     return activities
+
+
+def _recreation_activities(work: kinds.Manual, cluster: Plan) -> Activities:
+    """Allow for moving the VMs off each volume that has to be created again."""
+    names = {
+        difference.names[2].casefold()
+        for difference in work.differences
+        if difference.old and difference.is_in(*FIXED_AT_CREATION)
+    }
+    disks = (disk for name in names for disk in disks_by_volume(cluster).get(name, ()))
+    size_gib = sum(vm.count * (disk.size_gib or 0) for vm, disk in disks)
+    return {"Add or extend a volume": len(names), "Copy 1 TiB": size_gib / 1024}
 
 
 def _visit_activities(work: kinds.VisitNode) -> Activities:

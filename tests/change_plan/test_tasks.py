@@ -19,6 +19,7 @@ from planner.designer.planned_changes import (
 )
 from planner.recommendation import recommend
 from tests.change_plan.invariants import assert_sound
+from tests.recommendation.designs import client_cluster
 from tests.support.edits import edited, on_every_node
 from tests.support.running import running_cluster
 
@@ -514,3 +515,12 @@ def test_assumed_edition_is_confirmed_only_before_an_installation():
 
     assert "edition" in assumptions(add_node(sound()))
     assert "edition" not in assumptions(more_memory(sound()))
+
+
+def test_new_resiliency_allows_for_copying_the_vms():
+    storage = "S2D, 6 x 3.84 TB NVMe, two-way mirror"
+    today = client_cluster(nodes=2, vms="8 x 2/8/512", storage=storage)
+
+    (task,) = [task for task in change_plan(recommend(today).plan).tasks if task.kind == "manual"]
+
+    assert task.minutes == 60 + 2 * 15 + 4 * 90
