@@ -102,8 +102,15 @@ def _remove_switch(work: kinds.RemoveSwitch, _after: Plan) -> Wording:
 
 
 @describe.register
-def _cable_array(work: kinds.CableArray, _after: Plan) -> Wording:
+def _cable_array(work: kinds.CableArray, after: Plan) -> Wording:
     first, count = work.ports[0], len(work.ports)
+    if first.old is None and first.new and not first.new.switch and array_cables(after):
+        return Wording(
+            f"Add {_count(count, 'a', 'port')} to {work.array}",
+            f"Install the hardware for {join_names(port.name for port in work.ports)}. Direct "
+            "cables are connected in each node's task.",
+            "Remove the new hardware.",
+        )
     cables = _count(count, "an", "array cable")
     noun = "cable" if count == 1 else "cables"
     if first.old is None:

@@ -524,3 +524,13 @@ def test_new_resiliency_allows_for_copying_the_vms():
     (task,) = [task for task in change_plan(recommend(today).plan).tasks if task.kind == "manual"]
 
     assert task.minutes == 60 + 2 * 15 + 4 * 90
+
+
+def test_second_sas_controller_takes_over_existing_cables():
+    today = client_cluster(nodes=2, storage="SAS, 9 TB, 1 controller")
+
+    advice = recommend(today)
+
+    assert len(array_cables(advice.plan)) == len(array_cables(today)) == 4
+    assert "needs no new ones" in advice.changes[0].actions[-1]
+    assert change_plan(advice.plan).tasks[1].title == "Add four ports to SAN01"

@@ -48,6 +48,7 @@ NAS_VENDORS = re.compile(
     r"\b(?:synology|qnap|netgear|buffalo|asustor|terramaster)\b", re.IGNORECASE
 )
 NAS_LIMIT = "This kind of NAS cannot take a second controller."
+MOVED_CABLES = "Half of each node's storage cables move to it, so it needs no new ones."
 PATH_RULES = (
     "paths.single-path",
     "paths.one-card",
@@ -204,6 +205,8 @@ def _add_second_controller(storage_types: Sequence[str], plan: Plan) -> Outcome 
             actions=(*change.actions, "Ask the vendor whether the array must be shut down for it."),
             alternative="If this model cannot take one, the array must be replaced.",
         )
+        if has_direct_hbas(plan) and all(len(storage_hbas(plan, node)) > 1 for node in plan.nodes):
+            change = replace(change, actions=(*change.actions, MOVED_CABLES))
     return cabled_plan, change
 
 
