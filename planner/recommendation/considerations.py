@@ -15,6 +15,7 @@ from planner.core.labels import version_name
 from planner.core.ownership import added_cards, with_ownership
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
+from planner.recommendation.costs import is_datacenter_cheaper
 from planner.recommendation.remedies.draft_ports import connections_for
 from planner.recommendation.remedies.new_parts import owned_names
 from planner.recommendation.remedies.windows_version import END_OF_SUPPORT_RULES
@@ -58,6 +59,13 @@ class Consideration(NamedTuple):
     is_decisive: bool = False
 
 
+CHEAPER_EDITION = Consideration(
+    "Datacenter edition would cost less",
+    "The plan keeps Standard edition, which licenses all of a node's cores again for every two "
+    "Windows VMs. Unless the client already has those licenses, order Datacenter instead.",
+)
+
+
 def considerations(report: Report, *, has_purchases: bool = False) -> tuple[Consideration, ...]:
     """Return the points to raise about a plan that has the recommended changes. A lab has none."""
     plan = report.plan
@@ -76,6 +84,8 @@ def considerations(report: Report, *, has_purchases: bool = False) -> tuple[Cons
         points.append(_outgrown_sas(plan, findings["sas.unconnected-hbas"][0]))
     points += _network_speed(plan)
     points += _reused_pool_servers(plan)
+    if has_purchases and is_datacenter_cheaper(plan):
+        points.append(CHEAPER_EDITION)
     for rule in NOTABLE_RULES:
         if advice := [found for found in findings.get(rule, ()) if found.level is Level.ADVICE]:
             first = advice[0]

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from planner.core.added_parts import cards_of
+from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.formatting import gib_to_tb
 from planner.core.ownership import added_cards, with_ownership
@@ -45,14 +46,24 @@ def cost(plan: Plan) -> float:
 
 
 def with_cheaper_edition(plan: Plan) -> Plan:
-    """Return the plan with Datacenter if the Standard licenses to buy cost at least as much."""
+    """Return the plan with Datacenter if that is cheaper, unless Standard was entered."""
+    is_open = is_assumed(plan, "edition") and not any(node.edition for node in plan.nodes)
+    return _with_datacenter(plan) if is_open and is_datacenter_cheaper(plan) else plan
+
+
+def is_datacenter_cheaper(plan: Plan) -> bool:
+    """Return whether the plan buys Standard licenses that cost at least as much as Datacenter."""
     if any(plan.edition_of(node) != "standard" for node in plan.nodes):
-        return plan
+        return False
     pieces = single_licenses(plan)
     if not any(map(is_pack, pieces)) or any(piece.lacks for piece in pieces):
-        return plan
-    datacenter = with_value(replace(plan, edition="datacenter"), "nodes/*/edition", None)
-    return datacenter if _total_license_cost(datacenter) <= _total_license_cost(plan) else plan
+        return False
+    return _total_license_cost(_with_datacenter(plan)) <= _total_license_cost(plan)
+
+
+@once_per_plan
+def _with_datacenter(plan: Plan) -> Plan:
+    return with_value(replace(plan, edition="datacenter"), "nodes/*/edition", None)
 
 
 def _total_license_cost(plan: Plan) -> float:

@@ -98,7 +98,13 @@ def controller_premises(original: Plan, before: Plan, after: Plan) -> Iterator[P
 
 
 def edition_premises(original: Plan, before: Plan, after: Plan) -> Iterator[Premise]:
-    """Point out licenses whose number depends on the assumed edition of a running cluster."""
+    """Point out licenses that depend on an assumed edition."""
+    if before.edition != after.edition and is_assumed(original, "edition"):
+        text = (
+            "The edition was not entered, so this uses the cheaper one. Enter Standard to keep it."
+        )
+        yield Premise(text, "Confirm the edition", "", "edition")
+        return
     is_guess = original.is_existing and is_assumed(original, "edition")
     old_count, new_count = (sum(license_pieces(plan).values()) for plan in (before, after))
     if is_guess and original.edition == "standard" and new_count > old_count:

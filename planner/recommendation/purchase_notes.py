@@ -3,12 +3,14 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from planner.core.baseline import retired_devices
 from planner.core.plan import VERSIONS, Plan
 from planner.offers.licenses import MAX_STANDARD_SETS, is_pack, license_pieces
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.remedies.capacity import MEMORY_RULES, PROCESSOR_RULES
 from planner.recommendation.remedies.new_parts import NO_SLOT
 from planner.rules import Finding
+from planner.schema import Node
 
 
 def purchase_notes(
@@ -38,7 +40,12 @@ def _license_notes(before: Plan, after: Plan) -> Iterator[str]:
         if not after.is_existing:
             yield "These licenses replace those in the order."
         return
-    if after.edition == "standard":
+    if _retired_servers(after) > _retired_servers(before):
+        yield (
+            "The licenses are listed because OEM licenses stay with the old server. If the client "
+            "has volume licenses, reassign them, and buy only what they do not cover."
+        )
+    elif after.edition == "standard":
         old_cores, new_cores = (
             sum(node.processor.cores or 0 for node in plan.nodes) for plan in (before, after)
         )
@@ -52,3 +59,7 @@ def _license_notes(before: Plan, after: Plan) -> Iterator[str]:
         yield "Windows Server is licensed by the physical core, so new cores need licenses."
     if after.windows_server != VERSIONS[-1]:
         yield "Buy licenses for the current version, and use their downgrade rights."
+
+
+def _retired_servers(plan: Plan) -> int:
+    return sum(isinstance(device, Node) for device in retired_devices(plan))

@@ -6,6 +6,7 @@ from itertools import product
 
 import pytest
 
+from planner.core.assumptions import assume
 from planner.core.baseline import start_change
 from planner.core.paths import with_value
 from planner.designer.node_copies import with_node_count
@@ -108,6 +109,7 @@ def test_less_downtime_breaks_a_tie(monkeypatch):
 def test_change_buys_its_licenses_in_the_cheaper_edition(small_vms, edition):
     vms = f"2 x 8/384/200; {small_vms} x 1/8/100"
     plan = client_cluster(scenario=None, nodes=4, windows_server="2025 standard", vms=vms)
+    plan = assume(plan, {"edition": ["edition"]})
 
     advice = recommend(plan)
 
@@ -126,3 +128,20 @@ def test_change_that_needs_no_licenses_keeps_the_edition():
     advice = recommend(plan)
 
     assert (len(advice.changes), advice.plan.edition) == (1, "standard")
+
+
+def test_entered_edition_stays_and_the_cheaper_one_is_pointed_out():
+    vms = "2 x 8/384/200; 20 x 1/8/100"
+
+    advice = recommend(
+        client_cluster(nodes=4, windows_server="2025 standard", vms=vms, scenario=None)
+    )
+
+    assert advice.plan.edition == "standard"
+    assert advice.considerations[0].title == "Datacenter edition would cost less"
+
+
+def test_replacement_says_when_its_licenses_can_be_saved():
+    (change,) = recommend(client_cluster(certification="server not certified")).changes
+
+    assert "reassign them" in change.purchase_notes[0]
