@@ -16,14 +16,15 @@ from planner.core.ownership import added_cards, with_ownership
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
 from planner.recommendation.costs import is_datacenter_cheaper
+from planner.recommendation.goals import EXTENDED_SUPPORT
 from planner.recommendation.remedies.draft_ports import connections_for
 from planner.recommendation.remedies.new_parts import owned_names
+from planner.recommendation.remedies.storage_paths import max_sas_nodes
 from planner.recommendation.remedies.windows_version import END_OF_SUPPORT_RULES
 from planner.recommendation.server_age import old_servers
 from planner.rules import Finding, Level, Report
 
 LATEST = version_name(VERSIONS[-1])
-EXTENDED_SUPPORT = "lifecycle.in-extended-support"
 SECONDS_PER_GIB = 8.6  # at 1 Gbit/s
 # The recommendations about availability, support or the hardware to buy, the weightiest first.
 NOTABLE_RULES = (
@@ -156,7 +157,7 @@ def _age(plan: Plan) -> Iterator[Consideration]:
 
 
 def _outgrown_sas(plan: Plan, finding: Finding) -> Consideration:
-    max_nodes = sum(len(array.ports) for array in plan.arrays_of("sas")) // 2
+    max_nodes = max_sas_nodes(plan)
     verb = "Move to" if owned_names(plan) & {a.name for a in plan.storage.arrays} else "Order"
     text = (
         f"{finding.message} Each node needs a cable to both controllers. Use an array with two "

@@ -10,6 +10,13 @@ from planner.core.plan import Plan
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.trial import Trial, fault_key
 
+WITHOUT_MIRROR = (
+    "With one array, losing its room stops all VMs, so we recommend no further purchase for the "
+    "second room. The next best choice is to run all nodes beside the array, and use Hyper-V "
+    "Replica to a standalone host in the other room. Failover is then manual, and loses the "
+    "changes since the last replication."
+)
+
 
 class DeclinedChange(NamedTuple):
     key: str
@@ -34,6 +41,8 @@ def describe_declined(
     first_choices: Collection[str],
 ) -> DeclinedChange:
     """Say what became of a change's faults. ``first_choices`` are the original advice's titles."""
+    if declined.key == "mirror-array":
+        return DeclinedChange(declined.key, declined.title, WITHOUT_MIRROR)
     faults = [fault_key(fault) for fault in declined.resolves]
     substitutes = [
         lower_first(change.title)

@@ -7,13 +7,13 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from planner.change_plan import change_plan
-from planner.core.baseline import devices
 from planner.core.faults import check_choice
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.considerations import Consideration, considerations
 from planner.recommendation.declining import DeclinedChange, describe_declined
+from planner.recommendation.goals import is_order
 from planner.recommendation.trial import Trial, fault_key
 from planner.rules import Finding, Report
 from planner.rules.problems import Problem, problems
@@ -51,10 +51,7 @@ class Recommendation:
     def notes(self) -> tuple[str, ...]:
         """Return what the reader should know about the changes as a whole."""
         notes = []
-        is_order = not self.plan.is_existing and not any(
-            device.owned for device in devices(self._before.plan)
-        )
-        if is_order and self._has_purchases:
+        if is_order(self._before.plan) and self._has_purchases:
             notes.append(CHANGED_ORDER)
         if self.stopped_early:
             notes.append(STOPPED_EARLY)

@@ -19,6 +19,7 @@ from planner.recommendation.completion import (
 )
 from planner.recommendation.declining import with_declined
 from planner.recommendation.explanation import explain_changes
+from planner.recommendation.goals import goals_for
 from planner.recommendation.remedies import CHANGE_KEYS, all_remedies
 from planner.recommendation.result import Recommendation
 from planner.recommendation.solutions import Search
@@ -69,6 +70,9 @@ def recommend(
 
 
 def _advise(plan: Plan, start: Trial, others: Sequence[Plan]) -> Recommendation:
+    goals = goals_for(start.report, start.declined)
+    if goals != start.goals:
+        start = replace(start.without_cache(), goals=goals)
     search = Search(start, all_remedies(others, start.declined), _check_limit(plan))
     solution = search.best_solution()
     changes = explain_changes(plan, start, solution.trial, solution.purposes)

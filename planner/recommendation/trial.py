@@ -1,7 +1,7 @@
 """Applies steps to a plan, and checks the result.
 
 A *fault* is a blocker, an unsupported finding or a risk that the user has not accepted. A volume
-that will fill up counts too.
+that will fill up counts too, and ``goals`` has the exceptions.
 """
 
 from __future__ import annotations
@@ -15,14 +15,14 @@ from typing import NamedTuple
 from planner.core.plan import Plan
 from planner.offers.purchases import Purchase, purchases_by_step
 from planner.recommendation.change import RecommendedChange, Step
-from planner.recommendation.urgency import needs_change
+from planner.recommendation.goals import Goals
 from planner.rules import Finding, Level, Report
 from planner.rules.report import FAULTS
 
 REPLACEMENTS = frozenset({"replace-servers", "replace-array"})
 UPGRADES = frozenset((
     "memory", "processors", "ports", "port-layout", "hba", "controller", "space", "larger-drives",
-    "cache", "replace-cards",
+    "cache", "replace-cards", "numa-memory", "rdma",
 ))  # fmt: skip
 # Once a purchase is declined, what can be done without it gets a key of its own.
 KEYS_WITHOUT_PURCHASE = {"ports": "port-layout", "space": "extend-volumes"}
@@ -64,6 +64,7 @@ class Trial:
     check: Callable[[Plan], Report]
     complete: Callable[[Plan, Plan], Plan]  # takes the plan before and after a step
     declined: Collection[str] = ()  # the keys of the changes that must not be made
+    goals: Goals = field(default_factory=Goals)
     accepted_at_start: frozenset[FaultKey] | None = None  # None in the first trial
     steps: dict[Step, RecommendedChange] = field(default_factory=dict)
     earlier_plans: tuple[Plan, ...] = ()  # the plan before each change
@@ -164,7 +165,7 @@ class Trial:
         return {
             fault_key(finding): finding
             for finding in self.report.findings
-            if needs_change(self.report.judged, finding)
+            if self.goals.include(self.report.judged, finding)
             and fault_key(finding) not in self._accepted_keys
         }
 

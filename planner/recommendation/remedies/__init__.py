@@ -21,6 +21,7 @@ from planner.rules.fixes import FIXES
 
 CHANGE_KEYS = (
     "memory",
+    "numa-memory",
     "processors",
     "nodes",
     "remove-nodes",
@@ -45,6 +46,7 @@ CHANGE_KEYS = (
     "replace-array",
     "windows-version",
     "network-speed",
+    "rdma",
     "witness",
     "mirror-array",
     "route",
@@ -64,5 +66,6 @@ def all_remedies(others: Sequence[Plan], declined: Collection[str]) -> tuple[Rem
         *network.remedies(others, declined),
         rooms.balance_remedy(others),
         capacity.remedy(others, declined),
+        capacity.NUMA_REMEDY,
         space.remedy(others, declined),
     )

@@ -24,6 +24,7 @@ from planner.recommendation.change import (
     apply_steps,
 )
 from planner.recommendation.costs import cost
+from planner.recommendation.goals import SPANS_NUMA_NODES, is_production_order
 from planner.recommendation.remedies.added_nodes import add_nodes, addable_counts, is_switchless
 from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.remedies.new_parts import (
@@ -126,6 +127,8 @@ def _upgrades(plan: Plan, rules: set[str], declined: Collection[str]) -> Iterato
     memory_steps = [] if "memory" in declined else _memory_steps(plan)
     plan = apply_steps(plan, processors)
     memory = _first_sufficient(plan, memory_steps, rules.difference(PROCESSOR_RULES))
+    if memory and "numa-memory" not in declined and _fit_numa_nodes(apply_steps(plan, memory)):
+        memory = [_fit_numa_nodes]
     if memory is not None:
         yield [*memory, *processors]
 
@@ -177,6 +180,30 @@ def _add_memory(size_gib: float, plan: Plan) -> Outcome | None:
     new_plan = change_items(plan, "nodes/*", added_gib, memory_gib=size_gib)
     return new_plan, server_change(
         plan, added_gib, change, ordered_with=f"{gib(size_gib)} of memory"
+    )
+
+
+def _fit_numa_nodes(plan: Plan) -> Outcome | None:
+    """Order enough memory for the largest VM to fit in one NUMA node, beside the host's own."""
+    is_accepted = any(finding.rule == SPANS_NUMA_NODES for finding in plan.accepted)
+    if is_accepted or "memory" in plan.declined_changes or not is_production_order(plan):
+        return None
+    vm_gib = max((vm.memory_gib or 0 for vm in plan.vms), default=0)
+    needed_gib = vm_gib * max(node.numa_nodes or 0 for node in plan.nodes)
+    size_gib = next((size for size in MEMORY_GIB if needed_gib < size <= USUAL_MAX_GIB), None)
+    is_spanning = needed_gib > max(vm_gib, *(node.memory_gib or 0 for node in plan.nodes))
+    outcome = _add_memory(size_gib, plan) if size_gib and is_spanning else None
+    if outcome is None:
+        return None
+    new_plan, change = outcome
+    return new_plan, replace(
+        change,
+        key="numa-memory",
+        alternative=(
+            f"This size keeps the largest VM's {gib(vm_gib)} within one NUMA node. Less may do if "
+            "its applications are NUMA-aware."
+        ),
+        objection="VMs may span NUMA nodes",
     )
 
 
@@ -239,3 +266,6 @@ def remedy(others: Sequence[Plan], declined: Collection[str]) -> Remedy:
     """Return the remedy. Its new nodes avoid the names in ``others``, the neighboring clusters."""
     rules = (*MEMORY_RULES, *PROCESSOR_RULES, *NODE_RULES, *FITTING_RULES)
     return Remedy(rules, partial(_options, others, declined), has_competing_options=True)
+
+
+NUMA_REMEDY = Remedy((SPANS_NUMA_NODES,), lambda *_: [[_fit_numa_nodes]])

@@ -2,12 +2,13 @@
 
 from dataclasses import replace
 
-from planner.core.baseline import devices
 from planner.core.formatting import gbps
-from planner.core.paths import with_value
+from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
 from planner.recommendation.change import Outcome, RecommendedChange, Step
+from planner.recommendation.goals import is_production_order
+from planner.recommendation.remedies.new_parts import to_buy
 from planner.recommendation.remedies.replacement import current_nics
 from planner.recommendation.remedies.rewiring import POOL_NIC
 from planner.schema import Nic
@@ -18,11 +19,11 @@ def is_slow_order(plan: Plan) -> bool:
 
     For Storage Spaces Direct, a port below the recommended speed is fast only if it has RDMA.
     """
-    if plan.is_existing or plan.environment == "lab" or not at_least(plan.oldest_version, "2016"):
+    if not is_production_order(plan) or not at_least(plan.oldest_version, "2016"):
         return False
     nics = [nic for node in plan.nodes for nic in node.nics]
     are_slow = all(_is_slow(plan, nic) and not nic.port for nic in nics)
-    return bool(nics) and are_slow and not any(device.owned for device in devices(plan))
+    return bool(nics) and are_slow
 
 
 def _is_slow(plan: Plan, nic: Nic) -> bool:
@@ -70,4 +71,23 @@ def with_fast_ports(add_switch: Step, plan: Plan) -> Outcome | None:
         title=f"{speed.title}, and add a second switch",
         actions=(*speed.actions, *switch.actions),
         parts=(*switch.parts, *speed.parts),
+    )
+
+
+def order_rdma(plan: Plan) -> Outcome | None:
+    """Give a pool's fast ports RDMA. If it has no others, the whole network changes."""
+    if is_slow_order(plan) or not is_production_order(plan):
+        return order_fast_ports(plan)
+
+    def with_rdma(_: Names, nic: Nic) -> Nic:
+        if nic.rdma != "none" or nic.port or (nic.speed_gbps or 0) < FAST_GBPS:
+            return nic
+        return replace(to_buy(nic, same_model=False), rdma=POOL_NIC.rdma)
+
+    return map_parts(plan, "nodes/*/nics/*", with_rdma), RecommendedChange(
+        key="rdma",
+        title="Order the network cards with RDMA",
+        actions=("They replace those in the order. iWARP needs no switch configuration.",),
+        parts=tuple(("nodes", node.name) for node in plan.nodes),
+        objection="The cards must stay",
     )

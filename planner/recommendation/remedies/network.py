@@ -7,9 +7,11 @@ from itertools import chain, takewhile
 from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy, apply_steps
+from planner.recommendation.goals import NO_RDMA
 from planner.recommendation.remedies.fast_order import (
     is_slow_order,
     order_fast_ports,
+    order_rdma,
     with_fast_ports,
 )
 from planner.recommendation.remedies.layout import with_live_migration_on
@@ -125,5 +127,6 @@ def remedies(others: Sequence[Plan], declined: Collection[str]) -> tuple[Remedy,
     """Return the remedies. ``others`` are the project's other clusters."""
     return (
         Remedy((*SWITCH_RULES, *PORT_RULES), partial(_options, others, declined)),
+        Remedy((NO_RDMA,), lambda *_: [[order_rdma]]),
         Remedy(("roles.live-migration-beside-vms",), _live_migration_options),
     )

@@ -26,6 +26,8 @@ from planner.designer.stages import cable_ends
 from planner.offers.adapter_materials import ONBOARD
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.costs import card_cost
+from planner.recommendation.goals import has_two_ports_with_iscsi
+from planner.recommendation.remedies.draft_ports import connections_for
 from planner.recommendation.remedies.layout import (
     fast_migration_layout,
     redundant_layout,
@@ -54,6 +56,14 @@ SPREADS = (  # from the most robust to the least
 MAX_FOUR_PORT_GBPS = 25
 # What the rules recommend for Storage Spaces Direct. iWARP needs no switch configuration.
 POOL_NIC = Nic(name="NIC", speed_gbps=25, rdma="iwarp", sr_iov=False)
+SHARED_ISCSI = (
+    "This is a compromise: a node survives the loss of a port or cable, but iSCSI shares the team "
+    "with other traffic, which remains a risk. A card with four ports would avoid that."
+)
+PIN_ISCSI = (
+    "Map each iSCSI virtual NIC to its own team member with Set-VMNetworkAdapterTeamMapping, and "
+    "confirm that the array's vendor supports iSCSI over SET."
+)
 
 
 class NewCard(NamedTuple):
@@ -120,6 +130,11 @@ class Rewiring:
             )
             change = server_change(plan, names, change, ordered_with=f"{cards} in addition")
         actions = (*change.actions, *speed_questions(plan, new_plan), *cautions(plan, new_plan))
+        teams = (connection.team for connection in connections_for(new_plan, "iscsi"))
+        if has_two_ports_with_iscsi(new_plan) and any(
+            team and team.kind == "set" for team in teams
+        ):
+            return replace(change, actions=(*actions, PIN_ISCSI), alternative=SHARED_ISCSI)
         return replace(change, actions=actions)
 
     def rewire_nodes(self, plan: Plan, draft: Plan) -> tuple[Node, ...] | None:
@@ -193,7 +208,7 @@ def shared_port_rewirings(plan: Plan, others: Sequence[Plan]) -> Iterator[Rewiri
     if at_least(plan.oldest_version, "2016"):
         converged = _convergence_levels(plan)[-1] | STORAGE
         draft_layout = partial(
-            _draft_layout, converged=converged, others=others, isolates_iscsi=False
+            _draft_layout, converged=converged, others=others, isolates_iscsi=True
         )
         for team_cards in (2, 1):
             yield Rewiring((), Spread(team_cards, storage_cards=1), draft_layout)

@@ -31,6 +31,7 @@ def _add_mirror(others: Sequence[Plan], plan: Plan) -> Outcome | None:
             "Order the replication license, and run the vendor's mediator outside both rooms.",
         ),
         parts=(("storage", "arrays", mirror.name),),
+        objection="A second array is not possible",
     )
 
 

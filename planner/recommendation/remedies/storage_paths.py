@@ -34,7 +34,7 @@ from planner.recommendation.remedies.new_parts import (
     to_buy,
 )
 from planner.recommendation.remedies.redundant_ports import partner_of
-from planner.recommendation.remedies.replacement import replace_arrays
+from planner.recommendation.remedies.replacement import can_remove, remove_nodes, replace_arrays
 from planner.recommendation.remedies.switches import add_partner_switches, spread_cables
 from planner.rules import Finding
 from planner.schema import ArrayPort, Hba, Node
@@ -107,6 +107,31 @@ def _file_server_options(
     yield [partial(replace_arrays, faults, "a redundant file server"), second_server]
     if owned_names(plan).isdisjoint(array.name for array in plan.arrays_of("smb")):
         yield [second_server]  # It is already being replaced.
+
+
+def max_sas_nodes(plan: Plan) -> int:
+    """Return how many nodes can have two cables to the SAS storage."""
+    return sum(len(array.ports) for array in plan.arrays_of("sas")) // 2
+
+
+def _fewer_node_options(plan: Plan, _: Sequence[Finding]) -> Iterator[Option]:
+    """Yield orders that a SAS array can connect. The search then sizes the remaining nodes."""
+    for count in (max_sas_nodes(plan), max_sas_nodes(plan) - 1):
+        surplus = [node.name for node in plan.nodes[count:]]
+        if surplus and owned_names(plan).isdisjoint(surplus) and can_remove(plan, surplus):
+            yield [partial(_leave_out_sas_nodes, surplus)]
+
+
+def _leave_out_sas_nodes(names: Sequence[str], plan: Plan) -> Outcome | None:
+    outcome = remove_nodes(names, plan)
+    cabled_plan = with_direct_cables(plan, outcome[0]) if outcome else None
+    if not (outcome and cabled_plan):
+        return None
+    alternative = (
+        f"The array connects at most {max_sas_nodes(plan)} nodes to both controllers. For more, "
+        "order iSCSI or Fibre Channel storage."
+    )
+    return cabled_plan, replace(outcome[1], alternative=alternative)
 
 
 def with_mpio(plan: Plan) -> Plan:
@@ -248,5 +273,6 @@ def remedies(others: Sequence[Plan], declined: Collection[str]) -> tuple[Remedy,
     """Return the remedies. ``others`` are the project's other clusters."""
     return (
         Remedy(("smb.single-server",), partial(_file_server_options, declined)),
+        Remedy(("sas.unconnected-hbas",), _fewer_node_options, has_competing_options=True),
         Remedy(PATH_RULES, partial(_options, others, declined)),
     )

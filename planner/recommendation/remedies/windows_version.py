@@ -11,6 +11,7 @@ from planner.core.paths import with_value
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.designer.teaming import TEAMINGS
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
+from planner.recommendation.goals import EXTENDED_SUPPORT
 from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.server_age import old_servers
 from planner.rules import Finding
@@ -47,4 +48,4 @@ def _use_version(version: Version, plan: Plan) -> Outcome:
     )
 
 
-REMEDY = Remedy(END_OF_SUPPORT_RULES, _options)
+REMEDY = Remedy((*END_OF_SUPPORT_RULES, EXTENDED_SUPPORT), _options)
