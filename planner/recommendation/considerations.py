@@ -17,14 +17,15 @@ from planner.core.plan import VERSIONS, Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
 from planner.recommendation.costs import is_datacenter_cheaper
 from planner.recommendation.goals import EXTENDED_SUPPORT
-from planner.recommendation.remedies.draft_ports import connections_for
 from planner.recommendation.remedies.new_parts import owned_names
 from planner.recommendation.remedies.storage_paths import max_sas_nodes
+from planner.recommendation.remedies.switch_speeds import slow_speed
 from planner.recommendation.remedies.windows_version import END_OF_SUPPORT_RULES
-from planner.recommendation.server_age import old_servers
+from planner.recommendation.server_age import age_text, old_servers
 from planner.rules import Finding, Level, Report
 
 LATEST = version_name(VERSIONS[-1])
+RENEWAL_KEYS = frozenset({"replace-cluster", "replace-servers", "windows-version"})
 SECONDS_PER_GIB = 8.6  # at 1 Gbit/s
 # The recommendations about availability, support or the hardware to buy, the weightiest first.
 NOTABLE_RULES = (
@@ -81,6 +82,8 @@ def considerations(report: Report, *, has_purchases: bool = False) -> tuple[Cons
     points = [_end_of_support(plan, expiry, has_purchases)] if expiry else list(_age(plan))
     if not plan.is_existing and EXTENDED_SUPPORT in findings and not points:
         points.append(_short_support(findings.pop(EXTENDED_SUPPORT)[0]))
+    if not RENEWAL_KEYS.isdisjoint(plan.declined_changes):  # The client has already decided.
+        points = [point._replace(is_decisive=False) for point in points]
     if "sas.unconnected-hbas" in findings:
         points.append(_outgrown_sas(plan, findings["sas.unconnected-hbas"][0]))
     points += _network_speed(plan)
@@ -100,7 +103,7 @@ def _end_of_support(plan: Plan, finding: Finding, has_purchases: bool) -> Consid
     old_names = old_servers(plan)
     sentences = [finding.message]
     if old_names:
-        sentences.append(_age_text(old_names))
+        sentences.append(age_text(old_names))
     if not plan.is_existing:
         title = f"Design this cluster for {LATEST} instead"
         sentences.append("Use hardware that is certified for the new version.")
@@ -134,11 +137,6 @@ def _short_support(finding: Finding) -> Consideration:
     return Consideration(f"Build the cluster on {LATEST} instead", text, is_decisive=True)
 
 
-def _age_text(names: list[str]) -> str:
-    verb = "belongs" if len(names) == 1 else "belong"
-    return f"{names_text(names)} {verb} to a server generation from 2016 or earlier."
-
-
 def _age(plan: Plan) -> Iterator[Consideration]:
     if not (names := old_servers(plan)):
         return
@@ -150,7 +148,7 @@ def _age(plan: Plan) -> Iterator[Consideration]:
     if len(plan.nodes) - len(names) >= 2:
         advice += " If the other nodes can carry the load after a failure, do without it instead."
     text = (
-        f"{_age_text(names)} Expect neither firmware updates nor vendor support for {LATEST}. "
+        f"{age_text(names)} Expect neither firmware updates nor vendor support for {LATEST}. "
         f"{advice}"
     )
     yield Consideration(title, text, is_decisive=True)
@@ -168,35 +166,25 @@ def _outgrown_sas(plan: Plan, finding: Finding) -> Consideration:
     return Consideration(f"{verb} iSCSI or Fibre Channel storage instead", text, is_decisive=True)
 
 
-def _slow_speed(plan: Plan, *purposes: str) -> float | None:
-    """Return the speed of the fastest port for some traffic, if that is known to be slow."""
-    speeds = [
-        nic.speed_gbps or FAST_GBPS
-        for purpose in purposes
-        for connection in connections_for(plan, purpose)
-        for nic in connection.nics
-    ]
-    return max(speeds) if speeds and max(speeds) < FAST_GBPS else None
-
-
 def _network_speed(plan: Plan) -> Iterator[Consideration]:
     if not at_least(plan.oldest_version, "2016"):  # The advice is then a new design anyway.
         return
     fast = gbps(FAST_GBPS)
-    if speed := _slow_speed(plan, "iscsi", "smb"):
+    if speed := slow_speed(plan, "iscsi", "smb"):
         text = (
             f"Each storage path runs at {gbps(speed)}, so all VMs on a node share at most "
             f"{speed * 125:.0f} MB/s per path. Quote {fast} as a whole: two switches, two two-port "
             "cards in each node, and matching ports on the storage."
         )
-        if is_extended := _buys_network(plan):
+        is_open = "network-speed" not in plan.declined_changes
+        if is_extended := is_open and _buys_network(plan):
             text += (
                 " That takes the place of the slower switches and cards listed, which are the "
-                f"minimum on a tight budget. Even then, choose switches that support {fast}."
+                "minimum on a tight budget."
             )
-        is_decisive = is_extended or not plan.is_existing
+        is_decisive = is_extended or (is_open and not plan.is_existing)
         yield Consideration(f"Move the network to {fast}", text, is_decisive)
-    elif speed := _slow_speed(plan, "live_migration"):
+    elif speed := slow_speed(plan, "live_migration"):
         memory_gib = max(node.memory_gib or 0 for node in plan.nodes)
         text = f"Give it ports of at least {fast}, with switch ports to match."
         if memory_gib and "memory" not in guessed_topics(plan):

@@ -25,7 +25,7 @@ from planner.recommendation.premises import (
 )
 from planner.recommendation.purchase_notes import purchase_notes
 from planner.recommendation.remedies.space import MIRROR_RULES
-from planner.recommendation.trial import Trial, fault_key
+from planner.recommendation.trial import UPGRADES, Trial, fault_key
 from planner.recommendation.urgency import has_assumed_growth
 from planner.rules import Finding
 from planner.rules.causes import CARDS
@@ -55,7 +55,8 @@ def explain_changes(
     for step in final.changes:
         # A step may only prevent a side effect of others. It is then credited with its option's
         # work.
-        purpose = [fault for fault in purposes[step] if fault_key(fault) not in final.faults]
+        addressed = set(map(fault_key, purposes[step]))
+        purpose = [fault for fault in start.faults_not_in(final) if fault_key(fault) in addressed]
         faults = _returning_faults(start, final, trial_without[step]) or purpose
         faults = faults_by_step[step] = faults or start.faults_not_in(final)
         # A new server resolves more than what called for it, but only that is its reason.
@@ -158,7 +159,10 @@ def _prerequisites_first(
         for other in takewhile(lambda earlier: earlier is not step, final.changes):
             change_without_other = trial_without[other].changes.get(step)
             depends_on_other = not _is_same_work(final.changes[step], change_without_other)
-            if depends_on_other:
+            is_sized_for_other = (
+                final.changes[other].key == "remove-nodes" and final.changes[step].key in UPGRADES
+            )
+            if depends_on_other or is_sized_for_other:
                 add(other)
         ordered_steps.append(step)
 

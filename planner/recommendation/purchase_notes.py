@@ -39,6 +39,8 @@ def _license_notes(before: Plan, after: Plan) -> Iterator[str]:
     if (before.windows_server, before.edition) != (after.windows_server, after.edition):
         if not after.is_existing:
             yield "These licenses replace those in the order."
+        elif before.windows_server != after.windows_server:
+            yield "With Software Assurance, the client's present licenses cover the new version."
         return
     if _retired_servers(after) > _retired_servers(before):
         yield (

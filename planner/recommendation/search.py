@@ -12,6 +12,7 @@ from functools import partial
 from planner.core.faults import check_choice
 from planner.core.pending_purchases import as_change
 from planner.core.plan import Plan
+from planner.core.references import reference_faults
 from planner.core.renaming import respell_references
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.completion import (
@@ -21,6 +22,7 @@ from planner.recommendation.declining import with_declined
 from planner.recommendation.explanation import explain_changes
 from planner.recommendation.goals import goals_for
 from planner.recommendation.remedies import CHANGE_KEYS, all_remedies
+from planner.recommendation.renewals import renewals
 from planner.recommendation.result import Recommendation
 from planner.recommendation.solutions import Search
 from planner.recommendation.trial import KEYS_WITHOUT_PURCHASE, Trial
@@ -73,8 +75,21 @@ def _advise(plan: Plan, start: Trial, others: Sequence[Plan]) -> Recommendation:
     goals = goals_for(start.report, start.declined)
     if goals != start.goals:
         start = replace(start.without_cache(), goals=goals)
-    search = Search(start, all_remedies(others, start.declined), _check_limit(plan))
+    search_from = partial(
+        Search, remedies=all_remedies(others, start.declined), check_limit=_check_limit(plan)
+    )
+    search = search_from(start)
     solution = search.best_solution()
+    for step, purpose in renewals(start, solution, others):
+        renewed = start.after([step])
+        if renewed is start or reference_faults(renewed.plan, start.plan):
+            continue
+        rival_search = search_from(renewed)
+        rival = rival_search.best_solution()
+        if rival.trial.improves(start) and rival.trial.severity <= solution.trial.severity:
+            search = rival_search
+            solution = replace(rival, purposes={**rival.purposes, step: purpose})
+            break
     changes = explain_changes(plan, start, solution.trial, solution.purposes)
     return Recommendation(start.without_cache(), solution.trial, changes, search.stopped_early)
 

@@ -12,7 +12,7 @@ from itertools import islice, tee
 from planner.change_plan import change_plan
 from planner.recommendation.change import Option, Remedy, Step
 from planner.recommendation.completion import is_safe_to_save
-from planner.recommendation.costs import cost, hardware_cost
+from planner.recommendation.costs import cost
 from planner.recommendation.trial import Trial, fault_key
 from planner.rules import Finding, Level
 
@@ -141,16 +141,12 @@ class Search:
     def _without_needless_changes(self, solution: Solution) -> Solution:
         """Drop one change at a time, for as long as that brings no fault back."""
         trial = solution.trial
-        for step in sorted(trial.changes, key=lambda step: not _buys_hardware(trial, step)):
+        steps = [step for step in trial.changes if step not in self.start.steps]
+        for step in sorted(steps, key=lambda step: not trial.buys_hardware(step)):
             shorter = self.start.after(trial.steps_except(step))
             if not shorter.faults_not_in(trial) and _is_acceptable(self.start, shorter):
                 return self._without_needless_changes(replace(solution, trial=shorter))
         return solution
-
-
-def _buys_hardware(trial: Trial, step: Step) -> bool:
-    before, after = trial.plans_around(step)
-    return hardware_cost(after) > hardware_cost(before)
 
 
 def _downtime(trial: Trial) -> tuple[bool, int, int]:

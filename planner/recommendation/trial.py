@@ -15,11 +15,12 @@ from typing import NamedTuple
 from planner.core.plan import Plan
 from planner.offers.purchases import Purchase, purchases_by_step
 from planner.recommendation.change import RecommendedChange, Step
+from planner.recommendation.costs import hardware_cost
 from planner.recommendation.goals import Goals
 from planner.rules import Finding, Level, Report
 from planner.rules.report import FAULTS
 
-REPLACEMENTS = frozenset({"replace-servers", "replace-array"})
+REPLACEMENTS = frozenset({"replace-cluster", "replace-servers", "replace-array"})
 UPGRADES = frozenset((
     "memory", "processors", "ports", "port-layout", "hba", "controller", "space", "larger-drives",
     "cache", "replace-cards", "numa-memory", "rdma",
@@ -108,6 +109,10 @@ class Trial:
         plans = (*self.earlier_plans, self.plan)
         index = list(self.steps).index(step)
         return plans[index], plans[index + 1]
+
+    def buys_hardware(self, step: Step) -> bool:
+        before, after = self.plans_around(step)
+        return hardware_cost(after) > hardware_cost(before)
 
     def without_cache(self) -> Trial:
         """Return a copy that does not keep the further trials in memory."""

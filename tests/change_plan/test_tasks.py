@@ -97,12 +97,12 @@ def test_visit_states_its_check_reason_and_risk(improved):
     )
 
 
-def test_switch_link_carries_two_vlans_only_during_the_work(improved):
+def test_switch_link_carries_a_storage_vlan_only_during_the_work(improved):
     vlans = [
         (vlan.network.vlan, vlan.switches, vlan.first_task) for vlan in improved.temporary_vlans
     ]
 
-    assert vlans == [(12, ("LAN-A", "LAN-B"), 4), (14, ("LAN-A", "LAN-B"), 3)]
+    assert vlans == [(14, ("LAN-A", "LAN-B"), 3)]
 
 
 def test_storage_is_validated_on_the_spare_lun(improved):

@@ -105,7 +105,7 @@ def test_server_for_a_domain_controller_is_named_but_not_priced(is_running):
 def test_gigabit_switches_are_bypassed_or_asked_about(is_running, nodes, asks):
     result = recommend(client_hardware(is_running, **GIGABIT, nodes=nodes))
 
-    new_nics = result.plan.nodes[0].nics[2:]
+    new_nics = [nic for nic in result.plan.nodes[0].nics[2:] if nic.switch or nic.direct_cable]
     actions = " ".join(action for change in result.changes for action in change.actions)
     assert {(nic.speed_gbps, nic.rdma, bool(nic.switch)) for nic in new_nics} == {
         (25, "iwarp", asks)

@@ -3,10 +3,11 @@
 import json
 from pathlib import Path
 
-from planner.recommendation.urgency import needs_change
+from planner.recommendation.goals import Goals
 from planner.rules import check
 from planner.sizing import quick_start
 
+USUAL_GOALS = Goals()
 DRAWN = Path(__file__).parents[1] / "designer" / "designs" / "1-unlike-servers.json"
 
 
@@ -15,8 +16,8 @@ def drawn_design(**changed):
     return quick_start(json.loads(DRAWN.read_text()) | changed)
 
 
-def faults(plan):
-    return {(e.rule.id, e.subject, e.level) for e in check(plan).findings if needs_change(plan, e)}
+def faults(plan, goals=USUAL_GOALS):
+    return {(e.rule.id, e.subject, e.level) for e in check(plan).findings if goals.include(plan, e)}
 
 
 def client_cluster(**changed):

@@ -11,9 +11,10 @@ from planner.core.paths import map_parts
 from planner.core.value_changes import changes
 from planner.recommendation import recommend
 from planner.recommendation.completion import is_safe_to_save
+from planner.recommendation.goals import goals_for
 from planner.recommendation.remedies import CHANGE_KEYS
 from planner.recommendation.trial import REPLACEMENTS, UPGRADES
-from planner.rules import Level
+from planner.rules import Level, check
 from planner.sizing import quick_start
 from tests.designs import DESIGNS
 from tests.recommendation.designs import faults
@@ -34,16 +35,18 @@ EXAMPLES = ("article-2nic-lab", "article-3nic-iscsi", "article-fc", "half-done-2
 def assert_keeps_promises(plan):
     found = recommend(plan)
     new = plan_json.loads(plan_json.dumps(found.plan))
-    before, after, keys = faults(plan), faults(new), {each.key for each in found.changes}
+    goals = goals_for(check(plan), plan.declined_changes)
+    before, after = faults(plan, goals), faults(new, goals)
+    keys = {each.key for each in found.changes}
 
     assert after <= before
     assert keys <= set(CHANGE_KEYS)
-    assert bool(found.remaining) == any(level is not Level.ADVICE for _, _, level in after)
+    assert bool(found.remaining) == any(level is not Level.ADVICE for _, _, level in faults(new))
     for change in found.changes:
         claimed = {(each.rule.id, each.subject, each.level) for each in change.resolves}
         assert claimed
         assert claimed <= before - after
-        assert faults(found.select(keys - {change.key}).plan) - after
+        assert faults(found.select(keys - {change.key}).plan, goals) - after
     assert [(e.name, e.count, e.vcpus, e.memory_gib) for e in new.vms] == [
         (e.name, e.count, e.vcpus, e.memory_gib) for e in plan.vms
     ]

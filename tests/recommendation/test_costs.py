@@ -6,9 +6,9 @@ from itertools import product
 
 import pytest
 
-from planner.core.assumptions import assume
 from planner.core.baseline import start_change
 from planner.core.paths import with_value
+from planner.designer.assumptions import assume
 from planner.designer.node_copies import with_node_count
 from planner.recommendation import recommend, solutions
 from planner.recommendation.costs import COSTS, cost

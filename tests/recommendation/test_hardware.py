@@ -60,7 +60,8 @@ def test_cores_within_the_license_minimum_need_no_license():
 
 
 def test_processors_stay_within_their_generation():
-    (upgrade,) = recommend(client_cluster(server=OLD_SERVER, vms="30 x 4/2/40")).changes
+    plan = client_cluster(server=OLD_SERVER, vms="30 x 4/2/40")
+    (upgrade,) = recommend(plan, declined=["replace-servers"]).changes
     assert "compare it with new servers" in upgrade.alternative
 
     advice = recommend(client_cluster(server=OLD_SERVER, vms="70 x 4/2/40"), declined=["nodes"])

@@ -65,3 +65,35 @@ def test_nested_parity_is_offered_beside_the_mirror_and_can_be_chosen():
     many, few = mirror.purchases[0].quantity, parity.purchases[0].quantity
     assert (parity.key, few < many) == ("nested-parity", True)
     assert f"{few} new drives instead of {many}" in mirror.alternative
+
+
+def test_two_ports_with_iscsi_get_two_paths_and_the_compromise_is_named():
+    ports = {"NIC1": "management, VMs, heartbeat, live migration", "NIC2": "iSCSI"}
+
+    advice = recommend(client_cluster(**TWO_PORTS, ports=ports), declined=["ports"])
+
+    (change,) = advice.changes
+    assert (change.key, change.purchases) == ("port-layout", ())
+    assert "compromise" in change.alternative
+    assert len(advice.plan.networks_for("iscsi")) == 2
+    rules = {finding.rule.id for problem in advice.remaining for finding in problem.findings}
+    assert "teams.teamed-iscsi" in rules
+    assert "paths.single-path" not in rules
+
+
+def test_second_room_gets_nothing_without_a_mirrored_array():
+    plan = client_cluster(scenario=None, rooms=2, arrays=1, routes=1)
+    assert {"mirror-array", "route", "nodes"} == set(keys(recommend(plan)))
+
+    advice = recommend(plan, declined=["mirror-array"])
+
+    assert not advice.changes
+    assert "Hyper-V Replica" in advice.declined[0].outcome
+
+
+def test_vm_that_may_span_numa_nodes_gets_only_the_memory_that_it_needs():
+    plan = client_cluster(scenario=None, vms="1 x 4/300/100")
+
+    choices = (recommend(plan, declined=declined) for declined in ([], ["numa-memory"]))
+
+    assert [advice.plan.nodes[0].memory_gib for advice in choices] == [768, 384]

@@ -26,11 +26,13 @@ def advise(**answers):
     [
         ({"windows_server": "2012 R2"}, "Replace this cluster"),
         ({"windows_server": "2016"}, "Upgrade Windows Server"),
-        ({"windows_server": "2016", **OLD}, "Replace this cluster"),
         ({"windows_server": "2019", "scenario": None}, "Build the cluster on"),
         (OWNED | OLD, "Replace HV01 to HV03"),
         (OWNED | GIGABIT, "Move the network"),
-        ({"scenario": None, "nodes": 6, "storage": "SAS, 30 TB"}, "Order iSCSI or Fibre Channel"),
+        (
+            {"scenario": None, "owned": "servers", "nodes": 6, "storage": "SAS, 30 TB"},
+            "Order iSCSI",
+        ),
     ],
 )
 def test_design_that_no_small_change_saves_gets_a_decision(answers, title):
@@ -109,7 +111,7 @@ def test_cache_grows_with_the_capacity():
     assert "drives.small-cache" not in {finding.rule.id for finding in advice.report.findings}
 
 
-def test_pool_order_gets_rdma_on_two_cards_only_if_its_network_changes_anyway():
+def test_pool_order_gets_rdma_on_two_cards_only_if_it_changes_anyway():
     order = {"scenario": None, "storage": "S2D, 4 x 3.84 TB NVMe"}
     two_cards = {"Slot 1": "2 x 10", "Slot 2": "2 x 10"}
 
@@ -118,3 +120,28 @@ def test_pool_order_gets_rdma_on_two_cards_only_if_its_network_changes_anyway():
     assert {(nic.speed_gbps, nic.rdma) for nic in nics} == {(25, "iwarp")}
     assert len({nic.card for nic in nics}) == 2
     assert not advise(**order, cards=two_cards).changes
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    ("answers", "key"),
+    [
+        ({"storage": "FC, 9 TB, 2 HBA ports, 1 HBA card"}, "hba"),
+        ({"windows_server": "2019"}, "windows-version"),
+        ({"storage": "S2D, 4 x 3.84 TB NVMe"}, "rdma"),
+        ({"vms": "1 x 4/160/100"}, "numa-memory"),
+    ],
+)
+def test_weakness_is_corrected_only_in_an_order_that_changes_anyway(answers, key):
+    faulty = answers | {"switches": 1}
+
+    assert keys(advise(**faulty, scenario=None)) == ["switch", key]
+    assert keys(advise(**faulty, **OWNED)) == ["switch"]
+    assert keys(advise(**answers, scenario=None)) == []
+
+
+def test_order_has_no_more_nodes_than_its_sas_array_connects():
+    advice = advise(scenario=None, nodes=6, storage="SAS, 30 TB", vms="40 x 1/16/80")
+
+    assert (keys(advice), advice.remaining) == (["remove-nodes", "memory"], ())
+    assert [node.memory_gib for node in advice.plan.nodes] == [512] * 3

@@ -41,6 +41,7 @@ CHANGE_KEYS = (
     "cache",
     "resiliency",
     "nested-parity",
+    "replace-cluster",
     "replace-servers",
     "replace-cards",
     "replace-array",

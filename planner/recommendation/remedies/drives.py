@@ -11,6 +11,7 @@ from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.costs import cost
+from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.remedies.new_parts import owned_names, server_change
 from planner.rules.checks.storage.drives import HYBRID_CACHE_PERCENT, raw_gib
 from planner.rules.checks.storage.s2d import MIN_CACHE_DRIVES
@@ -210,7 +211,19 @@ def with_matching_cache(before: Plan, outcome: Outcome) -> Outcome:
             action = f"To keep the cache in proportion, each server also needs bays for {drives}."
             title = f"{change.title}, with more cache"
             return new_plan, replace(change, title=title, actions=(*change.actions, action))
-    return outcome
+    return _with_larger_cache(plan, change) or outcome
+
+
+def _with_larger_cache(plan: Plan, change: RecommendedChange) -> Outcome | None:
+    """Order larger cache drives, provided that none of the servers has been bought."""
+    if owned_names(plan).intersection(node.name for node in plan.nodes):
+        return None
+    names = {drive.name for node in plan.nodes for drive in drive_roles(node).cache}
+    for size_tb in CACHE_TB:
+        new_plan = change_items(plan, "nodes/*/drives/*", names, size_gib=_gib(size_tb), model=None)
+        if not faulty_subjects(new_plan, SMALL_CACHE):
+            return new_plan, replace(change, title=f"{change.title}, with more cache")
+    return None
 
 
 def _new_cache(hard_disks_gib: float) -> Drive:

@@ -8,6 +8,7 @@ from planner.core.plan import Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
 from planner.recommendation.change import Outcome, RecommendedChange, Step
 from planner.recommendation.goals import is_production_order
+from planner.recommendation.remedies.draft_ports import connections_for
 from planner.recommendation.remedies.new_parts import to_buy
 from planner.recommendation.remedies.replacement import current_nics
 from planner.recommendation.remedies.rewiring import POOL_NIC
@@ -32,15 +33,24 @@ def _is_slow(plan: Plan, nic: Nic) -> bool:
     return bool(nic.speed_gbps and min_gbps and nic.speed_gbps < min_gbps)
 
 
+def with_current_nics(plan: Plan) -> Plan:
+    """Give servers that are not bought yet fast ports, with RDMA for Storage Spaces Direct."""
+    storage_nics = (nic for connection in connections_for(plan, "smb") for nic in connection.nics)
+    if plan.has_storage("storage_spaces_direct") and all(
+        _is_slow(plan, nic) for nic in storage_nics
+    ):
+        plan = with_value(plan, "nodes/*/nics/*/speed_gbps", POOL_NIC.speed_gbps)
+        plan = with_value(plan, "nodes/*/nics/*/rdma", POOL_NIC.rdma)
+    return map_parts(plan, "nodes/*", lambda _, node: replace(node, nics=current_nics(plan, node)))
+
+
 def order_fast_ports(plan: Plan) -> Outcome | None:
     if not is_slow_order(plan):
         return None
     speed, rdma = gbps(FAST_GBPS), ""
     if plan.has_storage("storage_spaces_direct"):
         speed, rdma = gbps(POOL_NIC.speed_gbps), " with RDMA"
-        plan = with_value(plan, "nodes/*/nics/*/speed_gbps", POOL_NIC.speed_gbps)
-        plan = with_value(plan, "nodes/*/nics/*/rdma", POOL_NIC.rdma)
-    nodes = tuple(replace(node, nics=current_nics(plan, node)) for node in plan.nodes)
+    nodes = with_current_nics(plan).nodes
     switches = tuple(
         replace(switch, model=None) if switch.kind == "ethernet" else switch
         for switch in plan.switches

@@ -18,6 +18,7 @@ from planner.analysis.network_layout.cables import STORAGE, port_groups
 from planner.analysis.network_layout.free_ranges import RangeTooSmallError
 from planner.core.formatting import and_list, gbps
 from planner.core.name_series import next_name
+from planner.core.paths import map_parts
 from planner.core.plan import Plan, at_least
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import MAX_NICS
@@ -42,7 +43,12 @@ from planner.recommendation.remedies.port_assignment import (
     needs_of,
 )
 from planner.recommendation.remedies.port_cautions import cautions
-from planner.recommendation.remedies.switch_speeds import speed_questions, with_fast_switches
+from planner.recommendation.remedies.switch_speeds import (
+    has_only_slow_switches,
+    slow_switches,
+    speed_questions,
+    with_fast_switches,
+)
 from planner.schema import Nic, Node
 
 # The fields of a NIC that move to another port along with its traffic.
@@ -82,6 +88,7 @@ class Rewiring:
     cards: tuple[NewCard, ...]
     spread: Spread
     draft_layout: Callable[[Plan], Plan | None]
+    buys_switches: bool = False  # even if a running cluster's own may have fast ports
 
     def __call__(self, plan: Plan) -> Outcome | None:
         draft = self.draft_layout(plan)
@@ -96,17 +103,29 @@ class Rewiring:
         )
         if any(card.template == POOL_NIC for card in self.cards):
             new_plan = _with_live_migration_on_pool_nics(new_plan)
-        if self.cards and not plan.is_existing:
-            new_plan = self._with_fast_migration(new_plan)
-        new_plan, reason = with_fast_switches(plan, new_plan)
+        if self.cards:
+            new_plan = self._with_fast_migration(self._with_fast_team(new_plan))
+        switch_notes: tuple[str, ...] = ()
+        if self.buys_switches or (has_only_slow_switches(plan) and not plan.is_existing):
+            new_plan, switch_notes = with_fast_switches(plan, new_plan)
         change = self._describe(plan, new_plan)
-        if reason:
+        if switch_notes:
             title = f"{change.title}, with switches to match"
-            change = replace(change, title=title, actions=(reason, *change.actions))
+            change = replace(change, title=title, actions=(*switch_notes, *change.actions))
         return new_plan, change
 
+    def _with_fast_team(self, plan: Plan) -> Plan:
+        """Move the VMs to the fast ports that are left over, if their switches have fast links."""
+        teamed_nics = [nic for node in plan.nodes for nic in node.nics if nic.team]
+        switches = {nic.switch for nic in teamed_nics if _is_slow(nic)}
+        if not switches or not switches.isdisjoint(slow_switches(plan)):
+            return plan
+        draft = map_parts(plan, "nodes/*/nics/*", lambda _, nic: _fast(nic) if nic.team else nic)
+        nodes = replace(self, cards=()).rewire_nodes(plan, draft)
+        return replace(plan, nodes=nodes) if nodes else plan
+
     def _with_fast_migration(self, plan: Plan) -> Plan:
-        """Let live migration share a fast team, which is free before the cluster is built."""
+        """Let live migration share a fast team, which costs nothing."""
         draft = fast_migration_layout(plan) if self.spread.team_cards > 1 else None
         if draft is None:
             return plan
@@ -201,6 +220,30 @@ def rewirings(plan: Plan, others: Sequence[Plan], *, isolates_iscsi: bool) -> It
             yield step
             # A more expensive purchase is worth it only for a more robust spread.
             spreads_to_try = SPREADS[: SPREADS.index(step.spread)]
+
+
+def fast_rewiring(plan: Plan, others: Sequence[Plan]) -> Rewiring | None:
+    """Return the cheapest layout that has all traffic on fast ports of two cards."""
+    converged = _convergence_levels(plan)[-1]
+
+    def draft_layout(slow_plan: Plan) -> Plan | None:
+        draft = _draft_layout(slow_plan, converged, others, isolates_iscsi=True)
+        return draft and map_parts(draft, "nodes/*/nics/*", lambda _, nic: _fast(nic))
+
+    draft = draft_layout(plan)
+    for cards in _card_purchases(plan):
+        rewiring = Rewiring(cards, SPREADS[0], draft_layout, buys_switches=True)
+        if draft and rewiring.rewire_nodes(plan, draft):
+            return rewiring
+    return None
+
+
+def _is_slow(nic: Nic) -> bool:
+    return 0 < (nic.speed_gbps or 0) < FAST_GBPS
+
+
+def _fast(nic: Nic) -> Nic:
+    return replace(nic, speed_gbps=FAST_GBPS) if _is_slow(nic) else nic
 
 
 def shared_port_rewirings(plan: Plan, others: Sequence[Plan]) -> Iterator[Rewiring]:

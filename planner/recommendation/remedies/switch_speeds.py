@@ -1,11 +1,11 @@
 """Keeps the advice from assuming that the client's switches are faster than their links."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from planner.analysis.network_layout.cables import TO_CLIENTS
 from planner.core.formatting import and_list, gbps
 from planner.core.grouping import by_key
+from planner.core.guessed_hardware import guessed_topics
 from planner.core.ownership import with_ownership
 from planner.core.plan import Connection, Plan
 from planner.designer.port_layout import FAST_GBPS
@@ -15,6 +15,7 @@ from planner.recommendation.remedies.draft_ports import (
     move_interface,
     with_placeholder,
 )
+from planner.recommendation.remedies.named_items import change_items
 from planner.schema import Node
 
 
@@ -34,10 +35,10 @@ def with_direct_storage(plan: Plan) -> Plan:
     is_pair = len(plan.nodes) == 2 and plan.nodes[0].site == plan.nodes[1].site
     if not is_pair or plan.storage.type != "storage_spaces_direct" or plan.arrays_of("smb"):
         return plan
-    slow_switches = {name for name, speed in _fastest_links(plan).items() if speed < FAST_GBPS}
+    slow_names = slow_switches(plan)
     connections = connections_for(plan, "smb")
     for network, ends in by_key((end.network, end) for end in connections).items():
-        is_slow = all(nic.switch in slow_switches for end in ends for nic in end.nics)
+        is_slow = all(nic.switch in slow_names for end in ends for nic in end.nics)
         if not is_slow or len(ends) != 2 or TO_CLIENTS.intersection(network.purposes):
             return plan
 
@@ -48,21 +49,33 @@ def with_direct_storage(plan: Plan) -> Plan:
     return edit_nodes(plan, connections, cable_directly)
 
 
-def with_fast_switches(before: Plan, after: Plan) -> tuple[Plan, str]:
-    """Buy switches for a new cluster's first fast cards, and say when they are not needed."""
-    if before.is_existing or max(_fastest_links(before).values(), default=FAST_GBPS) >= FAST_GBPS:
-        return after, ""
-    speeds = {name: speed for name, speed in _fastest_links(after).items() if speed >= FAST_GBPS}
-    if not speeds:
-        return after, ""
-    switches = tuple(
-        replace(switch, owned=False, model=None) if switch.name in speeds else switch
-        for switch in after.switches
-    )
-    return replace(after, switches=switches), (
+def with_fast_switches(before: Plan, after: Plan) -> tuple[Plan, tuple[str, ...]]:
+    """Replace the switches that get their first fast links, and say when that is not needed."""
+    slow_names = slow_switches(before)
+    speeds = {
+        name: speed
+        for name, speed in _fastest_links(after).items()
+        if speed >= FAST_GBPS and name in slow_names
+    }
+    if not speeds or "cards" in guessed_topics(before):
+        return after, ()
+    note = (
         f"All links from the nodes to {and_list(speeds)} are slower, so the client probably needs "
         f"faster switches. Keep any that has enough free {gbps(max(speeds.values()))} ports."
     )
+    new_plan = change_items(
+        after, "switches/*", speeds, owned=False, model=None, replacement=after.is_change or None
+    )
+    return new_plan, (note,)
+
+
+def slow_switches(plan: Plan) -> set[str]:
+    """Return the names of the client's switches that have no fast link to any node."""
+    return {name for name, speed in _fastest_links(plan).items() if speed < FAST_GBPS}
+
+
+def has_only_slow_switches(plan: Plan) -> bool:
+    return slow_switches(plan) == _fastest_links(plan).keys()
 
 
 def speed_questions(before: Plan, after: Plan) -> Iterator[str]:
@@ -79,3 +92,14 @@ def speed_questions(before: Plan, after: Plan) -> Iterator[str]:
             f"{and_list(names)}, where all links to the nodes are slower today. Otherwise, the "
             "client also needs faster switches, so quote them as an option."
         )
+
+
+def slow_speed(plan: Plan, *purposes: str) -> float | None:
+    """Return the speed of the fastest port for some traffic, if that is known to be slow."""
+    speeds = [
+        nic.speed_gbps or FAST_GBPS
+        for purpose in purposes
+        for connection in connections_for(plan, purpose)
+        for nic in connection.nics
+    ]
+    return max(speeds) if speeds and max(speeds) < FAST_GBPS else None

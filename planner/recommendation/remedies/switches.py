@@ -234,6 +234,12 @@ def unstack_switches(plan: Plan) -> Outcome | None:
         )
 
     new_plan, team_actions = _end_link_aggregation(map_parts(plan, "switches/*", unstack))
+    if (
+        plan.baseline
+        and not team_actions
+        and any(team.mode not in (None, "switch_independent") for team in plan.baseline.teams)
+    ):
+        team_actions = ("Wait until no running node has a port channel that spans the stack.",)
     outage = "Save the configuration and plan a full outage, since all members may restart."
     is_in_use = plan.is_existing or any(switch.owned for switch in plan.switches)
     return new_plan, RecommendedChange(

@@ -26,10 +26,10 @@ def _options(plan: Plan, _: Sequence[Finding]) -> Iterator[Option]:
         return
     if at_least(plan.oldest_version, "2012r2") and not old_servers(plan):
         for version in reversed(VERSIONS[-2:]):
-            yield [partial(_use_version, version)]
+            yield [partial(use_version, version)]
 
 
-def _use_version(version: Version, plan: Plan) -> Outcome:
+def use_version(version: Version, plan: Plan) -> Outcome:
     plan = replace(plan, windows_server=version)
     for pattern in ("nodes/*/windows_server", "nodes/*/update_level"):
         plan = with_value(plan, pattern, None)

@@ -1,0 +1,38 @@
+"""Replaces the client's obsolete servers, along with switches that are too slow for new ones."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from planner.core.plan import Plan
+from planner.recommendation.change import Outcome
+from planner.recommendation.remedies.fast_network import with_redundant_switches
+from planner.recommendation.remedies.replacement import server_replacements
+from planner.recommendation.remedies.switch_speeds import (
+    speed_questions,
+    with_fast_switches,
+)
+from planner.recommendation.server_age import age_text
+
+
+def replace_old_servers(names: Sequence[str], others: Sequence[Plan], plan: Plan) -> Outcome | None:
+    newer_nodes = (node for node in plan.nodes if node.name not in names)
+    template = max(newer_nodes, key=lambda node: node.memory_gib or 0, default=None)
+    outcome = server_replacements(plan, names, template, "current")[0](plan)
+    if outcome is None:
+        return None
+    new_plan, change = outcome
+    questions = set(speed_questions(plan, new_plan))
+    new_plan, switch_notes = with_fast_switches(plan, new_plan)
+    actions = [action for action in change.actions if action not in questions]
+    actions += [*switch_notes, *speed_questions(plan, new_plan)]
+    if switch_notes:
+        change = replace(change, title=f"{change.title} and faster switches")
+        new_plan, switch_actions = with_redundant_switches(new_plan, others)
+        actions += switch_actions
+    if plan.storage.arrays:
+        actions.append(
+            "Ask the storage vendor whether it supports the new servers and this Windows Server "
+            "version. If the storage is as old as the servers, quote its replacement too."
+        )
+    alternative = f"{age_text(names)} An upgrade costs less, but is only a stopgap."
+    return new_plan, replace(change, actions=tuple(actions), alternative=alternative)
