@@ -55,9 +55,10 @@ def assert_keeps_promises(plan):
         plan.requirements,
         plan.environment,
     )
+    actions = " ".join(action for change in found.changes for action in change.actions)
     kept_nodes = tuple(node for node in plan.nodes if node.name.casefold() in new.node_by_name)
     for each in changes(replace(plan, nodes=kept_nodes), new):
-        assert each.new != "certified"
+        assert each.new != "certified" or f"is renamed {each.names[3]} " in actions
         if each.old and each.names[-1] in ("name", "address", "subnet"):
             assert is_assumed(plan, *each.names)
     for replacement in (change for change in found.changes if change.key in REPLACEMENTS):

@@ -187,8 +187,10 @@ def test_onboard_model_is_not_ordered_and_port_names_stay_true(name):
         for end in advice.plan.connections
         if "Heartbeat" in {nic.name for nic in end.nics}
     }
-    if networks and "Heartbeat" not in networks:
-        assert "Rename the port Heartbeat" in " ".join(change.actions)
+    assert networks <= {"Heartbeat"}
+    assert [line.quantity for line in change.purchases if "adapter" in line.item] == [
+        len(advice.plan.nodes)
+    ]
 
 
 def test_full_switchless_pair_gets_a_third_node_with_two_cables_to_each():

@@ -18,7 +18,6 @@ def cautions(before: Plan, after: Plan) -> tuple[str, ...]:
         *_matching_cards(before, after),
         *_switch_ports(before, after),
         *host_port_instructions(before, after),
-        *_misleading_names(before, after),
     )
 
 
@@ -73,21 +72,3 @@ def _layout(plan: Plan) -> Iterator[str]:
             uses.append(f"{and_list(nic.name for nic in group.nics)} for {and_list(traffic)}")
     if uses:
         yield f"Afterward, {node.name} uses {'; '.join(uses)}."
-
-
-def _misleading_names(before: Plan, after: Plan) -> Iterator[str]:
-    """Point out each port that is named after traffic that it no longer carries."""
-    new_uses = _uses_by_port(after)
-    for name, uses in _uses_by_port(before).items():
-        was_apt = any(use in name.casefold() for use in uses)
-        is_apt = any(use in name.casefold() for use in new_uses.get(name, uses))
-        if was_apt and not is_apt:
-            yield f"Rename the port {name}, because it will carry other traffic."
-
-
-def _uses_by_port(plan: Plan) -> dict[str, set[str]]:
-    return {
-        nic.name: {use.casefold() for use in (*group.networks, *group.purposes)}
-        for group in port_groups(plan, plan.nodes[0])
-        for nic in group.nics
-    }

@@ -43,6 +43,7 @@ from planner.recommendation.remedies.port_assignment import (
     needs_of,
 )
 from planner.recommendation.remedies.port_cautions import cautions
+from planner.recommendation.remedies.port_names import with_apt_port_names
 from planner.recommendation.remedies.switch_speeds import (
     has_only_slow_switches,
     slow_switches,
@@ -108,7 +109,9 @@ class Rewiring:
         switch_notes: tuple[str, ...] = ()
         if self.buys_switches or (has_only_slow_switches(plan) and not plan.is_existing):
             new_plan, switch_notes = with_fast_switches(plan, new_plan)
+        new_plan, renames = with_apt_port_names(plan, new_plan)
         change = self._describe(plan, new_plan)
+        change = replace(change, actions=(*renames, *change.actions))
         if switch_notes:
             title = f"{change.title}, with switches to match"
             change = replace(change, title=title, actions=(*switch_notes, *change.actions))
