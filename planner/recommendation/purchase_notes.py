@@ -44,7 +44,7 @@ def _license_notes(before: Plan, after: Plan) -> Iterator[str]:
         return
     if _retired_servers(after) > _retired_servers(before):
         yield (
-            "The licenses are listed because OEM licenses stay with the old server. If the client "
+            "Licenses are listed because OEM licenses cannot move to a new server. If the client "
             "has volume licenses, reassign them, and buy only what they do not cover."
         )
     elif after.edition == "standard":

@@ -71,7 +71,7 @@ def _with_own_storage(plan: Plan) -> tuple[Plan, tuple[str, ...]]:
     names = names_text([array.name for array in plan.storage.arrays])
     if obstacle := _storage_obstacle(plan):
         note = (
-            f"New storage is listed because {names} {obstacle}. Keep it if its vendor can remedy "
+            f"New storage is listed because {names} {obstacle}. Keep it if its vendor can change "
             f"that and supports {LATEST}."
         )
         return replace_array(plan), (note,)
@@ -91,7 +91,7 @@ def _with_own_storage(plan: Plan) -> tuple[Plan, tuple[str, ...]]:
 def _storage_obstacle(plan: Plan) -> str:
     guesses = guessed_topics(plan.baseline or plan)
     if array_cables(plan.baseline or plan):
-        return "is cabled directly to the old servers"
+        return "is cabled directly to the existing hosts"
     if (speed := slow_speed(plan, "iscsi", "smb")) and "cards" not in guesses:
         return f"is connected at only {gbps(speed)}"
     used_gib = sum(volume.size_gib or 0 for volume in plan.storage.volumes)
