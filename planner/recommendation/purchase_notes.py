@@ -40,7 +40,7 @@ def _license_notes(before: Plan, after: Plan) -> Iterator[str]:
         if not after.is_existing:
             yield "These licenses replace those in the order."
         elif before.windows_server != after.windows_server:
-            yield "With Software Assurance, the client's present licenses cover the new version."
+            yield "Deduct any licenses that the client has with active Software Assurance."
         return
     if _retired_servers(after) > _retired_servers(before):
         yield (
