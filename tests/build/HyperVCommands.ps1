@@ -40,7 +40,16 @@ function Add-VMNetworkAdapter([string] $VMName, [switch] $ManagementOS, [string]
     $nic = New-VMNic $Name $SwitchName $VMName
     if ($ManagementOS) { $switch_.HostNics += $nic; $Here.Nics += New-Adapter "vEthernet ($Name)" } else { (Select-Named $Here.VMs $VMName 'VM').NetworkAdapters += $nic }
 }
-function Remove-VMNetworkAdapter([Parameter(ValueFromPipeline)] $InputObject, [string] $VMName) { $vm = Select-Named $Here.VMs "$VMName$($InputObject.VMName)" 'VM'; $vm.NetworkAdapters = @($vm.NetworkAdapters | Where-Object { -not $VMName -and $_ -ne $InputObject }) }
+function Remove-VMNetworkAdapter([Parameter(ValueFromPipeline)] $InputObject, [string] $VMName, [switch] $ManagementOS, [string] $Name) {
+    if ($ManagementOS) {
+        $gone = Select-VMNic '' $true $Name
+        foreach ($virtualSwitch in $Here.Switches) { $virtualSwitch.HostNics = @($virtualSwitch.HostNics | Where-Object { $_ -ne $gone }) }
+        Remove-Adapter "vEthernet ($Name)" ''
+        return
+    }
+    $vm = Select-Named $Here.VMs "$VMName$($InputObject.VMName)" 'VM'
+    $vm.NetworkAdapters = @($vm.NetworkAdapters | Where-Object { -not $VMName -and $_ -ne $InputObject })
+}
 function Set-VMNetworkAdapter([string] $VMName, [switch] $ManagementOS, [string] $Name, [int] $MinimumBandwidthWeight, [int] $IovWeight, [string] $StaticMacAddress, [string] $IeeePriorityTag) {
     $nic = Select-VMNic $VMName $ManagementOS $Name
     if ($MinimumBandwidthWeight) { $nic.BandwidthSetting.MinimumBandwidthWeight = $MinimumBandwidthWeight }

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from planner.analysis.network_atc import uses_network_atc
+from planner.analysis.network_layout.networks import TOTAL_WEIGHT
 from planner.change_plan.work import VisitNode
 from planner.core.formatting import and_list
 from planner.core.host_ports import uses_weights
@@ -68,6 +69,13 @@ class HostNetwork(NamedTuple):
             for switch in self.plan.virtual_switches
             if not switch.via or self.members(switch.name)
         ]
+
+    def host_weight(self, switch: VirtualSwitch) -> int:
+        return sum(
+            connection.network.bandwidth_weight or 0
+            for connection in self.connections
+            if connection.virtual_switch and connection.virtual_switch.name == switch.name
+        )
 
     def team_below(self, switch: VirtualSwitch) -> NicTeam | None:
         return self.plan.nics_below(self.node, switch.name).team
@@ -213,6 +221,22 @@ def _creation_commands(old: HostNetwork, new: HostNetwork) -> Iterator[str]:
     for adapter in host_adapter_data(plan, connections):
         yield from virtual_nic_commands(adapter)
     yield from address_commands(plan, connections, node, plain)
+    yield from _default_weight_commands(old, new)
+
+
+def _default_weight_commands(old: HostNetwork, new: HostNetwork) -> Iterator[str]:
+    """Give the VMs the rest of the bandwidth when a virtual NIC joins their switch."""
+    for switch in new.switches():
+        if not (uses_weights(switch) and _keeps_switch(new, old, switch)):
+            continue
+        before, after = old.host_weight(switch), new.host_weight(switch)
+        if after < before:
+            yield from restore_default_weights(new, [switch])
+        elif before < after < TOTAL_WEIGHT:
+            weight = virtual_switch_data(*new, switch).get("DefaultWeight", TOTAL_WEIGHT - after)
+            yield command(
+                "Set-VMSwitch", Name=switch.name, DefaultFlowMinimumBandwidthWeight=weight
+            )
 
 
 def restore_default_weights(host: HostNetwork, switches: Iterable[VirtualSwitch]) -> Iterator[str]:
@@ -298,6 +322,8 @@ def weight_note(switches: Iterable[VirtualSwitch]) -> str:
 def _creation_notes(old: HostNetwork, new: HostNetwork) -> Iterator[Instruction]:
     for team in _manual_teams(new, old):
         yield f"In the vendor's tool, team {and_list(new.members(team.name))} as {team.name}."
+    if any(_default_weight_commands(old, new)):
+        yield "Omit the bandwidth weights if the virtual switch's bandwidth mode is not Weight."
     for switch in new.switches():
         if _keeps_switch(new, old, switch) or not find_item(old.switches(), switch.name):
             continue
