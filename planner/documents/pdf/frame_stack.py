@@ -2,7 +2,8 @@
 
 CPython stores call frames in blocks of 16 KiB. It maps a new block when a call does not fit, and
 unmaps it as soon as that call returns. WeasyPrint's recursive layout crosses the end of a block
-about 40,000 times for one build plan, which takes a tenth of the printing time.
+10,000 to 40,000 times for one build plan, depending on the depth at which it starts. That takes up
+to a tenth of the printing time.
 
 The block size has no setting, but a larger frame gets a larger block, rounded up to a power of two.
 The calls that it makes then share the rest of that block.
