@@ -43,13 +43,9 @@ def node_style(servers: Sequence[Server], width: float, *, compact: bool) -> Nod
     text_width = max((label.width for label in labels), default=0)
     text_height = max((label.height for label in labels), default=0)
     bays = min(MAX_BAYS, int((width - text_width - 36) // BAY_PITCH))
-    if bays < MIN_BAYS:
-        bays = 0
     if compact:
         padding = 16 if any(server.count > 1 for server in servers) else 11  # for a stack's badge
-        return NodeStyle(
-            width, tray_height=0, chassis_height=text_height + padding, rows=0, bays=bays
-        )
+        return NodeStyle(width, tray_height=0, chassis_height=text_height + padding, rows=0, bays=0)
     has_vms = any(server.vms for server in servers)
     is_load_unknown = not has_vms and any(server.is_unread for server in servers)
     return NodeStyle(
@@ -57,7 +53,7 @@ def node_style(servers: Sequence[Server], width: float, *, compact: bool) -> Nod
         tray_height=round(max(58, width * 0.4)),
         chassis_height=max(46, text_height + 16),
         rows=0 if is_load_unknown else grid_rows(servers, width - 2 * PADDING),
-        bays=bays,
+        bays=bays if bays >= MIN_BAYS else 0,
     )
 
 
