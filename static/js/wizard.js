@@ -68,6 +68,54 @@
     });
   });
 
+  // Loading a page for a button such as "Add a card" would lose whatever is typed in the meantime.
+  const fetchPage = async (button) => {
+    const entries = () => new URLSearchParams(new FormData(form)).toString();
+    const sent = entries();
+    const body = new FormData(form);
+    body.append(button.name, button.value);
+    const html = await (await fetch(form.action, { method: "POST", body })).text();
+    return sent === entries() ? new DOMParser().parseFromString(html, "text/html") : fetchPage(button);
+  };
+  const showPage = (page, button) => {
+    const active = document.activeElement;
+    const { id, selectionStart, selectionEnd } = active;
+    window.htmx.trigger(form, "htmx:abort");
+    changed ||= page.getElementById("answers").hasAttribute("data-unsaved");
+    for (const selector of ["#answers", "#stops", ".step > .board"]) {
+      document.querySelector(selector)?.replaceChildren(...page.querySelector(selector).childNodes);
+    }
+    const field = active === button ? null : document.getElementById(id);
+    field?.closest("details")?.setAttribute("open", "");
+    (field ?? form.querySelector("[autofocus]") ?? form.querySelector(".error-summary"))?.focus();
+    if (field?.type === "text") {
+      field.setSelectionRange(selectionStart, selectionEnd);
+    }
+    rows = visibleRows();
+  };
+  let updatesInPlace = true;
+  let isLoading = false;
+  form.addEventListener("submit", async (event) => {
+    const button = event.submitter;
+    if (button?.name !== "check" || !updatesInPlace) {
+      return;
+    }
+    event.preventDefault();
+    if (isLoading) {
+      return;
+    }
+    isLoading = true;
+    const page = await fetchPage(button).catch(() => null);
+    isLoading = false;
+    if (page?.getElementById("answers")) {
+      showPage(page, button);
+    } else {
+      // An ordinary request shows what went wrong, such as an expired session.
+      updatesInPlace = false;
+      form.requestSubmit(button);
+    }
+  });
+
   // The questions that an answer reveals must not stay hidden behind the pinned buttons.
   const visibleRows = () => [...form.querySelectorAll(".row-of, .group")].filter((row) => row.offsetParent);
   let rows = visibleRows();
@@ -84,13 +132,13 @@
   }, true);
 
   // With a report or an export, the first step does not lead to the second.
-  const next = form.querySelector(".step-nav .btn-primary");
-  const nextLabel = next.textContent;
+  const next = () => form.querySelector(".step-nav .btn-primary");
+  const nextLabel = next().textContent;
   form.addEventListener("change", () => {
     const hasFile = [...form.querySelectorAll("[type=file]")].some((input) => input.value && input.offsetParent);
     const label = hasFile ? "Next: Import the file" : nextLabel;
-    if (next.textContent !== label) {
-      next.textContent = label;
+    if (next().textContent !== label) {
+      next().textContent = label;
     }
   });
 

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in
-from tests.browser.walk import choose, go_to_step, press
+from tests.browser.walk import change_rows, choose, go_to_step, press
 from tests.web.wizard.designs import differences, vm_cells
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -22,7 +22,7 @@ def fill(page, values):
 
 
 def enter_servers(page, first_memory, second_memory):
-    press(page, page.get_by_role("button", name="Add a different server"))
+    change_rows(page, "Add a different server")
     columns = ("quantity", "model", "processor", "sockets", "cores", "memory")
     for row, memory in ((1, first_memory), (2, second_memory)):
         values = zip(columns, ("1", "Fabrikam R2", "Intel", "2", "16", memory), strict=True)

@@ -268,11 +268,11 @@ def test_servers_can_be_added_and_removed_by_keyboard(page, row):
     add = page.get_by_role("button", name="Add a different server")
 
     tab_to(page, add)
-    press_enter(page)
+    page.keyboard.press("Enter")
     expect(page.get_by_label("Server 2 quantity")).to_be_focused()
     page.keyboard.type("2")
     page.keyboard.press("Shift+Tab")  # to the first row's Remove button
-    press_enter(page)
+    page.keyboard.press("Enter")
     expect(add).to_be_focused()
     tab_to(page, page.get_by_label("The client already owns these servers"))
     page.keyboard.press("Space")
@@ -314,3 +314,22 @@ def test_steps_with_two_rooms_are_accessible_at_both_widths(page, row):
             assert page.evaluate("document.documentElement.scrollWidth") <= width
         if step is not LAST:
             page.get_by_role("button", name="Next:").click()
+
+
+@with_script
+def test_typing_while_a_row_is_added_stays_in_its_field(page, row):
+    open_step(page, row, "networking")
+    name = page.get_by_label("Card 1 name")
+    held = []
+    page.route("**/networking/", lambda route: held.append(route), times=1)
+
+    page.get_by_role("button", name="Add a card").click(no_wait_after=True)
+    name.fill("Onboard ")
+    held[0].continue_()
+    expect(page.get_by_label("Card 3 name")).to_be_visible()
+    page.keyboard.type("LOM")
+
+    expect(name).to_have_value("Onboard LOM")
+    expect(page.get_by_label("Card 3 name")).to_have_value("")
+    page.get_by_role("button", name="Add a card").click()
+    expect(page.get_by_label("Card 4 name")).to_be_focused()

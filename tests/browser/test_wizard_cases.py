@@ -9,7 +9,7 @@ from planner.models import Plan as PlanRow
 from planner.rules import Level, check
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in
-from tests.browser.walk import choose, go_to_step, press
+from tests.browser.walk import change_rows, choose, go_to_step
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 DEDICATED = {
@@ -65,7 +65,7 @@ def test_two_nics_with_fibre_channel_are_sound(wizard):
     go_to_step(wizard, "Storage")
     choose(wizard, "Storage type", "Fibre Channel")
     go_to_step(wizard, "Networking")
-    press(wizard, wizard.get_by_role("button", name="Remove card 2"))
+    change_rows(wizard, "Remove card 2")
 
     is_teamed = saved_plan().windows_server != "2008r2"
     assert finish(wizard, "Your build plan is ready" if is_teamed else "We recommend") == set()
@@ -77,7 +77,7 @@ def test_two_nics_with_fibre_channel_are_sound(wizard):
 def test_lab_with_two_nics_and_uncertified_hardware_is_flagged_but_acceptable(wizard):
     choose(wizard, "Environment", "Lab")
     go_to_step(wizard, "Networking")
-    press(wizard, wizard.get_by_role("button", name="Remove card 2"))
+    change_rows(wizard, "Remove card 2")
     shared = shown_checks(wizard).filter(has_text="iSCSI and heartbeats share a network or NIC")
     expect(shared).to_be_visible()
 

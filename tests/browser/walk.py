@@ -2,6 +2,8 @@
 
 import re
 
+from playwright.sync_api import expect
+
 # Filling all fields of an object in one call is faster. Each field still has to exist and be
 # visible and enabled, as it would for a user.
 ANSWER = """([prefix, values]) => {
@@ -47,6 +49,14 @@ def press(page, button):
     """Click a button and wait for the next page to load."""
     with page.expect_navigation():
         button.click()
+
+
+def change_rows(page, name):
+    """Click a wizard's button that adds or removes a row, and wait for the new form."""
+    button = page.get_by_role("button", name=name)
+    clicked = page.locator(f"button[value='{button.get_attribute('value')}']")
+    button.click()
+    expect(clicked).to_have_count(0)
 
 
 def save(page, button="stay"):
