@@ -9,6 +9,7 @@ from planner.designer.questions.answers import default_answers
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.sizing import quick_start
 from planner.web.wizard.steps import LAST, STEPS, WITH_QUESTIONS
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.walk import choose, go_to_step, next_button, press
@@ -333,3 +334,15 @@ def test_typing_while_a_row_is_added_stays_in_its_field(page, row):
     expect(page.get_by_label("Card 3 name")).to_have_value("")
     page.get_by_role("button", name="Add a card").click()
     expect(page.get_by_label("Card 4 name")).to_be_focused()
+
+
+@with_script
+def test_model_and_processor_can_be_read_in_full(page, team, alice):
+    server = "Lenovo ThinkSystem SR650 V3, Intel Xeon Platinum 8462Y+, 2 x 32 cores, 512 GB"
+    row = create_plan(team=team, plan=quick_start({"server": server, "rooms": 2}), by=alice)
+    page.set_viewport_size({"width": 1440, "height": 900})
+
+    open_step(page, row, "nodes")
+
+    for label in ("Server 1 model", "Server 1 processor"):
+        assert page.get_by_label(label).evaluate("e => e.value && e.scrollWidth <= e.clientWidth")

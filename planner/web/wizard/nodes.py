@@ -54,7 +54,7 @@ SIZES = {"sockets": "sockets", "cores": "cores_per_socket", "memory": "memory_gi
 COLUMNS = (
     Column("count", AmountField("Quantity", quantities.NODES), "xs"),
     Column("product", TextField("Model (optional)"), plain_label="Model"),
-    Column("processor", TextField("Processor", placeholder="Intel or AMD"), "m"),
+    Column("processor", TextField("Processor", placeholder="Intel or AMD")),
     Column("sockets", AmountField("Sockets", quantities.SOCKETS), "xs"),
     Column("cores", AmountField("Cores per socket", quantities.CORES), "xs"),
     Column("memory", AmountField("Memory (GiB)", quantities.NODE_MEMORY), "xs"),
