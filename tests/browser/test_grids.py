@@ -9,6 +9,7 @@ from planner.designer.answering import derive
 from planner.models import Plan as PlanRow
 from planner.schema import Vm
 from planner.services.plans.saving import create_plan
+from planner.sizing import quick_start
 from planner.web.grid.sections import BY_SLUG
 from tests.browser.conftest import sign_in
 from tests.browser.walk import press, save
@@ -545,3 +546,16 @@ def test_unknown_switch_can_be_created_from_grid_cell(page, stored, open_page):
 
     assert [switch.name for switch in now(row).switches] == ["SW-C"]
     assert now(row).nodes[0].nics[0].switch == "SW-C"
+
+
+@pytest.mark.parametrize("page", ["script"], indirect=True)
+def test_assumed_values_are_marked_on_a_phone(page, team, alice):
+    row = create_plan(team=team, plan=quick_start({"server": "512 GB"}), by=alice)
+    page.set_viewport_size({"width": 390, "height": 800})
+
+    sign_in(page, "alice@example.org", f"/plans/{row.code}/servers/nodes/")
+
+    assumed = page.locator(".grid td.assumed .cell").first
+    entered = page.locator(".grid .cell[name$=memory_gib]").first
+    expect(assumed).to_have_css("border-bottom-style", "dashed")
+    expect(entered).not_to_have_css("border-bottom-style", "dashed")
