@@ -6,8 +6,20 @@ from django.db.models import Model
 
 from planner.core.client_names import normalize_client_name, same_client, without_legal_form
 from planner.core.plan import Plan
-from planner.models import Export, Offer, Plan as PlanRow, Revision
+from planner.models import (
+    Export,
+    Guest,
+    Invitation,
+    Offer,
+    Plan as PlanRow,
+    QuestionLink,
+    Release,
+    Review,
+    Revision,
+    ShareLink,
+)
 from planner.services.clients import client_change
+from planner.services.plans.designing import is_committed
 
 
 class ClientChange(enum.StrEnum):
@@ -85,12 +97,13 @@ def decide_client_change(
     """Return whether a new client name means ``RENAME``, ``DIFFERENT`` or ``RETURN``.
 
     ``RETURN`` gives the plan back to its former client. ``old`` and ``new`` are the plan before and
-    after the save, and ``stated`` is the caller's own choice. Without a choice, a rename is never
-    assumed, because that could reveal data to the wrong people. Call this only if
+    after the save, and ``stated`` is the caller's own choice. If nobody can be asked, a rename is
+    never assumed, because that could reveal data to the wrong people. Call this only if
     ``names_other_client`` is true.
 
-    Raise ``ClientQuestionError`` if ``stated`` is ``ASK``, and ``CannotReturnError`` if the plan
-    cannot return to its former client.
+    Raise ``ClientQuestionError`` if ``stated`` is ``ASK``, unless the project is still a private
+    draft, whose name is simply corrected. Raise ``CannotReturnError`` if the plan cannot return to
+    its former client.
     """
     if stated is ClientChange.RENAME:
         return stated
@@ -102,9 +115,18 @@ def decide_client_change(
     name = new.client.name or ""
     returns = normalize_client_name(former) == normalize_client_name(name) and _can_return(row)
     if stated is ClientChange.ASK:
+        if not (former or _is_priced_or_shared(row)):
+            return ClientChange.RENAME
         before = client_change.present_name(row, old) or ""
         raise ClientQuestionError(before, name, returns=returns)
     return ClientChange.RETURN if returns else ClientChange.DIFFERENT
+
+
+def _is_priced_or_shared(row: PlanRow) -> bool:
+    plans = PlanRow.objects.of_project(row)
+    models: tuple[type[Model], ...] = (Release, Review, ShareLink, QuestionLink, Guest, Invitation)
+    is_shared = any(model._base_manager.filter(plan__in=plans).exists() for model in models)
+    return is_shared or row.project.offers.exists() or is_committed(row)
 
 
 def choice_for_undo(row: PlanRow, undone: Revision) -> ClientChange:

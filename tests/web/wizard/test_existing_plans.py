@@ -9,8 +9,11 @@ from planner.core.assumptions import assumed_places
 from planner.core.hardware import change_parts
 from planner.core.paths import replace_at
 from planner.core.plan import Plan
+from planner.models import Guest
 from planner.rules import check
 from planner.schema import Vm, VmDisk
+from planner.services.offers.first_offer import create_first_offer
+from planner.services.offers.options import add_option
 from planner.web.wizard.certification import models_of
 from tests.support.builders import EXAMPLES
 from tests.support.stored import now
@@ -152,7 +155,8 @@ def test_plan_without_design_gets_one_and_needs_no_reviews(web, store, vms):
 
 @pytest.mark.parametrize(("choice", "is_other"), [("rename", False), ("different", True)])
 @pytest.mark.slow
-def test_changed_client_name_asks_whether_it_is_a_rename(web, edited, choice, is_other):
+def test_changed_client_name_asks_whether_it_is_a_rename(web, edited, alice, choice, is_other):
+    create_first_offer(row=edited, by=alice)
     question = open_step(web, edited, "project").submit(client="Contoso", environment="lab")
     assert "Is this a new name or a different client?" in question.text
     assert "Select an option before you save." in question.submit("Save changes").text
@@ -166,3 +170,18 @@ def test_changed_client_name_asks_whether_it_is_a_rename(web, edited, choice, is
 
 def test_first_client_name_is_saved_without_question(web, row):
     assert open_step(web, row, "project").submit(client="Contoso").step == step_after("project")
+
+
+@pytest.mark.slow
+def test_client_name_is_corrected_without_question_until_an_option_is_shared(
+    web, edited, alice, mallory
+):
+    option = add_option(row=edited, by=alice)
+
+    private = open_step(web, edited, "project").submit(client="Fabricam Foods")
+    Guest.objects.create(plan=option, user=mallory, role="viewer")
+    shared = open_step(web, edited, "project").submit(client="Contoso")
+
+    assert (private.step, private.row.client_since_at) == (step_after("project"), None)
+    assert "Is this a new name or a different client?" in shared.text
+    assert now(edited).client.name == "Fabricam Foods"
