@@ -20,6 +20,7 @@ from planner.designer.questions.question import AnswersError
 from planner.models import Action
 from planner.schema import Drive
 from planner.schema.fields import Edition, one_line
+from planner.services.move_overview import is_from_vmware
 from planner.services.moves import change_settings
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
@@ -135,6 +136,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         return redirect(request.path)
     context = {
         **page_context(opened, overview),
+        "from_vmware": is_from_vmware(opened.plan, stored),
         "sizing": sizing,
         "form": servers,
         "may_price": opened.edits_for_team,

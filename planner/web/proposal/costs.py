@@ -13,7 +13,7 @@ from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
 from planner.offers.move_costs import OFFERED, move_costs, pays_off_in_month, totals
 from planner.offers.schema import MoveCost, Offer
-from planner.services.move_overview import costs_in, running_costs
+from planner.services.move_overview import costs_in, is_from_vmware, running_costs
 from planner.services.moves import stored_move
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.accepted import accepted_order
@@ -192,7 +192,8 @@ def has_cost_source(row: PlanRow) -> bool:
     """Return whether the user has imported a VMware export or entered a price for VMware."""
     move = stored_move(row)
     entered = move.settings.costs
-    return bool(move.read_at or entered.vmware_cores or entered.prices.keys() & ITEMS.keys())
+    has_export = move.read_at and is_from_vmware(row.document, move)
+    return bool(has_export or entered.vmware_cores or entered.prices.keys() & ITEMS.keys())
 
 
 def _offer_and_plans(

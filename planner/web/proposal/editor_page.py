@@ -16,6 +16,8 @@ from planner.models import Action, Offer as StoredOffer, Plan as PlanRow
 from planner.offers.offer_json import MAX_OPTIONS, InvalidOfferError
 from planner.offers.schema import Offer, Option
 from planner.services.clients.client_change import former_name
+from planner.services.move_overview import is_from_vmware
+from planner.services.moves import stored_move
 from planner.services.offers.accepted import is_accepted
 from planner.services.offers.corrections import find_corrections
 from planner.services.offers.drafts import Draft, draft
@@ -165,7 +167,8 @@ class EditorPage:
             "tabs": tab_links(self.opened, open_tabs[0]),
             "open_tabs": open_tabs,
             "action": reverse(f"plan-proposal-edit-{open_tabs[0]}", args=[self.opened.option.code]),
-            "can_compare": bool(self.opened.plan.vms) and not self.opened.row.is_today,
+            "can_compare": bool(self.opened.plan.vms)
+            and is_from_vmware(self.opened.plan, stored_move(self.opened.row)),
         }
 
     def _heading_context(self, printed_offer: Offer) -> dict[str, object]:

@@ -15,6 +15,7 @@ from planner.core.labels import version_name
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.not_checked import not_checked
 from planner.services.import_vms import add_physical_servers, count_vms
+from planner.services.move_overview import is_from_vmware
 from planner.services.moves import StoredMove, change_settings, stored_move
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import load_stored_plan
@@ -138,6 +139,7 @@ def _render_page(
         **_scope_context(overview, stored_data),
         "tabs": tab_links(opened.plan, opened.row.code, "requirements"),
         "stored": stored_data,
+        "from_vmware": is_from_vmware(opened.plan, stored_data),
         "totals": totals_form,
         "physical": physical_form or PhysicalServersForm(),
         "wrong": physical_form or totals_form,

@@ -152,7 +152,7 @@ def test_non_vmware_plan_shows_cost_comparison_only_on_request(web, team, alice)
     page = web.post(url.replace("proposal", "costs"), sent, follow=True)  # the former URL
 
     assert "costs" not in [each.slug for each in before.context["tabs"]]
-    assert f'href="{url}costs/">Compare with VMware renewal' in before.text
+    assert "VMware" not in before.text
     assert page.context["costs"].vmware_cores == 64
 
 
