@@ -10,7 +10,7 @@ from crispy_forms.layout import Layout
 from django import forms
 
 from planner.core import quantities
-from planner.core.formatting import number as format_number, pluralize
+from planner.core.formatting import number as format_number, plain_text, pluralize
 from planner.core.limits import MAX_VMS
 from planner.core.plan import Plan
 from planner.core.rename_detection import find_renames
@@ -19,13 +19,14 @@ from planner.designer.shared_workload import differing_vms
 from planner.designer.stages.vms import vm_row
 from planner.schema import Vm
 from planner.sizing.vms import powered_off_note
-from planner.web.wizard.fields import AmountField, Choice, TextField, number_options
+from planner.web.wizard.fields import AmountField, Choice, Option, TextField, number_options
 from planner.web.wizard.layout import Include, MoreOptions, choice, note, side_by_side, stacked
 from planner.web.wizard.row_table import Values
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.vm_paste import has_several_cells, read_rows
 from planner.web.wizard.vm_totals import VmTotals, average_vms, entered_totals
 
+USUAL_RATES = (0, 5, 10, 20)  # of growth, in percent per year
 MAX_ROWS = 12  # longer lists are edited on the Requirements page
 COLUMNS = {
     "count": quantities.VM_COUNT.between(0, MAX_VMS),
@@ -95,8 +96,7 @@ class WorkloadForm(StepForm):
             self._ask_for_row(row)
         if self.pasted_at in self.fields:
             self.fields[self.pasted_at].widget.attrs["autofocus"] = True
-        rates = number_options((0, 5, 10, 20), answers.growth_percent, "{}%")
-        rates[0] = rates[0]._replace(label="None")
+        rates = _growth_options(self.plan, answers.growth_percent)
         self.ask("growth", Choice("Growth per year", rates), answers.growth_percent)
         failures = Choice("Node failures to tolerate", number_options((1, 2), answers.failures))
         self.ask("failures", failures, answers.failures)
@@ -355,3 +355,12 @@ class WorkloadForm(StepForm):
         if "disk_gib" in sizes:
             sizes["disks"] = (replace(row.vm.disks[0], size_gib=sizes.pop("disk_gib")),)
         return replace(row.vm, name=self._name(row), **sizes)
+
+
+def _growth_options(plan: Plan, rate: float) -> list[Option]:
+    """Return the usual rates and the plan's own, which is shown as a total if it was given so."""
+    labels = {"0": "None"}
+    if plan.capacity.growth_percent_per_year is None and rate not in USUAL_RATES:
+        labels[plain_text(rate)] = f"{plain_text(plan.capacity.growth_percent)}% in total"
+    options = number_options(USUAL_RATES, rate, "{}%")
+    return [option._replace(label=labels.get(option.value, option.label)) for option in options]

@@ -6,15 +6,17 @@ import pytest
 from django.urls import reverse
 
 from planner import plan_json
+from planner.core.assumptions import is_assumed
 from planner.core.limits import MAX_VMS, MAX_VOLUMES
 from planner.designer.answering import derive
+from planner.models import Plan as PlanRow
 from planner.rules import check
-from planner.schema import Vm, VmDisk
+from planner.schema import CapacityPolicy, Vm, VmDisk
 from planner.sizing import quick_start
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
-from tests.web.wizard.pages import example, open_step
+from tests.web.wizard.pages import a_file, example, open_step
 
 WEB = {"name": "Web", "count": "3", "vcpus": "2", "memory_gib": "4", "disk_gib": "1 TiB"}
 
@@ -259,3 +261,22 @@ def test_stored_plan_beyond_the_limits_opens_saves_and_exports_but_does_not_grow
     assert f"limit for one plan is {MAX_VMS:,}" in refused.text
     exported = plan_json.loads(web.get(reverse("plan-json", args=[row.code])).content)
     assert (exported.title, exported.vms[0].count) == ("Huge", 3 * MAX_VMS)
+
+
+@pytest.mark.slow
+def test_vmware_export_starts_with_the_default_growth(web, team):
+    web.post(reverse("plan-from-export"), {"team": team.pk, "file": a_file()})
+
+    plan = now(PlanRow.objects.get())
+
+    assert (plan.capacity.growth_percent_per_year, plan.capacity.growth_percent) == (10, 33)
+    assert is_assumed(plan, "capacity", "growth_percent_per_year")
+
+
+@pytest.mark.slow
+def test_growth_given_as_a_total_is_offered_as_that_total(web, store):
+    plan = replace(quick_start({}), capacity=CapacityPolicy(growth_percent=20))
+
+    page = open_step(web, store(plan), "workload")
+
+    assert page.texts("//label[input[@name='growth'][@checked]]") == ["20% in total"]
