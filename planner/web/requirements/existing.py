@@ -146,9 +146,9 @@ def _render_page(
         "used_gib": sum(vm.count * used_gib(vm) for vm in vms),
         "obstacles": list(_obstacles(overview, stored_data.settings)),
         "not_checked": not_checked(inventory),
-        "clusters": cluster_totals(inventory.hosts),
-        "all_hosts": host_totals(ALL_HOSTS, inventory.hosts) if inventory.hosts else None,
-        "is_one_moment": is_usage_a_snapshot(inventory.hosts),
+        "clusters": cluster_totals(overview.hosts),
+        "all_hosts": host_totals(ALL_HOSTS, overview.hosts) if overview.hosts else None,
+        "is_one_moment": is_usage_a_snapshot(overview.hosts),
         "too_large": too_large(vms),
         "idle": list(idle(vms)),
     }

@@ -5,10 +5,14 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.importers.vms.files import read_inventory
+from planner.services.moves import change_settings
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
-from tests.support.builders import example
+from tests.support.builders import a_plan, example
+from tests.support.exports import rvtools, vm_row
+from tests.support.vm_imports import add_export
 
 pytestmark = pytest.mark.slow
 
@@ -43,3 +47,19 @@ def test_plan_list_names_the_proposal_stage_only_with_a_proposal(web, team, alic
 
     assert "Proposal stage" not in before
     assert "Proposal stage" in web.get("/", follow=True).text
+
+
+def test_existing_hosts_are_those_of_the_imported_clusters(web, team, alice):
+    inventory = read_inventory(rvtools([vm_row("web01")], hosts=2))
+    other_host = replace(inventory.hosts[0], name="esx-branch", cluster="Branch")
+    inventory = replace(inventory, hosts=(*inventory.hosts, other_host))
+    row = create_plan(team=team, plan=a_plan(), by=alice)
+    row = add_export(row=row, by=alice, inventory=inventory, file_name="a.xlsx")
+    change_settings(
+        row, lambda old: replace(old, count=replace(old.count, other_clusters=("Branch",)))
+    )
+
+    page = web.get(reverse("plan-requirements-existing", args=[row.code]))
+
+    assert page.context["all_hosts"].hosts == 2
+    assert "Branch" not in [cluster.name for cluster in page.context["clusters"]]
