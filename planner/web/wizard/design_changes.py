@@ -1,4 +1,4 @@
-"""Describes the design decisions that a change alters: edition, networks, ports and volumes."""
+"""Describes the design decisions that a change alters, and the entered values it discards."""
 
 from collections.abc import Iterator
 
@@ -9,19 +9,35 @@ from planner.core.grouping import by_key
 from planner.core.labels import lower_first
 from planner.core.paths import Names, parts_at
 from planner.core.plan import Plan
+from planner.core.rooms import rooms_of
+from planner.designer.questions.between_rooms import round_trip_ms, route_gbps, routes
+from planner.designer.questions.rooms import entered_rooms
 from planner.designer.wiring import duties
 from planner.schema import Network, Volume
 
+ROUTE_ANSWERS = {"cable routes": routes, "link speed": route_gbps, "round-trip time": round_trip_ms}
+
 
 def describe_design(before: Plan, after: Plan) -> list[str]:
-    """Return a sentence for each change to the edition, the networks, the ports or the volumes."""
+    """Return a sentence for each design decision that changes."""
     return [
+        *_rooms(before, after),
         *_edition(before, after),
         *_networks(before, after),
         *_moved_addresses(before, after),
         *_ports(before, after),
         *_volumes(before, after),
     ]
+
+
+def _rooms(before: Plan, after: Plan) -> Iterator[str]:
+    if not rooms_of(before) or rooms_of(after):
+        return
+    yield "Move all servers into one room."
+    if names := [name for name in entered_rooms(before) if name]:
+        yield f"Discard the {_noun_for(names, 'room name')} {and_list(names)}."
+    if nouns := [noun for noun, read in ROUTE_ANSWERS.items() if read(before) is not None]:
+        yield f"Discard the entered {and_list(nouns)} between the rooms."
 
 
 def _edition(before: Plan, after: Plan) -> Iterator[str]:

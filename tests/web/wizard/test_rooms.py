@@ -108,3 +108,14 @@ def test_weakness_is_a_risk_on_its_step(web, stretched, step, typed, finding):
 
     assert "Risk" in level
     assert finding in text
+
+
+@pytest.mark.slow
+def test_going_back_to_one_room_names_the_entered_values_that_it_discards(web, stretched):
+    open_step(web, stretched).apply(room_1="North", room_2="South", routes=2, round_trip_ms="0.4")
+
+    page = open_step(web, stretched, "project").submit(rooms=1)
+
+    assert page.is_review
+    assert "Discard the room names North and South." in page.text
+    assert "Discard the entered cable routes and round-trip time between the rooms." in page.text
