@@ -70,8 +70,13 @@ def with_storage(plan: Plan, answers: Answers) -> Plan:
 
 
 def _array_values_to_clear(array: StorageArray) -> dict[str, Any]:
-    """Clear what depends on the storage type. A certification stays if it is for a named model."""
-    certification = array.certification if array.model else None
+    """Clear what depends on the storage type.
+
+    An unnamed array that is still to be bought becomes another product, which may not be certified.
+    """
+    certification = array.certification
+    if certification and certification.status == "certified" and not (array.model or array.owned):
+        certification = None
     return {"type": None, "target": None, "single_subnet": None, "certification": certification}
 
 

@@ -27,6 +27,7 @@ def describe_design(before: Plan, after: Plan) -> list[str]:
         *_moved_addresses(before, after),
         *_ports(before, after),
         *_volumes(before, after),
+        *_certifications(before, after),
     ]
 
 
@@ -38,6 +39,15 @@ def _rooms(before: Plan, after: Plan) -> Iterator[str]:
         yield f"Discard the {_noun_for(names, 'room name')} {and_list(names)}."
     if nouns := [noun for noun, read in ROUTE_ANSWERS.items() if read(before) is not None]:
         yield f"Discard the entered {and_list(nouns)} between the rooms."
+
+
+def _certifications(before: Plan, after: Plan) -> Iterator[str]:
+    if before.storage.type == after.storage.type:
+        return
+    for old in before.storage.arrays:
+        new = after.array_by_name.get(old.name.casefold())
+        if old.certification and not (new and new.certification):
+            yield f"Discard the certification status that was entered for {old.name}."
 
 
 def _edition(before: Plan, after: Plan) -> Iterator[str]:

@@ -5,6 +5,7 @@ import pytest
 from planner.designer.answering import answers_of
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing import quick_start
+from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
 
 pytestmark = pytest.mark.django_db
@@ -34,3 +35,15 @@ def test_subnet_moves_entered_addresses_only_after_a_review(web, store):
 
     assert (page.is_review, page.row.version) == (True, 1)
     assert snapshot(page.submit().row).cluster.addresses[0].address == "172.16.41.20"
+
+
+@pytest.mark.slow
+def test_uncertified_array_without_a_model_stays_so_until_it_is_removed(web, store):
+    row = store(quick_start({"certification": "array not certified"}))
+
+    for storage in ("fibre_channel", "smb", "iscsi"):
+        open_step(web, row, "storage").apply(storage=storage)
+
+    assert now(row).storage.arrays[0].certification.status == "not_certified"
+    review = open_step(web, row, "storage").submit(storage="storage_spaces_direct")
+    assert "Discard the certification status that was entered for SAN01." in review.text
