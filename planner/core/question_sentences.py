@@ -44,6 +44,7 @@ QUESTIONS = {  # for the values that new plans usually lack, by "Class.field" or
     "Vm.memory_gib": "How much memory does each VM need?",
     "Vm.vcpus": "How many vCPUs does each VM need?",
     "card": "Which card is each port on?",
+    "dcb": "Do the switches support Data Center Bridging (DCB)?",
     "dns_servers": "Which DNS servers do the nodes use?",
     "power_feeds": "Which power feeds is each device connected to?",
     "speed_gbps": "What is the speed of each port?",

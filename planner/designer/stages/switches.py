@@ -4,6 +4,7 @@ The first pair serves the LAN. A second pair without uplinks is dedicated to sto
 A second room repeats these switches, and links each to its twin in the first.
 """
 
+from planner.core.baseline import existing_device
 from planner.core.plan import Plan
 from planner.core.rooms import first_room_switches, switch_twins
 from planner.designer.edit import Edit, Values
@@ -52,7 +53,6 @@ def configure_switches(plan: Plan, edit: Edit) -> Plan:
     """Link a new pair of switches, and unplug the NICs so that they are spread over both."""
     storage_pair = storage_switches(plan)
     lan_switches = [name for name in switch_names(plan) if name not in storage_pair]
-    has_roce = any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
     is_new_pair = (
         len(lan_switches) == PAIR
         and switch_names(plan) != switch_names(edit.before)
@@ -69,7 +69,7 @@ def configure_switches(plan: Plan, edit: Edit) -> Plan:
             return {}
         return {
             "max_mtu": LARGEST_MTU,
-            "dcb": has_roce,
+            "dcb": _suggested_dcb(plan, switch),
             "power_feeds": POWER_FEEDS,
             "connected_to": links,
             "link_cables": LINK_CABLES if links else None,
@@ -91,6 +91,29 @@ def configure_switches(plan: Plan, edit: Edit) -> Plan:
         plan, "switches/*", lambda switch: values_by_switch[switch.name], fill_empty=fill_empty
     )
     return unplug(plan, edit, "nodes/*/nics/*") if is_new_pair else plan
+
+
+@stage(reads=["switches/*/owned", "scenario"])
+def follow_ownership(plan: Plan, edit: Edit) -> Plan:
+    """Withdraw the assumed DCB of a switch that is the client's, or restore it for a new one."""
+    if not edit.designs("switches"):
+        return plan
+
+    def values(switch: Switch) -> Values:
+        return {"dcb": _suggested_dcb(plan, switch)} if switch.kind == "ethernet" else {}
+
+    return edit.suggest(plan, "switches/*", values, fill_empty=True)
+
+
+def _suggested_dcb(plan: Plan, switch: Switch) -> bool | None:
+    """Return whether to order DCB, or None for the client's switch, so that the rules ask."""
+    if plan.is_change:
+        is_owned = existing_device(plan, switch) is not None
+    else:
+        is_owned = plan.is_existing if switch.owned is None else switch.owned
+    if is_owned:
+        return None
+    return any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
 
 
 def _partners(switch: Switch, pair: list[str]) -> tuple[str, ...]:

@@ -102,3 +102,24 @@ def test_stored_standby_controller_stays_selectable_for_smb(web, store):
 
     page = open_step(web, row, "storage")
     assert page.values.get("controllers") in page.offered("controllers")
+
+
+ROCE = {"storage": "S2D", "cards": {"Card 1": "2 x 25 RoCE", "Card 2": "2 x 25 RoCE"}}
+
+
+@pytest.mark.slow
+def test_dcb_is_asked_for_owned_switches_and_ordered_for_new_ones(web, store):
+    row = store(quick_start(ROCE))
+
+    open_step(web, row, "networking").apply(owns_switches="on")
+    page = open_step(web, row, "networking")
+
+    assert {switch.dcb for switch in now(row).switches} == {None}
+    assert "Do the switches support Data Center Bridging (DCB)?" in page.text
+    page.apply(owns_switches="")
+    assert {switch.dcb for switch in now(row).switches} == {True}
+
+
+@pytest.mark.parametrize("answer", [{"owned": "switches"}, {"scenario": "existing_cluster"}])
+def test_answer_file_does_not_assume_dcb_for_the_clients_switches(answer):
+    assert {switch.dcb for switch in quick_start(ROCE | answer).switches} == {None}
