@@ -48,6 +48,7 @@ class Check:
     fix: FixButton | None = None
     pin: Pin | None = None  # only for a risk or worse
     is_guess: bool = False  # whether it asks to confirm assumed values of the client's hardware
+    question: Finding | None = None  # names the missing value
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,7 +125,7 @@ def _question_line(findings: list[Finding], plan: Plan) -> Check:
     part_paths = [finding.subject for finding in findings if len(names_in(finding.subject)) > 1]
     if label := subjects_label(part_paths):
         text += f" ({label})"
-    return Check(Level.UNKNOWN, text, fix=_first_fix(findings, plan))
+    return Check(Level.UNKNOWN, text, fix=_first_fix(findings, plan), question=first)
 
 
 def _first_fix(findings: Iterable[Finding], plan: Plan) -> FixButton | None:

@@ -10,6 +10,7 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.designer.running_cluster import is_description
 from planner.documents.chapters.room_failures import room_conditions, room_outcomes
+from planner.rules.problems import problems
 from planner.services.offers.storing import current_offer
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
@@ -53,6 +54,7 @@ def _shared_context(opened: OpenedPlan) -> dict[str, Any]:
         "report": opened.report,
         "editable": opened.editable,
         "checks": checks_for(LAST, opened.report),
+        "faults": [problem for problem in problems(opened.plan, opened.report) if problem.is_fault],
         "room_outcomes": room_outcomes(opened.plan),
         "room_conditions": room_conditions(opened.plan),
         "may_propose": opened.edits_for_team,

@@ -3,11 +3,12 @@
 import pytest
 from django.urls import reverse
 
+from planner.core.paths import with_value
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing import quick_start
 from tests.recommendation.designs import drawn_design, faults
-from tests.web.wizard.pages import open_step
+from tests.web.wizard.pages import open_step, visit
 
 ALL = ["switch", "ports", "memory"]
 
@@ -127,3 +128,25 @@ def test_assessment_without_changes_still_says_what_to_decide_and_consider(web, 
 
     assert "Replace this cluster with a new one" in text
     assert "Also consider" in text
+
+
+@pytest.mark.slow
+def test_find_fixes_without_a_fix_leads_to_the_value(web, store):
+    plan = quick_start({"rooms": 2, "storage": "S2D"})
+    row = store(with_value(plan, "site_links/*/round_trip_ms", 80))
+
+    page = visit(web, reverse("plan-findings", args=[row.code])).follow("Find fixes")
+
+    assert "We have no change to recommend for the following problem" in page.text
+    title, *_ = page.texts("//*[@id='unsolved']//li/a")
+    assert "80" in page.follow(title).tree.xpath("//input/@value")
+
+
+@pytest.mark.slow
+def test_missing_site_links_are_asked_for_with_a_link_to_their_grid(web, store):
+    row = store(with_value(quick_start({"rooms": 2}), "site_links", ()))
+
+    page = visit(web, reverse("plan-changes", args=[row.code]))
+
+    assert "Which links connect the sites?" in page.text
+    assert "Add site link" in page.follow("Enter the answer").text
