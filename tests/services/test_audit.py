@@ -168,6 +168,7 @@ FORGED = {
     "digests": {},
     "rule_pack": "none",
     "verdict_before": "not_buildable",
+    "conditions_before": {"has_risks": True},
     "stage_before": "handover",
     "sha256": "0" * 64,
 }

@@ -7,6 +7,7 @@ from django.utils import timezone
 
 from planner.comparison import changes_summary
 from planner.core import sections
+from planner.core.lifecycle import SUPPORT
 from planner.core.plan import Plan
 from planner.models import Plan as PlanRow, Project, Revision, SectionDocument, User
 from planner.rules import pack_version
@@ -64,6 +65,7 @@ def write_revision(
         digests={**row.digests, **new_digests},
         rule_pack=pack_version(),
         verdict_before=row.verdict if was_checked else None,
+        conditions_before=_verdict_conditions(row, old) if old and was_checked else None,
         stage_before=row.stage if was_checked else None,
         undoes=undoes,
         restores=restores,
@@ -84,6 +86,14 @@ def write_revision(
     # Of a project's status, only the price and the approval depend on a revision.
     project = Project.objects.filter(pk=row.project_id)
     project.filter(status__has_any_keys=["offer", "approval"]).expire_status()
+
+
+def _verdict_conditions(row: PlanRow, plan: Plan) -> dict[str, bool]:
+    return {
+        "has_risks": bool(row.counts.get("risk")),
+        "is_unchecked": bool(row.counts.get("certification_open")),
+        "has_ended": SUPPORT[plan.windows_server].extended < timezone.localdate().isoformat(),
+    }
 
 
 def _summarize_changes(old: Plan | None, new: Plan, changed: Iterable[str]) -> str:

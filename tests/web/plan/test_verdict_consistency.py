@@ -16,10 +16,13 @@ from planner.rules import check
 from planner.schema import Certification
 from planner.services import sharing
 from planner.services.clients.clients import client_key
+from planner.services.offers.options import save_as_option
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan
+from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.pages import tab_url
+from tests.web.wizard.pages import visit
 
 pytestmark = pytest.mark.django_db
 
@@ -108,3 +111,20 @@ def test_rule_that_reports_several_locations_counts_once_everywhere(
     assert ("unsupported", 1) in findings.context["levels"]
     assert ("unsupported", 1) in web.get(tab_url(row.code, "nodes")).context["counts"]
     assert "(1 unsupported" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("answers", [{"switches": 1}, {"windows_server": "2012 R2"}])
+def test_first_revision_of_an_option_has_the_same_badge_in_history_and_comparison(
+    web, team, alice, answers
+):
+    first = create_plan(team=team, plan=quick_start(answers), by=alice)
+    option = save_as_option(row=first, plan=quick_start({}), version=1, by=alice, summary="")
+
+    history, comparison = (
+        set(visit(web, reverse(route, args=[option.code])).texts("//*[@class='badge-verdict']"))
+        for route in ("plan-history", "plan-history-comparison")
+    )
+
+    assert history == comparison
+    assert len(history) == 2
