@@ -21,6 +21,7 @@ from planner.services.moves import stored_move
 from planner.services.offers.accepted import is_accepted
 from planner.services.offers.corrections import find_corrections
 from planner.services.offers.drafts import Draft, draft
+from planner.services.offers.history import offer_history
 from planner.services.offers.options import (
     offers_assessment,
     offers_plan,
@@ -42,8 +43,6 @@ from planner.web.proposal.preview import preview_pages
 from planner.web.proposal.price_table import PriceTable, short_day, unit_of
 from planner.web.proposal.tabs import tab_links
 from planner.web.proposal.texts_note import describe_texts_origin
-
-MAX_REVISIONS = 50  # number of revisions listed on the page
 
 
 def empty_page(request: PageRequest, opened: OpenedProposal) -> HttpResponse:
@@ -141,13 +140,12 @@ class EditorPage:
         return render(self.request, "proposal/_state.html", context)
 
     def _form_context(self) -> dict[str, object]:
-        revisions = self.stored.revisions.select_related("author").defer("document")
         return {
             "row": self.opened.option,
             "editable": self.opened.editable,
             "stored": self.stored,
             "seen": self.base_version,
-            "revisions": revisions[:MAX_REVISIONS],
+            "revisions": offer_history(self.stored),
             "editor": self.editor,
             "form": self.editor.form,
             "errors": list(self.editor.errors),
