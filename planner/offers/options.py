@@ -34,9 +34,16 @@ def without_options(offer: Offer, keys: set[str]) -> Offer:
     phases = offer.phases
     if phases:
         phases = tuple(replace(phase, days=drop_options(phase.days)) for phase in phases)
+    options = tuple(option for option in offer.options if option.key not in keys)
+    featured = offer.featured
+    if len(options) < 2:
+        featured = None
+    elif featured in keys or offer.recommended in keys:
+        featured = options[0].key
     return replace(
         offer,
-        options=tuple(option for option in offer.options if option.key not in keys),
+        options=options,
+        featured=featured,
         recommended=None if offer.recommended in keys else offer.recommended,
         prices=prices,
         phases=phases,

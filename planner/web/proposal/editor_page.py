@@ -245,7 +245,7 @@ def _present_option(option: Option, base_draft: Draft, editor: OfferEditor) -> S
     form = editor.form
     plan = base_draft.rows.get(key)
     verdict = report_of(plan, base_draft.plans[key]).verdict if plan else ""
-    is_best = key == editor.stored.best
+    is_best = key == editor.stored.recommended_key
     names = {
         printed_option.key: printed_option.name
         for printed_option in base_draft.prepared.proposal.offer.options

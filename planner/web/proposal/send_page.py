@@ -138,7 +138,7 @@ def _contents(proposal: Proposal, status: ProjectStatus, *, is_accepted: bool) -
     accepted_offer = released_offer(proposal.first) if is_accepted else None
     offer = accepted_offer or current_draft.prepared.proposal.offer
     totals = current_draft.prepared.proposal.totals
-    marked_key = status.option if is_accepted else offer.best
+    marked_key = status.option if is_accepted else offer.recommended_key
     state = "Accepted" if is_accepted else "Recommended"
     options = []
     for option in offer.options:

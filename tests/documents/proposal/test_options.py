@@ -5,7 +5,9 @@ from dataclasses import replace
 from planner.documents.content.blocks import Callout, KeyFigures
 from planner.documents.proposal.english.comparison import FAILURES
 from planner.documents.proposal.english.words import money, sentence
+from planner.offers.options import without_options
 from planner.offers.prices import total
+from planner.offers.schema import Offer, Option
 from tests.documents.proposal.test_commercial_terms import TWO, line, prepared
 from tests.documents.proposal.test_promises import sections, sixty_vms, text_of
 from tests.documents.proposal.test_worst_cases import with_memory
@@ -71,3 +73,20 @@ def test_pricing_does_not_present_the_purchase_price_as_a_cost_per_vm():
     fewer = replace(plan, vms=tuple(replace(vm, count=vm.count // 2) for vm in plan.vms))
 
     assert sections(plan)["Pricing"] == sections(fewer)["Pricing"]
+
+
+def test_featured_option_is_not_recommended_but_an_older_offer_keeps_its_first():
+    def text(**changes):
+        return " ".join(text_of(*blocks) for blocks in sections(TWO, **changes).values())
+
+    assert "In option B, we propose" in text(featured="B")
+    assert "recommend" not in text(featured="A")
+    assert "We recommend option B" in text(featured="A", recommended="B")
+    assert "We recommend option A" in text()
+
+
+def test_removing_the_recommended_option_recommends_no_other():
+    offer = Offer(options=tuple(Option(key=key) for key in "ABC"), recommended="B")
+
+    assert without_options(offer, {"B"}).recommended_key is None
+    assert without_options(offer, {"C"}).recommended_key == "B"

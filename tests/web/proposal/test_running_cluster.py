@@ -63,7 +63,7 @@ def publish(today, user):
     return f"/s/{sharing.create_link(row=today, by=user, **options)[1]}/"
 
 
-def test_changes_are_priced_on_one_page_and_the_soundest_is_recommended(web, team, alice):
+def test_changes_are_priced_on_one_page_and_the_soundest_is_featured(web, team, alice):
     today, first, second = a_running_project(team, alice, add_node, lambda _: improved())
 
     page = create(web, second)
@@ -77,13 +77,13 @@ def test_changes_are_priced_on_one_page_and_the_soundest_is_recommended(web, tea
     assert names == ["An additional server", "Upgraded equipment"]
 
 
-def test_improved_new_cluster_on_owned_hardware_is_recommended(web, team, alice):
+def test_improved_new_cluster_on_owned_hardware_is_featured(web, team, alice):
     row = create_plan(team=team, plan=cluster(**OWNED), by=alice)
     save_as_option(row=row, plan=improved(**OWNED), version=row.version, by=alice, summary="Fixed")
 
     create(web, row)
 
-    assert "We recommend option B" in edit(web, row, {"days-2-A": "3", "days-2-B": "3"}).text
+    assert "In option B, we propose" in edit(web, row, {"days-2-A": "3", "days-2-B": "3"}).text
 
 
 def test_draft_switches_between_the_assessment_and_the_change(web, team, alice):

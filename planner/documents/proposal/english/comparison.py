@@ -97,7 +97,7 @@ def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:
     status = "recommended" if is_recommended(proposal) else "proposed"
     columns = [
         Heading(f"{option_name(option)} ({status})", width, "chosen")
-        if option.key == offer.best
+        if option.key == offer.recommended_key
         else Heading(option_name(option), width, "option")
         for option in offer.options
     ]
