@@ -53,7 +53,7 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
 
     navigate(page, "Plans")
     press(page, page.get_by_role("main").get_by_role("link", name="cluster for Contoso").first)
-    expect(switcher(page)).to_have_text(re.compile(r"Option B\s+Local storage\s+Accepted"))
+    expect(switcher(page)).to_have_text(re.compile(r"Option B\s+Storage Spaces Direct\s+Accepted"))
     navigate(page, "Proposal", "Build")
     expect(switcher(page)).to_contain_text("Option B")
 

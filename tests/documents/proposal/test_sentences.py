@@ -92,7 +92,7 @@ def test_unnamed_proposal_options_get_names_that_describe_how_they_differ(assume
         prepared = prepare(replace(offer_for(plans), options=options), plans, INFO)
         return [each.name for each in prepared.proposal.offer.options]
 
-    assert names(assumed, local) == ["Storage array", "Local storage"]
+    assert names(assumed, local) == ["Storage array", "Storage Spaces Direct"]
     assert names(assumed, fewer) == ["Three servers", "Two servers"]
     fibre = {**ANSWERS, "storage": "FC"}
     assert names(assumed, quick_start(fibre))[1] == "Fibre Channel storage"
