@@ -14,11 +14,13 @@ from planner.schema import Client
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
 from planner.services.plans.saving import create_plan, save_plan
+from planner.sizing import quick_start
 from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
 from tests.compatibility.former_wording import former
 from tests.documents.proposal.reading import Html, plain
 from tests.support.builders import example
 from tests.support.released_proposals import release_offer, store_release
+from tests.web.wizard.pages import visit
 
 pytestmark = pytest.mark.django_db
 
@@ -87,9 +89,9 @@ def test_shared_proposal_draws_the_cluster_without_names_or_addresses(
     page = client.get(address).text
 
     drawings = "".join(re.findall(r'<svg class="drawing".*?</svg>', page))
-    assert "Proposed solution (option A)" in page
+    assert "Proposed solutions" in page
     assert ">Server 2<" in drawings
-    assert ">Failed<" in page.partition("<h2>If a server fails</h2>")[2]
+    assert ">Failed<" in page.partition("<h2>If a server fails (option A)</h2>")[2]
     assert [each for each in hidden if each in drawings] == []
 
 
@@ -337,3 +339,25 @@ def test_client_is_not_asked_to_confirm_working_hours_in_former_wording(
     assert hours in stated
     assert vendors in asked
     assert "weekdays" not in asked
+
+
+@pytest.mark.slow
+def test_every_option_is_drawn(client, address, release):
+    release()
+
+    drawn = visit(client, address).texts("//h3[following-sibling::*[1]//svg]")
+
+    assert drawn == ["Option A: Five servers", "Option B: Six servers"]
+
+
+@pytest.mark.slow
+def test_two_rooms_are_pictured_after_the_loss_of_a_room(client, address, rows, alice):
+    plan = replace(quick_start({"rooms": 2}), client=rows["A"].document.client)
+    row = save_plan(row=rows["A"], plan=plan, version=1, by=alice)
+    release_offer({"A": row}, {"A": plan}, alice)
+
+    page = client.get(address)
+
+    ((_, _, failure),) = page.context["content"].failed_clusters
+    assert [part.kind for part in failure.parts] == ["site"]
+    assert "<h2>If a site is lost</h2>" in page.text
