@@ -8,9 +8,10 @@ import pytest
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.offers.phases import MIGRATION
 from planner.offers.schema import Migration, Phase, Price, Situation
+from planner.sizing import quick_start
 from tests.documents.conftest import example
 from tests.documents.proposal.test_buyer_figures import whole
-from tests.documents.proposal.test_promises import sections, sixty_vms
+from tests.documents.proposal.test_promises import sections, sixty_vms, text_of
 
 PLAN = example("iscsi-2node-2025")
 WORK = Price(group="services", name="VM migration", unit_price_cents=100, quantity={"A": 1})
@@ -32,7 +33,7 @@ def test_new_cluster_gets_new_vms_instead_of_a_migration(changes):
     text = whole(sections(PLAN, **changes))
 
     assert "Creates the agreed VMs" in text
-    assert re.findall(r"(?i)(?<!live )migrat\w+", text) == []
+    assert re.findall(r"(?i)(?<!live )migrat[\w ]+", text) == ["migration is not"]
 
 
 @pytest.mark.parametrize(
@@ -108,3 +109,23 @@ def test_design_review_names_tight_volumes_and_missing_disk_sizes():
     assert "volume will need to be expanded" in tight
     assert "disk sizes are missing for 60 VMs" in unknown
     assert not re.search("need to be expanded|disk sizes are missing", fine)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("scenario", "phase", "expected"),
+    [
+        ("new_cluster", "Build", "Creating new VMs is included, but migration is not."),
+        ("hyper_v_migration", "Build", "Migrating your VMs is not included."),
+        ("hyper_v_migration", "Migration", "host all 38 of your virtual machines."),
+    ],
+)
+def test_opening_says_whether_the_vms_are_migrated(scenario, phase, expected):
+    plans = {"A": replace(quick_start({}), scenario=scenario)}
+
+    opening = text_of(
+        sections(plans, phases=(Phase(name=phase, days={"A": 2}),), situation=None)[""][0]
+    )
+
+    assert expected in opening
+    assert ("to host 38 virtual machines" in opening) == (phase == "Build")

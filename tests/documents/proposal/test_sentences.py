@@ -175,7 +175,7 @@ def test_proposal_claims_certification_only_for_verified_hardware():
 def test_proposal_omits_assumed_vm_names_and_guest_os(assumed):
     found = text(assumed)
 
-    assert "all 22 of your virtual machines" in found
+    assert "to host 22 virtual machines" in found
     assert "VM-A1" not in found
     assert "Operating system" not in found
     assert "SQL01" in text(example("iscsi-6node-2022"))

@@ -66,7 +66,7 @@ def test_shared_proposal_shows_design_prices_payment_terms_and_dates(
     proposal = load_released_proposal(released, team.pk)
     offer = proposal.offer
     assert "We propose a two-server Microsoft Hyper-V cluster running Windows Server" in page
-    assert "to host all 11 of your virtual machines." in page
+    assert "to host 11 virtual machines." in page
     assert "The affected VMs restart on the other server, usually within minutes." in page
     assert "fails, all VMs stop. Service resumes after repair" in page
     for key in "AB":
