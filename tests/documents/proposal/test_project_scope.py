@@ -5,12 +5,14 @@ from dataclasses import replace
 
 import pytest
 
+from planner.documents.proposal.english.situation import vms_in_scope
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.offers.phases import MIGRATION
 from planner.offers.schema import Migration, Phase, Price, Situation
 from planner.sizing import quick_start
 from tests.documents.conftest import example
 from tests.documents.proposal.test_buyer_figures import whole
+from tests.documents.proposal.test_commercial_terms import prepared
 from tests.documents.proposal.test_promises import sections, sixty_vms, text_of
 
 PLAN = example("iscsi-2node-2025")
@@ -129,3 +131,11 @@ def test_opening_says_whether_the_vms_are_migrated(scenario, phase, expected):
 
     assert expected in opening
     assert ("to host 38 virtual machines" in opening) == (phase == "Build")
+
+
+def test_vms_in_scope_add_up_if_some_have_no_name():
+    plan = quick_start({"vms": "14 x 2/8/120; ERP: 2 x 8/32/500"})
+
+    assert text_of(*vms_in_scope(prepared({"A": plan}).proposal.best)).endswith(
+        "ERP and 14 other VMs"
+    )
