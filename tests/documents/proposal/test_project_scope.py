@@ -139,3 +139,17 @@ def test_vms_in_scope_add_up_if_some_have_no_name():
     assert text_of(*vms_in_scope(prepared({"A": plan}).proposal.best)).endswith(
         "ERP and 14 other VMs"
     )
+
+
+@pytest.mark.slow
+def test_option_says_that_its_witness_needs_a_file_server_unless_it_has_one():
+    plans = {
+        key: quick_start({"storage": storage, "witness": "file share"})
+        for key, storage in (("A", "S2D"), ("B", "SMB"))
+    }
+
+    assumptions = prepared(plans, recommended="B").proposal.offer.assumptions
+
+    (text,) = (text for text in assumptions if "tiebreaker" in text)
+    assert text.startswith("You will provide a file server")
+    assert text.endswith("(option A).")

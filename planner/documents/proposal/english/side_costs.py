@@ -237,15 +237,29 @@ def witness_site(plan: Plan) -> str:
     return "" if witness.site.casefold() in sites else witness.site
 
 
+def needs_file_server(plan: Plan) -> bool:
+    """Return whether the witness is a share on a server that is not part of the design."""
+    witness = plan.quorum.witness
+    if witness.type != "file_share" or witness.on_cluster:
+        return False
+    if not witness.path:
+        return not plan.has_storage("smb")
+    server = re.split(r"[.\\]", witness.path.lstrip("\\"))[0]
+    return server.casefold() not in plan.array_by_name
+
+
 def _witness_share(plan: Plan) -> str:
     if plan.is_change and plan.quorum.witness.type == "file_share" and not _keeps_witness(plan):
         return "You will provide a file share outside the cluster for the cluster's tiebreaker."
-    if not any(witness_site(cluster) for cluster in cluster_plans(plan) if not cluster.is_existing):
-        return ""
-    return (
-        "You will provide the file share for the cluster's tiebreaker at a separate site that "
-        "all servers can reach."
-    )
+    new_clusters = [cluster for cluster in cluster_plans(plan) if not cluster.is_existing]
+    if any(map(witness_site, new_clusters)):
+        return (
+            "You will provide the file share for the cluster's tiebreaker at a separate site that "
+            "all servers can reach."
+        )
+    if any(map(needs_file_server, new_clusters)):
+        return "You will provide a file server outside the cluster for the cluster's tiebreaker."
+    return ""
 
 
 def _mediator(plan: Plan) -> str:
@@ -301,7 +315,12 @@ SIDE_COSTS = (
     ),
     SideCost(r"round.trip|cable route", _routes, is_assumption=True, is_per_option=True),
     SideCost(r"depend on one (site|room)", _site_network, is_assumption=True, is_per_option=True),
-    SideCost(r"tiebreaker|share witness|witness share", _witness_share, is_assumption=True),
+    SideCost(
+        r"tiebreaker|share witness|witness share",
+        _witness_share,
+        is_assumption=True,
+        is_per_option=True,
+    ),
     SideCost(r"mediator", _mediator, is_assumption=True),
 )
 
