@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.documents.proposal.english.risks import risks
 from planner.documents.proposal.english.situation import vms_in_scope
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.offers.phases import MIGRATION
@@ -153,3 +154,12 @@ def test_option_says_that_its_witness_needs_a_file_server_unless_it_has_one():
     (text,) = (text for text in assumptions if "tiebreaker" in text)
     assert text.startswith("You will provide a file server")
     assert text.endswith("(option A).")
+
+
+def test_missing_domain_controller_is_named_as_a_risk():
+    plan = quick_start({"domain_controllers": "inside"})
+
+    text = risks(prepared({"A": plan}).proposal.best)
+
+    assert "without a domain controller outside the cluster" in text
+    assert "naming" not in text

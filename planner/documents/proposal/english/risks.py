@@ -51,6 +51,9 @@ CONSEQUENCES = {
     ),
     "Microsoft no longer supports this Windows Server version": ("lifecycle.out-of-support",),
     "support for this Windows Server version ends within a year": ("lifecycle.support-ends-soon",),
+    "recovery from an outage may be slow without a domain controller outside the cluster": (
+        "directory.no-domain-controller-outside",
+    ),
     "the backup arrangements have not been defined": ("operations.no-backup",),
     "the patching process has not been defined": ("operations.no-update-source",),
 }
@@ -64,7 +67,7 @@ AREAS = {
     "operations": "operations",
     "capacity": "capacity",
     "failures": "redundancy",
-    "identity": "naming",
+    "identity": "Active Directory and DNS",
 }
 OTHER = "the cluster configuration"
 
