@@ -450,3 +450,10 @@ def test_drawing_numbers_fibre_channel_switches_separately():
     found = draw_cluster(example("article-fc"), DrawingOptions(anonymous=True))
 
     assert "FC switch 1" in str(found)
+
+
+def test_proposal_is_addressed_to_the_plans_contact_unless_it_names_a_signatory():
+    plan = example("file-server-2016")
+
+    assert f"{plan.client.contact}, {plan.client.name}" in text(plan)
+    assert plan.client.contact not in text(plan, client=Buyer(signatory="Sam Ito"))
