@@ -12,7 +12,6 @@ MAX_UNBROKEN_COMMANDS = 40  # lines; a longer block would leave most of a page e
 LABEL_CHARACTERS, SHORT_COMMAND = 18, 58  # what fits in a label, and beside a wide one
 BOX_CHARACTERS, ROW_CHARACTERS = 3, 22  # the width of a checkbox, and the room beside a check
 MAX_COLUMN_BOXES, COLUMN_CHARACTERS = 8, 26  # what fits in the last column of the table of tests
-LONG_RESULT = 160  # characters, beyond which a result needs that column too
 # Splits code into ordinary text and <blanks> to fill in. Angle brackets in quotes are ordinary.
 QUOTED_OR_BLANK = re.compile(r"""('[^']*'|"[^"]*"|[^<'"]+)+|(?P<blank><[^<>]*>)|.""")
 
@@ -155,8 +154,6 @@ class StepBlock:
     @property
     def boxes_fit_column(self) -> bool:
         """Return whether a test's boxes stand beside its result, rather than below the row."""
-        if len(self.boxes) > 1 and len(self.result) > LONG_RESULT:
-            return False
         are_short = all(len(checkbox.text) <= COLUMN_CHARACTERS for checkbox in self.boxes)
         return are_short and len(self.boxes) <= MAX_COLUMN_BOXES
 
