@@ -144,19 +144,19 @@ def test_owned_hardware_is_not_said_to_be_ordered():
 
 
 @pytest.mark.parametrize(
-    ("label", "field", "value"),
+    ("label", "field", "value", "printed"),
     [
-        ("BMC address", "management_address", "10.9.9.9"),
-        ("WWPN", "hbas/*/wwpn", "50:01:43:80:00:00:00:02"),
+        ("BMC address", "management_address", "10.9.9.9", {("code", "10.9.9.9")}),
+        ("WWPN", "hbas/*/wwpn", "50:01:43:80:00:00:00:02", set()),  # the storage sheet has it
     ],
 )
-def test_value_found_on_site_is_a_blank_until_the_plan_has_it(label, field, value):
+def test_value_found_on_site_is_a_blank_until_the_plan_has_it(label, field, value, printed):
     def cells(given):
         plan = map_parts(plan_named("example:article-fc"), f"nodes/*/{field}", lambda *_: given)
         rows = (row for each in values(plan, check(plan)) for row in each.labeled_rows)
         return {(cell.kind, cell.text) for row in rows for name, cell in row if label in name}
 
-    assert (cells(None), cells(value)) == ({("blank", "")}, {("code", value)})
+    assert (cells(None), cells(value)) == ({("blank", "")}, printed)
 
 
 def test_cabling_shows_the_suggested_ports_and_does_not_call_a_nic_a_nic():

@@ -2,10 +2,11 @@
 
 from collections.abc import Collection, Iterator
 
-from planner.core.formatting import and_list
+from planner.core.formatting import and_list, number
+from planner.core.hosted_arrays import physical_arrays
 from planner.core.name_resolution import dns_servers
 from planner.core.plan import Plan
-from planner.documents.build_steps.plan_terms import hbas_for
+from planner.documents.build_steps.plan_terms import BLOCK, hbas_for, is_rolling_upgrade
 from planner.documents.chapters import storage
 from planner.documents.chapters.configuration import (
     Header,
@@ -13,6 +14,7 @@ from planner.documents.chapters.configuration import (
     even_parts,
     rows_table,
     settings_table,
+    size_text,
     tidy,
 )
 from planner.documents.chapters.nodes import address_tables
@@ -33,7 +35,7 @@ def values(plan: Plan, report: Report, left_out: Collection[str] = ()) -> tuple[
         tables += address_tables(plan)
         tables += _found_on_site(plan)
     if "storage" not in left_out:
-        tables += storage.lun_table(plan)
+        tables += _luns(plan)
         tables += tidy(storage.share_table(plan))
     tables += open_questions(
         plan, report, ("client", "vendor", "consultant"), ("build", "handover")
@@ -63,12 +65,34 @@ def _dns_servers(plan: Plan) -> str:
     return and_list(servers or plan.directory.dns_servers) or unknown
 
 
+def _has_storage_sheet(plan: Plan) -> bool:
+    return bool(physical_arrays(plan)) and not is_rolling_upgrade(plan)
+
+
+def _luns(plan: Plan) -> tuple[Table, ...]:
+    rows = (
+        (
+            volume.name,
+            volume.array if len(plan.storage.arrays) > 1 else "",
+            number(volume.lun_id),
+            size_text(plan, volume.size_gib),
+        )
+        for volume in plan.volumes_on(*BLOCK)
+    )
+    wwpns = " and any planned WWPNs" if plan.has_storage("fibre_channel") else ""
+    reference = f"The storage team's sheet has the serial numbers{wwpns}."
+    note = reference if _has_storage_sheet(plan) else ""
+    return rows_table("LUNs", ("Name", "Array", "LUN ID", "Size"), rows, note=note)
+
+
 def _found_on_site(plan: Plan) -> Iterator[Table]:
     nodes = (
         (node.name, node.management_address or BLANK, node.serial or BLANK) for node in plan.nodes
     )
     yield from rows_table("Servers", ("Node", ("BMC address", "code"), "Serial number"), nodes)
-    yield from _wwpns(plan)
+    wwpns = (hba.wwpn for node in plan.nodes for hba in hbas_for(node, "fibre_channel"))
+    if not (all(wwpns) and _has_storage_sheet(plan)):
+        yield from _wwpns(plan)
     if plan.has_storage("iscsi") and not all(node.iscsi_initiator for node in plan.nodes):
         names = ((node.name, node.iscsi_initiator or BLANK) for node in plan.nodes)
         yield from rows_table("", ("Node", ("IQN", "code")), names)

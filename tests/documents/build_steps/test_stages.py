@@ -334,6 +334,9 @@ def test_wildcard_stands_only_for_all_vms_with_its_prefix(last_vcpus, first_row)
 
 def test_ports_of_a_node_or_link_share_a_row():
     plan = read("fc-8node-2025")
+    *others, last = plan.nodes
+    unknown_hbas = tuple(replace(hba, wwpn=None) for hba in last.hbas)
+    plan = replace(plan, nodes=(*others, replace(last, hbas=unknown_hbas)))
     blocks = (*values(plan, check(plan)), *cabling(plan))
 
     rows = [[cell.text for cell in row] for block in blocks for row in getattr(block, "rows", ())]
