@@ -358,3 +358,12 @@ def test_workbook_has_the_command_of_a_test():
     rows = register_sheets.acceptance_tests(default_plan()).rows
 
     assert "Cluster-Aware Updating. Run Set-CauClusterRole -UpdateNow -Force." in str(rows)
+
+
+def test_startup_order_of_many_vms_is_left_to_its_script():
+    plan = read("iscsi-6node-2022")
+
+    step = by_key(plan)["set-vm-placement"]
+
+    assert step.commands == (f".\\{step.script}",)
+    assert "Starts after" in set(texts_of(vms(plan))) - set(texts_of(vms(plan, brief=True)))
