@@ -2,8 +2,8 @@
 
 from operator import itemgetter
 
-from docx.enum.text import WD_COLOR_INDEX
-from docx.shared import Mm, Pt
+from docx.enum.text import WD_COLOR_INDEX, WD_UNDERLINE
+from docx.shared import Mm, Pt, RGBColor
 from docx.text.paragraph import Paragraph
 
 from planner.documents.content.blocks import Column, StageOpening, Strong, Table, table
@@ -28,26 +28,34 @@ from planner.documents.word.markup import (
     set_widths,
     shade,
 )
-from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, INK, SOFT, TINT, WARNING
+from planner.documents.word.styles import BOX_FONT, CODE_FONT, HAIR, INK, TINT, WARNING
 from planner.documents.word.tables import CELL_GAP_MM, write_table
 
-CODE_FILL, CODE_POINTS = "f2f2ee", 9
+CODE_FILL, CODE_POINTS = "f2f2ee", 8.5
 NUMBER_MM, LABEL_MM = 6, 32
 
 
 def write_stage(lines: Lines, container: BlockContainer, block: StageOpening, width: float) -> None:
-    for number, (cell, title) in enumerate(lines.columns(container, block.stages, width, gap=1), 1):
-        is_current = number == block.number
-        other_color = SOFT if number < block.number else HAIR
-        paint(cell, top=(lines.accent if is_current else other_color, 24))
-        label = lines.add(cell, "Label", f"{number} {title}", strong=is_current)
-        label.paragraph_format.keep_with_next = True
-        if is_current:
-            lines.mark(label, "Accent")
+    _write_stage_bar(lines, container, block, width)
     lines.add(container, "Lead", block.goal).paragraph_format.keep_with_next = True
     if block.needs:
         needs = lines.add(container, "Normal", (Strong("You need: "), block.needs))
         needs.paragraph_format.keep_with_next = True
+
+
+def _write_stage_bar(
+    lines: Lines, container: BlockContainer, block: StageOpening, width: float
+) -> None:
+    """Write the bar as underlined text, because LibreOffice breaks the page after a table."""
+    bar = lines.line(container, "Small")
+    bar.paragraph_format.keep_with_next = True
+    for number, title in enumerate(block.stages, start=1):
+        bar.paragraph_format.tab_stops.add_tab_stop(Mm((width - 1) * number / len(block.stages)))
+        font = bar.add_run(f"{number} {title}\t").font
+        font.underline = WD_UNDERLINE.THICK if number <= block.number else WD_UNDERLINE.DOTTED
+        if number == block.number:
+            font.bold = True
+            font.color.rgb = RGBColor.from_string(lines.accent.removeprefix("#"))
 
 
 def write_step(lines: Lines, container: BlockContainer, block: StepBlock, width: float) -> None:
