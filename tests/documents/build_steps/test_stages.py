@@ -330,6 +330,7 @@ def test_wildcard_stands_only_for_all_vms_with_its_prefix(last_vcpus, first_row)
     sizes, *_ = vms(replace(default_plan(), vms=machines), brief=True)
 
     assert sizes.rows[0][0].text == first_row
+    assert "APP-*" not in texts_of(vms(replace(default_plan(), vms=machines)))
 
 
 def test_ports_of_a_node_or_link_share_a_row():
