@@ -108,6 +108,8 @@ def _validation(plan: Plan) -> Iterator[Remedy]:
 
 
 def _creation_actions(plan: Plan) -> Iterator[Instruction]:
+    cno = ", or disable its CNO" if has_cno(plan) else ""
+    yield Caution(f"Never clear a node of a working cluster{cno}.")
     if has_cno(plan):
         yield (
             "If access is denied or the name exists, check that a prestaged CNO is disabled and "
@@ -117,7 +119,6 @@ def _creation_actions(plan: Plan) -> Iterator[Instruction]:
     else:
         yield "If access is denied, check that your account is an administrator on every node."
     yield "After a timeout, check name resolution and port 3343 between the nodes."
-    yield Caution("Never clear a node that belongs to a working cluster.")
     yield "If the failed attempt left a node joined, run Clear-ClusterNode on it and try again."
 
 
