@@ -83,6 +83,8 @@ def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
             yield instruction.format("all VMs")
         elif names:
             yield instruction.format(vm_list(natural_sorted(names)))
+    if plan.live_migration.processor_compatibility:
+        yield "Enable processor compatibility for all VMs."
     if vms_with_owners := [vm.name for vm in plan.vms if vm.owners and vm.highly_available]:
         yield f"Set the possible owners of {join_names(vms_with_owners, MAX_NAMES)}."
     if local_vms := [vm.name for vm in plan.vms if not vm.highly_available]:

@@ -368,3 +368,13 @@ def test_startup_order_of_many_vms_is_left_to_its_script():
 
     assert step.commands == (f".\\{step.script}",)
     assert "Starts after" in set(texts_of(vms(plan))) - set(texts_of(vms(plan, brief=True)))
+
+
+@pytest.mark.parametrize("is_planned", [True, False])
+def test_vms_that_are_created_by_hand_get_processor_compatibility(is_planned):
+    plan = read("article-2nic-lab")
+    migration = replace(plan.live_migration, processor_compatibility=is_planned)
+
+    how = by_key(replace(plan, live_migration=migration))["create-vms"].how
+
+    assert ("processor compatibility" in how) == is_planned
