@@ -93,7 +93,8 @@ def network_stage(plan: Plan) -> BuildStage:
     # Without temporary addresses, the Install stage has already given the NICs their own.
     address_steps = nic_addresses(plan) if joins_with_temporary_addresses(plan) else ()
     steps = (*address_steps, *switch_steps(plan), *rdma_steps(plan))
-    return BuildStage("Networks", goal=goal, steps=steps, drawing="networks")
+    # The documentation of an existing cluster has the drawing already, without assumed values.
+    return BuildStage("Networks", goal, steps, drawing=None if plan.is_existing else "networks")
 
 
 def _storage_stage(plan: Plan) -> BuildStage:
