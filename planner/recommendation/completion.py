@@ -74,6 +74,8 @@ def is_safe_to_save(before: Plan, after: Plan) -> bool:
         replaces_identity = change.old and change.names[-1] in IDENTITY_FIELDS
         if "drives" in change.field.split("/"):  # Larger drives take the place of several rows.
             replaces_identity = False
+        if change.field == "nodes/*/nics/*/name":  # A port's name follows its traffic.
+            replaces_identity = False
         if replaces_identity and not is_assumed(before, *change.names):
             return False
         if isinstance(change.new, int | float) and change.new > MAX_NUMBER:

@@ -60,7 +60,7 @@ def assert_keeps_promises(plan):
     for each in changes(replace(plan, nodes=kept_nodes), new):
         assert each.new != "certified" or f"is renamed {each.names[3]} " in actions
         if each.old and each.names[-1] in ("name", "address", "subnet"):
-            assert is_assumed(plan, *each.names)
+            assert is_assumed(plan, *each.names) or f"The port {each.old} is renamed" in actions
     for replacement in (change for change in found.changes if change.key in REPLACEMENTS):
         upgrades = [
             change for change in found.changes if change.key in UPGRADES and change.objection

@@ -28,7 +28,7 @@ def advise(**answers):
         ({"windows_server": "2016"}, "Upgrade Windows Server"),
         ({"windows_server": "2019", "scenario": None}, "Build the cluster on"),
         (OWNED | OLD, "Replace HV01 to HV03"),
-        (OWNED | GIGABIT, "Move the network"),
+        (OWNED | {"cards": {"A": "2 x 1", "B": "2 x 1"}}, "Move the network"),
         (
             {"scenario": None, "owned": "servers", "nodes": 6, "storage": "SAS, 30 TB"},
             "Order iSCSI",
