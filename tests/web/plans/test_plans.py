@@ -524,8 +524,14 @@ def test_new_plan_page_lists_typical_examples_first_and_2008_r2_article_examples
     page = text(web.get(reverse("plan-new")))
 
     names = re.findall(r'/plans/new/example/([\w-]+)/"', page)
-    usual = ["iscsi-2node-2025", "s2d-4node-2022", "iscsi-6node-2022", "fc-8node-2025"]
-    assert names[:4] == usual
+    assert names[:6] == [
+        "iscsi-2node-2025",
+        "running-2node-2022",
+        "s2d-4node-2022",
+        "two-rooms-2025",
+        "iscsi-6node-2022",
+        "fc-8node-2025",
+    ]
     assert [name.startswith("article-") for name in names] == [False] * (len(names) - 3) + [
         True
     ] * 3
