@@ -5,8 +5,10 @@ from typing import Any
 
 from crispy_forms.layout import Layout
 
+from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.core.quantities import VLAN
+from planner.core.rooms import rooms_of
 from planner.designer.questions.addresses import (
     Numbering,
     dns_servers,
@@ -69,7 +71,7 @@ class AddressesForm(StepForm):
         self.ask("cluster_name", TextField("Cluster name"), answers.cluster_name)
         names = TextField(
             "Node names",
-            "Enter the first name, or list them all.",
+            _node_names_hint(self.plan),
             read=split_names,
             max_length=MAX_NAMES_LENGTH,
         )
@@ -278,3 +280,13 @@ class AddressesForm(StepForm):
 
 def _vlan_text(vlan: int | None) -> str | None:
     return None if vlan is None else str(vlan or UNTAGGED)
+
+
+def _node_names_hint(plan: Plan) -> str:
+    hint = "Enter the first name, or list them all."
+    rooms = rooms_of(plan)
+    if not (rooms and plan.nodes):
+        return hint
+    positions = [str(number) for number, node in enumerate(plan.nodes, 1) if node.site == rooms[0]]
+    noun = "name" if len(positions) == 1 else "names"
+    return f"{hint} {rooms[0]} gets {noun} {and_list(positions)}."

@@ -119,3 +119,12 @@ def test_going_back_to_one_room_names_the_entered_values_that_it_discards(web, s
     assert page.is_review
     assert "Discard the room names North and South." in page.text
     assert "Discard the entered cable routes and round-trip time between the rooms." in page.text
+
+
+@pytest.mark.parametrize(
+    ("rooms", "positions"), [([1, 2, 1, 2], "1 and 3"), ([2, 1, 1, 2], "2 and 3")]
+)
+def test_node_names_say_which_positions_are_in_the_first_room(web, store, rooms, positions):
+    row = store(quick_start({"rooms": ["North", "South"], "nodes": 4, "node_rooms": rooms}))
+
+    assert f"North gets names {positions}." in open_step(web, row, "addresses").text
