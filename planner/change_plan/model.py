@@ -113,10 +113,14 @@ class Confirmation:
 
 @dataclass(frozen=True, slots=True)
 class NewCluster:
-    """Why a change needs a new cluster, and what that must not share with the running one."""
+    """Why a change needs a new cluster, and what that must not share with the running one.
+
+    ``shortfalls`` describe the arrays that cannot hold the volumes of both, and the way out.
+    """
 
     reason: str
     conflicts: tuple[str, ...] = ()
+    shortfalls: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -10,6 +10,8 @@ from planner.change_plan.explanations import reason_for_place, risk_meanwhile, w
 from planner.change_plan.model import ChangePlan, NewCluster, Task
 from planner.change_plan.ordering import best_order
 from planner.change_plan.prerequisites import NoSpareError, plan_operations
+from planner.change_plan.shared_cabling import recabled, recabling_effect, shared_cabling
+from planner.change_plan.shared_space import shortfalls, space_confirmations
 from planner.change_plan.simulation import NO_PROCEDURE, Simulation
 from planner.change_plan.starting_point import StartingPoint, as_change, starting_point
 from planner.change_plan.states import Done, States
@@ -121,7 +123,7 @@ def _in_running_cluster(
         schedule.add(operation.work, states.after(done), effect, operation.subject, reason)
 
     work_tasks = schedule.tasks[preparation_count:]
-    vlans = temporary_vlans(start.cluster, target, work_tasks)
+    vlans = temporary_vlans(start.cluster, target, {task.number: task.after for task in work_tasks})
     schedule.add(final_validation(target, work_tasks, removes_vlans=bool(vlans)), target)
     if validation := full_validation(target, work_tasks):
         work, effect = validation
@@ -138,8 +140,11 @@ def _in_running_cluster(
 def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason: str) -> ChangePlan:
     schedule = _TaskList(today)
     schedule.add(Prepare(_tpm_vms(today)), today)
-    building = BuildCluster(feasibility.volumes_in_use(start.cluster, target))
-    schedule.add(building, target, reason=reason)
+    old = start.cluster
+    cabling = tuple(shared_cabling(old, target))
+    building = BuildCluster(feasibility.volumes_in_use(old, target), cabling)
+    schedule.add(building, target, recabling_effect(old, cabling), reason=reason)
+    states = {len(schedule.tasks): recabled(old, target, cabling)} if cabling else {}
     if feasibility.changes_vendor(today, target) or not at_least(today.oldest_version, "2012"):
         outcome = "Each VM is off while it moves. They can take turns."
         effect = stopping(today, vm_instances(today), outcome)
@@ -150,8 +155,13 @@ def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason:
         )
         effect = Effect("unknown", outcome)
     schedule.add(MoveVms(needs_shutdown=effect.downtime == "all"), target, effect)
-    new_cluster = NewCluster(reason, tuple(feasibility.conflicts(start.cluster, target)))
-    return ChangePlan(tasks=tuple(schedule.tasks), new_cluster=new_cluster)
+    conflicts = tuple(feasibility.conflicts(old, target))
+    return ChangePlan(
+        tasks=tuple(schedule.tasks),
+        temporary_vlans=temporary_vlans(old, target, states),
+        confirmations=tuple(space_confirmations(old, target)),
+        new_cluster=NewCluster(reason, conflicts, tuple(shortfalls(old, target))),
+    )
 
 
 def _tpm_vms(today: Plan) -> tuple[str, ...]:

@@ -49,7 +49,7 @@ def cabling_effect(states: States, cluster: Plan, work: CableArray) -> Effect:
     key = work.array.casefold()
     old_array = cluster.array_by_name[key]
     for change in work.ports:
-        if effect := _unplugging_effect(cluster, cluster.array_by_name[key], change):
+        if effect := unplugging_effect(cluster, cluster.array_by_name[key], change):
             return effect
         place = ("storage", "arrays", work.array, "ports", change.name)
         cluster = states.completed(edited(cluster, {place: change.new}))
@@ -62,7 +62,7 @@ def cabling_effect(states: States, cluster: Plan, work: CableArray) -> Effect:
     return Effect("none", f"Every node keeps a path to {work.array}.")
 
 
-def _unplugging_effect(plan: Plan, array: StorageArray, change: ArrayPortChange) -> Effect | None:
+def unplugging_effect(plan: Plan, array: StorageArray, change: ArrayPortChange) -> Effect | None:
     if change.old is None:
         return None
     targets = {node.name: reached_ports(plan, node, array) for node in plan.nodes}

@@ -1,6 +1,6 @@
 """Finds the networks that must pass between two switches only while cables are being moved."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from planner.analysis.connections.switch_links import switch_links
@@ -11,20 +11,23 @@ from planner.analysis.connections.switch_networks import (
     linked_groups,
     switches_by_network,
 )
-from planner.change_plan.model import Task, TemporaryVlan
+from planner.change_plan.model import TemporaryVlan
 from planner.core.plan import Plan
 from planner.schema import Network
 
 Crossing = tuple[str, frozenset[str]]  # the names of a network and of two switches
 
 
-def temporary_vlans(start: Plan, target: Plan, tasks: Sequence[Task]) -> tuple[TemporaryVlan, ...]:
+def temporary_vlans(
+    start: Plan, target: Plan, states: Mapping[int, Plan]
+) -> tuple[TemporaryVlan, ...]:
+    """``states`` has the running cluster after each task, by the task's number."""
     lasting = {_crossing(vlan) for plan in (start, target) for vlan in _between_switches(plan)}
     vlans: dict[Crossing, TemporaryVlan] = {}
-    for task in tasks:
-        for vlan in _between_switches(task.after):
+    for number, cluster in states.items():
+        for vlan in _between_switches(cluster):
             if _crossing(vlan) not in lasting:
-                vlans.setdefault(_crossing(vlan), replace(vlan, first_task=task.number))
+                vlans.setdefault(_crossing(vlan), replace(vlan, first_task=number))
     return tuple(sorted(vlans.values(), key=lambda vlan: (vlan.switches, vlan.network.vlan or 0)))
 
 

@@ -360,12 +360,11 @@ def _validate(work: kinds.Validate, _after: Plan) -> Wording:
 
 
 @describe.register
-def _build_cluster(_work: kinds.BuildCluster, _after: Plan) -> Wording:
-    return Wording(
-        "Build the new cluster",
-        "Follow the build plan while the old cluster keeps running.",
-        "Keep using the old cluster.",
-    )
+def _build_cluster(work: kinds.BuildCluster, _after: Plan) -> Wording:
+    summary = "Follow the build plan while the old cluster keeps running."
+    if work.cabling:
+        summary += " Array ports that it uses are changed one at a time."
+    return Wording("Build the new cluster", summary, "Keep using the old cluster.")
 
 
 @describe.register

@@ -353,10 +353,14 @@ class Validate(Work):
 
 @dataclass(frozen=True)
 class BuildCluster(Work):
-    """Build a new cluster beside the old one, whose ``volumes_in_use`` must not be formatted."""
+    """Build a new cluster beside the old one, whose ``volumes_in_use`` must not be formatted.
+
+    ``cabling`` has the array ports that change while the old cluster uses them.
+    """
 
     kind = "build_cluster"
     volumes_in_use: tuple[Volume, ...] = ()
+    cabling: tuple[CableArray, ...] = ()
 
 
 @dataclass(frozen=True)

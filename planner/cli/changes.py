@@ -59,7 +59,7 @@ def _lines(result: Mapping[str, Any]) -> Iterator[str]:
     yield result["summary"] if has_work else "The plan needs no work on the running cluster."
     yield from _section("Resolve these problems first:", result["blocked_by"])
     if new_cluster := result["new_cluster"]:
-        yield from (new_cluster["reason"], *new_cluster["conflicts"])
+        yield from (new_cluster["reason"], *new_cluster["shortfalls"], *new_cluster["conflicts"])
     for task in result["tasks"]:
         yield from _task_lines(task)
     vlans = [

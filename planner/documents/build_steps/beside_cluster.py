@@ -4,13 +4,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.analysis.connections.cabled_ports import cabled_ports
+from planner.change_plan import change_plan
+from planner.change_plan.work import BuildCluster, CableArray
 from planner.core.baseline import existing_device, renamed_baseline
 from planner.core.formatting import and_list
 from planner.core.name_series import next_name
 from planner.core.paths import Names, map_parts, values_at
 from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references
-from planner.documents.build_steps.model import DESK, Step, once
+from planner.documents.build_steps.model import ARRAY, DESK, Step, once
+from planner.documents.build_steps.temporary_vlans import allow_temporary_vlans
 from planner.documents.content.steps import Caution, Instruction
 from planner.schema import Hba, Nic
 
@@ -69,7 +72,7 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
     switches = [switch.name for switch in plan.switches if existing_device(plan, switch)]
     how: list[Instruction] = [
         f"Choose names, IP addresses and switch ports that {today} does not use, and leave its "
-        "cables and switch settings as they are."
+        "nodes' cables and switch ports as they are."
     ]
     if arrays:
         how += [
@@ -77,11 +80,12 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
             f"On {and_list(arrays)}, create each planned volume as a new, empty one that only "
             "the new nodes can access, even if a volume with its name exists. There must be space "
             "for both sets.",
+            *map(Caution, space_shortfalls(plan)),
         ]
     if shared := and_list((*switches, *arrays)):
         how.append(
-            f"Both clusters use {shared}. Skip any step or test that restarts, recables or "
-            "disconnects this hardware, or do it in a maintenance window."
+            f"Both clusters use {shared}. Use a maintenance window for any step or test that "
+            "restarts, recables or disconnects this hardware."
         )
     yield once(
         "Protect the running cluster",
@@ -90,3 +94,43 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
         how=how,
         expected="The two clusters share no name, IP address, switch port or volume.",
     )
+
+
+def space_shortfalls(plan: Plan) -> tuple[str, ...]:
+    new_cluster = change_plan(plan).new_cluster if plan.is_change else None
+    return new_cluster.shortfalls if new_cluster else ()
+
+
+def move_array_cables(plan: Plan) -> Iterator[Step]:
+    """Yield the steps that change array ports while the running cluster uses them."""
+    for task in change_plan(plan).tasks if plan.is_change else ():
+        if not (isinstance(task.work, BuildCluster) and task.work.cabling):
+            continue
+        yield from allow_temporary_vlans(change_plan(plan).temporary_vlans)
+        how: list[Instruction] = [
+            Caution(
+                "The running cluster uses these ports. In a maintenance window, change one at a "
+                "time, and only while all other paths work on every old node."
+            )
+        ]
+        if task.downtime != "none":
+            how.append(Caution(task.outcome))
+        if task.downtime in ("some", "all"):
+            how.append("Shut down the VMs on the array until its paths are back.")
+        for cabling in task.work.cabling:
+            how += _port_actions(cabling)
+        yield once(
+            "Change the array ports that are in use",
+            ARRAY,
+            key="move-array-cables",
+            how=how,
+            expected="Every old node has as many storage paths as before. If not, undo the change.",
+        )
+
+
+def _port_actions(cabling: CableArray) -> Iterator[str]:
+    for name, old, new in cabling.ports:
+        if old and new and old.switch != new.switch:
+            yield f"Move {name} on {cabling.array} to {new.switch or 'its planned connection'}."
+        if old and new and new.address and old.address != new.address:
+            yield f"Give {name} on {cabling.array} the address {new.address}."

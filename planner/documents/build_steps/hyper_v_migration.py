@@ -7,12 +7,14 @@ Clustering", "Export and import virtual machines" and "Upgrade virtual machine v
 
 from collections.abc import Iterator
 
+from planner.change_plan import change_plan
 from planner.core.formatting import and_list
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps import tpm_certificates as tpm
 from planner.documents.build_steps.command_line import block
 from planner.documents.build_steps.model import DESK, Moves, Step, each_node, once, run
 from planner.documents.build_steps.move import FIRST_STEP
+from planner.documents.build_steps.temporary_vlans import remove_temporary_vlans
 from planner.documents.build_steps.vms import place_vms
 from planner.documents.content.steps import Caution, Commands
 
@@ -70,6 +72,8 @@ def migrate_from_hyper_v(plan: Plan, moves: Moves) -> Iterator[Step]:
     yield _add_role(plan)
     yield from place_vms(plan)
     yield _retire_hosts(plan)
+    if plan.is_change:
+        yield from remove_temporary_vlans(change_plan(plan).temporary_vlans)
 
 
 def _may_have_tpm(plan: Plan) -> bool:

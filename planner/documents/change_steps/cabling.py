@@ -9,14 +9,14 @@ from planner.core.assumptions import assumed_fields
 from planner.core.formatting import and_list
 from planner.core.paths import part_at
 from planner.core.plan import Plan
-from planner.documents.build_steps.model import Step, once
+from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.documents.build_steps.plan_terms import jumbo_mtu
 from planner.documents.build_steps.switch_ports import (
     cable_networks,
     carried_networks,
     with_guest_vlans,
 )
-from planner.documents.change_steps.transition import NETWORK_TEAM, Transition
+from planner.documents.change_steps.transition import Transition
 from planner.documents.content.steps import Checklist, Instruction
 from planner.schema import Node, StorageArray
 

@@ -16,6 +16,7 @@ from planner.change_plan.work import (
 )
 from planner.core.plan import Plan
 from planner.documents.build_steps.model import Step
+from planner.documents.build_steps.temporary_vlans import allow_temporary_vlans
 from planner.documents.change_steps import (
     arrays,
     membership,
@@ -71,7 +72,7 @@ def procedure(plan: Plan, task: Task) -> Iterator[Step]:
     vlans = [vlan for vlan in change.overview.temporary_vlans if vlan.first_task == task.number]
     steps = list(_with_downtime(task, change, write(change, task.work)))
     position = len(steps) if task.kind == "add_switch" else 0  # the link must exist first
-    steps[position:position] = switches.allow_temporary_vlans(vlans)
+    steps[position:position] = allow_temporary_vlans(vlans)
     yield from steps
 
 

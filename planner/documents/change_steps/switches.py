@@ -1,17 +1,14 @@
-"""Steps that add or remove a physical switch, and the VLANs that only the work needs."""
+"""Steps that add or remove a physical switch."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator
 
 from planner.analysis.connections.switch_links import switch_links, uplinks
-from planner.change_plan.model import TemporaryVlan
 from planner.change_plan.work import AddSwitch, RemoveSwitch
 from planner.core.formatting import and_list, pluralize
-from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.documents.build_steps.leaving import health_check
-from planner.documents.build_steps.model import Step, once
-from planner.documents.build_steps.switch_ports import trunk_text
-from planner.documents.change_steps.transition import NETWORK_TEAM, RACK, Transition
+from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
+from planner.documents.change_steps.transition import RACK, Transition
 from planner.documents.content.steps import Caution, Instruction
 from planner.schema import Switch
 
@@ -68,47 +65,3 @@ def remove_switch(change: Transition, work: RemoveSwitch) -> Iterator[Step]:
         ),
         expected=f"The VMs respond, and {health_check(change.after)}.",
     )
-
-
-def _networks_by_link(vlans: Iterable[TemporaryVlan]) -> Iterator[tuple[str, str, bool]]:
-    for switches, group in by_key((vlan.switches, vlan) for vlan in vlans).items():
-        yield (
-            and_list(switches),
-            trunk_text(vlan.network for vlan in group),
-            any(vlan.needs_cable for vlan in group),
-        )
-
-
-def allow_temporary_vlans(vlans: Sequence[TemporaryVlan]) -> Iterator[Step]:
-    how = []
-    for switches, networks, needs_cable in _networks_by_link(vlans):
-        if needs_cable:
-            how.append(f"Link {switches} with a temporary cable, unless they already have one.")
-        how.append(
-            f"Add {networks} to the link between {switches}. Keep the VLANs that it carries."
-        )
-    if how:
-        yield once(
-            "Allow the temporary VLANs",
-            NETWORK_TEAM,
-            key="allow-vlans",
-            how=how,
-            expected="Both ends of the link forward these VLANs, with the MTU of their networks.",
-        )
-
-
-def remove_temporary_vlans(vlans: Sequence[TemporaryVlan]) -> Iterator[Step]:
-    how = [
-        f"Unplug the temporary link between {switches}."
-        if needs_cable
-        else f"Remove {networks} from the link between {switches}."
-        for switches, networks, needs_cable in _networks_by_link(vlans)
-    ]
-    if how:
-        yield once(
-            "Remove the temporary VLANs",
-            NETWORK_TEAM,
-            key="remove-vlans",
-            how=how,
-            expected="Every cluster network is still Up, and no storage path has failed.",
-        )

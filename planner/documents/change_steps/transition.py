@@ -12,7 +12,6 @@ from planner.documents.content.steps import Commands, Instruction
 from planner.schema import Node
 
 RACK = "at the rack"
-NETWORK_TEAM = "with the network team"
 STORAGE_TEAM = "with the storage team"
 ALL_VMS = "Get-VM -ComputerName (Get-ClusterNode).Name"
 REQUIRE_DRAINED = "if ((Get-VM).State -contains 'Running') { throw 'This node runs VMs.' }"

@@ -10,12 +10,12 @@ from planner.documents.build_steps.cluster import validation_commands
 from planner.documents.build_steps.command_line import command, placeholder
 from planner.documents.build_steps.guesses import Guess
 from planner.documents.build_steps.joining import online_validation
-from planner.documents.build_steps.model import DESK, Step, as_unit, once, run
+from planner.documents.build_steps.model import DESK, NETWORK_TEAM, Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import BLOCK, disk_name, is_2008r2
+from planner.documents.build_steps.temporary_vlans import remove_temporary_vlans
 from planner.documents.change_steps.domain_controllers import recheck_dns_lists
 from planner.documents.change_steps.preparation import pauses_balancer
-from planner.documents.change_steps.switches import remove_temporary_vlans
-from planner.documents.change_steps.transition import ALL_VMS, NETWORK_TEAM, Transition, on
+from planner.documents.change_steps.transition import ALL_VMS, Transition, on
 from planner.documents.change_steps.volumes import REQUIRE_UNUSED_DISK, TEST_DISK
 from planner.documents.content.steps import Caution, Instruction
 

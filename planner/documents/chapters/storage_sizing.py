@@ -30,6 +30,7 @@ from planner.core.grouping import by_key
 from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan, at_least
 from planner.core.unread_nodes import unread_nodes
+from planner.documents.build_steps.beside_cluster import space_shortfalls
 from planner.documents.content.blocks import Block, Column, Table, Text, table
 
 MAX_NAMES = 4
@@ -50,6 +51,7 @@ def storage_sizing(plan: Plan) -> tuple[Block, ...]:
         blocks += [Text(text), _volumes(plan, spaces)]
     if arrays := [space for space in array_spaces(plan) if space.array.usable_gib is not None]:
         blocks.append(_arrays(plan, arrays))
+        blocks += map(Text, space_shortfalls(plan))
     if plan.has_storage("storage_spaces_direct"):
         blocks.append(_pool(plan))
     return (Text("Storage", "heading"), *blocks) if blocks else ()

@@ -24,6 +24,7 @@ from planner.documents.proposal.english.change_effects import (
     effects_table,
     remaining_findings,
 )
+from planner.documents.proposal.english.change_work import storage_shortfall
 from planner.documents.proposal.english.measures import describe_scope
 from planner.documents.proposal.english.options import recommendation
 from planner.documents.proposal.english.prices import GROUPS
@@ -115,11 +116,13 @@ def _situation(proposal: Proposal) -> str:
     return f"Today, your cluster runs {vms} on {count_with_noun(today.servers, 'server')}."
 
 
-def downtime_warning(facts: Facts) -> Iterator[Callout]:
+def work_warnings(facts: Facts) -> Iterator[Callout]:
     work = change_plan(facts.plan)
     if work.downtime != "none":
         reference = f" See “{CHANGES}” for the tasks." if work.tasks else ""
         yield Callout("Downtime", work.downtime_statement + reference, is_warning=True)
+    if shortfall := storage_shortfall(work):
+        yield Callout("Storage during the migration", shortfall, is_warning=True)
 
 
 def summary(proposal: Proposal, paper: str) -> Iterator[Block]:
@@ -141,7 +144,7 @@ def summary(proposal: Proposal, paper: str) -> Iterator[Block]:
 
 
 def _callouts(proposal: Proposal) -> tuple[Callout, ...]:
-    return (*downtime_warning(proposal.best), *warning(proposal.best), *recommendation(proposal))
+    return (*work_warnings(proposal.best), *warning(proposal.best), *recommendation(proposal))
 
 
 def has_room_for_drawings(proposal: Proposal, paper: str) -> bool:

@@ -28,6 +28,8 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
         if work.tasks:
             yield Text(f"Work and downtime{option}", "heading")
             yield Text(" ".join(_introduction(work)))
+            if key != offer.best and (shortfall := storage_shortfall(work)):
+                yield Text(shortfall)  # The first page has that of the recommended option.
             yield _tasks(work)
         if work.confirmations:
             statements = " ".join(confirmation.statement for confirmation in work.confirmations)
@@ -36,6 +38,13 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
                 f"we start. {statements}",
                 "small",
             )
+
+
+def storage_shortfall(work: ChangePlan) -> str:
+    if not (work.new_cluster and work.new_cluster.shortfalls):
+        return ""
+    exclusion = "Temporary capacity is not included unless the prices list it."
+    return " ".join((*work.new_cluster.shortfalls, exclusion))
 
 
 def _introduction(work: ChangePlan) -> Iterator[str]:

@@ -21,7 +21,7 @@ def lead(proposal: Proposal) -> tuple[str, ...]:
 def warnings(proposal: Proposal) -> list[Callout]:
     if proposal.is_assessment:
         return []
-    downtime = change_summary.downtime_warning(proposal.best) if proposal.is_change else ()
+    downtime = change_summary.work_warnings(proposal.best) if proposal.is_change else ()
     return [*downtime, *summary.warning(proposal.best)]
 
 

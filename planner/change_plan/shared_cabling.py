@@ -1,0 +1,69 @@
+"""Finds the array ports that a new cluster's build changes while the running one uses them."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from planner.change_plan.effect import Effect
+from planner.change_plan.states import Edits, edited
+from planner.change_plan.storage_effects import unplugging_effect
+from planner.change_plan.work import ArrayPortChange, CableArray
+from planner.core.formatting import and_list
+from planner.core.paths import find_item
+from planner.core.plan import Plan
+
+
+def shared_cabling(today: Plan, target: Plan) -> Iterator[CableArray]:
+    for key, array in target.array_by_name.items():
+        if old_array := today.array_by_name.get(key):
+            ports = (
+                ArrayPortChange(old.name, old, find_item(array.ports, old.name))
+                for old in old_array.ports
+            )
+            if changed := tuple(port for port in ports if _moves(port) or _changes_address(port)):
+                yield CableArray(old_array.name, changed)
+
+
+def _moves(port: ArrayPortChange) -> bool:
+    _, old, new = port
+    return bool(old and new and (old.switch or "").casefold() != (new.switch or "").casefold())
+
+
+def _changes_address(port: ArrayPortChange) -> bool:
+    _, old, new = port
+    return bool(old and new and old.address and new.address and old.address != new.address)
+
+
+def recabled(today: Plan, target: Plan, cabling: Sequence[CableArray]) -> Plan:
+    """Return the running cluster once the new switches are in and the array's cables have moved."""
+    retired = [old for key, old in today.switch_by_name.items() if key not in target.switch_by_name]
+    moves: Edits = {
+        ("storage", "arrays", work.array, "ports", port.name, "switch"): port.new.switch
+        for work in cabling
+        for port in work.ports
+        if port.new
+    }
+    return edited(replace(today, switches=(*target.switches, *retired)), moves)
+
+
+def recabling_effect(today: Plan, cabling: Sequence[CableArray]) -> Effect:
+    for work in cabling:
+        array = today.array_by_name[work.array.casefold()]
+        if lost := [port.name for port in work.ports if not _stays_reachable(today, port)]:
+            return Effect(
+                "unknown",
+                f"The old nodes may lose their paths through {and_list(lost)} on {array.name} for "
+                "good. Reconnect them to each changed port before you change the next.",
+            )
+        for port in work.ports:
+            if effect := unplugging_effect(today, array, port):
+                return effect
+    return Effect()
+
+
+def _stays_reachable(today: Plan, port: ArrayPortChange) -> bool:
+    """Return whether a VLAN between the switches restores the paths, which needs Ethernet."""
+    _, old, new = port
+    if not (old and old.switch and new and new.switch) or _changes_address(port):
+        return False
+    switch = today.switch_by_name.get(old.switch.casefold())
+    return switch is not None and switch.kind == "ethernet"

@@ -1,0 +1,100 @@
+"""Checks whether an array can hold a new cluster's volumes beside those of the running one."""
+
+import math
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from planner.analysis.capacity.array_space import (
+    array_spaces,
+    is_calculated_minimum,
+    volumes_by_array,
+)
+from planner.change_plan.model import Confirmation
+from planner.core.assumptions import is_assumed
+from planner.core.formatting import gib
+from planner.core.plan import Plan
+from planner.core.vms import disks_by_volume
+
+
+@dataclass(frozen=True)
+class SharedSpace:
+    """The space on an array that both clusters use. ``usable_gib`` is None if it is not known.
+
+    Unless ``has_known_volumes``, ``old_gib`` is a lower bound that counts the VMs' disks.
+    """
+
+    array: str
+    usable_gib: float | None
+    old_gib: float
+    has_known_volumes: bool
+    new_gib: float
+    csv_sizes_gib: tuple[float, ...]
+
+    @property
+    def missing_gib(self) -> int:
+        if self.usable_gib is None:
+            return 0
+        return max(0, math.ceil(self.old_gib + self.new_gib - self.usable_gib))
+
+
+def shortfalls(today: Plan, target: Plan) -> Iterator[str]:
+    for space in _shared_spaces(today, target):
+        if not space.missing_gib:
+            continue
+        contents = "the existing volumes" if space.has_known_volumes else "today's VMs"
+        remedy = "The migration needs temporary capacity."
+        if len(space.csv_sizes_gib) > 1:
+            remedy += (
+                f" Alternatively, with {gib(max(space.csv_sizes_gib))} unallocated, the VMs can "
+                "move volume by volume, with each old volume deleted once it is empty."
+            )
+        yield (
+            f"{space.array} is at least {gib(space.missing_gib)} short while both clusters run. "
+            f"Of its {gib(space.usable_gib or 0)}, {contents} take {gib(space.old_gib)} at full "
+            f"size, and the new volumes need {gib(space.new_gib)}. {remedy}"
+        )
+
+
+def space_confirmations(today: Plan, target: Plan) -> Iterator[Confirmation]:
+    for space in _shared_spaces(today, target):
+        is_known = space.has_known_volumes and space.usable_gib is not None
+        if not space.missing_gib and not (is_known and space.new_gib):
+            amount = gib(space.new_gib) if space.new_gib else "enough space"
+            yield Confirmation(
+                f"free-space:{space.array}",
+                f"{space.array} has {amount} unallocated for the new volumes.",
+                "Check the array's console.",
+            )
+
+
+def _shared_spaces(today: Plan, target: Plan) -> Iterator[SharedSpace]:
+    for space in array_spaces(target):
+        array, key = space.array, space.array.name.casefold()
+        volumes = volumes_by_array(target)[key]
+        if key not in today.array_by_name or not (volumes or space.copies_gib):
+            continue
+        old_gib, has_known_volumes = _space_in_use(today, key)
+        yield SharedSpace(
+            array=array.name,
+            usable_gib=None if is_calculated_minimum(target, array) else array.usable_gib,
+            old_gib=old_gib,
+            has_known_volumes=has_known_volumes,
+            new_gib=(space.volumes_gib or 0) + (space.copies_gib or 0),
+            csv_sizes_gib=tuple(
+                volume.size_gib for volume in volumes if volume.purpose == "csv" and volume.size_gib
+            ),
+        )
+
+
+def _space_in_use(today: Plan, array_key: str) -> tuple[float, bool]:
+    """Return the GiB in use on an array, and whether the size of every volume is known."""
+    volumes = volumes_by_array(today)[array_key]
+    used_gib, is_known = 0.0, bool(volumes)
+    for volume in volumes:
+        if volume.size_gib and not is_assumed(today, "storage", "volumes", volume.name, "size_gib"):
+            used_gib += volume.size_gib
+        else:
+            disks = disks_by_volume(today).get(volume.name.casefold(), ())
+            used_gib += sum(vm.count * (disk.size_gib or 0) for vm, disk in disks)
+            is_known = False
+    return used_gib, is_known

@@ -1,0 +1,86 @@
+"""Tests a new cluster that is built beside the running one, on the same array."""
+
+from dataclasses import replace
+from functools import cache
+
+import pytest
+
+from planner.change_plan import change_plan
+from planner.core.assumptions import assumed_places, confirm
+from planner.core.paths import with_value
+from planner.designer.planned_changes import replace_array, replace_servers
+from planner.recommendation import recommend
+from tests.documents.proposal import test_promises as proposal
+from tests.documents.test_change_plan import steps_of, text_of
+from tests.support.running import running_cluster
+
+
+@cache
+def beside():
+    """Return new servers and a second switch for VMs with 2,800 GiB of disks."""
+    improved = recommend(running_cluster(windows_server="2019")).plan
+    return replace(replace_servers(improved), windows_server="2025")
+
+
+def with_today(plan, field, value):
+    return replace(plan, baseline=with_value(plan.baseline, field, value))
+
+
+def with_unassigned_space(size_gib):
+    volumes_gib = sum(volume.size_gib for volume in beside().storage.volumes)
+    return with_value(beside(), "storage/arrays/*/usable_gib", volumes_gib + size_gib)
+
+
+def assumptions(plan):
+    return {confirmation.key for confirmation in change_plan(plan).confirmations}
+
+
+@pytest.mark.slow
+def test_documents_state_the_shortfall_and_the_way_out():
+    plan = with_unassigned_space(2000)
+
+    for text in (text_of(plan, "summary"), proposal.text_of(*proposal.sections(plan)[""])):
+        assert "SAN01 is at least 800 GiB short" in " ".join(text.split())
+        assert "temporary capacity" in text
+
+
+def test_assumed_volumes_are_a_question_and_confirmed_ones_a_shortfall():
+    plan = with_unassigned_space(2800)
+    confirmed = replace(plan, baseline=confirm(plan.baseline, assumed_places(plan.baseline)))
+
+    assert change_plan(plan).new_cluster.shortfalls == ()
+    assert "free-space:SAN01" in assumptions(plan)
+    assert "the existing volumes" in change_plan(confirmed).new_cluster.shortfalls[0]
+
+
+def test_new_array_is_not_shared():
+    plan = replace_array(with_unassigned_space(0))
+    change = change_plan(plan)
+
+    assert (change.new_cluster.shortfalls, change.temporary_vlans) == ((), ())
+    assert not change.tasks[1].needs_window
+
+
+@pytest.mark.slow
+def test_link_carries_the_iscsi_vlan_until_the_old_nodes_are_gone():
+    change = change_plan(beside())
+    order = ["connect-switches", "allow-vlans", "move-array-cables"]
+    order += ["retire-hyper-v-hosts", "remove-vlans"]
+    sheets = text_of(beside(), "preparation")
+
+    assert [vlan.network.vlan for vlan in change.temporary_vlans] == [14]
+    assert (change.tasks[1].downtime, change.tasks[1].needs_window) == ("none", True)
+    assert [step.key for step in steps_of(beside()) if step.key in order] == order
+    assert "must also carry VLAN 14" in " ".join(sheets.split())
+    assert "keep all existing cables" not in sheets
+
+
+@pytest.mark.parametrize(
+    ("field", "value", "downtime"),
+    [
+        ("storage/mpio/enabled", False, "all"),
+        ("storage/arrays/*/ports/*/address", "192.168.14.250", "unknown"),
+    ],
+)
+def test_recabling_that_costs_paths_is_not_free_of_downtime(field, value, downtime):
+    assert change_plan(with_today(beside(), field, value)).tasks[1].downtime == downtime
