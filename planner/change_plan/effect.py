@@ -20,6 +20,7 @@ class Effect:
     down: tuple[Component, ...] = ()
     drain: Drain | None = None
     obstacle: str = ""
+    memory_to_free_gib: int = 0
 
 
 def stopping(plan: Plan, vms: Iterable[str], outcome: str) -> Effect:

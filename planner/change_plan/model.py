@@ -8,7 +8,7 @@ from planner.analysis.failures.components import Component
 from planner.analysis.placement.drain import Drain
 from planner.analysis.placement.live_migration import can_live_migrate
 from planner.change_plan.work import Kind, Work
-from planner.core.formatting import and_list, pluralize
+from planner.core.formatting import and_list, gib, pluralize
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.rules.report import Finding
@@ -29,7 +29,8 @@ class Task:
 
     ``subject`` is the name of the device, or else of the cluster. ``before`` and ``after`` are
     plans without a baseline. ``down`` lists the components of ``before`` that are out of service
-    meanwhile, and ``drain`` says where a drained node's VMs go.
+    meanwhile, and ``drain`` says where a drained node's VMs go. With ``memory_to_free_gib``, the
+    client can choose which VMs stop, and ``stopped_vms`` is only an example.
 
     The texts are whole sentences, and are empty if there is nothing to say. ``outcome`` explains
     the downtime, ``reason`` the task's place in the order, and ``risk`` what one more failure would
@@ -46,6 +47,7 @@ class Task:
     minutes: int
     downtime: Downtime = "none"
     stopped_vms: tuple[str, ...] = ()
+    memory_to_free_gib: int = 0
     down: tuple[Component, ...] = ()
     drain: Drain | None = field(default=None, repr=False)
     outcome: str = ""
@@ -64,7 +66,7 @@ class Task:
     def downtime_label(self) -> str:
         if self.kind == "validate" and self.needs_window:
             return "Maintenance window"
-        if self.downtime == "some":
+        if self.downtime == "some" and not self.memory_to_free_gib:
             return pluralize(len(self.stopped_vms), "VM stops", "VMs stop")
         return DOWNTIME_LABELS[self.downtime]
 
@@ -77,6 +79,7 @@ class Task:
             "summary": self.summary,
             "downtime": self.downtime,
             "stopped_vms": list(self.stopped_vms),
+            "memory_to_free_gib": self.memory_to_free_gib,
             "minutes": self.minutes,
             "needs_window": self.needs_window,
             "outcome": self.outcome,
@@ -159,6 +162,19 @@ class ChangePlan:
         return tuple(natural_sorted({vm for task in self.tasks for vm in task.stopped_vms}))
 
     @property
+    def memory_to_free_gib(self) -> int:
+        """Return the largest shortfall of memory, or 0 if any task must stop particular VMs."""
+        amounts = [task.memory_to_free_gib for task in self.tasks if task.stopped_vms]
+        return max(amounts, default=0) if all(amounts) else 0
+
+    @property
+    def vms_to_stop(self) -> str:
+        """Return a phrase such as "4 VMs", for a change that stops only some."""
+        if self.memory_to_free_gib:
+            return f"VMs with at least {gib(self.memory_to_free_gib)} of memory in total"
+        return pluralize(len(self.stopped_vms), "VM")
+
+    @property
     def minutes(self) -> int:
         return sum(task.minutes for task in self.tasks)
 
@@ -197,9 +213,7 @@ class ChangePlan:
         change = self.without_full_validation
         sentences = []
         if stopping := [task for task in change.tasks if task.downtime in ("some", "all")]:
-            vms = (
-                "All VMs" if change.downtime == "all" else pluralize(len(change.stopped_vms), "VM")
-            )
+            vms = "All VMs" if change.downtime == "all" else change.vms_to_stop
             verb = "must stop" if len(stopping) == 1 else "must stop at least once"
             sentences.append(f"{vms} {verb} during {task_numbers(stopping)}.")
         if unknown := [task for task in change.tasks if task.downtime == "unknown"]:

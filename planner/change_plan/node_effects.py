@@ -1,7 +1,9 @@
 """Determines what happens to the VMs while a node is out of service."""
 
+import math
 from dataclasses import replace
 
+from planner.analysis.capacity.memory import node_memory
 from planner.analysis.capacity.storage_pool import pool_space, pool_volumes
 from planner.analysis.failures.assessment import possible_impacts
 from planner.analysis.failures.components import Component
@@ -18,11 +20,12 @@ from planner.change_plan.effect import Effect, stopping
 from planner.change_plan.node_operations import local_vms
 from planner.change_plan.states import Edits, edited
 from planner.change_plan.storage_operations import has_witness
-from planner.core.formatting import join_names, pluralize
+from planner.core.formatting import gib, join_names, pluralize
 from planner.core.labels import label, lower_first
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.core.subject_labels import field_at, subject_label
+from planner.core.vms import total_load
 
 UNKNOWN_PROCESSORS = (
     "It is not known whether the other nodes' processors can take running VMs. Enter all processor "
@@ -128,7 +131,7 @@ def _effect_of_new_processors(
     if any(mismatches[name, target].missing for target in barred):
         return Effect("unknown", UNKNOWN_PROCESSORS)
     outcome = f"The processors of {join_names(barred)} take a VM only after a shutdown."
-    return replace(effect, outcome=outcome)
+    return replace(effect, outcome=outcome, memory_to_free_gib=0)
 
 
 def _owned_only_by(cluster: Plan, nodes: list[str]) -> list[str]:
@@ -158,9 +161,25 @@ def _drain_effect(start: Plan, cluster: Plan, drain: Drain) -> Effect:
         sentences.append(f"{pluralize(len(tied), 'VM is', 'VMs are')} tied to {drain.node}.")
     if paused:
         sentences.append(f"{pluralize(len(paused), 'VM')} can move only with an interruption.")
-    if sentences:
-        return stopping(cluster, (*homeless, *tied, *paused), " ".join(sentences))
-    return Effect("none", _all_running(cluster, drain.node))
+    if not sentences:
+        return Effect("none", _all_running(cluster, drain.node))
+    effect = stopping(cluster, (*homeless, *tied, *paused), " ".join(sentences))
+    return effect if tied or paused else _with_choice_of_vms(effect, cluster, drain)
+
+
+def _with_choice_of_vms(effect: Effect, cluster: Plan, drain: Drain) -> Effect:
+    """State the shortfall if only memory is lacking, so that any VMs can stop to free it."""
+    others = [node for node in cluster.nodes if node.name != drain.node]
+    usable = [node_memory(cluster, node).usable_gib or 0 for node in others]
+    shortfall = math.ceil(total_load(cluster).memory_gib - sum(usable))
+    if effect.downtime != "some" or drain.mismatches or shortfall <= 0:
+        return effect
+    for name in effect.stopped_vms:
+        vm = vm_instances(cluster)[name].vm
+        if vm.owners or (vm.memory_gib or 0) > max(usable):
+            return effect
+    outcome = f"Without {drain.node}, the cluster is {gib(shortfall)} short of memory."
+    return replace(effect, outcome=outcome, memory_to_free_gib=shortfall)
 
 
 def _why_undecided(drain: Drain) -> str:

@@ -86,6 +86,7 @@ class _TaskList:
             minutes=estimate_minutes(work, effect, after),
             downtime=effect.downtime,
             stopped_vms=effect.stopped_vms,
+            memory_to_free_gib=effect.memory_to_free_gib,
             down=effect.down,
             drain=effect.drain,
             outcome=effect.outcome,

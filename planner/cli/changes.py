@@ -80,7 +80,11 @@ def _task_lines(task: Mapping[str, Any]) -> Iterator[str]:
     is_partial = task["downtime"] == "some"
     details = {
         "Downtime": f"{task['downtime']}. {task['outcome']}".strip(),
-        "VMs that stop": ", ".join(task["stopped_vms"]) if is_partial else "",
+        ("VMs that could stop" if task["memory_to_free_gib"] else "VMs that stop"): ", ".join(
+            task["stopped_vms"]
+        )
+        if is_partial
+        else "",
         "Order": task["reason"],
         "Risk": task["risk"],
         "Rollback": task["rollback"],

@@ -8,7 +8,6 @@ from typing import Any
 
 from planner.change_plan import change_plan
 from planner.core.faults import check_choice
-from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.considerations import Consideration, considerations
@@ -172,7 +171,7 @@ def _downtime(plan: Plan) -> str:
     if change.downtime == "all":
         return "All VMs must stop for part of the work."
     if change.downtime == "some":
-        return f"For part of the work, {pluralize(len(change.stopped_vms), 'VM')} must stop."
+        return f"For part of the work, {change.vms_to_stop} must stop."
     if work.full_validation:
         return "Only the validation afterward needs downtime."
     return "No VM has to stop for the work."

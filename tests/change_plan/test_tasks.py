@@ -122,7 +122,9 @@ def test_two_small_nodes_stop_their_vms_once():
     changes = change_plan(recommend(running_cluster(servers=servers(128, 128))).plan)
 
     (task,) = [task for task in changes.tasks if task.downtime != "none"]
-    assert changes.downtime_statement == "4 VMs must stop during task 4."
+    assert " ".join(changes.downtime_statement.split()) == (
+        "VMs with at least 62 GiB of memory in total must stop during task 4."
+    )
     assert set(changes.stopped_vms) == set(task.stopped_vms) == set(task.drain.staying)
 
 

@@ -106,7 +106,9 @@ def _why_no_tasks(change: ChangePlan) -> Iterator[Block]:
 def _downtime(change: ChangePlan) -> Callout:
     sentences = []
     without_validation = change.without_full_validation
-    if without_validation.stopped_vms and without_validation.downtime != "all":
+    if without_validation.memory_to_free_gib:
+        sentences.append("Choose the least important VMs beforehand.")
+    elif without_validation.stopped_vms and without_validation.downtime != "all":
         sentences.append(f"This affects {names_text(without_validation.stopped_vms)}.")
     if exposed := [task for task in change.tasks if task.has_single_path]:
         sentences.append(

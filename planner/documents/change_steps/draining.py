@@ -77,6 +77,8 @@ def resume(change: Transition, *, tests_migration: bool) -> Step:
 def _vms_to_stop(task: Task) -> str:
     if task.downtime == "all":
         return "all VMs"
+    if task.memory_to_free_gib:
+        return "those that the client needs least"
     names = and_list(name_ranges(natural_sorted(task.stopped_vms)))
     sizes = [vm_instances(task.before)[name].vm.memory_gib or 0 for name in task.stopped_vms]
     return f"{names} ({gib(sum(sizes))} of memory)" if task.drain and all(sizes) else names
@@ -84,12 +86,17 @@ def _vms_to_stop(task: Task) -> str:
 
 def stop_vms(change: Transition, task: Task) -> Step:
     vms = _vms_to_stop(task)
+    to_free = (
+        f"Free at least {gib(task.memory_to_free_gib)} of memory, and more if a running VM would "
+        "still fit on no other node."
+    )
     stop = f"{ALL_VMS} | Where-Object {{ $_.Name -in {STOPPED_VMS.text} }} | Stop-VM"
     return on(
         change.peer,
         "Shut down the VMs",
         Caution("The downtime starts here."),
         f"Note which VMs are running. Shut down {vms}, with any domain controller last.",
+        to_free if task.memory_to_free_gib else "",
         "" if is_2008r2(change.before) else run(stop),
         "Take the array's CSVs offline." if task.kind == "cable_array" else "",
         key="stop-vms",

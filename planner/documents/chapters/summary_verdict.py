@@ -127,7 +127,7 @@ def _downtime(advice: Recommendation) -> str:
     work = change.without_full_validation
     sentences = []
     if work.stopped_vms or work.downtime == "all":
-        vms = "all VMs" if work.downtime == "all" else in_words(len(work.stopped_vms), "VM")
+        vms = "all VMs" if work.downtime == "all" else work.vms_to_stop
         sentences.append(f"The work needs planned downtime for {vms}.")
     if work.is_blocked or any(task.downtime == "unknown" for task in work.tasks):
         sentences.append("The downtime of some of the work has yet to be determined.")

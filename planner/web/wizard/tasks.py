@@ -46,6 +46,8 @@ def _headline(work: ChangePlan) -> str:
         "all": "all VMs have to stop",
         "unknown": "the downtime is unknown",
     }
+    if change.memory_to_free_gib:
+        downtimes["some"] = "some VMs have to stop"
     return f"{in_words(len(work.tasks), 'task').capitalize()}, and {downtimes[change.downtime]}"
 
 

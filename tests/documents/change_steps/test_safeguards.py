@@ -22,6 +22,7 @@ from tests.documents.change_steps.changes import change, pool, sound
 from tests.documents.change_steps.test_steps import assert_in_order, text_of
 from tests.documents.conftest import INFO
 from tests.documents.corpus import texts_of
+from tests.support.projects import with_node
 from tests.support.running import running_cluster
 
 
@@ -241,11 +242,20 @@ def test_support_and_pass_through_disks_are_confirmed_before_the_work():
     assert "pass-through" in keys("new_array")
 
 
-def test_shutdown_step_names_the_vms_and_their_memory():
+def test_shutdown_step_states_the_memory_to_free():
     today = sound(servers=["Fabrikam R2, Intel, 2 x 16 cores, 128 GB"] * 2, vms="SQL: 4 x 4/32/100")
     text = printed(with_value(start_change(today), "nodes/*/memory_gib", 256), "visit_node")
 
-    assert re.search(r"Shut down SQL-\d \(32.GiB of memory\)", text)
+    assert re.search(r"Free at least 14.GiB of memory", text)
+    assert "Shut down SQL" not in text
+
+
+def test_shutdown_step_names_a_vm_that_fits_on_no_other_node():
+    servers = [f"Fabrikam R2, Intel, 2 x 16 cores, {size} GB" for size in (256, 128)]
+    today = sound(servers=servers, vms="SQL: 1 x 4/160/100; 2 x 2/8/100")
+    text = printed(with_node("HD-HV1", memory_gib=512)(start_change(today)), "visit_node")
+
+    assert re.search(r"Shut down SQL \(160.GiB of memory\)", text)
 
 
 def test_rollback_tests_the_network_and_repairs_the_domain_trust():

@@ -69,6 +69,8 @@ def _tasks(work: ChangePlan) -> Table:
 
 
 def _downtime(task: Task) -> TableCell:
+    if task.memory_to_free_gib:
+        return TableCell(task.downtime_label, note="You choose which ones.", tone="bad")
     names = list(name_ranges(task.stopped_vms)) if task.downtime == "some" else []
     if len(names) > MAX_VM_NAMES:
         names[MAX_VM_NAMES:] = ["others"]
