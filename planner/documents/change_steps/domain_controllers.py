@@ -27,7 +27,14 @@ def recheck_dns_lists(change: Transition) -> Iterator[Step]:
     """Repeat the DNS step after work on nodes, whose commands set only the plan's DNS servers."""
     kinds = {task.kind for task in change.overview.tasks}
     if "add_domain_controller" in kinds and kinds & {"visit_node", "add_node", "upgrade_windows"}:
-        yield _extend_dns_lists(change)
+        yield on(
+            change.after.nodes,
+            "Recheck the DNS servers",
+            "Work on a node can reset its DNS servers. If so, add the new domain controller.",
+            key="extend-dns-lists",
+            verify="ipconfig /all",
+            expected="lists it.",
+        )
 
 
 def _extend_dns_lists(change: Transition) -> Step:
