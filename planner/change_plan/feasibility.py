@@ -3,10 +3,12 @@
 from collections.abc import Iterator
 
 from planner.analysis.failures.volume_state import array_of_volume
+from planner.analysis.placement.processors import is_known_to_accept
 from planner.change_plan.starting_point import StartingPoint
 from planner.core.derived_values import processor_vendor
 from planner.core.formatting import join_names
 from planner.core.grouping import by_key
+from planner.core.host_devices import is_tied, uses_gpu
 from planner.core.labels import version_name
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.rules.base import Level
@@ -46,6 +48,31 @@ def changes_vendor(today: Plan, target: Plan) -> bool:
 
 def _vendors(plan: Plan) -> set[str | None]:
     return {node.processor.vendor or processor_vendor(node.processor.model) for node in plan.nodes}
+
+
+def can_move_running_vms(today: Plan, target: Plan) -> bool:
+    """Return whether the plan shows that every VM can be live migrated to a new cluster."""
+    domains = {(plan.directory.domain or "").casefold() for plan in (today, target)}
+    has_devices = any(
+        is_tied(today, vm)
+        or uses_gpu(vm)
+        or vm.has_virtual_hba
+        or any(disk.format not in (None, "vhd", "vhdx") for disk in vm.disks)
+        for vm in today.vms
+    )
+    return (
+        bool(today.vms)
+        and not has_devices
+        and today.directory.mode == target.directory.mode == "domain"
+        and len(domains) == 1
+        and at_least(today.oldest_version, "2016")
+        and at_least(target.oldest_version, today.node_versions[-1])
+        and all(
+            is_known_to_accept(new.processor, old.processor)
+            for old in today.nodes
+            for new in target.nodes
+        )
+    )
 
 
 def new_cluster_reason(start: StartingPoint, target: Plan) -> str:

@@ -217,7 +217,10 @@ class ChangePlan:
             verb = "must stop" if len(stopping) == 1 else "must stop at least once"
             sentences.append(f"{vms} {verb} during {task_numbers(stopping)}.")
         if unknown := [task for task in change.tasks if task.downtime == "unknown"]:
-            sentences.append(f"The downtime of {task_numbers(unknown)} is unknown.")
+            if unknown[0].kind == "move_vms":
+                sentences.append("VMs may have to stop while they move to the new cluster.")
+            else:
+                sentences.append(f"The downtime of {task_numbers(unknown)} is unknown.")
         if validation := self.full_validation:
             sentences = sentences or ["The change itself stops no VM."]
             vms = "all VMs" if validation.downtime == "all" else "the VMs on the array"

@@ -7,7 +7,7 @@ from planner.change_plan.confirmations import confirmations
 from planner.change_plan.durations import estimate_minutes
 from planner.change_plan.effect import Effect, stopping
 from planner.change_plan.explanations import reason_for_place, risk_meanwhile, with_path_risk
-from planner.change_plan.model import ChangePlan, NewCluster, Task
+from planner.change_plan.model import ChangePlan, Confirmation, NewCluster, Task
 from planner.change_plan.ordering import best_order
 from planner.change_plan.prerequisites import NoSpareError, plan_operations
 from planner.change_plan.shared_cabling import recabled, recabling_effect, shared_cabling
@@ -26,6 +26,12 @@ from planner.core.formatting import join_names
 from planner.core.plan import Plan, at_least
 
 HARMLESS = Effect()
+MOVABLE_VMS = Confirmation(
+    "movable-vms",
+    "Every VM has configuration version 8.0 or later, has no shared or pass-through disk, and "
+    "passes Hyper-V's compatibility check for the new servers.",
+    "Check each VM with Get-VM and Compare-VM.",
+)
 NEW_INSTALLATIONS = ("add_node", "remove_node", "upgrade_windows")
 
 
@@ -146,9 +152,13 @@ def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason:
     building = BuildCluster(feasibility.volumes_in_use(old, target), cabling)
     schedule.add(building, target, recabling_effect(old, cabling), reason=reason)
     states = {len(schedule.tasks): recabled(old, target, cabling)} if cabling else {}
+    assumptions = list(space_confirmations(old, target))
     if feasibility.changes_vendor(today, target) or not at_least(today.oldest_version, "2012"):
         outcome = "Each VM is off while it moves. They can take turns."
         effect = stopping(today, vm_instances(today), outcome)
+    elif feasibility.can_move_running_vms(today, target):
+        effect = Effect("none", "The new processors are no older, so the VMs move while they run.")
+        assumptions.append(MOVABLE_VMS)
     else:
         outcome = (
             "Whether a VM can move while it runs depends on its configuration version and on the "
@@ -160,7 +170,7 @@ def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason:
     return ChangePlan(
         tasks=tuple(schedule.tasks),
         temporary_vlans=temporary_vlans(old, target, states),
-        confirmations=tuple(space_confirmations(old, target)),
+        confirmations=tuple(assumptions),
         new_cluster=NewCluster(reason, conflicts, tuple(shortfalls(old, target))),
     )
 

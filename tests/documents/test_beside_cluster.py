@@ -84,3 +84,16 @@ def test_link_carries_the_iscsi_vlan_until_the_old_nodes_are_gone():
 )
 def test_recabling_that_costs_paths_is_not_free_of_downtime(field, value, downtime):
     assert change_plan(with_today(beside(), field, value)).tasks[1].downtime == downtime
+
+
+@pytest.mark.parametrize(
+    ("model", "downtime"),
+    [("Xeon Gold 6526Y", "none"), ("Xeon Gold 6130", "unknown"), (None, "unknown")],
+)
+def test_processor_models_decide_whether_the_vms_move_live(model, downtime):
+    field = "nodes/*/processor/model"
+    plan = with_value(with_today(beside(), field, "Xeon Silver 4214"), field, model)
+
+    assert change_plan(plan).downtime == downtime
+    assert "task" not in change_plan(plan).downtime_statement
+    assert ("movable-vms" in assumptions(plan)) is (downtime == "none")

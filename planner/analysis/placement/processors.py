@@ -89,6 +89,12 @@ def _missing_for_generation(plan: Plan, *nodes: Node) -> Iterator[tuple[str, str
         yield "live_migration", "processor_compatibility"
 
 
+def is_known_to_accept(target: Processor, source: Processor) -> bool:
+    """Return whether both models are entered, and running VMs can move to ``target``."""
+    is_comparable = bool(source.model and target.model) and _vendor(source) == _vendor(target)
+    return is_comparable and _has_features_of(target, source)
+
+
 def _has_features_of(target: Processor, source: Processor) -> bool:
     """Return whether ``target`` is the same processor as ``source``, or known to be no older."""
     if not source.model and not target.model:
