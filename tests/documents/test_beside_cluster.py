@@ -9,6 +9,7 @@ from planner.change_plan import change_plan
 from planner.core.assumptions import assumed_places, confirm
 from planner.core.paths import with_value
 from planner.designer.planned_changes import replace_array, replace_servers
+from planner.documents.proposal.english.measures import change_name
 from planner.recommendation import recommend
 from tests.documents.proposal import test_promises as proposal
 from tests.documents.test_change_plan import steps_of, text_of
@@ -97,3 +98,9 @@ def test_processor_models_decide_whether_the_vms_move_live(model, downtime):
     assert change_plan(plan).downtime == downtime
     assert "task" not in change_plan(plan).downtime_statement
     assert ("movable-vms" in assumptions(plan)) is (downtime == "none")
+
+
+def test_repair_is_named_after_its_main_fix_too():
+    repair = recommend(running_cluster(cards=None, ports=None, networks=None)).plan
+
+    assert change_name(repair, [replace_servers(repair)]) == "A second switch and more memory"

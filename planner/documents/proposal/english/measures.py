@@ -78,7 +78,7 @@ def describe_measures(plan: Plan, selection: Collection[Measure]) -> str:
 
 
 def change_name(plan: Plan, others: Collection[Plan]) -> str:
-    """Name an option after its largest measure, preferring one that the others lack."""
+    """Name an option after its largest measure, and one that the others lack."""
     main = _main_measures(plan)
     distinctive = [
         measure
@@ -87,6 +87,8 @@ def change_name(plan: Plan, others: Collection[Plan]) -> str:
     ]
     if len(main) > 1 and len(distinctive) != 1 and main[0] not in MAJOR_MEASURES:
         return "Upgraded equipment"
+    if main and main[0] not in MAJOR_MEASURES:
+        return sentence(describe_measures(plan, (main[0], *distinctive)))
     return sentence(describe_measures(plan, (distinctive or main)[:1]))
 
 
