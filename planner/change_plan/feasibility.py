@@ -81,6 +81,8 @@ def new_cluster_reason(start: StartingPoint, target: Plan) -> str:
     old, new = today.oldest_version, target.node_versions[-1]
     distance = VERSIONS.index(new) - VERSIONS.index(old)
     storage_types = {today.storage.type, target.storage.type} - {None}
+    converts_storage = len(storage_types) > 1 and "storage_spaces_direct" in storage_types
+    alternative = ""
     if changes_vendor(today, target):
         because = "running VMs cannot move between Intel and AMD processors"
     elif not at_least(target.oldest_version, old):
@@ -89,11 +91,14 @@ def new_cluster_reason(start: StartingPoint, target: Plan) -> str:
         because = f"{version_name(old)} has no rolling upgrade"
     elif distance > 1 and not kept_servers(start, target):
         because = f"{version_name(new)} nodes cannot join a {version_name(old)} cluster"
-    elif len(storage_types) > 1 and "storage_spaces_direct" in storage_types:
+        if not converts_storage:
+            next_version = version_name(VERSIONS[VERSIONS.index(old) + 1])
+            alternative = f" With {next_version}, the servers could be replaced one at a time."
+    elif converts_storage:
         because = "there is no procedure for converting a cluster to or from Storage Spaces Direct"
     else:
         return ""
-    return f"This change needs a new cluster beside the old one, because {because}."
+    return f"This change needs a new cluster beside the old one, because {because}.{alternative}"
 
 
 def volumes_in_use(today: Plan, target: Plan) -> tuple[Volume, ...]:
@@ -116,13 +121,13 @@ def conflicts(today: Plan, target: Plan) -> Iterator[str]:
         yield f"The old cluster still uses {join_names(names)}. Give the new one its own names."
     if addresses := sorted(_own_addresses(today, target) & _own_addresses(target, today)):
         yield (
-            f"The old cluster still uses {join_names(addresses)}. Give the new one its own "
+            f"The plan gives {join_names(addresses)} to both clusters. Give the new one its own "
             "addresses."
         )
     if volumes := volumes_in_use(today, target):
         yield (
-            f"The old cluster still uses {join_names(volume.name for volume in volumes)}. Give the "
-            "new one its own volumes, and never present a LUN to both."
+            f"The plan gives {join_names(volume.name for volume in volumes)} to both clusters. "
+            "Give the new one its own volumes, and never present a LUN to both."
         )
 
 

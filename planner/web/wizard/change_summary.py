@@ -5,6 +5,8 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from planner.change_plan.feasibility import new_cluster_reason
+from planner.change_plan.starting_point import starting_point
 from planner.core.baseline import devices
 from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
@@ -115,6 +117,9 @@ def summarize_change(
     """
     before = preview.before.plan
     after = preview.after.plan
+    design = describe_design(before, after)
+    if (reason := _new_cluster_reason(after)) and not _new_cluster_reason(before):
+        design.insert(0, reason)
     price = dates = None
     is_correction = is_description(after)
     if with_price and not is_correction:
@@ -124,12 +129,18 @@ def summarize_change(
         asked=and_list(answers),
         hardware=describe_hardware(before, after),
         licenses=[] if is_correction else describe_licenses(before, after),
-        design=describe_design(before, after),
+        design=design,
         order=None if is_correction else _order_change(before, after),
         findings=finding_effects(preview),
         price=price,
         dates=dates,
     )
+
+
+def _new_cluster_reason(plan: Plan) -> str:
+    if not (plan.baseline and plan.baseline.nodes and plan.nodes):
+        return ""
+    return new_cluster_reason(starting_point(plan), plan)
 
 
 def _order_change(before: Plan, after: Plan) -> OrderChange | None:

@@ -244,7 +244,24 @@ def test_change_plan_leads_with_what_stands_in_the_way(web, store, change, headl
 
     assert heading(page).endswith(headline)
     assert text in page.text
-    assert ("Download the change plan" in page.text) is (change is not with_blocker)
+    document = "build plan" if change is with_new_cluster else "change plan"
+    assert (f"Download the {document}" in page.text) is (change is not with_blocker)
+
+
+def test_conflicts_lead_to_the_pages_that_resolve_them(web, store):
+    page = last_step(web, store(with_new_cluster()))
+
+    links = page.tree.xpath("//p[@class='why']/a/@href")
+    assert [web.get(link).status_code for link in links] == [200, 200]
+
+
+def test_review_says_that_a_version_needs_a_new_cluster(web, store):
+    row = store(replace_servers(running_cluster(windows_server="2019")))
+
+    review = open_step(web, row, "project").submit(windows_server="2025")
+
+    assert "needs a new cluster" in review.text
+    assert "With Windows Server 2022, the servers could be replaced" in review.text
 
 
 def test_live_updates_show_the_difference_without_computing_tasks(web, today, monkeypatch):
