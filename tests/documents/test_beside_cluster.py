@@ -104,3 +104,12 @@ def test_repair_is_named_after_its_main_fix_too():
     repair = recommend(running_cluster(cards=None, ports=None, networks=None)).plan
 
     assert change_name(repair, [replace_servers(repair)]) == "A second switch and more memory"
+
+
+@pytest.mark.slow
+def test_replacement_is_recommended_for_new_servers_and_longer_support():
+    plans = {"A": recommend(beside().baseline).plan, "B": beside()}
+
+    text = proposal.text_of(*proposal.sections(plans, recommended="B")[""])
+
+    assert "gives you new servers and extends security updates from 2029 to 2034." in text
