@@ -42,7 +42,8 @@ def recabled(today: Plan, target: Plan, cabling: Sequence[CableArray]) -> Plan:
         for port in work.ports
         if port.new
     }
-    return edited(replace(today, switches=(*target.switches, *retired)), moves)
+    cluster: Plan = edited(replace(today, switches=(*target.switches, *retired)), moves)
+    return cluster
 
 
 def recabling_effect(today: Plan, cabling: Sequence[CableArray]) -> Effect:
