@@ -113,3 +113,8 @@ def test_replacement_is_recommended_for_new_servers_and_longer_support():
     text = proposal.text_of(*proposal.sections(plans, recommended="B")[""])
 
     assert "gives you new servers and extends security updates from 2029 to 2034." in text
+
+
+@pytest.mark.slow
+def test_migration_from_hyper_v_does_not_mention_vmware():
+    assert "VMware" not in text_of(beside())
