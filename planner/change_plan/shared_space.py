@@ -28,7 +28,7 @@ class SharedSpace:
     old_gib: float
     has_known_volumes: bool
     new_gib: float
-    csv_sizes_gib: tuple[float, ...]
+    csv_count: int
 
     @property
     def missing_gib(self) -> int:
@@ -43,10 +43,10 @@ def shortfalls(today: Plan, target: Plan) -> Iterator[str]:
             continue
         contents = "the existing volumes" if space.has_known_volumes else "today's VMs"
         remedy = "The migration needs temporary capacity."
-        if len(space.csv_sizes_gib) > 1:
+        if space.csv_count > 1:
             remedy += (
-                f" Alternatively, with {gib(max(space.csv_sizes_gib))} unallocated, the VMs can "
-                "move volume by volume, with each old volume deleted once it is empty."
+                " If the fullest volume's data fits in the unallocated space, the VMs can move "
+                "volume by volume instead, with the new volumes growing as old ones are deleted."
             )
         yield (
             f"{space.array} is at least {gib(space.missing_gib)} short while both clusters run. "
@@ -80,9 +80,7 @@ def _shared_spaces(today: Plan, target: Plan) -> Iterator[SharedSpace]:
             old_gib=old_gib,
             has_known_volumes=has_known_volumes,
             new_gib=(space.volumes_gib or 0) + (space.copies_gib or 0),
-            csv_sizes_gib=tuple(
-                volume.size_gib for volume in volumes if volume.purpose == "csv" and volume.size_gib
-            ),
+            csv_count=sum(volume.purpose == "csv" for volume in volumes),
         )
 
 

@@ -80,12 +80,13 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
             f"On {and_list(arrays)}, create each planned volume as a new, empty one that only "
             "the new nodes can access, even if a volume with its name exists. There must be space "
             "for both sets.",
-            *map(Caution, space_shortfalls(plan)),
         ]
+    if space_shortfalls(plan):
+        how.append(Caution("First resolve the lack of space that the storage team's sheet states."))
     if shared := and_list((*switches, *arrays)):
         how.append(
-            f"Both clusters use {shared}. Use a maintenance window for any step or test that "
-            "restarts, recables or disconnects this hardware."
+            f"Both clusters use {shared}. Skip any step or test that restarts, recables or "
+            "disconnects this hardware, or do it in a maintenance window."
         )
     yield once(
         "Protect the running cluster",

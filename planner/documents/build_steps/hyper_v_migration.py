@@ -181,8 +181,8 @@ def _live_migrate(plan: Plan) -> Step:
         how=(
             "Use this method if the host and the nodes have the same processor vendor, and are in "
             "the same domain or in domains that trust each other.",
-            "If the processor generations differ, enable the VM's processor compatibility mode. "
-            "Changing it requires a shutdown.",
+            "If Compare-VM reports incompatible processors, enable the VM's processor "
+            "compatibility mode, which requires a shutdown.",
             _remove_role(plan),
             _switch_advice(plan, "Move"),
             Caution("No copy stays behind. To roll back, migrate the VM back or restore it."),
