@@ -39,8 +39,10 @@ def assumptions(plan):
 @pytest.mark.slow
 def test_documents_state_the_shortfall_and_the_way_out():
     plan = with_unassigned_space(2000)
+    chapters = proposal.sections(plan)
 
-    for text in (text_of(plan, "summary"), proposal.text_of(*proposal.sections(plan)[""])):
+    assert "cannot hold both clusters" in proposal.text_of(*chapters[""])
+    for text in (text_of(plan, "summary"), proposal.text_of(*chapters["Proposed changes"])):
         assert "SAN01 is at least 800 GiB short" in " ".join(text.split())
         assert "temporary capacity" in text
 

@@ -24,7 +24,6 @@ from planner.documents.proposal.english.change_effects import (
     effects_table,
     remaining_findings,
 )
-from planner.documents.proposal.english.change_work import storage_shortfall
 from planner.documents.proposal.english.measures import describe_scope
 from planner.documents.proposal.english.options import recommendation
 from planner.documents.proposal.english.prices import GROUPS
@@ -118,11 +117,16 @@ def _situation(proposal: Proposal) -> str:
 
 def work_warnings(facts: Facts) -> Iterator[Callout]:
     work = change_plan(facts.plan)
-    if work.downtime != "none":
+    if work.new_cluster and work.new_cluster.shortfalls:
+        text = (
+            "Your storage cannot hold both clusters, so the migration needs temporary capacity or "
+            f"must go volume by volume. See “{CHANGES}”."
+        )
+        downtime = "" if work.downtime == "none" else f"{work.downtime_statement} "
+        yield Callout("During the migration", downtime + text, is_warning=True)
+    elif work.downtime != "none":
         reference = f" See “{CHANGES}” for the tasks." if work.tasks else ""
         yield Callout("Downtime", work.downtime_statement + reference, is_warning=True)
-    if shortfall := storage_shortfall(work):
-        yield Callout("Storage during the migration", shortfall, is_warning=True)
 
 
 def summary(proposal: Proposal, paper: str) -> Iterator[Block]:

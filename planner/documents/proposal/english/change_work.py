@@ -28,8 +28,8 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
         if work.tasks:
             yield Text(f"Work and downtime{option}", "heading")
             yield Text(" ".join(_introduction(work)))
-            if key != offer.best and (shortfall := storage_shortfall(work)):
-                yield Text(shortfall)  # The first page has that of the recommended option.
+            if shortfall := _storage_shortfall(work):
+                yield Text(shortfall)
             yield _tasks(work)
         if work.confirmations:
             statements = " ".join(confirmation.statement for confirmation in work.confirmations)
@@ -40,7 +40,7 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
             )
 
 
-def storage_shortfall(work: ChangePlan) -> str:
+def _storage_shortfall(work: ChangePlan) -> str:
     if not (work.new_cluster and work.new_cluster.shortfalls):
         return ""
     exclusion = "Temporary capacity is not included unless the prices list it."
