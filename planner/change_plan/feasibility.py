@@ -101,18 +101,21 @@ def new_cluster_reason(start: StartingPoint, target: Plan) -> str:
     return f"This change needs a new cluster beside the old one, because {because}.{alternative}"
 
 
-def volumes_in_use(today: Plan, target: Plan) -> tuple[Volume, ...]:
+def volumes_in_use(start: StartingPoint, target: Plan) -> tuple[Volume, ...]:
     """Return the planned volumes that are LUNs or shares of the running cluster."""
+    today = start.cluster
+    own_names = {rename.new for rename in start.renames}  # A new cluster renames no old volume.
     shared = []
     for key, volume in target.volume_by_name.items():
         old, array = today.volume_by_name.get(key), array_of_volume(target, volume)
-        if old and array and array == array_of_volume(today, old):
+        if old and array and array == array_of_volume(today, old) and volume.name not in own_names:
             shared.append(volume)
     return tuple(shared)
 
 
-def conflicts(today: Plan, target: Plan) -> Iterator[str]:
+def conflicts(start: StartingPoint, target: Plan) -> Iterator[str]:
     """Yield what a new cluster takes over from the old one, although both must run at once."""
+    today = start.cluster
     names = [node.name for key, node in target.node_by_name.items() if key in today.node_by_name]
     name = target.cluster.name
     if name and name.casefold() == (today.cluster.name or "").casefold():
@@ -124,7 +127,7 @@ def conflicts(today: Plan, target: Plan) -> Iterator[str]:
             f"The plan gives {join_names(addresses)} to both clusters. Give the new one its own "
             "addresses."
         )
-    if volumes := volumes_in_use(today, target):
+    if volumes := volumes_in_use(start, target):
         yield (
             f"The plan gives {join_names(volume.name for volume in volumes)} to both clusters. "
             "Give the new one its own volumes, and never present a LUN to both."

@@ -149,7 +149,7 @@ def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason:
     schedule.add(Prepare(_tpm_vms(today)), today)
     old = start.cluster
     cabling = tuple(shared_cabling(old, target))
-    building = BuildCluster(feasibility.volumes_in_use(old, target), cabling)
+    building = BuildCluster(feasibility.volumes_in_use(start, target), cabling)
     schedule.add(building, target, recabling_effect(old, cabling), reason=reason)
     states = {len(schedule.tasks): recabled(old, target, cabling)} if cabling else {}
     assumptions = list(space_confirmations(old, target))
@@ -166,7 +166,7 @@ def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason:
         )
         effect = Effect("unknown", outcome)
     schedule.add(MoveVms(needs_shutdown=effect.downtime == "all"), target, effect)
-    conflicts = tuple(feasibility.conflicts(old, target))
+    conflicts = tuple(feasibility.conflicts(start, target))
     return ChangePlan(
         tasks=tuple(schedule.tasks),
         temporary_vlans=temporary_vlans(old, target, states),

@@ -8,6 +8,7 @@ import pytest
 from planner.change_plan import change_plan
 from planner.core.assumptions import assumed_places, confirm
 from planner.core.paths import with_value
+from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import replace_array, replace_servers
 from planner.documents.proposal.english.measures import change_name
 from planner.recommendation import recommend
@@ -120,3 +121,12 @@ def test_replacement_is_recommended_for_new_servers_and_longer_support():
 @pytest.mark.slow
 def test_migration_from_hyper_v_does_not_mention_vmware():
     assert "VMware" not in text_of(beside())
+
+
+def test_renamed_volume_is_no_conflict():
+    plan = apply_renames(beside(), ("storage", "volumes"), "volumes", {"CSV01": "NEW01"})
+
+    conflicts = " ".join(change_plan(plan).new_cluster.conflicts)
+
+    assert "CSV02" in conflicts
+    assert "NEW01" not in conflicts
