@@ -52,8 +52,8 @@ def recabling_effect(today: Plan, cabling: Sequence[CableArray]) -> Effect:
         if lost := [port.name for port in work.ports if not _stays_reachable(today, port)]:
             return Effect(
                 "unknown",
-                f"The old nodes may lose their paths through {and_list(lost)} on {array.name} for "
-                "good. Reconnect them to each changed port before you change the next.",
+                f"The old nodes may not regain their paths through {and_list(lost)} on "
+                f"{array.name}. Reconnect them to each changed port before you change the next.",
             )
         for port in work.ports:
             if effect := unplugging_effect(today, array, port):

@@ -130,7 +130,7 @@ def test_vms_that_must_stop_are_announced_on_the_first_page():
     plan = improved(servers=("Fabrikam R2, Intel, 2 x 16 cores, 128 GB",) * 2)
 
     assert change_plan(plan).downtime == "some"
-    assert change_plan(plan).downtime_statement in text_of(*sections(plan)[""])
+    assert plain(change_plan(plan).downtime_statement) in text_of(*sections(plan)[""])
 
 
 @pytest.mark.slow
