@@ -168,7 +168,6 @@ FORGED = {
     "digests": {},
     "rule_pack": "none",
     "verdict_before": "not_buildable",
-    "conditions_before": {"has_risks": True},
     "stage_before": "handover",
     "sha256": "0" * 64,
 }
@@ -203,7 +202,18 @@ def test_tampering_cases_cover_every_protected_revision_column():
     # reverted.
     visibility = {"starts_client", "is_withheld"}
     keys = {"id", "plan_id", "number", "batch"}  # a batch only links the revisions of one save
-    assert known - set(FORGED) == {*keys, *told_by_the_summary, *visibility}
+    lost_in_rollback = {"conditions_before"}
+    assert known - set(FORGED) == {*keys, *told_by_the_summary, *visibility, *lost_in_rollback}
+
+
+def test_revision_chain_stays_valid_when_a_rollback_drops_the_conditions(saved):
+    revision = saved.revisions.get(number=2)
+    revision.conditions_before = {"has_risks": True}
+    digest = chain_digest(revision, None)
+
+    revision.conditions_before = None
+
+    assert chain_digest(revision, None) == digest
 
 
 @pytest.mark.parametrize("number", [1, 3, 4])
