@@ -99,12 +99,12 @@ def test_network_sheet_has_the_old_temporary_and_new_values_of_what_changes():
 
     assert rows["LAN-A to LAN-B"][:3] == [
         "None",
-        "Also VLANs 12, 14",
-        "2 cables, LAN network, 10\u202fGbit/s",
+        "Also VLAN 14",
+        "2 cables, LAN network and VLAN 12, 10\u202fGbit/s",
     ]
     assert rows["HD-HV2 NIC6"] == [
         "LAN-A port 12, VLAN 14*",
-        "LAN-A port 12, LAN network, 10\u202fGbit/s",
+        "LAN-A port 12, LAN network, tagged VLAN 12, 10\u202fGbit/s",
         "4",
     ]
     assert {"SAN01 A0", "HD-HV1 NIC5"}.isdisjoint(rows)
@@ -223,7 +223,7 @@ def test_approval_and_assessment_each_take_one_page(setter, paper):
 def test_rollback_refers_to_the_steps_that_also_end_its_task():
     undo = [block for block in blocks_of(change("drawn"), StepBlock) if "U4." in block.number]
 
-    assert (undo[-1].number, undo[-1].body) == ("U4.6", ("Follow steps 4.9 to 4.11.",))
+    assert (undo[-1].number, undo[-1].body) == ("U4.8", ("Follow steps 4.10 to 4.11.",))
 
 
 def test_no_drain_is_drawn_for_a_node_that_the_trial_has_emptied():

@@ -108,7 +108,8 @@ def test_rdma_is_matched_and_tested_before_a_node_joins_the_pool():
 
 
 def sheet_rows(plan):
-    sheets = team_sheets(plan, own_pages=False)
+    """Return the values that change, without the site team's list of purchases."""
+    sheets = [sheet for sheet in team_sheets(plan, own_pages=False) if "site" not in sheet.title]
     tables = [block for sheet in sheets for block in sheet.body if isinstance(block, Table)]
     return {row[0].text: [cell.text for cell in row[1:]] for table in tables for row in table.rows}
 
