@@ -6,12 +6,15 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import ClassVar
 
+from planner.diagrams.text import Face, width_of
+
 UNNUMBERED = 0  # in place of the number of a step's only action
 MAX_UNBROKEN_LINES = 20  # a longer step may continue on the next page
 MAX_UNBROKEN_COMMANDS = 40  # lines; a longer block would leave most of a page empty
 LABEL_CHARACTERS, SHORT_COMMAND = 18, 58  # what fits in a label, and beside a wide one
 BOX_CHARACTERS, ROW_CHARACTERS = 3, 22  # the width of a checkbox, and the room beside a check
-MAX_COLUMN_BOXES, COLUMN_CHARACTERS = 8, 26  # what fits in the last column of the table of tests
+MAX_COLUMN_BOXES, BOX_LABEL_PT = 8, 115  # what fits in the last column of the table of tests
+BOX_FACE = Face("cell", 8.5)
 # Splits code into ordinary text and <blanks> to fill in. Angle brackets in quotes are ordinary.
 QUOTED_OR_BLANK = re.compile(r"""('[^']*'|"[^"]*"|[^<'"]+)+|(?P<blank><[^<>]*>)|.""")
 
@@ -154,7 +157,7 @@ class StepBlock:
     @property
     def boxes_fit_column(self) -> bool:
         """Return whether a test's boxes stand beside its result, rather than below the row."""
-        are_short = all(len(checkbox.text) <= COLUMN_CHARACTERS for checkbox in self.boxes)
+        are_short = all(width_of(box.text, BOX_FACE) <= BOX_LABEL_PT for box in self.boxes)
         return are_short and len(self.boxes) <= MAX_COLUMN_BOXES
 
     @property
