@@ -23,7 +23,7 @@ from planner.documents.content.steps import StepBlock
 from planner.documents.word.writer import write_word
 from planner.rules import check
 from tests.documents.conftest import INFO, example
-from tests.documents.proposal.reading import word_text
+from tests.documents.proposal.reading import no_pictures, word_text
 
 PLAN = example("iscsi-2node-2025")
 FIRST, SECOND = (node.name for node in PLAN.nodes)
@@ -112,7 +112,7 @@ def test_word_export_shows_checkmarks_for_completed_steps():
     full_document = build_plan(PLAN, check(PLAN), replace(INFO, attempts=(attempt(ON_NODES),)))
     steps = tuple(each for each in full_document.sections if each.title.startswith("Stage"))
 
-    data = write_word(replace(full_document, sections=steps, cover=None), lambda *_: [])
+    data = write_word(replace(full_document, sections=steps, cover=None), no_pictures)
 
     assert " ".join(word_text(data)).count(f"\u2611 {FIRST}, 21 Dec") == 1
 
