@@ -36,7 +36,7 @@ ANSWERS = {
 }
 STORAGE = ("iSCSI, 20 TB", "Fibre Channel, 20 TB", "S2D, 20 TB")
 PLANS = (
-    *REAL,
+    *(plan for plan in REAL if not plan.is_existing),  # ``cost`` prices everything as new
     *(plan_json.loads(file.read_bytes()) for file in sorted(DESIGNS.glob("*.json"))),
     *(quick_start({**ANSWERS, "storage": each}) for each in STORAGE),
 )
