@@ -31,7 +31,7 @@ from tests.support.strategies import houses
 CODE = UUID(int=1)
 # Lists whose order matters: the first DNS server is queried first, and in old versions a VM's saved
 # state file is on the volume of its first disk. The order of live migration networks also matters.
-ORDERED = {"dns_servers", "disks"}
+ORDERED = {"more_volumes", "dns_servers", "disks"}
 # These rules report one of several possible subjects, depending on the order in the plan: the
 # second use of an address, or the first member of a group.
 ONE_OF_SEVERAL = {"addresses.duplicate-address", "capacity.anti-affinity-beyond-nodes"}
