@@ -31,6 +31,7 @@ from tests.support.strategies import houses
 CODE = UUID(int=1)
 # Lists whose order matters: the first DNS server is queried first, and in old versions a VM's saved
 # state file is on the volume of its first disk. The order of live migration networks also matters.
+# So does that of additional volumes, because the first ones get the VMs that do not divide evenly.
 ORDERED = {"more_volumes", "dns_servers", "disks"}
 # These rules report one of several possible subjects, depending on the order in the plan: the
 # second use of an address, or the first member of a group.
