@@ -156,7 +156,7 @@ class StepBlock:
 
     @property
     def boxes_fit_column(self) -> bool:
-        """Return whether a test's boxes stand beside its result, rather than below the row."""
+        """Return whether a test's boxes fit beside its result, rather than below the row."""
         are_short = all(width_of(box.text, BOX_FACE) <= BOX_LABEL_PT for box in self.boxes)
         return are_short and len(self.boxes) <= MAX_COLUMN_BOXES
 
