@@ -10,7 +10,8 @@ from planner.documents.proposal.english.failures import (
     what_fails,
 )
 from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.failures import failure_lines, open_places
+from planner.documents.proposal.failure_lines import failure_lines
+from planner.documents.proposal.failures import open_places
 from planner.rules import check
 from planner.sizing import quick_start
 from tests.analysis.failures.designs import pool, with_arrays

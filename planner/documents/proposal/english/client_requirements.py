@@ -18,7 +18,8 @@ from planner.documents.proposal.english.recovery import recovery_conditions
 from planner.documents.proposal.english.site_conditions import site_proviso
 from planner.documents.proposal.english.words import growth, sentence, short_date, titles
 from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.failures import SUBJECTS, FailureLine, outcome_of
+from planner.documents.proposal.failure_lines import FailureLine
+from planner.documents.proposal.failures import SUBJECTS, outcome_of
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.clauses import Clause
 from planner.offers.schema import Goal

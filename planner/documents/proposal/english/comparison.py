@@ -33,7 +33,7 @@ from planner.documents.proposal.english.words import (
     storage_size,
 )
 from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.failures import FailureLine
+from planner.documents.proposal.failure_lines import FailureLine
 from planner.documents.proposal.headroom import Usage
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.pieces import has_pool

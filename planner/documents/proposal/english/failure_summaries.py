@@ -19,7 +19,8 @@ from planner.documents.proposal.english.failures import (
 from planner.documents.proposal.english.site_conditions import site_proviso
 from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.failures import FailureLine, site_failure
+from planner.documents.proposal.failure_lines import FailureLine
+from planner.documents.proposal.failures import site_failure
 
 
 def describe_with_recovery(line: FailureLine, facts: Facts) -> str:

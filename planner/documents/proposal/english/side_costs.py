@@ -22,7 +22,7 @@ from planner.core.plan import Plan
 from planner.core.vms import vms_by_guest
 from planner.documents.proposal.english.recovery import external_recovery
 from planner.documents.proposal.english.site_conditions import join_conditions
-from planner.documents.proposal.failures import assumes_power_feeds
+from planner.documents.proposal.failure_lines import assumes_power_feeds
 from planner.offers.bill_of_materials import bill_of_materials, replication_lines
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
