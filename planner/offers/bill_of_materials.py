@@ -6,48 +6,42 @@ Servers, drives, storage, switches and licenses come from the same list as a pro
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.capacity.array_space import is_calculated_minimum
-from planner.analysis.capacity.storage_need import is_too_small
-from planner.analysis.capacity.storage_pool import drive_roles
-from planner.analysis.connections.cable_counts import MEDIA
 from planner.analysis.connections.file_servers import needs_lan_connection
-from planner.analysis.connections.port_speeds import array_speed
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.formatting import (
-    TIMES,
     WRITE_IN,
     and_list,
-    choice,
-    gbps,
     gib,
-    pluralize,
     storage_size,
-    tb,
 )
 from planner.core.guessed_hardware import Topic
-from planner.core.hosted_arrays import hosted_arrays, is_hosted, physical_arrays
-from planner.core.ownership import existing_array, existing_server, with_ownership
+from planner.core.hosted_arrays import hosted_arrays, physical_arrays
+from planner.core.ownership import existing_server, with_ownership
 from planner.core.plan import Plan
 from planner.core.rooms import mirror_array, primary_arrays
 from planner.offers.adapter_materials import adapter_lines
+from planner.offers.array_materials import STORAGE_TYPES, array_line, host_port_details
 from planner.offers.cable_materials import cable_lines
 from planner.offers.clusters import clusters_of
-from planner.offers.connectors import port_type
 from planner.offers.license_materials import license_lines
 from planner.offers.materials import (
-    OWNED,
     Material,
-    certification_status,
     in_group_order,
     join_details,
     merge_identical,
-    not_set,
 )
 from planner.offers.open_upgrades import open_upgrade_lines
-from planner.offers.owned_materials import TOO_SMALL, mark_if_owned
-from planner.offers.pieces import Hardware, drives_of, hardware, has_pool, pieces
+from planner.offers.owned_materials import mark_if_owned
+from planner.offers.pieces import Hardware, hardware, has_pool, pieces
 from planner.offers.schema import Piece
+from planner.offers.server_materials import (
+    chassis_lines,
+    local_drive_lines,
+    pool_drive_line,
+    server_line,
+    with_pool_question,
+)
 from planner.offers.switch_materials import owned_switch_line, switch_line
 from planner.offers.upgrades import UPGRADES, device_to_fit
 from planner.schema import Node, StorageArray, Switch
@@ -61,7 +55,6 @@ __all__ = [
     "replication_lines",
 ]
 
-STORAGE_TYPES = {"iscsi": "iSCSI", "fibre_channel": "Fibre Channel", "sas": "SAS", "smb": "SMB"}
 GUESSABLE_TOPICS: dict[str, tuple[Topic, ...]] = {  # what a plan may assume of owned hardware
     "server": ("cores", "memory"),
     "drive": ("drives",),
@@ -76,10 +69,6 @@ UPGRADE_REMARKS = {
     "gpu": "Confirm the slots, power and cooling, and any GPU software licenses.",
     "interface": "Confirm that the array can be converted. Otherwise, it has to be replaced.",
 }
-BOOT_DRIVES = "2 mirrored boot SSDs of at least 480\u202fGB"
-SUGGESTED_MEDIA = "SSDs are a suggestion, because the plan states no media."
-POOL_BOOT_SIZE = "of at least 200\u202fGB outside the pool"
-POOL_CONTROLLER = "storage controller in pass-through mode"
 DOMAIN_CONTROLLER = Material(
     "Servers",
     "Domain controller",
@@ -134,13 +123,13 @@ def hardware_lines(plan: Plan, *, built_in_adapters: bool = True) -> Iterator[Ma
     plan = with_ownership(plan)
     parts = list(hardware(plan))
     yield from _lines_of_kinds(plan, parts, "server")
-    yield from _chassis(plan)
+    yield from chassis_lines(plan)
     for node in plan.nodes:
         if node.owned or built_in_adapters:
             yield from adapter_lines(plan, node)
     yield from _lines_of_kinds(plan, parts, "drive", "storage", "switch")
     yield from _upgrades(plan, parts)
-    yield from _other_drives(plan)
+    yield from local_drive_lines(plan)
     if plan.baseline and adds_domain_controller(plan.baseline, plan):
         yield DOMAIN_CONTROLLER
 
@@ -162,7 +151,7 @@ def _owned_line(plan: Plan, line: Material, part: Hardware) -> Material:
     if isinstance(part.device, Switch):
         return owned_switch_line(plan, line, part.device)
     if isinstance(part.device, Node) and part.piece.kind == "server" and has_pool(plan):
-        return _with_pool_question(line, part.device)
+        return with_pool_question(line, part.device)
     return line
 
 
@@ -181,7 +170,7 @@ def _upgrades(plan: Plan, parts: Sequence[Hardware]) -> Iterator[Material]:
         )
         details = [amount, "" if device.model else device_to_fit(device)]
         if isinstance(device, StorageArray) and piece.type == "interface":
-            details += _host_ports(plan, device)
+            details += host_port_details(plan, device)
         elif piece.type == "gpu" and not piece.model:
             details.append(f"GPU model {WRITE_IN}")
         yield Material(
@@ -243,13 +232,13 @@ def _uncounted_connections(plan: Plan) -> Iterator[str]:
 def _hardware_line(plan: Plan, part: Hardware) -> Material:
     piece, device = part.piece, part.device
     if piece.kind == "drive":
-        return _with_flash_requirements(_drive_line(part), part)
+        return pool_drive_line(part)
     if piece.kind == "switch":
         return switch_line(plan, piece, device if isinstance(device, Switch) else None)
     if isinstance(device, Node):
-        return _server_line(plan, piece, existing_server(device))
+        return server_line(plan, piece, existing_server(device))
     if isinstance(device, StorageArray):
-        return _array_line(plan, piece, device)
+        return array_line(plan, piece, device)
     return _placeholder_line(piece)
 
 
@@ -261,218 +250,3 @@ def _placeholder_line(piece: Piece) -> Material:
     item = "File server" if piece.type == "smb" else "Shared storage"
     remark = "The storage has not been chosen yet."
     return Material("Storage", item, None, STORAGE_TYPES.get(piece.type, ""), remark, piece=piece)
-
-
-def _with_flash_requirements(line: Material, drives: Hardware) -> Material:
-    is_flash = "SSD" in drives.piece.type or "NVMe" in drives.piece.type
-    if not is_flash:
-        return line
-    details = [line.specification, "power-loss protection"]
-    if _is_cache(drives):
-        details.append("at least 3 drive writes per day (cache drive)")
-    return replace(line, specification=join_details(*details))
-
-
-def _server_line(plan: Plan, piece: Piece, node: Node) -> Material:
-    specification = join_details(piece.model, _processors(node), *_server_details(plan, node))
-    remark = not_set(
-        {"number of cores": piece.cores, "memory": node.memory_gib, "network adapters": node.nics}
-    )
-    status = certification_status(plan, node, (plan.version_of(node),))
-    return Material("Servers", "Server", 1, specification, remark, status, (node.name,), piece)
-
-
-def _server_details(plan: Plan, node: Node) -> Iterator[str]:
-    if node.memory_gib:
-        memory = "ECC memory" if node.ecc_memory else "memory"
-        yield f"{gib(node.memory_gib)} of {memory}"
-    if node.tpm not in (None, "none"):
-        yield f"TPM {node.tpm}"
-    if node.gpu_count:
-        yield f"{node.gpu_count} {TIMES} {node.gpu_model or 'GPU'}"
-    elif node.gpu_model:
-        yield node.gpu_model
-    if not node.owned:
-        yield f"{BOOT_DRIVES} outside the pool" if has_pool(plan) else BOOT_DRIVES
-        yield "BMC with remote console"
-        if has_pool(plan) and _has_drive_controller(node):
-            yield POOL_CONTROLLER
-    if len(node.power_feeds) > 1 and not node.chassis:
-        yield "redundant power supplies"
-
-
-def _has_drive_controller(node: Node) -> bool:
-    return any(drive.bus in ("sas", "sata") for drive in node.drives)
-
-
-def _with_pool_question(line: Material, node: Node) -> Material:
-    """Ask whether the client's server suits Storage Spaces Direct, which a plan does not say."""
-    needs = f"a boot drive {POOL_BOOT_SIZE}"
-    if _has_drive_controller(node):
-        needs += f", and a {POOL_CONTROLLER}"
-    return replace(line, remark=f"{line.remark} Confirm that each server has {needs}.".strip())
-
-
-def _processors(node: Node) -> str:
-    """Describe a node's processors as far as they are known: number, cores, and model or vendor."""
-    processor = node.processor
-    words = []
-    if processor.sockets:
-        words.append(f"{processor.sockets} {TIMES}")
-    if processor.cores_per_socket:
-        words.append(f"{processor.cores_per_socket}-core")
-    if processor.model:
-        words.append(processor.model)
-    elif processor.vendor:
-        words.append(f"{choice(processor.vendor, 'Processor.vendor')} CPU")
-    elif words:
-        words.append("CPU")
-    return " ".join(words)
-
-
-def _chassis(plan: Plan) -> Iterator[Material]:
-    names = {node.chassis.casefold(): node.chassis for node in plan.nodes if node.chassis}
-    owned = {node.chassis.casefold() for node in plan.nodes if node.chassis and node.owned}
-    for key, name in names.items():
-        yield Material(
-            OWNED if key in owned else "Servers",
-            "Chassis",
-            1,
-            "Enclosure for the servers, with its power supplies and interconnect modules",
-            devices=(name,),
-        )
-
-
-def _drive_line(drives: Hardware) -> Material:
-    piece = drives.piece
-    has_quantity = not piece.lacks
-    if piece.lacks == "drives":  # The node has no drives in the plan yet.
-        remark = not_set({"drives": None})
-    else:
-        values = {"media type": piece.type, "size": piece.size_gib, "quantity": has_quantity}
-        remark = not_set(values)
-    size = tb(piece.size_gib, 2) if piece.size_gib else ""
-    brief = join_details(piece.model, piece.type, size)
-    server = (
-        device_to_fit(drives.device) if drives.is_added and isinstance(drives.device, Node) else ""
-    )
-    return Material(
-        group="Storage",
-        item="Drive",
-        quantity=drives.count if has_quantity else None,
-        specification=join_details(brief, server),
-        brief=brief,
-        remark=remark,
-        certification="Confirm with the server vendor",
-        devices=(drives.device.name,) if drives.device else (),
-        piece=piece,
-    )
-
-
-def _is_cache(part: Hardware) -> bool:
-    if not isinstance(node := part.device, Node):
-        return False
-    cache = drives_of(replace(node, drives=drive_roles(node).cache))
-    return any(drives.piece == part.piece for drives in cache)
-
-
-def _other_drives(plan: Plan) -> Iterator[Material]:
-    """Yield the local drives of a plan without Storage Spaces Direct, which no proposal counts."""
-    if has_pool(plan):
-        return
-    for node in plan.nodes:
-        for drives in drives_of(node):
-            if not drives.is_added:
-                yield mark_if_owned(plan, replace(_drive_line(drives), piece=None), node, "drives")
-
-
-def _array_line(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
-    array = existing_array(planned)  # without the upgrades, which have their own lines
-    protocol = STORAGE_TYPES.get(piece.type, "")
-    required_values: dict[str, object] = {"usable capacity": array.usable_gib}
-    if is_hosted(plan, array):
-        item = "Storage software"
-        details = [f"{protocol} storage that runs on the servers".strip()]
-    elif piece.type == "smb":
-        item = "File server"
-        details = ["SMB 3", *_file_server_details(plan, array)]
-    else:
-        item = "Storage array"
-        controllers = _count_controllers(array)
-        lacks_reservations = array.persistent_reservations is False  # None means not set
-        details = [
-            pluralize(controllers, "controller") if controllers else "",
-            *([protocol] if array.owned else _host_ports(plan, array)),
-            "" if lacks_reservations else "SCSI-3 persistent reservations",
-        ]
-        required_values |= {"controllers": controllers, "ports": array.ports}
-    is_new_hardware = not array.owned and not is_hosted(plan, array)
-    if array.usable_gib:
-        minimum = "at least " if is_calculated_minimum(plan, planned) else ""
-        media = " on SSDs" if is_new_hardware else ""
-        details.append(f"{minimum}{storage_size(array.usable_gib, with_gib=True)} usable{media}")
-    if _needs_replication(plan, array):
-        details.append("replication")
-    if len(array.power_feeds) > 1 and not is_hosted(plan, array):
-        details.append("redundant power supplies")
-    specification = join_details(piece.model, *details)
-    status = certification_status(plan, array, plan.node_versions)
-    remark = not_set(required_values)
-    if is_too_small(plan, planned):
-        remark = f"{remark} {TOO_SMALL}".strip()
-    if is_new_hardware and array.usable_gib:
-        remark = f"{remark} {SUGGESTED_MEDIA}".strip()
-    brief = join_details(piece.model, *_array_sizes(plan, array))
-    return Material(
-        "Storage", item, 1, specification, remark, status, (array.name,), piece, brief=brief
-    )
-
-
-def _array_sizes(plan: Plan, array: StorageArray) -> Iterator[str]:
-    if array.usable_gib:
-        yield f"{storage_size(array.usable_gib)} usable"
-    if not is_hosted(plan, array):
-        if controllers := _count_controllers(array):
-            yield pluralize(controllers, "controller")
-        yield _ports_and_speed(plan, array)
-
-
-def _count_controllers(array: StorageArray) -> int:
-    return len({port.controller.casefold() for port in array.ports if port.controller})
-
-
-def _ports_and_speed(plan: Plan, array: StorageArray) -> str:
-    kind = plan.type_of(array) or ""
-    noun = f"{'Ethernet' if kind == 'smb' else STORAGE_TYPES.get(kind, 'host')} port"
-    ports = pluralize(len(array.ports), noun) if array.ports else f"{noun}s"
-    speed = array_speed(plan, array)
-    return f"{ports} at {gbps(speed)}" if speed else ports
-
-
-def _host_ports(plan: Plan, array: StorageArray) -> Iterator[str]:
-    yield ("at least " if array.ports else "") + _ports_and_speed(plan, array)
-    yield port_type(plan, MEDIA.get(plan.type_of(array)), array_speed(plan, array))
-
-
-def _needs_replication(plan: Plan, array: StorageArray) -> bool:
-    """Return whether an array is the source or target of replication by the arrays themselves."""
-    has_target = (array.replicates_to or "").casefold() in plan.array_by_name
-    if has_target and array.replicated_by != "storage_replica":
-        return True
-    return any(
-        (source.replicates_to or "").casefold() == array.name.casefold()
-        for source in plan.storage.arrays
-        if source.replicated_by != "storage_replica"
-    )
-
-
-def _file_server_details(plan: Plan, array: StorageArray) -> Iterator[str]:
-    controllers = _count_controllers(array)
-    if controllers > 1:
-        yield pluralize(controllers, "controller")
-    if not array.owned:
-        yield from _host_ports(plan, array)
-        if array.ports and needs_lan_connection(plan, array):
-            yield "additional redundant LAN ports"
-    if any(volume.continuously_available for volume in plan.volumes_on("smb")):
-        yield "continuously available shares"
