@@ -148,7 +148,7 @@ function Invoke-Netsh([string[]] $Words) {
             $Here.Routes = @($Here.Routes | Where-Object { $_.NextHop -ne $with.gateway })
             return
         }
-        'address=[\d.]+/' {
+        'address=[\da-f.:]+/' {
             $address, $length = $with.address.Split('/')
             $Here.Addresses += [pscustomobject] @{ InterfaceAlias = $name; IPAddress = $address; PrefixLength = [int] $length; PrefixOrigin = 'Manual' }
         }

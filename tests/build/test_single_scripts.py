@@ -223,6 +223,19 @@ def test_ip_address_script_succeeds_with_unplugged_nic(delivered):
 
 
 @pytest.mark.slow
+def test_ipv6_address_is_assigned_once_to_unplugged_nic(delivered):
+    cluster = delivered(small(KITS["iscsi"](), nodes=1))
+    cluster.correct("10.30.21.21", "fd00:21::21")
+    cluster.build(until="Set-IP-addresses.ps1")
+    cluster.ask("set", name="Unplugged", value="iSCSI-A")
+
+    for _ in range(2):
+        assert cluster.start("Set-IP-addresses.ps1", "HV01")["errors"] == []
+
+    assert cluster.ask("built")["nodes"]["HV01"]["addresses"].count("iSCSI-A: fd00:21::21/24") == 1
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(("seconds", "errors"), [(40, 0), (400, 1)])
 def test_switch_script_waits_for_new_nics_until_timeout(delivered, seconds, errors):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))

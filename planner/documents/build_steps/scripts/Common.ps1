@@ -175,7 +175,9 @@ function Set-Address($Entry) {
         # Without a link, only netsh turns DHCP off in the persistent store, and until then New-NetIPAddress fails.
         $adapter = Get-NetAdapter -Name $nic
         $stored = Get-ItemProperty -Path "HKLM:\SYSTEM\CurrentControlSet\Services\Tcpip\Parameters\Interfaces\$($adapter.InterfaceGuid)" -ErrorAction SilentlyContinue
-        $needsNetsh = ($isRetagged -or "$($adapter.Status)" -ne 'Up') -and $stored.EnableDHCP -ne 0 -and $Entry.IPAddress -notlike '*:*'
+        $isDown = $isRetagged -or "$($adapter.Status)" -ne 'Up'
+        $isIPv6 = $Entry.IPAddress -like '*:*'
+        $needsNetsh = $isDown -and $stored.EnableDHCP -ne 0 -and -not $isIPv6
         if ($needsNetsh) { Invoke-Program { netsh interface ipv4 set address "name=$nic" source=static "address=$($Entry.IPAddress)/$($network.PrefixLength)" } | Out-Null }
         # A leased address goes with it.
         Set-NetIPInterface -InterfaceAlias $nic -Dhcp Disabled
@@ -184,7 +186,8 @@ function Set-Address($Entry) {
             $there | Remove-NetIPAddress -Confirm:$false
             $there = $null
         }
-        if (-not $there -and -not $needsNetsh) { New-NetIPAddress -InterfaceAlias $nic -IPAddress $Entry.IPAddress -PrefixLength $network.PrefixLength | Out-Null }
+        if (-not $there -and $isDown -and $isIPv6) { Invoke-Program { netsh interface ipv6 add address "interface=$nic" "address=$($Entry.IPAddress)/$($network.PrefixLength)" } | Out-Null }
+        elseif (-not $there -and -not $needsNetsh) { New-NetIPAddress -InterfaceAlias $nic -IPAddress $Entry.IPAddress -PrefixLength $network.PrefixLength | Out-Null }
         if ($network.Gateway) {
             $all = if ($network.Gateway -like '*:*') { '::/0' } else { '0.0.0.0/0' }
             $route = Get-NetRoute -InterfaceAlias $nic -DestinationPrefix $all -ErrorAction SilentlyContinue | Where-Object { $_.NextHop -eq $network.Gateway }
