@@ -4,8 +4,10 @@ import json
 import re
 from dataclasses import replace
 
+from planner.analysis.failures.prerequisites import failure_prerequisites
 from planner.diagrams.cluster import draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
+from planner.documents.chapters.failure_summary import failure_caveats
 from planner.documents.chapters.nodes import nodes
 from planner.documents.chapters.settings import notes, settings
 from planner.documents.chapters.sizing import sizing
@@ -40,6 +42,17 @@ def test_missing_session_is_noted_and_paths_are_called_possible():
     assert "Possible paths" in storage
     assert "iSCSI sessions" not in storage
     assert "presented to" not in storage.lower()
+
+
+def test_failure_results_of_running_cluster_are_conditional_on_working_paths():
+    report = report_of(PLANNED)
+    del report["nodes"][1]["Get-IscsiSession"][1:]
+    plan = new_plan(read(report))
+
+    condition = "links and storage paths are up"
+    assert condition in failure_caveats(plan)
+    assert any(condition in prerequisite.text for prerequisite in failure_prerequisites(plan))
+    assert condition not in failure_caveats(PLANNED)
 
 
 def test_date_of_the_report_is_in_the_notes_and_not_in_the_title():

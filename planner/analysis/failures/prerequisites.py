@@ -36,6 +36,7 @@ from planner.schema import StorageArray
 
 Owner = Literal["network", "storage", "facilities", "client"]
 OWN_HARDWARE = "The client's own hardware has the sizes, cards and switches that the plan assumes"
+ALL_PATHS_UP = "All links and storage paths are up before the failure"
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,6 +58,7 @@ def failure_prerequisites(plan: Plan) -> tuple[FailurePrerequisite, ...]:
         return ()
     texts: tuple[tuple[Owner | None, Iterable[str]], ...] = (
         ("client", [OWN_HARDWARE] if guessed_hardware(plan) else []),
+        (None, [ALL_PATHS_UP] if plan.is_existing else []),
         (None, _switch_links(plan)),
         ("network", _outside_networks(plan)),
         ("network", map(_as_statement, separation_conditions(plan))),
