@@ -5,6 +5,8 @@ from functools import cache
 
 import pytest
 
+from planner.analysis.connections.cable_counts import cable_kinds
+from planner.analysis.connections.port_speeds import port_speed
 from planner.analysis.connections.route_cables import cables_by_route
 from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.chapters.room_failures import room_conditions
@@ -55,6 +57,25 @@ def test_each_link_between_the_rooms_has_a_cable_on_each_route():
 
     assert [link.b for link in first] == [link.b for link in second] == ["LAN-A", "LAN-B"]
     assert printed("preparation").count("1 from LAN-A2 to LAN-A and 1 from LAN-B2 to LAN-B") == 2
+
+
+@pytest.mark.parametrize(("route_gbps", "cable_gbps"), [(100, 25), (25, 25), (10, 10), (15, None)])
+def test_cables_between_the_rooms_are_no_faster_than_their_route(route_gbps, cable_gbps):
+    plan = rooms(route_speed=route_gbps)
+
+    speeds = {
+        (kind.purpose, port_speed(plan, port))
+        for port, kind in cable_kinds(plan)
+        if kind.purpose in ("link", "site_link")
+    }
+    assert speeds == {("link", 25), ("site_link", cable_gbps)}
+
+
+def test_route_states_the_speed_of_its_fibre_channel_cables():
+    text = " ".join(text_of(*blocks_of(rooms(storage="Fibre Channel"), "preparation")).split())
+
+    assert "The Fibre Channel cables need another 32 Gbit/s each." in text
+    assert "Fibre Channel cables" not in printed("preparation")
 
 
 def test_each_option_states_its_own_number_of_fibers():

@@ -1,22 +1,27 @@
 """The speed of each cabled port, for the order list, the team sheets and the workbook.
 
 A plan states only the speeds of the nodes' adapters. New arrays and the links between switches
-must keep up with those. The speeds of an uplink and of the client's own array are unknown.
+must keep up with those, unless the route between two rooms is slower. The speeds of an uplink and
+of the client's own array are unknown.
 """
 
 from collections.abc import Collection, Iterable
 
 from planner.analysis.connections.cabled_ports import CabledPort
 from planner.analysis.connections.port_numbers import link_of
+from planner.analysis.connections.route_cables import joins_rooms
 from planner.analysis.connections.storage_paths import network_of
+from planner.analysis.connections.switch_links import SwitchLink
 from planner.analysis.connections.switch_networks import link_networks, network_nics
 from planner.core.host_ports import ports
 from planner.core.ownership import with_ownership
 from planner.core.paths import part_at
 from planner.core.plan import Plan
+from planner.core.rooms import room_routes
 from planner.schema import Hba, Nic, Node, StorageArray
 
 BMC_GBPS = 1
+ETHERNET_GBPS = (1, 10, 25, 40, 50, 100, 200)
 
 
 def port_speed(plan: Plan, port: CabledPort) -> float | None:
@@ -32,8 +37,26 @@ def port_speed(plan: Plan, port: CabledPort) -> float | None:
     link = link_of(plan, port)
     if link is None or link.stacked or (plan.is_existing and not plan.is_change):
         return None
+    return link_speed(plan, link)
+
+
+def link_speed(plan: Plan, link: SwitchLink) -> float | None:
+    """Return the speed of each cable between two switches."""
     nics = (nic for network in link_networks(plan, link) for nic in network_nics(plan, network))
-    return _fastest(nic for nic in nics if nic.switch) or switch_speed(plan, (link.a, link.b))
+    speed = _fastest(nic for nic in nics if nic.switch) or switch_speed(plan, (link.a, link.b))
+    is_ethernet = plan.switch_by_name[link.a.casefold()].kind != "fibre_channel"
+    if speed and is_ethernet and joins_rooms(plan, link):
+        return _limit_to_routes(plan, speed)
+    return speed
+
+
+def _limit_to_routes(plan: Plan, speed: float) -> float | None:
+    """Lower a speed to that of the slowest route, or return None if no port has that speed."""
+    limits = [route.bandwidth_mbps / 1000 for route in room_routes(plan) if route.bandwidth_mbps]
+    limit = min(limits, default=speed)
+    if speed <= limit:
+        return speed
+    return limit if limit in ETHERNET_GBPS else None
 
 
 def array_speed(plan: Plan, array: StorageArray) -> float | None:

@@ -18,10 +18,14 @@ def cables_by_route(plan: Plan) -> dict[str, list[SwitchLink]]:
         return {}
     cables: list[SwitchLink] = []
     for link in switch_links(plan):
-        sites = {plan.switch_by_name[name.casefold()].site for name in (link.a, link.b)}
-        if sites == set(rooms_of(plan)):
+        if joins_rooms(plan, link):
             cables += [link] * link.cables
     by_route: dict[str, list[SwitchLink]] = {}
     for cable, route in zip(cables, cycle(routes)):
         by_route.setdefault(route.name, []).append(cable)
     return by_route
+
+
+def joins_rooms(plan: Plan, link: SwitchLink) -> bool:
+    sites = {plan.switch_by_name[name.casefold()].site for name in (link.a, link.b)}
+    return sites == set(rooms_of(plan))
