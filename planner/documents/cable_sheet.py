@@ -18,6 +18,7 @@ from planner.analysis.connections.direct_cables import (
     second_ends,
     spare_array_ports,
 )
+from planner.analysis.connections.port_numbers import ports_by_switch
 from planner.analysis.connections.port_speeds import port_speed
 from planner.analysis.connections.racks import Device, in_rack_order
 from planner.core.formatting import UNDECIDED
@@ -30,6 +31,8 @@ from planner.documents.build_steps.switch_ports import (
     carried_networks,
     vlan_and_name,
 )
+from planner.documents.chapters.configuration import switch_port_text
+from planner.documents.work import printed_plan
 from planner.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
 from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
@@ -40,6 +43,7 @@ PORT_HEADS = (
     "Card",
     "Switch",
     "Switch port",
+    "Suggested port",
     "Networks",
     "Gbit/s",
 )
@@ -68,11 +72,12 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> SheetLayout:
     ports_by_device = by_key((id(port.device), port) for port in cabled_ports(plan))
     cable_by_port = cables_by_port(plan, pattern)
     unlisted_ports = second_ends(plan) | spare_array_ports(plan)
+    suggested_ports = _suggested_ports(printed_plan(plan))
     rows = []
     unlisted_rows = []
     for _, device in in_rack_order(plan):
         for port in ports_by_device.get(id(device), ()):
-            row = _row(plan, port, cable_by_port[port.subject])
+            row = _row(plan, port, cable_by_port[port.subject], suggested_ports.get(port.subject))
             if port.subject in unlisted_ports:
                 unlisted_rows.append(row)
             else:
@@ -91,7 +96,24 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> SheetLayout:
     )
 
 
-def _row(plan: Plan, port: CabledPort, cable: Cable) -> Row:
+def _suggested_ports(plan: Plan) -> dict[str, str]:
+    """Return the switch ports that the build plan suggests for each cable. A link has two.
+
+    They have their own column, because the import ignores a cell that keeps its generated value.
+    """
+    if plan.is_existing:
+        return {}
+    ports_by_cable = by_key(
+        (end.subject, switch_port_text(switch, port.number))
+        for switch, ports in ports_by_switch(plan).items()
+        for port in ports
+        if port.is_suggested
+        for end in port.ends
+    )
+    return {subject: "\n".join(ports) for subject, ports in ports_by_cable.items()}
+
+
+def _row(plan: Plan, port: CabledPort, cable: Cable, suggested_port: str | None) -> Row:
     facts = _facts(plan, port)
     return (
         Cell(port.device.name),
@@ -99,6 +121,7 @@ def _row(plan: Plan, port: CabledPort, cable: Cable) -> Row:
         Cell(_rack_route(plan, port)),
         Cell(facts.card),
         *_other_end(plan, port),
+        Cell(suggested_port),
         Cell(facts.networks),
         Cell(port_speed(plan, port)),
         *_cable(plan, port, cable),

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from planner.documents.cable_sheet import cables
+from planner.sizing import quick_start
 from tests.designs import DESIGNS
 from tests.support.builders import example
 
@@ -68,3 +69,17 @@ def test_direct_cable_has_one_row_naming_both_ends():
 
     direct = [row["Label at the port"] for row in found if row["Networks"] == "direct cable"]
     assert direct == ["EDGE-N1 SMB-1 > EDGE-N2 SMB-1", "EDGE-N1 SMB-2 > EDGE-N2 SMB-2"]
+
+
+def test_ports_that_the_build_plan_suggests_are_listed():
+    found = rows(quick_start({"nodes": 2}))
+
+    suggestions = {row["Label at the port"]: row["Suggested port"] for row in found}
+    assert suggestions["SAN01 A0 > LAN-A"] == "LAN-A port 5"
+    assert suggestions["LAN-A link 1 > LAN-B link 1"] == "LAN-A port 7\nLAN-B port 7"
+    assert suggestions["LAN-A uplink > Client network"] == "LAN-A port 9"
+    assert suggestions["HV01 NIC1 > LAN-A 1"] is None
+
+
+def test_no_port_is_suggested_for_a_running_cluster():
+    assert {row["Suggested port"] for row in rows(example("running-2node-2022"))} == {None}

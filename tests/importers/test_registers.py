@@ -14,6 +14,7 @@ from planner.importers.build_workbook.entered_values import NO_MATCHING_SHEET, r
 from planner.importers.build_workbook.plan_fields import put_values
 from planner.importers.build_workbook.upload import NotABuildWorkbookError, read_workbook
 from planner.schema import Cable
+from planner.sizing import quick_start
 from tests.designs import DESIGNS
 from tests.designs.windows_2022 import switchless_2022
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
@@ -439,3 +440,17 @@ def test_added_column_and_sheet_are_listed_as_ignored(plan):
     ]
     assert "Entire Contacts sheet" in report.ignored
     assert "Serial number" in [each.header for each in report.used]
+
+
+@pytest.mark.slow
+def test_suggested_ports_that_changed_since_the_download_are_not_taken_for_input():
+    original = quick_start({"nodes": 2})
+
+    def fill(book):
+        cell(book["Cables"], ("HV01", "NIC1"), "Switch port").value = "40"
+
+    sheets = edited(original, fill)
+    now, _ = filled(original, sheets)
+
+    assert now.nodes[0].nics[0].switch_port == "40"
+    assert filled(now, sheets, before=original) == (now, ())

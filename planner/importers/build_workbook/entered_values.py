@@ -155,7 +155,7 @@ class _WorkbookReader:
                 row_name = " ".join(filter(None, names))
                 self._add_note(cells[layout.headers[0]], f"“{row_name}” was not found in the plan.")
             elif _is_workbook_only(current_rows[key]):
-                self._report_workbook_only_row(layout, cells)
+                self._report_workbook_only_row(layout, original_layout, cells)
             else:
                 current_row = current_rows[key]
                 self._read_row(layout, cells, current_row, original_rows.get(key, current_row))
@@ -227,10 +227,10 @@ class _WorkbookReader:
             self.notes.append(Note(sheet.name, _reference(filled_columns[0], number), message))
 
     def _report_workbook_only_row(
-        self, layout: SheetLayout, cells: Mapping[str, _UploadedCell]
+        self, layout: SheetLayout, original: SheetLayout, cells: Mapping[str, _UploadedCell]
     ) -> None:
         """Tell the user, once per row, that their input in a row cannot be stored in the plan."""
-        similar_rows = [row for row in layout.rows if _is_workbook_only(row)]
+        similar_rows = [row for row in (*layout.rows, *original.rows) if _is_workbook_only(row)]
         for header, cell in cells.items():
             index = layout.headers.index(header)
             generated_texts = {comparable_text(row[index].value) for row in similar_rows}
