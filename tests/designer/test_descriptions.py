@@ -13,6 +13,7 @@ from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import derive_with_warnings
 from planner.rules import check
+from planner.sizing import quick_start
 
 SERVERS = """DL380 Gen11, HPE ProLiant DL360 Gen10 Plus, HPE DL385 Gen10 Plus v2, HP DL380p G8,
 HPE DL380 Gen10 8SFF, HPE Synergy 480 Gen10, Dell PowerEdge R740xd2, Dell R760xs, Dell AX-750,
@@ -363,3 +364,8 @@ def test_any_spelling_gives_the_same_hardware_or_a_message(write):
             assert {name: getattr(answers, name) for name in hardware} == hardware, texts
             understood += 1
     assert understood > 200  # A reader that refuses everything must not pass.
+
+
+def test_server_without_processors_is_refused_with_the_value_to_correct():
+    with pytest.raises(AnswersError, match="Enter a number of sockets greater than 0"):
+        quick_start({"server": "0 x 8 cores, 2 x Intel E810"})

@@ -118,8 +118,15 @@ def processor_vendor(_: Plan, answers: Answers) -> str | None:
 
 
 def server(_: Plan, answers: Answers) -> str | None:
-    is_valid = _are_positive(answers.sockets, answers.cores_per_socket, answers.memory_gib)
-    return _require(is_valid, "Enter values greater than 0, or leave them blank.")
+    sizes = {
+        "number of sockets": answers.sockets,
+        "number of cores": answers.cores_per_socket,
+        "memory size": answers.memory_gib,
+    }
+    for label, size in sizes.items():
+        if not _are_positive(size):
+            return f"Enter a {label} greater than 0, or leave it out."
+    return None
 
 
 def storage(plan: Plan, answers: Answers) -> str | None:
