@@ -1,5 +1,8 @@
 """The switch ports and addresses of the connections that a recommended change adds or moves."""
 
+from dataclasses import replace
+
+from planner.analysis.connections.port_numbers import ports_by_switch
 from planner.recommendation import recommend
 from planner.recommendation.remedies.port_cautions import cautions
 from planner.rules import check
@@ -22,6 +25,21 @@ def test_new_cables_avoid_the_switch_ports_that_the_changes_will_free():
     assert {change.key for change in recommendation.changes} == {"ports", "switch"}
     for keys in (["ports", "switch"], ["ports"], ["switch"]):
         assert_switch_ports_are_respected(plan, recommendation.select(keys).plan)
+
+
+def test_new_switch_link_avoids_the_ports_that_a_running_cluster_uses():
+    today = replace(quick_start({"nodes": 2, "switches": 1}), scenario="existing_cluster")
+
+    change = recommend(today).plan
+
+    before, after = (
+        {port.ends[0].subject: port.number for port in ports_by_switch(plan)["LAN-A"]}
+        for plan in (today, change)
+    )
+    links = {number for subject, number in after.items() if "connected_to" in subject}
+    assert links
+    assert before.keys() - after.keys()  # some cables move to the new switch
+    assert links.isdisjoint(before.values())
 
 
 def test_second_port_on_the_same_iscsi_network_gets_an_address():
