@@ -10,8 +10,11 @@ from planner.core.assumptions import assumed_places, confirm
 from planner.core.paths import with_value
 from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import replace_array, replace_servers
+from planner.documents.printing import build_plan_document
 from planner.documents.proposal.english.measures import change_name
 from planner.recommendation import recommend
+from planner.rules import check
+from tests.documents.conftest import INFO
 from tests.documents.proposal import test_promises as proposal
 from tests.documents.test_change_plan import steps_of, text_of
 from tests.support.running import running_cluster
@@ -130,3 +133,12 @@ def test_renamed_volume_is_no_conflict():
 
     assert "CSV02" in conflicts
     assert "NEW01" not in conflicts
+
+
+@pytest.mark.slow
+def test_name_that_is_left_blank_is_asked_for_but_does_not_change_the_verdict():
+    cover = build_plan_document(beside(), INFO, "design").cover
+
+    assert cover.verdict == check(beside()).for_stage("proposal").verdict == "supported"
+    assert "not enough information" not in text_of(beside(), "summary")
+    assert "Cluster name" in text_of(beside(), "design")
