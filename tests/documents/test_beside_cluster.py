@@ -142,3 +142,14 @@ def test_name_that_is_left_blank_is_asked_for_but_does_not_change_the_verdict():
     assert cover.verdict == check(beside()).for_stage("proposal").verdict == "supported"
     assert "not enough information" not in text_of(beside(), "summary")
     assert "Cluster name" in text_of(beside(), "design")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("version", "is_in_doubt"), [("2019", True), ("2025", False)])
+def test_proposal_says_if_the_array_is_certified_only_for_the_old_version(version, is_in_doubt):
+    plan = with_value(beside(), "storage/arrays/*/certification/windows_server", version)
+
+    text = proposal.text_of(*proposal.sections(plan)["Your cluster afterward"])
+
+    assert ("storage array is confirmed only for Windows Server 2019" in text) is is_in_doubt
+    assert ("no support issues" in text) is not is_in_doubt
