@@ -181,7 +181,8 @@ def _apply_answers(
             due_names = [name for name in due_names if answers.is_entered(name)]
         if due_names:
             plan = _write_and_design(plan, answers, due_names, is_first_design=designs_everything)
-    if answers.teaming and "teaming" not in names and QUESTIONS["teaming"].is_assumed(plan):
+    has_new_teaming = "teaming" in names or (plan.is_change and "windows_server" in names)
+    if answers.teaming and not has_new_teaming and QUESTIONS["teaming"].is_assumed(plan):
         # A new layout has replaced the teams, so the entered kind of team is written again.
         plan = _write_and_design(plan, answers, ["teaming"])
     _check_design(plan, answers, names)

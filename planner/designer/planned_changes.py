@@ -15,12 +15,13 @@ from planner.core.plan import VERSIONS, Plan
 from planner.core.rooms import ROOM_COUNT, rooms_of
 from planner.core.unread_nodes import unread_nodes
 from planner.designer.answering import answers_of, change_answers
-from planner.designer.assumptions import with_entered
+from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.new_array import with_new_array
 from planner.designer.new_servers import with_new_servers
 from planner.designer.new_volumes import with_new_volumes
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stages.capacity import resiliency_values
+from planner.designer.stages.inherited_settings import with_current_settings
 from planner.designer.stages.kept_array import has_ports_for_another_node
 from planner.designer.stages.storage import POOL
 from planner.designer.teaming import TEAMINGS
@@ -84,8 +85,8 @@ def _nodes_to_add(plan: Plan) -> int:
 
 def replace_servers(plan: Plan) -> Plan:
     """Replace each server that the cluster has today with one that is sized for the workload."""
-    plan = _start(plan, _servers_obstacle)
-    return with_new_servers(_with_supported_teams(plan, plan.windows_server))
+    plan = with_new_servers(_start(plan, _servers_obstacle))
+    return assume_changes(plan, with_current_settings(plan))
 
 
 def replace_array(plan: Plan) -> Plan:
