@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from planner.analysis.connections.port_overlap import port_overlap
 from planner.analysis.connections.storage_paths import paths_to
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.model import Confirmation, Task, task_numbers
@@ -38,11 +39,22 @@ def confirmations(today: Plan, target: Plan, tasks: Sequence[Task]) -> tuple[Con
     found += [
         *_hardware(today, tasks),
         *_edition(today, tasks),
-        *_vendor_support(today, tasks),
+        *vendor_support(today, tasks),
         *_vm_features(today, tasks),
         *_surroundings(today, target, tasks),
     ]
     return tuple(found)
+
+
+def free_ports(change: Plan) -> Iterator[Confirmation]:
+    for switch in change.switches:
+        if overlap := port_overlap(change, switch):
+            yield Confirmation(
+                f"free-ports:{switch.name}",
+                f"{switch.name} has {pluralize(overlap.added, 'free port')} in addition to the "
+                f"{overlap.in_use} that the cluster uses today.",
+                "Ask the network team.",
+            )
 
 
 def _assumes(plan: Plan, *patterns: str) -> bool:
@@ -154,7 +166,7 @@ def _edition(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
         yield _command("edition", statement, "Get-WindowsEdition -Online")
 
 
-def _vendor_support(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
+def vendor_support(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
     newest = tasks[-1].after.node_versions[-1]
     if newest not in today.node_versions:
         products = "The servers, the storage and the backup software support"

@@ -1,9 +1,11 @@
 """Assembles the change plan of a plan."""
 
+from dataclasses import replace
+
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan import feasibility
 from planner.change_plan.backlog import cluster_name
-from planner.change_plan.confirmations import confirmations
+from planner.change_plan.confirmations import confirmations, free_ports, vendor_support
 from planner.change_plan.durations import estimate_minutes
 from planner.change_plan.effect import Effect, stopping
 from planner.change_plan.explanations import reason_for_place, risk_meanwhile, with_path_risk
@@ -54,14 +56,20 @@ def change_plan(plan: Plan) -> ChangePlan:
     if blockers:
         return ChangePlan(blockers=blockers)
     if reason:
-        return _beside_old_cluster(today, start, target, reason)
+        return _with_free_ports(plan, _beside_old_cluster(today, start, target, reason))
     try:
         states = plan_operations(start, target)
     except NoSpareError as error:
         return ChangePlan(obstacles=(str(error),))
     if not states.operations and not start.renames:
         return ChangePlan()
-    return _in_running_cluster(today, start, target, states)
+    return _with_free_ports(plan, _in_running_cluster(today, start, target, states))
+
+
+def _with_free_ports(plan: Plan, change: ChangePlan) -> ChangePlan:
+    if change.is_blocked:
+        return change
+    return replace(change, confirmations=(*change.confirmations, *free_ports(plan)))
 
 
 class _TaskList:
@@ -170,7 +178,7 @@ def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason:
     return ChangePlan(
         tasks=tuple(schedule.tasks),
         temporary_vlans=temporary_vlans(old, target, states),
-        confirmations=tuple(assumptions),
+        confirmations=(*assumptions, *vendor_support(old, schedule.tasks)),
         new_cluster=NewCluster(reason, conflicts, tuple(shortfalls(old, target))),
     )
 

@@ -9,6 +9,7 @@ from planner.analysis.connections.cable_counts import (
     cable_counts,
     switch_port_counts,
 )
+from planner.analysis.connections.port_overlap import port_overlap
 from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import (
     frame_bytes,
@@ -71,6 +72,8 @@ def owned_switch_line(plan: Plan, line: Material, switch: Switch) -> Material:
         if needs
         else line.remark
     )
+    if overlap := port_overlap(plan, switch):
+        remark += f" Until the existing hosts are removed, it needs {overlap.total} ports."
     return replace(line, specification=switch.model or "", remark=remark.strip())
 
 

@@ -12,6 +12,7 @@ from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import replace_array, replace_servers
 from planner.documents.printing import build_plan_document
 from planner.documents.proposal.english.measures import change_name
+from planner.offers.bill_of_materials import bill_of_materials
 from planner.recommendation import recommend
 from planner.rules import check
 from tests.documents.conftest import INFO
@@ -153,3 +154,18 @@ def test_proposal_says_if_the_array_is_certified_only_for_the_old_version(versio
 
     assert ("storage array is confirmed only for Windows Server 2019" in text) is is_in_doubt
     assert ("no support issues" in text) is not is_in_doubt
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("version", ["2019", "2025"])
+def test_kept_switch_needs_ports_for_the_old_and_the_new_servers(version):
+    plan = replace(replace_servers(running_cluster(windows_server="2019")), windows_server=version)
+    (switch,) = (line for line in bill_of_materials(plan) if line.item == "Ethernet switch")
+
+    # Each of the four servers has six ports, the array has four, and there is one uplink.
+    assert "it needs 29 ports" in switch.remark
+    assert "LAN-A has 12 free ports in addition to the 17" in text_of(plan)
+
+
+def test_new_switch_has_no_overlap():
+    assert {key for key in assumptions(beside()) if "ports" in key} == {"free-ports:LAN-A"}

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from planner.change_plan import change_plan
 from planner.core.plan import Plan
 from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.chapters.configuration import rows_table
@@ -32,7 +33,10 @@ INTERRUPTS_DEVICES = (
 
 def approval(plan: Plan, report: Report, *, has_advice: bool = False) -> Section:
     blocks: list[Block] = [Text(warning) for warning in _reuse_warnings(plan)]
-    if assumptions := key_assumptions(plan, "client", "vendor"):
+    assumptions = key_assumptions(plan, "client", "vendor")
+    if plan.is_change:
+        assumptions += tuple(each.statement for each in change_plan(plan).confirmations)
+    if assumptions:
         blocks.append(Bullets("Confirm or correct these assumptions:", assumptions, "box"))
     blocks += open_questions(
         plan, report, ("client", "vendor", "consultant"), ("proposal", "order")

@@ -34,7 +34,7 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
         if work.confirmations:
             statements = " ".join(confirmation.statement for confirmation in work.confirmations)
             yield Text(
-                f"The stated downtime depends on these assumptions, which we confirm before "
+                f"The work and its downtime depend on these assumptions, which we confirm before "
                 f"we start. {statements}",
                 "small",
             )
