@@ -146,6 +146,10 @@ class ChangePlan:
         return bool(self.blockers or self.obstacles)
 
     @property
+    def shortfalls(self) -> tuple[str, ...]:
+        return self.new_cluster.shortfalls if self.new_cluster else ()
+
+    @property
     def blocking_reasons(self) -> tuple[str, ...]:
         return (*dict.fromkeys(finding.message for finding in self.blockers), *self.obstacles)
 

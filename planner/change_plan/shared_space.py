@@ -28,7 +28,6 @@ class SharedSpace:
     old_gib: float
     has_known_volumes: bool
     new_gib: float
-    csv_count: int
 
     @property
     def missing_gib(self) -> int:
@@ -42,16 +41,11 @@ def shortfalls(today: Plan, target: Plan) -> Iterator[str]:
         if not space.missing_gib:
             continue
         contents = "the existing volumes" if space.has_known_volumes else "today's VMs"
-        remedy = "The migration needs temporary capacity."
-        if space.csv_count > 1:
-            remedy += (
-                " If the fullest volume's data fits in the unallocated space, the VMs can move "
-                "volume by volume instead, with the new volumes growing as old ones are deleted."
-            )
         yield (
             f"{space.array} is at least {gib(space.missing_gib)} short while both clusters run. "
             f"Of its {gib(space.usable_gib or 0)}, {contents} take {gib(space.old_gib)} at full "
-            f"size, and the new volumes need {gib(space.new_gib)}. {remedy}"
+            f"size, and the new volumes need {gib(space.new_gib)}. The build cannot start "
+            f"until {space.array} is expanded or replaced."
         )
 
 
@@ -80,7 +74,6 @@ def _shared_spaces(today: Plan, target: Plan) -> Iterator[SharedSpace]:
             old_gib=old_gib,
             has_known_volumes=has_known_volumes,
             new_gib=(space.volumes_gib or 0) + (space.copies_gib or 0),
-            csv_count=sum(volume.purpose == "csv" for volume in volumes),
         )
 
 

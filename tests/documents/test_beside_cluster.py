@@ -49,7 +49,11 @@ def test_documents_state_the_shortfall_and_the_way_out():
     assert "cannot hold both clusters" in proposal.text_of(*chapters[""])
     for text in (text_of(plan, "summary"), proposal.text_of(*chapters["Proposed changes"])):
         assert "SAN01 is at least 800 GiB short" in " ".join(text.split())
-        assert "temporary capacity" in text
+        assert "until SAN01 is expanded or replaced" in text
+        assert "volume by volume" not in text
+    for title in ("", "Pricing", "Order form"):
+        assert "migration costs extra" in proposal.text_of(*chapters[title])
+    assert "Do not start the build" in build_plan_document(plan, INFO, "handover").cover.text
 
 
 def test_assumed_volumes_are_a_question_and_confirmed_ones_a_shortfall():

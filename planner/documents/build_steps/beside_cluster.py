@@ -81,8 +81,7 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
             "the new nodes can access, even if a volume with its name exists. There must be space "
             "for both sets.",
         ]
-    if space_shortfalls(plan):
-        how.append(Caution("First resolve the lack of space that the storage team's sheet states."))
+    how += map(Caution, space_shortfalls(plan))
     if shared := and_list((*switches, *arrays)):
         how.append(
             f"Both clusters use {shared}. Skip any step or test that restarts, recables or "
@@ -98,8 +97,7 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
 
 
 def space_shortfalls(plan: Plan) -> tuple[str, ...]:
-    new_cluster = change_plan(plan).new_cluster if plan.is_change else None
-    return new_cluster.shortfalls if new_cluster else ()
+    return change_plan(plan).shortfalls if plan.is_change else ()
 
 
 def move_array_cables(plan: Plan) -> Iterator[Step]:

@@ -38,7 +38,7 @@ def _headline(work: ChangePlan) -> str:
     if not work.tasks:
         return "There is nothing to do yet"
     if work.new_cluster:
-        return "This change needs a new cluster"
+        return f"This change needs a new cluster{' and more storage' if work.shortfalls else ''}"
     change = work.without_full_validation
     downtimes = {
         "none": "only validation stops VMs" if work.full_validation else "no VM has to stop",

@@ -248,6 +248,16 @@ def test_change_plan_leads_with_what_stands_in_the_way(web, store, change, headl
     assert (f"Download the {document}" in page.text) is (change is not with_blocker)
 
 
+def test_lack_of_space_is_in_the_headline_and_leads_to_the_storage(web, store):
+    plan = with_value(with_new_cluster(), "storage/arrays/*/usable_gib", 6000)
+
+    page = last_step(web, store(plan))
+
+    assert heading(page).endswith("needs a new cluster and more storage")
+    (link,) = page.tree.xpath("//a[.='plan more storage']/@href")
+    assert web.get(link).status_code == 200
+
+
 def test_conflicts_lead_to_the_pages_that_resolve_them(web, store):
     page = last_step(web, store(with_new_cluster()))
 

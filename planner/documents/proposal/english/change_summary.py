@@ -117,13 +117,13 @@ def _situation(proposal: Proposal) -> str:
 
 def work_warnings(facts: Facts) -> Iterator[Callout]:
     work = change_plan(facts.plan)
-    if work.new_cluster and work.new_cluster.shortfalls:
+    if work.shortfalls:
         text = (
-            "Your storage cannot hold both clusters, so the migration needs temporary capacity or "
-            f"must go volume by volume. See “{CHANGES}”."
+            "Your storage cannot hold both clusters, so it must be expanded or replaced before "
+            f"we start. See “{CHANGES}”."
         )
-        downtime = "" if work.downtime == "none" else f"{work.downtime_statement} "
-        yield Callout("During the migration", downtime + text, is_warning=True)
+        downtime = "" if work.downtime == "none" else f" {work.downtime_statement}"
+        yield Callout("More storage is needed", text + downtime, is_warning=True)
     elif work.downtime != "none":
         reference = f" See “{CHANGES}” for the tasks." if work.tasks else ""
         yield Callout("Downtime", work.downtime_statement + reference, is_warning=True)

@@ -6,7 +6,7 @@ from planner.change_plan import ChangePlan, Task, change_plan
 from planner.change_plan.model import task_numbers
 from planner.core.formatting import and_list
 from planner.core.name_ranges import name_ranges
-from planner.documents.content.blocks import Block, Heading, Table, TableCell, Text
+from planner.documents.content.blocks import Block, Callout, Heading, Table, TableCell, Text
 from planner.documents.proposal.english.change_effects import findings
 from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.proposal import Proposal
@@ -28,8 +28,8 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
         if work.tasks:
             yield Text(f"Work and downtime{option}", "heading")
             yield Text(" ".join(_introduction(work)))
-            if shortfall := _storage_shortfall(work):
-                yield Text(shortfall)
+            for shortfall in work.shortfalls:
+                yield Callout("", shortfall, is_warning=True)
             yield _tasks(work)
         if work.confirmations:
             statements = " ".join(confirmation.statement for confirmation in work.confirmations)
@@ -38,13 +38,6 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
                 f"we start. {statements}",
                 "small",
             )
-
-
-def _storage_shortfall(work: ChangePlan) -> str:
-    if not (work.new_cluster and work.new_cluster.shortfalls):
-        return ""
-    exclusion = "Temporary capacity is not included unless the prices list it."
-    return " ".join((*work.new_cluster.shortfalls, exclusion))
 
 
 def _introduction(work: ChangePlan) -> Iterator[str]:

@@ -18,6 +18,7 @@ from planner.documents.proposal.english.side_costs import (
     CABLES,
     CABLING,
     DOMAIN_CONTROLLER,
+    MIGRATION_STORAGE,
     NO_SERVICE,
     REPLICATION,
     SIDE_COSTS,
@@ -28,6 +29,7 @@ from planner.documents.proposal.english.side_costs import (
     cable_exclusion,
     cluster_plans,
     mentions,
+    migration_storage,
     replication_license,
 )
 from planner.documents.proposal.english.words import join_with_or, options_named, sentence
@@ -288,6 +290,8 @@ def _price_notes(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
     if keys := options_without(DOMAIN_CONTROLLER, added_domain_controller):
         text = "You also need a server for a domain controller, which is not included."
         yield for_options(text, keys, offer)
+    if keys := options_without(MIGRATION_STORAGE, migration_storage):
+        yield for_options("Additional storage for the migration costs extra.", keys, offer)
     if keys := options_without(AZURE, azure_assumption):
         prefix = f"with {options_named(keys)}, " if len(keys) < len(offer.keys) else ""
         yield sentence(f"{prefix}you also need an Azure subscription, which is billed separately.")

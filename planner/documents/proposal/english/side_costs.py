@@ -16,6 +16,7 @@ from planner.analysis.failures.room_conditions import (
     route_conditions,
     spans_sites,
 )
+from planner.change_plan import change_plan
 from planner.core.formatting import and_list, pluralize
 from planner.core.guest_os import is_desktop, parse_guest_os
 from planner.core.plan import Plan
@@ -47,6 +48,9 @@ CABLING = (
     r"|\boptics\b|transceiver|\b(DAC|AOC)s?\b"
 )
 AZURE = r"azure(?! edition| stack| local| backup| arc| site)|cloud witness"
+MIGRATION_STORAGE = (
+    r"(temporary|additional|loan) (storage|capacity|array)|expansion (shelf|enclosure)"
+)
 DOMAIN_CONTROLLER = r"domain controller"
 REPLICATION = (
     r"^(?!services: |.*(backup|veeam|zerto))(?=.*(licen[sc]e|includ))"
@@ -151,6 +155,12 @@ def _keeps_witness(plan: Plan) -> bool:
 def added_domain_controller(plan: Plan) -> str:
     if plan.baseline and adds_domain_controller(plan.baseline, plan):
         return "The server and license for a domain controller outside the cluster"
+    return ""
+
+
+def migration_storage(plan: Plan) -> str:
+    if plan.is_change and change_plan(plan).shortfalls:
+        return "The additional storage that is needed while both clusters run"
     return ""
 
 
@@ -292,6 +302,7 @@ SIDE_COSTS = (
     ),
     SideCost(CABLING, cable_exclusion),
     SideCost(REPLICATION, replication_license),
+    SideCost(MIGRATION_STORAGE, migration_storage),
     SUPPORT_COST,
     SideCost(
         r"(support|warranty|maintenance).*(existing|you provide)",
