@@ -12,11 +12,13 @@ from pypdf import PdfReader
 from planner.change_plan import change_plan
 from planner.core.baseline import start_change
 from planner.core.paths import with_value
+from planner.diagrams.cluster.labels import SPEC
 from planner.documents.build_plan import annex
 from planner.documents.build_progress import build_state, step_progress
 from planner.documents.build_zip import pack
-from planner.documents.content.blocks import Panels, Table
+from planner.documents.content.blocks import TEXT_WIDTH_MM, Panels, Table
 from planner.documents.content.document_info import Attempt
+from planner.documents.content.one_page import MM_PER_POINT
 from planner.documents.content.steps import StepBlock
 from planner.documents.netbox.mapping import netbox_objects
 from planner.documents.printing import build_plan_document
@@ -235,3 +237,12 @@ def test_no_heading_orders_an_assumed_installation_option():
     titles = [step.title for step in steps_of(change("upgrade")) if step.key.startswith("install:")]
 
     assert titles == ["Install Windows Server 2025"] * 2
+
+
+def test_labels_of_a_task_drawing_are_legible_in_half_the_page():
+    (figure,) = blocks_of(change("drawn"), Panels, "build")[0].panels[1].body
+    width, height = figure.size
+
+    scale = min(TEXT_WIDTH_MM / 2 / width, figure.max_height_mm / height)
+
+    assert SPEC.size * scale / MM_PER_POINT >= 7

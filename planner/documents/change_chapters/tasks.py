@@ -105,7 +105,7 @@ def _without_common_ending(undo_steps: Sequence[Step], steps: Sequence[Step]) ->
 
 
 def _opening(task: Task, undo_steps: Sequence[Step], *, has_drawing: bool) -> Iterator[Block]:
-    """Yield what to know before a task, beside the cluster as it is while a node is drained."""
+    """Yield what to know before a task, beside the nodes as they are while one is drained."""
     blocks: list[Block] = [Text(" ".join(filter(None, (task.summary, task.reason))))]
     if needs := and_list(task_needs(task)):
         blocks.append(Text((Strong("You need: "), f"{needs}.")))
@@ -122,7 +122,9 @@ def _opening(task: Task, undo_steps: Sequence[Step], *, has_drawing: bool) -> It
         yield from blocks
         return
     cluster, options = task_drawing(task)
-    drawing = cluster_panels({"": cluster}, DRAWING_MM, options)
+    drawing = cluster_panels(
+        {"": cluster}, DRAWING_MM, replace(options, focus="nodes", narrow=True)
+    )
     yield Panels((Panel("", tuple(blocks)), *drawing.panels))
 
 
