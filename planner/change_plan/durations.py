@@ -91,7 +91,8 @@ def _activities(work: kinds.Work, cluster: Plan) -> Activities:
             activities["Copy 1 TiB"] = sum(move.size_gib or 0 for move in work.moves) / 1024
         case kinds.MoveVms():
             sizes = [vm.count * (disk.size_gib or 0) for vm in cluster.vms for disk in vm.disks]
-            activities["Copy 1 TiB"] = (sum(sizes) + total_load(cluster).memory_gib) / 1024
+            disks_gib = 0 if work.keeps_files and not work.needs_shutdown else sum(sizes)
+            activities["Copy 1 TiB"] = (disks_gib + total_load(cluster).memory_gib) / 1024
         case kinds.BuildCluster():
             activities["Install a new node"] = len(cluster.nodes)
         case kinds.Validate():

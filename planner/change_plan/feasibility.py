@@ -102,7 +102,18 @@ def new_cluster_reason(start: StartingPoint, target: Plan) -> str:
 
 
 def volumes_in_use(start: StartingPoint, target: Plan) -> tuple[Volume, ...]:
-    """Return the planned volumes that are LUNs or shares of the running cluster."""
+    """Return the planned volumes that are LUNs of the running cluster."""
+    shares = kept_shares(start, target)
+    return tuple(volume for volume in _existing_volumes(start, target) if volume not in shares)
+
+
+def kept_shares(start: StartingPoint, target: Plan) -> tuple[Volume, ...]:
+    """Return the running cluster's shares that stay. Unlike a LUN, one can serve two clusters."""
+    volumes = _existing_volumes(start, target)
+    return tuple(volume for volume in volumes if target.storage_of(volume) == "smb")
+
+
+def _existing_volumes(start: StartingPoint, target: Plan) -> tuple[Volume, ...]:
     today = start.cluster
     own_names = {rename.new for rename in start.renames}  # A new cluster renames no old volume.
     shared = []

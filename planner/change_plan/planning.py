@@ -157,10 +157,11 @@ def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason:
     schedule.add(Prepare(_tpm_vms(today)), today)
     old = start.cluster
     cabling = tuple(shared_cabling(old, target))
-    building = BuildCluster(feasibility.volumes_in_use(start, target), cabling)
+    shares = feasibility.kept_shares(start, target)
+    building = BuildCluster(feasibility.volumes_in_use(start, target), cabling, shares)
     schedule.add(building, target, recabling_effect(old, cabling), reason=reason)
     states = {len(schedule.tasks): recabled(old, target, cabling)} if cabling else {}
-    assumptions = list(space_confirmations(old, target))
+    assumptions = list(space_confirmations(old, target, shares))
     if feasibility.changes_vendor(today, target) or not at_least(today.oldest_version, "2012"):
         outcome = "Each VM is off while it moves. They can take turns."
         effect = stopping(today, vm_instances(today), outcome)
@@ -173,13 +174,15 @@ def _beside_old_cluster(today: Plan, start: StartingPoint, target: Plan, reason:
             "processors. Check each VM with Compare-VM."
         )
         effect = Effect("unknown", outcome)
-    schedule.add(MoveVms(needs_shutdown=effect.downtime == "all"), target, effect)
+    keeps_files = bool(shares) and len(shares) == len(old.storage.volumes)
+    move = MoveVms(needs_shutdown=effect.downtime == "all", keeps_files=keeps_files)
+    schedule.add(move, target, effect)
     conflicts = tuple(feasibility.conflicts(start, target))
     return ChangePlan(
         tasks=tuple(schedule.tasks),
         temporary_vlans=temporary_vlans(old, target, states),
         confirmations=(*assumptions, *vendor_support(old, schedule.tasks)),
-        new_cluster=NewCluster(reason, conflicts, tuple(shortfalls(old, target))),
+        new_cluster=NewCluster(reason, conflicts, tuple(shortfalls(old, target, shares))),
     )
 
 

@@ -1,7 +1,7 @@
 """Checks whether an array can hold a new cluster's volumes beside those of the running one."""
 
 import math
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
 from planner.analysis.capacity.array_space import (
@@ -14,6 +14,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.formatting import gib
 from planner.core.plan import Plan
 from planner.core.vms import disks_by_volume
+from planner.schema import Volume
 
 
 @dataclass(frozen=True)
@@ -36,8 +37,8 @@ class SharedSpace:
         return max(0, math.ceil(self.old_gib + self.new_gib - self.usable_gib))
 
 
-def shortfalls(today: Plan, target: Plan) -> Iterator[str]:
-    for space in _shared_spaces(today, target):
+def shortfalls(today: Plan, target: Plan, kept: Collection[Volume]) -> Iterator[str]:
+    for space in _shared_spaces(today, target, kept):
         if not space.missing_gib:
             continue
         contents = "the existing volumes" if space.has_known_volumes else "today's VMs"
@@ -49,8 +50,10 @@ def shortfalls(today: Plan, target: Plan) -> Iterator[str]:
         )
 
 
-def space_confirmations(today: Plan, target: Plan) -> Iterator[Confirmation]:
-    for space in _shared_spaces(today, target):
+def space_confirmations(
+    today: Plan, target: Plan, kept: Collection[Volume]
+) -> Iterator[Confirmation]:
+    for space in _shared_spaces(today, target, kept):
         is_known = space.has_known_volumes and space.usable_gib is not None
         if not space.missing_gib and not (is_known and space.new_gib):
             amount = gib(space.new_gib) if space.new_gib else "enough space"
@@ -61,19 +64,21 @@ def space_confirmations(today: Plan, target: Plan) -> Iterator[Confirmation]:
             )
 
 
-def _shared_spaces(today: Plan, target: Plan) -> Iterator[SharedSpace]:
+def _shared_spaces(today: Plan, target: Plan, kept: Collection[Volume]) -> Iterator[SharedSpace]:
     for space in array_spaces(target):
         array, key = space.array, space.array.name.casefold()
         volumes = volumes_by_array(target)[key]
-        if key not in today.array_by_name or not (volumes or space.copies_gib):
+        has_new_volumes = any(volume not in kept for volume in volumes)
+        if key not in today.array_by_name or not (has_new_volumes or space.copies_gib):
             continue
+        kept_gib = sum(volume.size_gib or 0 for volume in volumes if volume in kept)
         old_gib, has_known_volumes = _space_in_use(today, key)
         yield SharedSpace(
             array=array.name,
             usable_gib=None if is_calculated_minimum(target, array) else array.usable_gib,
             old_gib=old_gib,
             has_known_volumes=has_known_volumes,
-            new_gib=(space.volumes_gib or 0) + (space.copies_gib or 0),
+            new_gib=max(0, (space.volumes_gib or 0) - kept_gib) + (space.copies_gib or 0),
         )
 
 

@@ -372,5 +372,7 @@ def _move_vms(work: kinds.MoveVms, _after: Plan) -> Wording:
     summary = "Migrate each VM with its storage, starting with a test VM."
     if work.needs_shutdown:
         summary = "Shut down each VM, migrate it with its storage, and start it."
+    elif work.keeps_files:
+        summary = "Migrate each VM, starting with a test VM. Its files stay on their share."
     way_back = "Migrate the VMs back before you update their configuration version."
     return Wording("Migrate the VMs to the new cluster", summary, way_back)

@@ -355,12 +355,14 @@ class Validate(Work):
 class BuildCluster(Work):
     """Build a new cluster beside the old one, whose ``volumes_in_use`` must not be formatted.
 
-    ``cabling`` has the array ports that change while the old cluster uses them.
+    ``cabling`` has the array ports that change while the old cluster uses them, and
+    ``kept_shares`` serve both clusters.
     """
 
     kind = "build_cluster"
     volumes_in_use: tuple[Volume, ...] = ()
     cabling: tuple[CableArray, ...] = ()
+    kept_shares: tuple[Volume, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -369,3 +371,4 @@ class MoveVms(Work):
 
     kind = "move_vms"
     needs_shutdown: bool
+    keeps_files: bool = False  # All of them are on shares that both clusters use.

@@ -173,3 +173,33 @@ def test_kept_switch_needs_ports_for_the_old_and_the_new_servers(version):
 
 def test_new_switch_has_no_overlap():
     assert {key for key in assumptions(beside()) if "ports" in key} == {"free-ports:LAN-A"}
+
+
+def successor_on(storage):
+    unanswered = dict.fromkeys(("cards", "ports", "networks", "witness", "storage_cabling"))
+    today = running_cluster(windows_server="2019", storage=storage, **unanswered)
+    return replace(replace_servers(today), windows_server="2025")
+
+
+@pytest.mark.slow
+def test_kept_shares_serve_both_clusters():
+    plan = successor_on("SMB, 6 TB")
+    change, text = change_plan(plan), text_of(plan)
+    steps = {step.key: step for step in steps_of(plan)}
+
+    assert "VMStore" not in " ".join(change.new_cluster.conflicts)
+    assert change.shortfalls == ()
+    assert "HD-HV3$" in " ".join(steps["grant-node-access"].commands)
+    for unwanted in ("New-SmbShare", "-IncludeStorage", "formats its LUNs", "both sets"):
+        assert unwanted not in text
+
+
+def test_new_share_is_created_beside_a_kept_one():
+    renames = {"VMStore01": "New01"}
+    plan = apply_renames(successor_on("SMB"), ("storage", "volumes"), "volumes", renames)
+
+    commands = {step.key: " ".join(step.commands) for step in steps_of(plan)}
+
+    assert "New01" in commands["create-shares"]
+    assert "VMStore02" not in commands["create-shares"]
+    assert "-IncludeStorage" in commands["live-migrate-source-vms"]

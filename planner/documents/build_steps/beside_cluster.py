@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.analysis.connections.cabled_ports import cabled_ports
 from planner.change_plan import change_plan
-from planner.change_plan.work import BuildCluster, CableArray
+from planner.change_plan.work import BuildCluster, CableArray, MoveVms
 from planner.core.baseline import existing_device, renamed_baseline
 from planner.core.formatting import and_list
 from planner.core.name_series import next_name
@@ -15,7 +15,7 @@ from planner.core.renaming import rename_all_references
 from planner.documents.build_steps.model import ARRAY, DESK, Step, once
 from planner.documents.build_steps.temporary_vlans import allow_temporary_vlans
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema import Hba, Nic
+from planner.schema import Hba, Nic, Volume
 
 # The fields whose values two clusters cannot share.
 UNIQUE_FIELDS = (
@@ -74,10 +74,13 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
         f"Choose names, IP addresses and switch ports that {today} does not use, and leave its "
         "nodes' cables and switch ports as they are."
     ]
-    if arrays:
+    if shares := and_list(share.name for share in kept_shares(plan)):
+        how.append(f"Keep the files and the existing permissions on {shares}.")
+    file_servers = {server.name for server in plan.arrays_of("smb")}
+    if block_arrays := and_list(name for name in arrays if name not in file_servers):
         how += [
             Caution(f"The build formats its LUNs. Never present a LUN of {today} to a new node."),
-            f"On {and_list(arrays)}, create each planned volume as a new, empty one that only "
+            f"On {block_arrays}, create each planned volume as a new, empty one that only "
             "the new nodes can access, even if a volume with its name exists. There must be space "
             "for both sets.",
         ]
@@ -92,12 +95,24 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
         DESK,
         key="protect-running-cluster",
         how=how,
-        expected="The two clusters share no name, IP address, switch port or volume.",
+        expected="The two clusters share no name, IP address, switch port or disk.",
     )
 
 
 def space_shortfalls(plan: Plan) -> tuple[str, ...]:
     return change_plan(plan).shortfalls if plan.is_change else ()
+
+
+def kept_shares(plan: Plan) -> tuple[Volume, ...]:
+    for task in change_plan(plan).tasks if plan.is_change else ():
+        if isinstance(task.work, BuildCluster):
+            return task.work.kept_shares
+    return ()
+
+
+def keeps_vm_files(plan: Plan) -> bool:
+    tasks = change_plan(plan).tasks if plan.is_change else ()
+    return any(isinstance(task.work, MoveVms) and task.work.keeps_files for task in tasks)
 
 
 def move_array_cables(plan: Plan) -> Iterator[Step]:

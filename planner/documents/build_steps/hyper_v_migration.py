@@ -11,6 +11,7 @@ from planner.change_plan import change_plan
 from planner.core.formatting import and_list
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps import tpm_certificates as tpm
+from planner.documents.build_steps.beside_cluster import keeps_vm_files
 from planner.documents.build_steps.command_line import block
 from planner.documents.build_steps.model import DESK, Moves, Step, each_node, once, run
 from planner.documents.build_steps.move import FIRST_STEP
@@ -186,15 +187,21 @@ def _live_migrate(plan: Plan) -> Step:
             _remove_role(plan),
             _switch_advice(plan, "Move"),
             Caution("No copy stays behind. To roll back, migrate the VM back or restore it."),
-            _stopping_on_error(
-                SELECT_VM,
-                SELECT_FOLDER,
-                "Move-VM -Name $name -DestinationHost <node> -IncludeStorage "
-                "-DestinationStoragePath $folder",
-                lead="Migrate the VM with its disks.",
-            ),
+            _move_commands(plan),
         ),
         expected="The VM runs on the node, and all of its files are on cluster storage.",
+    )
+
+
+def _move_commands(plan: Plan) -> Commands:
+    move = "Move-VM -Name $name -DestinationHost <node>"
+    if keeps_vm_files(plan):
+        return _stopping_on_error(SELECT_VM, move, lead="Migrate the VM. Its files stay in place.")
+    return _stopping_on_error(
+        SELECT_VM,
+        SELECT_FOLDER,
+        f"{move} -IncludeStorage -DestinationStoragePath $folder",
+        lead="Migrate the VM with its disks.",
     )
 
 
@@ -226,6 +233,7 @@ def _import(plan: Plan) -> Step:
         TARGET_NODE,
         key="import-source-vms",
         how=(
+            "Check that the share has space for a second copy." if keeps_vm_files(plan) else "",
             _switch_advice(plan, "Import"),
             _stopping_on_error(
                 SELECT_FOLDER,

@@ -15,7 +15,7 @@ from planner.documents.build_steps.model import Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import BLOCK, disk_name, is_2008r2
 from planner.documents.build_steps.repetition import Variable, per_item
 from planner.documents.build_steps.shared_disks import format_disks, lun_details
-from planner.documents.build_steps.storage import create_shares, grant_cluster_access
+from planner.documents.build_steps.storage import grant_cluster_access, provide_shares
 from planner.documents.build_steps.storage_data import (
     POOL,
     RESILIENCY,
@@ -71,7 +71,7 @@ def create_volumes(change: Transition, volumes: tuple[Volume, ...]) -> Iterator[
         yield _create_csvs(change, plan)
         yield from encrypt_volumes(plan)
     if plan.volumes_on("smb"):
-        yield create_shares(plan)
+        yield from provide_shares(plan)
         yield grant_cluster_access(plan)
 
 
