@@ -50,10 +50,13 @@ def recabling_effect(today: Plan, cabling: Sequence[CableArray]) -> Effect:
     for work in cabling:
         array = today.array_by_name[work.array.casefold()]
         if lost := [port.name for port in work.ports if not _stays_reachable(today, port)]:
+            remedy = "Reconnect them to each changed port"
+            if today.type_of(array) == "fibre_channel":
+                remedy = "Cable and zone an HBA port of each node to the moved port's fabric"
             return Effect(
                 "unknown",
                 f"The old nodes may not regain their paths through {and_list(lost)} on "
-                f"{array.name}. Reconnect them to each changed port before you change the next.",
+                f"{array.name}. {remedy} before you change the next.",
             )
         for port in work.ports:
             if effect := unplugging_effect(today, array, port):

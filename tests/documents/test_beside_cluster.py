@@ -203,3 +203,16 @@ def test_new_share_is_created_beside_a_kept_one():
     assert "New01" in commands["create-shares"]
     assert "VMStore02" not in commands["create-shares"]
     assert "-IncludeStorage" in commands["live-migrate-source-vms"]
+
+
+def test_fibre_channel_ports_that_move_to_another_fabric_need_zones_instead_of_vlans():
+    unchanged = successor_on("Fibre Channel")
+    plan = with_today(unchanged, "storage/arrays/*/ports/*/switch", "SAN-A")
+    plan = with_today(plan, "nodes/*/hbas/*/switch", "SAN-A")
+    building = change_plan(plan).tasks[1]
+    (step,) = (step for step in steps_of(plan) if step.key == "move-array-cables")
+
+    assert not change_plan(unchanged).tasks[1].needs_window
+    assert (building.downtime, change_plan(plan).temporary_vlans) == ("unknown", ())
+    assert "A1 and B1 on SAN01. Cable and zone an HBA port" in building.outcome
+    assert step.body[-2:] == ("Move A1 on SAN01 to SAN-B.", "Move B1 on SAN01 to SAN-B.")

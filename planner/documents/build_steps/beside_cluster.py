@@ -72,7 +72,7 @@ def protect_running_cluster(plan: Plan) -> Iterator[Step]:
     switches = [switch.name for switch in plan.switches if existing_device(plan, switch)]
     how: list[Instruction] = [
         f"Choose names, IP addresses and switch ports that {today} does not use, and leave its "
-        "nodes' cables and switch ports as they are."
+        "nodes' cables and switch ports as they are, unless a step changes them."
     ]
     if shares := and_list(share.name for share in kept_shares(plan)):
         how.append(f"Keep the files and the existing permissions on {shares}.")
@@ -138,7 +138,7 @@ def move_array_cables(plan: Plan) -> Iterator[Step]:
             ARRAY,
             key="move-array-cables",
             how=how,
-            expected="Every old node has as many storage paths as before. If not, undo the change.",
+            expected="Every old node has a path through each port. If not, undo the change.",
         )
 
 
