@@ -67,6 +67,9 @@ def _prepare_surroundings(backlog: Backlog) -> None:
     backlog.add_manual(filter(_adds_to_switch, backlog.left("switches")))
     _change_networks(backlog)
     storage.cable_arrays(backlog)
+    if backlog.target.live_migration.authentication == "kerberos":
+        # Credential Guard blocks CredSSP, so this cannot wait until the nodes have changed.
+        _change_settings(backlog, backlog.left("live_migration/authentication"))
     if backlog.target.live_migration.processor_compatibility:
         _change_settings(backlog, backlog.left(COMPATIBILITY_MODE), needs_shutdown=True)
 

@@ -536,3 +536,10 @@ def test_second_sas_controller_takes_over_existing_cables():
     assert len(array_cables(advice.plan)) == len(array_cables(today)) == 4
     assert "needs no new ones" in advice.changes[0].actions[-1]
     assert change_plan(advice.plan).tasks[1].title == "Add four ports to SAN01"
+
+
+def test_kerberos_replaces_credssp_before_a_new_node_joins():
+    plan = today_with(sound(), "live_migration/authentication", "credssp")
+    plan = with_value(replace_servers(plan), "live_migration/authentication", "kerberos")
+
+    assert kinds(plan)[:2] == ["change_settings", "add_node"]
