@@ -246,3 +246,9 @@ def test_labels_of_a_task_drawing_are_legible_in_half_the_page():
     scale = min(TEXT_WIDTH_MM / 2 / width, figure.max_height_mm / height)
 
     assert SPEC.size * scale / MM_PER_POINT >= 7
+
+
+def test_subtitle_names_an_upgrade_that_comes_with_new_servers():
+    plan = replace(change("new_servers"), windows_server="2025")
+
+    assert "upgrade to Windows Server 2025" in build_plan_document(plan, INFO, "summary").subtitle

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from planner.change_plan import ChangePlan, Task
-from planner.change_plan.work import Kind, UpgradeWindows, VisitNode
+from planner.change_plan.work import Kind, RaiseFunctionalLevel, UpgradeWindows, VisitNode
 from planner.core.formatting import and_list, gib
 from planner.core.labels import version_name
 from planner.documents.chapters.resilience import capitalize, in_words
@@ -33,7 +33,9 @@ def describe_change(change: ChangePlan) -> str:
 
 def _subjects(tasks: Sequence[Task]) -> Iterator[str]:
     kinds = [task.kind for task in tasks]
-    upgrades = [task.work for task in tasks if isinstance(task.work, UpgradeWindows)]
+    upgrades = [
+        task.work for task in tasks if isinstance(task.work, UpgradeWindows | RaiseFunctionalLevel)
+    ]
     visits = [task.work for task in tasks if isinstance(task.work, VisitNode)]
     if upgrades:
         yield f"an upgrade to {version_name(upgrades[-1].new)}"
