@@ -36,6 +36,7 @@ class Topic(NamedTuple):
     absent: str = "None"
     during_setup: str = ""
     details_of: Callable[[Plan], Values] | None = None
+    subject_width: int = 20  # percent
 
 
 TOPICS_BY_TEAM = {
@@ -45,7 +46,7 @@ TOPICS_BY_TEAM = {
         Topic("Cable from", values.ethernet_ports, "Unplugged", details_of=values.port_speeds),
         Topic("Port channel", values.port_channels, during_setup="Off during Setup"),
         Topic("RoCE ports of", values.lossless_ports),
-        Topic("IP address", values.addresses),
+        Topic("IP address", values.addresses, subject_width=34),
     ),
     "storage": (
         Topic("Array port", values.array_ports),
@@ -206,10 +207,10 @@ def _temporary_vlans(change: ChangePlan) -> dict[Subject, tuple[str, tuple[int, 
 
 def _table(topic: Topic, rows: Sequence[Row]) -> Table:
     has_temporary = any(row.temporary for row in rows)
-    headings = [Heading(topic.title, 20, "text"), Heading("Today", 31, "text")]
+    headings = [Heading(topic.title, topic.subject_width, "text"), Heading("Today", 31, "text")]
     if has_temporary:
         headings[1:] = [Heading("Today", 13, "text"), Heading("During the work", 18, "text")]
-    headings += [Heading("Afterward", 40, "text"), Heading("Task", 9, "text")]
+    headings += [Heading("Afterward", 60 - topic.subject_width, "text"), Heading("Task", 9, "text")]
     lines = []
     for row in rows:
         cells = [
