@@ -173,7 +173,7 @@ def drawings(proposal: Proposal) -> Panels:
     offer = proposal.offer
     afterward = f"With option {offer.best}" if len(offer.keys) > 1 else "Afterward"
     plans = {"Today": proposal.best.before.plan, afterward: proposal.best.plan}
-    return cluster_panels(plans, DRAWING_MM, DrawingOptions(anonymous=True))
+    return cluster_panels(plans, DRAWING_MM, DrawingOptions(anonymous=True, compact=True))
 
 
 def _subtotals(proposal: Proposal) -> Iterator[tuple[str, str]]:
