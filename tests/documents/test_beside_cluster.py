@@ -216,3 +216,10 @@ def test_fibre_channel_ports_that_move_to_another_fabric_need_zones_instead_of_v
     assert (building.downtime, change_plan(plan).temporary_vlans) == ("unknown", ())
     assert "A1 and B1 on SAN01. Cable and zone an HBA port" in building.outcome
     assert step.body[-2:] == ("Move A1 on SAN01 to SAN-B.", "Move B1 on SAN01 to SAN-B.")
+
+
+@pytest.mark.slow
+def test_old_luns_are_deleted_only_on_an_array_that_stays():
+    for plan, is_kept in ((beside(), True), (replace_array(beside()), False)):
+        (step,) = (step for step in steps_of(plan) if step.key == "retire-hyper-v-hosts")
+        assert any("old cluster's LUNs" in str(action) for action in step.body) is is_kept

@@ -8,6 +8,7 @@ Clustering", "Export and import virtual machines" and "Upgrade virtual machine v
 from collections.abc import Iterator
 
 from planner.change_plan import change_plan
+from planner.core.baseline import existing_device
 from planner.core.formatting import and_list
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps import tpm_certificates as tpm
@@ -15,6 +16,7 @@ from planner.documents.build_steps.beside_cluster import keeps_vm_files
 from planner.documents.build_steps.command_line import block
 from planner.documents.build_steps.model import DESK, Moves, Step, each_node, once, run
 from planner.documents.build_steps.move import FIRST_STEP
+from planner.documents.build_steps.plan_terms import BLOCK
 from planner.documents.build_steps.temporary_vlans import remove_temporary_vlans
 from planner.documents.build_steps.vms import place_vms
 from planner.documents.content.steps import Caution, Commands
@@ -296,6 +298,11 @@ def _retire_hosts(plan: Plan) -> Step:
     if plan.baseline:
         actions.append("Move any other roles off the existing cluster, and then destroy it.")
     actions.append("Shut down each existing host once it runs no VM, and stop monitoring it.")
+    if any(existing_device(plan, array) for array in plan.arrays_of(*BLOCK)):
+        actions.append(
+            "Take the old cluster's LUNs offline on the array, identifying them by their host "
+            "group rather than by name. Delete them once a full backup of the VMs has succeeded."
+        )
     if can_import(plan) and at_least(plan.oldest_version, "2016"):
         actions.append("At each VM's next shutdown, run Update-VMVersion.")
     return once(
