@@ -13,6 +13,7 @@ from planner.models import StandardText, Team
 from planner.offers.placeholders import PLACEHOLDERS
 from planner.services import standard_texts
 from planner.services.standard_texts import OWN_TERM_KINDS, Kind
+from planner.web.forms.fields import labeled_errors
 from planner.web.grid.row_form import RowForm
 from planner.web.grid.row_grid import RowGrid
 from planner.web.http import PageRequest
@@ -142,7 +143,7 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
             messages.success(request, f"{pluralize(len(texts), 'standard text')} saved.")
             return redirect("team-texts", pk)
     field_errors = [
-        (field.id_for_label, f"{field.label}: {error}") for field in form for error in field.errors
+        (field.id_for_label, error) for field in form for error in labeled_errors(field)
     ]
     context = {
         "form": form,

@@ -11,6 +11,7 @@ from planner.designer.questions.answers import Answers
 from planner.designer.questions.project import with_growth
 from planner.designer.questions.question import AnswersError
 from planner.sizing.plan_limits import limit_fault
+from planner.web.forms.fields import labeled_errors
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import WITH_QUESTIONS, Step
 
@@ -142,7 +143,5 @@ class Draft:
             for name in form.errors:
                 field = form[name]
                 field_id = field.id_for_label or f"{field.auto_id}_0"  # the first radio button
-                corrections += [
-                    Correction(field_id, f"{field.label}: {error}") for error in field.errors
-                ]
+                corrections += [Correction(field_id, error) for error in labeled_errors(field)]
         return corrections
