@@ -13,7 +13,7 @@ from django import forms
 
 from planner import plan_json
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
-from planner.core.assumptions import confirm
+from planner.core.assumptions import confirm, is_assumed
 from planner.core.field_paths import leaves
 from planner.core.guessed_hardware import guessed_places
 from planner.core.labels import field_info
@@ -21,6 +21,7 @@ from planner.core.paths import change_part, field_path, find_part, part_at
 from planner.core.plan import Plan
 from planner.core.structure import field_annotations
 from planner.core.subject_labels import field_at
+from planner.designer.questions.name_texts import read_unit
 from planner.models import Question
 from planner.schema.field_info import FieldInfo
 from planner.services.client_question_answers import answer_text, class_at, note_text
@@ -247,6 +248,9 @@ def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> for
         )
     else:
         field = FieldFactory(plan or NO_PLAN).make(leaf, original)
+    if name == "organizational_unit" and isinstance(field, ParsedField):
+        read_text, domain = field.read, _entered_domain(plan or NO_PLAN)
+        field.read = lambda text: read_text(read_unit(text, domain))
     field.required = False
     field.help_text = ""  # the help text is shown once per group
     attrs = field.widget.attrs
@@ -254,6 +258,10 @@ def wizard_field(part: type, name: str, original: Any, plan: Plan | None) -> for
     kind = INPUT_CLASSES.get(type(field.widget), "form-control")
     attrs["class"] = f"{kind} {attrs.get('class', '')}".strip()
     return field
+
+
+def _entered_domain(plan: Plan) -> str | None:
+    return None if is_assumed(plan, "directory", "domain") else plan.directory.domain
 
 
 class QuestionLinkForm(PublicLinkForm):
