@@ -68,8 +68,7 @@ def configure_switches(plan: Plan, edit: Edit) -> Plan:
         else:
             return {}
         return {
-            "max_mtu": LARGEST_MTU,
-            "dcb": _suggested_dcb(plan, switch),
+            **_features(plan, switch),
             "power_feeds": POWER_FEEDS,
             "connected_to": links,
             "link_cables": LINK_CABLES if links else None,
@@ -95,25 +94,26 @@ def configure_switches(plan: Plan, edit: Edit) -> Plan:
 
 @stage(reads=["switches/*/owned", "scenario"])
 def follow_ownership(plan: Plan, edit: Edit) -> Plan:
-    """Withdraw the assumed DCB of a switch that is the client's, or restore it for a new one."""
+    """Withdraw the assumed features of the client's switch, or restore them for a new one."""
     if not edit.designs("switches"):
         return plan
 
     def values(switch: Switch) -> Values:
-        return {"dcb": _suggested_dcb(plan, switch)} if switch.kind == "ethernet" else {}
+        return _features(plan, switch) if switch.kind == "ethernet" else {}
 
     return edit.suggest(plan, "switches/*", values, fill_empty=True)
 
 
-def _suggested_dcb(plan: Plan, switch: Switch) -> bool | None:
-    """Return whether to order DCB, or None for the client's switch, so that the rules ask."""
+def _features(plan: Plan, switch: Switch) -> Values:
+    """Return the features to order. For the client's switch, the rules ask where they matter."""
     if plan.is_change:
         is_owned = existing_device(plan, switch) is not None
     else:
         is_owned = plan.is_existing if switch.owned is None else switch.owned
     if is_owned:
-        return None
-    return any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
+        return {"max_mtu": None, "dcb": None}
+    uses_roce = any(nic.rdma == "roce_v2" for node in plan.nodes for nic in node.nics)
+    return {"max_mtu": LARGEST_MTU, "dcb": uses_roce}
 
 
 def _partners(switch: Switch, pair: list[str]) -> tuple[str, ...]:

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.core.paths import replace_at
+from planner.core.paths import replace_at, with_value
+from planner.rules import check
 from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.support.stored import now
@@ -123,3 +124,19 @@ def test_dcb_is_asked_for_owned_switches_and_ordered_for_new_ones(web, store):
 @pytest.mark.parametrize("answer", [{"owned": "switches"}, {"scenario": "existing_cluster"}])
 def test_answer_file_does_not_assume_dcb_for_the_clients_switches(answer):
     assert {switch.dcb for switch in quick_start(ROCE | answer).switches} == {None}
+
+
+@pytest.mark.parametrize(
+    ("answer", "mtu", "questions"),
+    [
+        ({}, 9000, 0),
+        ({"owned": "switches"}, 1500, 0),
+        ({"owned": "switches"}, 9000, 2),
+        ({"scenario": "existing_cluster"}, 9000, 2),
+    ],
+)
+def test_mtu_of_the_clients_switches_is_asked_only_for_jumbo_frames(answer, mtu, questions):
+    plan = with_value(quick_start(answer), "networks/*/mtu", mtu)
+
+    switches = {finding.subject for finding in check(plan).findings if finding.missing == "max_mtu"}
+    assert len(switches) == questions
