@@ -1,5 +1,6 @@
 """The types of NIC port, and how a node's ports are spread over dual-port cards."""
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -21,6 +22,19 @@ USUAL_NIC_PORTS = 4
 MAX_NICS = 16
 PORTS_PER_CARD = 2
 SPEEDS_OF_ONE_CARD = ({1, 10}, {10, 25}, {40, 100})  # Gbit/s of 10GBASE-T, SFP28 and QSFP28 ports
+CARD_MODEL = re.compile(
+    r"\b(?:Broadcom|Chelsio|Cisco|Emulex|HPE?|Intel|Marvell|Mellanox|NVIDIA|QLogic)"
+    r"(?: [a-z][a-z-]*)*? "  # a product line, such as FastLinQ
+    r"(?![124]0+ ?(?:[gm]|base))"  # A speed is not a model number.
+    r"(?:ConnectX-\d(?: (?:Lx|Dx|Ex|Pro)\b)?|[a-z]*\d{3}[\w+-]*)",
+    re.IGNORECASE,
+)
+
+
+def card_model(name: str) -> str | None:
+    """Return the vendor and model in a card's name, such as "Intel X710" in "Intel X710 slot 2"."""
+    match = CARD_MODEL.search(name)
+    return match[0] if match else None
 
 
 def nic_kind(nic: Nic) -> NicKind:

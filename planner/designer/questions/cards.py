@@ -21,7 +21,8 @@ from planner.core.name_series import next_name
 from planner.core.paths import Names, map_parts, path, with_value
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, assume_values
-from planner.designer.nic_cards import Rdma, nic_kind, usual_nics
+from planner.designer.nic_cards import Rdma, card_model, nic_kind, usual_nics
+from planner.designer.questions.certification import with_model
 from planner.designer.unlike_cards import unlike_nodes
 from planner.schema import Nic, Node
 
@@ -274,10 +275,13 @@ def _put_on_card(nic: Nic, card: Card, card_nics: Sequence[Nic]) -> Nic:
         template = card_nics[0]
     else:
         template = Nic(name=nic.name)
-    values: dict[str, Any] = {field: getattr(template, field) for field in SHARED_FIELDS}
     is_other_type = template.speed_gbps and nic_kind(template) != (card.speed_gbps, card.rdma)
     if is_other_type and not template.model:
-        values["certification"] = None  # It applied to the former type of card.
+        template = replace(template, certification=None)  # It applied to the former type of card.
+    if card.name != template.card and (model := card_model(card.name)):
+        has_own_model = template.model not in (None, card_model(template.card or ""))
+        template = template if has_own_model else with_model(template, model)
+    values: dict[str, Any] = {field: getattr(template, field) for field in SHARED_FIELDS}
     if template.sr_iov is None:
         values["sr_iov"] = nic.sr_iov
     return replace(

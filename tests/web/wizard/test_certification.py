@@ -6,6 +6,7 @@ import pytest
 
 from planner.core.assumptions import assumed_places, confirm
 from planner.core.paths import map_parts, replace_at, with_value
+from planner.designer.nic_cards import card_model
 from planner.rules import check
 from planner.schema import Certification
 from planner.sizing import quick_start
@@ -116,3 +117,37 @@ def test_certification_without_a_version_can_be_completed(web, store):
     assert set(statuses(page).values()) == {"unknown"}
     certify_all(page)
     assert not check(now(row)).is_certification_open
+
+
+@pytest.mark.parametrize(
+    ("name", "model"),
+    [
+        ("Intel X710-DA2 slot 2", "Intel X710-DA2"),
+        ("OCP Broadcom 57412", "Broadcom 57412"),
+        ("Mellanox ConnectX-6 Lx (left)", "Mellanox ConnectX-6 Lx"),
+        ("Marvell FastLinQ 41262", "Marvell FastLinQ 41262"),
+        ("Intel onboard 2", None),
+        ("Mellanox 100GbE", None),
+        ("Intel 1000BASE-T", None),
+        ("Slot 101", None),
+    ],
+)
+def test_only_a_product_in_a_card_name_is_a_model(name, model):
+    assert card_model(name) == model
+
+
+@pytest.mark.slow
+def test_model_follows_the_card_name_until_another_is_entered(web, store):
+    row = store(PLAN)
+
+    def rename(name):
+        open_step(web, row, "networking").apply(card_1_name=name)
+        values = open_step(web, row, "certification").values
+        return values["nic_1_model"], values["nic_1_status"]
+
+    assert rename("Intel X710") == ("Intel X710", "unknown")
+    open_step(web, row, "certification").apply(nic_1_status="certified")
+    assert rename("Intel X710 slot 1") == ("Intel X710", "certified")
+    assert rename("Intel E810") == ("Intel E810", "unknown")
+    open_step(web, row, "certification").apply(nic_1_model="E810-XXVDA2")
+    assert rename("Intel E810 slot 1") == ("E810-XXVDA2", "unknown")
