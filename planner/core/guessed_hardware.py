@@ -28,6 +28,7 @@ RESULTS_ON_GUESSES = (
     "These results apply only if the client's hardware is as the plan assumes, which has not been "
     "confirmed."
 )
+GUESSED_VOLUMES = "The volumes are guesses based on the size of the VMs."
 
 
 class Guess(NamedTuple):
@@ -68,6 +69,21 @@ def has_guessed_controllers(plan: Plan, array: StorageArray) -> bool:
         return False
     ports = ("storage", "arrays", array.name, "ports")
     return all(is_assumed(plan, *ports, port.name, "controller") for port in array.ports)
+
+
+@once_per_plan
+def guessed_volumes(plan: Plan) -> frozenset[str]:
+    """Return the names of a running cluster's volumes with assumed sizes, except the witness."""
+    if not plan.is_existing:
+        return frozenset()
+    names = frozenset(
+        volume.name
+        for volume in plan.storage.volumes
+        if volume.purpose != "witness"
+        and volume.size_gib
+        and is_assumed(plan, "storage", "volumes", volume.name, "size_gib")
+    )
+    return names & guessed_volumes(plan.baseline) if plan.baseline else names
 
 
 def owns_servers(plan: Plan) -> bool:

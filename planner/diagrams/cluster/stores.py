@@ -11,6 +11,7 @@ from planner.analysis.failures import Component
 from planner.analysis.failures.components import with_kind
 from planner.core.formatting import pluralize, storage_size
 from planner.core.grouping import by_key
+from planner.core.guessed_hardware import guessed_volumes
 from planner.core.hosted_arrays import is_hosted
 from planner.core.paths import path
 from planner.core.plan import Plan
@@ -216,6 +217,8 @@ class StorageReader:
     def _box(self, part_id: str, title: str, volumes: Sequence[Volume]) -> Part:
         state = self._volume_state(volumes[0])
         size = "" if self.options.anonymous else _size(volumes)
+        if any(volume.name in guessed_volumes(self.plan) for volume in volumes):
+            size = "Assumed"
         return Part(part_id, title, "Offline" if state else size, state)
 
     def _volume_state(self, volume: Volume) -> State:

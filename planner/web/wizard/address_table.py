@@ -1,30 +1,43 @@
 """Lists the IP addresses of a plan's nodes, cluster name and arrays, network by network."""
 
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
+from planner.core.assumptions import is_assumed
 from planner.core.grouping import by_key
+from planner.core.paths import Names, parts_at
 from planner.core.plan import Plan
+
+
+class Address(NamedTuple):
+    text: str
+    is_guess: bool
 
 
 class AddressTable(NamedTuple):
     """Each row has a name, and its addresses on each of the ``networks``."""
 
     networks: list[str]
-    rows: list[tuple[str, list[list[str]]]]
+    rows: list[tuple[str, list[list[Address]]]]
 
 
 def address_table(plan: Plan) -> AddressTable:
-    devices: list[tuple[str, tuple[Any, ...]]] = [
-        *((node.name, node.interfaces) for node in plan.nodes),
-        (plan.cluster.name or "Cluster", plan.cluster.addresses),
-        *((array.name, array.ports) for array in plan.storage.arrays),
-    ]
-    used_networks = {port.network for _, ports in devices for port in ports if port.address}
+    ports_by_device = by_key(
+        (names[:-2], (port.network, Address(port.address, _is_guess(plan, names))))
+        for pattern in ("nodes/*/interfaces/*", "cluster/addresses/*", "storage/arrays/*/ports/*")
+        for names, port in parts_at(plan, pattern)
+        if port.address
+    )
+    used_networks = {network for ports in ports_by_device.values() for network, _ in ports}
     networks = [network.name for network in plan.networks if network.name in used_networks]
     rows = []
-    for name, ports in devices:
-        addresses = by_key((port.network, port.address) for port in ports if port.address)
+    for device, ports in ports_by_device.items():
+        name = (plan.cluster.name or "Cluster") if device == ("cluster",) else device[-1]
+        addresses = by_key(ports)
         cells = [addresses.get(network, []) for network in networks]
         if any(cells):
             rows.append((name, cells))
     return AddressTable(networks, rows)
+
+
+def _is_guess(plan: Plan, port: Names) -> bool:
+    return plan.is_existing and is_assumed(plan, *port, "address")

@@ -1,10 +1,13 @@
 """Says how much space the VMs need, for the wizard's Storage step."""
 
+from collections.abc import Iterator
+
 from planner.analysis.capacity.array_space import ArraySpace, array_spaces
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.resiliency import RESILIENCY_WORDS
-from planner.core.formatting import percent, storage_size
-from planner.core.grouping import common
+from planner.core.formatting import join_names, percent, storage_size
+from planner.core.grouping import by_key, common
+from planner.core.guessed_hardware import GUESSED_VOLUMES, guessed_volumes
 from planner.core.plan import Plan
 
 MIN_SPARE_SHARE = 0.1  # the share of an array from which its unassigned capacity is mentioned
@@ -18,24 +21,30 @@ def describe_need(plan: Plan) -> str:
         return ""
     free = min(plan.capacity.volume_free_percent, 99) / 100
     needed_gib = sum(space.taken_gib + space.growth_gib for space in spaces) / (1 - free)
-    sentences = [
-        f"The VMs need {storage_size(needed_gib)}, including growth and free space.",
-        _describe_resiliency(plan),
-        *map(_describe_spare, array_spaces(plan)),
-    ]
+    sentences = [f"The VMs need {storage_size(needed_gib)}, including growth and free space."]
+    if guessed_volumes(plan):
+        place = "in Today" if plan.is_change else "under “Edit storage and volumes”"
+        sentences += [GUESSED_VOLUMES, f"Enter the real ones {place}."]
+    else:
+        sentences += [_describe_resiliency(plan), *_describe_spare(plan)]
     return " ".join(filter(None, sentences))
 
 
-def _describe_spare(space: ArraySpace) -> str:
+def _describe_spare(plan: Plan) -> Iterator[str]:
+    arrays = by_key((_spare_text(space), space.array.name) for space in array_spaces(plan))
+    for spare, names in arrays.items():
+        if spare:
+            where = f"each of {join_names(names)}" if len(names) > 1 else names[0]
+            yield f"On {where}, {spare} is left unassigned for snapshots and later volumes."
+
+
+def _spare_text(space: ArraySpace) -> str:
     usable_gib = space.array.usable_gib
     spare_gib = space.spare_gib
     if not (usable_gib and spare_gib) or spare_gib < MIN_SPARE_SHARE * usable_gib:
         return ""
     share = percent(round(100 * spare_gib / usable_gib))
-    return (
-        f"On {space.array.name}, {storage_size(spare_gib)} ({share}) "
-        "is left unassigned for snapshots and later volumes."
-    )
+    return f"{storage_size(spare_gib)} ({share})"
 
 
 def _describe_resiliency(plan: Plan) -> str:

@@ -15,6 +15,7 @@ from planner.core.formatting import (
     storage_size,
 )
 from planner.core.grouping import common
+from planner.core.guessed_hardware import guessed_volumes
 from planner.core.labels import SHORT_VERSIONS, version_name
 from planner.core.plan import Plan
 from planner.core.rooms import mirror_array, rooms_of
@@ -99,6 +100,8 @@ def storage(plan: Plan) -> Summary:
     details = [type_name, "two mirrored arrays" if mirror_array(plan) else ""]
 
     volumes = [volume for volume in plan.storage.volumes if volume.purpose == "csv"]
+    if any(volume.name in guessed_volumes(plan) for volume in volumes):
+        volumes = []
     usable_gib = usable_storage_gib(plan)
     allocated_gib = sum(volume.size_gib or 0 for volume in volumes)
     if usable_gib or allocated_gib:

@@ -6,7 +6,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner.core.assumptions import is_assumed
+from planner.core.assumptions import assumed_places, confirm, is_assumed
 from planner.core.baseline import start_change
 from planner.core.paths import with_value
 from planner.designer.planned_changes import replace_servers
@@ -306,3 +306,19 @@ def test_review_of_a_correction_orders_nothing(web, today):
 
     assert "nothing is ordered" in review.text
     assert review.texts("//*[@class='effects']//h2") == ["Hardware", "Findings"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_guessed", [True, False])
+def test_volumes_and_addresses_that_nobody_entered_are_marked(web, store, is_guessed):
+    plan = running_cluster()
+    row = store(plan if is_guessed else confirm(plan, assumed_places(plan)))
+
+    storage = open_step(web, row, "storage")
+    (cluster_address,) = open_step(web, row, "addresses").texts("//tr[th='HD-CLUSTER']/td/div")
+    (summary,) = Page(web, web.get(row.get_absolute_url())).texts("//tr[th='Storage']/td[1]")
+
+    assert ("Assumed" in storage.texts("//svg//text")) == is_guessed
+    assert ("The volumes are guesses" in storage.text) == is_guessed
+    assert cluster_address.endswith("(assumed)") == is_guessed
+    assert ("CSV" not in summary) == is_guessed
