@@ -27,5 +27,5 @@ def test_outdated_option_is_updated_and_becomes_today(scripted, team, alice):
     page.get_by_role("link", name="Show differences from Today").click()
     assert not barriers(page)
 
-    page.get_by_role("button", name="Make option A Today").click()
+    page.get_by_role("button", name="Make option A the new Today").click()
     expect(find_message(page, "Today now has the design of option A.")).to_be_visible()

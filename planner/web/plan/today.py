@@ -46,7 +46,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context = {
         "row": row,
         "differences": planned_values(opened.plan),
-        "may_complete": opened.edits_for_team and row.is_planned_change and not row.completed_in,
+        "may_complete": opened.may_complete,
     }
     return render(request, "plan/today.html", context)
 

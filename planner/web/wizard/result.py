@@ -57,6 +57,7 @@ def _shared_context(opened: OpenedPlan) -> dict[str, Any]:
         "faults": [problem for problem in problems(opened.plan, opened.report) if problem.is_fault],
         "room_outcomes": room_outcomes(opened.plan),
         "room_conditions": room_conditions(opened.plan),
+        "may_complete": opened.may_complete,
         "may_propose": opened.edits_for_team,
         "has_proposal": not opened.is_guest and bool(current_offer(opened.row)),
     }

@@ -112,6 +112,17 @@ def test_option_is_compared_with_today_and_becomes_it(web, project):
     assert "has been carried out" in web.get(url("plan", option)).text
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("route", ["plan", "plan-wizard-result"])
+def test_option_offers_to_become_today_until_it_has(web, project, route):
+    _, option = project
+    link = f"{url('plan-today', option)}#complete"
+
+    assert link in web.get(url(route, option)).text
+    web.post(url("plan-today-complete", option), {"version": 1})
+    assert link not in web.get(url(route, option)).text
+
+
 def post_node(web, row, **values):
     data = form_data(web.get(url("plan-servers", row)))
     data |= {f"nodes-1-{key}": value for key, value in values.items()}
