@@ -74,8 +74,10 @@ def _default_terms(offer: Offer, defaults: set[str]) -> Iterator[str]:
 def _promised_methods(draft: Draft) -> Iterator[Line]:
     proposal = draft.prepared.proposal
     yield from (paragraph.text for paragraph in approach(proposal))
-    changes = (plan for plan in draft.plans.values() if plan.is_change)
-    yield from dict.fromkeys(change_plan(plan).downtime_statement for plan in changes)
+    for key, plan in draft.plans.items():
+        if plan.is_change:
+            downtime = change_plan(plan).downtime_statement
+            yield f"Option {key}: {downtime}" if len(draft.plans) > 1 else downtime
     if len(proposal.offer.keys) == 1 and "resilience" not in draft.info.left_out:
         tests = (promised_tests(facts) for _, facts in proposal.best.clusters)
         yield from dict.fromkeys(filter(None, tests))

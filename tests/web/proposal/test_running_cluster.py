@@ -7,6 +7,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.change_plan import change_plan
 from planner.designer.planned_changes import add_node
 from planner.documents.pdf.process import Printer
 from planner.models import Plan as PlanRow
@@ -19,6 +20,7 @@ from planner.services.offers.option_prices import option_prices
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
+from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import plan_change
 from planner.services.releases import NotReleasedError, release_plan, release_proposal
 from tests.documents.proposal.test_running_cluster import OWNED, improved, today as cluster
@@ -181,6 +183,18 @@ def test_ordered_assessment_is_followed_by_a_proposal_for_the_change(web, team, 
     assert accepted_sale(reloaded(option), option.document) is None
     publish(today, alice)
     assert "accepted" in buyer.get(url).context["reply"]["forms"]
+
+
+@pytest.mark.slow
+def test_each_downtime_commitment_names_its_option(web, team, alice):
+    today, *options = a_running_project(team, alice, MORE_MEMORY, add_node)
+    create(web, today)
+
+    page = web.get(reverse("plan-proposal-send", args=[today.code]))
+
+    for option in options:
+        downtime = change_plan(snapshot(option)).downtime_statement
+        assert f"<li>Option {option.letter}: {downtime}" in page.text
 
 
 def test_purchases_without_a_price_line_are_pointed_out_before_sending(web, team, alice):
