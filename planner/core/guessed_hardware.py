@@ -73,13 +73,14 @@ def has_guessed_controllers(plan: Plan, array: StorageArray) -> bool:
 
 @once_per_plan
 def guessed_volumes(plan: Plan) -> frozenset[str]:
-    """Return the names of a running cluster's volumes with assumed sizes, except the witness."""
+    """Return the names of a running cluster's volumes that nobody has entered."""
     if not plan.is_existing:
         return frozenset()
+    is_witness_guessed = is_assumed(plan, "quorum", "witness", "type")
     names = frozenset(
         volume.name
         for volume in plan.storage.volumes
-        if volume.purpose != "witness"
+        if (volume.purpose != "witness" or is_witness_guessed)
         and volume.size_gib
         and is_assumed(plan, "storage", "volumes", volume.name, "size_gib")
     )

@@ -24,6 +24,7 @@ from planner.core.formatting import (
     storage_size,
     utilization,
 )
+from planner.core.guessed_hardware import GUESSED_VOLUMES, guessed_volumes
 from planner.core.plan import Plan
 from planner.core.vms import total_load
 from planner.documents.chapters.capacity import pool_warning
@@ -186,7 +187,9 @@ def _storage_meter(plan: Plan) -> Meter:
     today = fullest.taken_gib
     size_gib = fullest.volume.size_gib
     remark = ""
-    if fullest.free_gib and size_gib:
+    if fullest.volume.name in guessed_volumes(plan):
+        remark = GUESSED_VOLUMES
+    elif fullest.free_gib and size_gib:
         remark = (
             f"The VMs fill {utilization(today, size_gib)} of the volume's {storage_size(size_gib)} "
             f"today, and {percent(plan.capacity.volume_free_percent)} should stay free."

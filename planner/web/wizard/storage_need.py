@@ -23,7 +23,7 @@ def describe_need(plan: Plan) -> str:
     needed_gib = sum(space.taken_gib + space.growth_gib for space in spaces) / (1 - free)
     sentences = [f"The VMs need {storage_size(needed_gib)}, including growth and free space."]
     if guessed_volumes(plan):
-        place = "in Today" if plan.is_change else "under “Edit storage and volumes”"
+        place = "in Today" if plan.is_change else "on the plan's Storage page"
         sentences += [GUESSED_VOLUMES, f"Enter the real ones {place}."]
     else:
         sentences += [_describe_resiliency(plan), *_describe_spare(plan)]

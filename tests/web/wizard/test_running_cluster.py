@@ -8,6 +8,7 @@ from django.urls import reverse
 
 from planner.core.assumptions import assumed_places, confirm, is_assumed
 from planner.core.baseline import start_change
+from planner.core.guessed_hardware import guessed_volumes
 from planner.core.paths import with_value
 from planner.designer.planned_changes import replace_servers
 from planner.models import Guest, Plan as PlanRow
@@ -322,3 +323,12 @@ def test_volumes_and_addresses_that_nobody_entered_are_marked(web, store, is_gue
     assert ("The volumes are guesses" in storage.text) == is_guessed
     assert cluster_address.endswith("(assumed)") == is_guessed
     assert ("CSV" not in summary) == is_guessed
+    capacity = web.get(reverse("plan-capacity", args=[row.code]))
+    assert ("The volumes are guesses" in capacity.text) == is_guessed
+
+
+@pytest.mark.parametrize(("witness", "is_guessed"), [("disk", False), (None, True)])
+def test_witness_disk_is_a_guess_until_the_witness_is_answered(witness, is_guessed):
+    plan = running_cluster(witness=witness)
+
+    assert (plan.quorum.witness.volume in guessed_volumes(plan)) == is_guessed
