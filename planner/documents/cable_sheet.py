@@ -43,7 +43,6 @@ PORT_HEADS = (
     "Card",
     "Switch",
     "Switch port",
-    "Suggested port",
     "Networks",
     "Gbit/s",
 )
@@ -84,7 +83,7 @@ def cables(plan: Plan, pattern: str = DEFAULT_PATTERN) -> SheetLayout:
                 rows.append(row)
     return SheetLayout(
         name="Cables",
-        headers=(*PORT_HEADS, *CABLE_HEADS),
+        headers=(*PORT_HEADS, *CABLE_HEADS, "Suggested port"),
         keys=2,
         rows=tuple(rows),
         unlisted=tuple(unlisted_rows),
@@ -121,10 +120,10 @@ def _row(plan: Plan, port: CabledPort, cable: Cable, suggested_port: str | None)
         Cell(_rack_route(plan, port)),
         Cell(facts.card),
         *_other_end(plan, port),
-        Cell(suggested_port),
         Cell(facts.networks),
         Cell(port_speed(plan, port)),
         *_cable(plan, port, cable),
+        Cell(suggested_port),
     )
 
 
