@@ -7,6 +7,7 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.core.assumptions import assumed_places, confirm
+from planner.core.baseline import start_change
 from planner.core.paths import with_value
 from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import replace_array, replace_servers
@@ -223,3 +224,10 @@ def test_old_luns_are_deleted_only_on_an_array_that_stays():
     for plan, is_kept in ((beside(), True), (replace_array(beside()), False)):
         (step,) = (step for step in steps_of(plan) if step.key == "retire-hyper-v-hosts")
         assert any("old cluster's LUNs" in str(action) for action in step.body) is is_kept
+
+
+@pytest.mark.slow
+def test_findings_use_the_names_of_renumbered_nodes():
+    plan = with_value(start_change(running_cluster()), "nodes/*/processor/vendor", "amd")
+
+    assert "on HD-HV3 and HD-HV4 depend on LAN-A" in text_of(plan, "design")
