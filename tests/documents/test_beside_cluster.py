@@ -193,6 +193,7 @@ def test_kept_shares_serve_both_clusters():
     assert "HD-HV3$" in " ".join(steps["grant-node-access"].commands)
     for unwanted in ("New-SmbShare", "-IncludeStorage", "formats its LUNs", "both sets"):
         assert unwanted not in text
+    assert "can create shares" not in text
 
 
 def test_new_share_is_created_beside_a_kept_one():
