@@ -22,6 +22,11 @@ def rooms_of(plan: Plan) -> tuple[str, ...]:
     return names
 
 
+def site_noun(plan: Plan) -> str:
+    """Return what documents call one of the plan's sites."""
+    return "room" if rooms_of(plan) else "site"
+
+
 def room_routes(plan: Plan) -> list[SiteLink]:
     """Return the site links between the two rooms. Each is a separate cable route."""
     rooms = set(rooms_of(plan))

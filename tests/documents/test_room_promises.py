@@ -133,4 +133,4 @@ def test_proposal_sells_only_a_room_failure_that_is_survived(answers, is_sold):
 
     assert ("only unsaved work is lost" in summary) is is_sold
     assert ("Room 1 has failed" in summary) is is_sold
-    assert ("cut off each site" in text_of(*proposal["Project plan"])) is is_sold
+    assert ("cut off each room" in text_of(*proposal["Project plan"])) is is_sold

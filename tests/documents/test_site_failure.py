@@ -93,8 +93,8 @@ def test_proposal_says_whether_the_remaining_site_has_enough_capacity(policy, ex
 
     (chart,) = [each for each in blocks if isinstance(each, Figure)]
     assert expected in chart.caption
-    assert "Not all VMs fail over between sites automatically." in chart.caption
-    assert "One site down" not in chart.alt
+    assert "Not all VMs fail over between rooms automatically." in chart.caption
+    assert "One room down" not in chart.alt
 
 
 def test_build_step_names_the_preferred_site():

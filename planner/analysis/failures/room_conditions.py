@@ -6,7 +6,7 @@ from planner.analysis.failures.replicas import serving_arrays
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, gbps, ms
 from planner.core.plan import Plan
-from planner.core.rooms import mirror_array, primary_arrays, room_routes
+from planner.core.rooms import mirror_array, primary_arrays, room_routes, site_noun
 from planner.schema import SiteLink
 
 
@@ -24,19 +24,19 @@ def needs_mediator(plan: Plan) -> bool:
     return has_active_pair and spans_sites(plan)
 
 
-def survival_conditions(plan: Plan, place: str) -> Iterator[str]:
-    """Yield a clause for each condition of surviving the loss of a ``place``: "room" or "site"."""
+def survival_conditions(plan: Plan) -> Iterator[str]:
+    """Yield a clause for each condition of surviving the loss of a room or site."""
     yield from array_conditions(plan)
     if needs_mediator(plan):
-        yield f"the arrays' mediator runs outside both {place}s"
-    yield from network_conditions(plan, place)
+        yield f"the arrays' mediator runs outside both {site_noun(plan)}s"
+    yield from network_conditions(plan)
 
 
-def network_conditions(plan: Plan, place: str) -> Iterator[str]:
+def network_conditions(plan: Plan) -> Iterator[str]:
     """Yield the survival conditions that the client's own network has to meet."""
     if not spans_sites(plan):
         return
-    witness = plan.quorum.witness
+    witness, place = plan.quorum.witness, site_noun(plan)
     if witness.type == "cloud":
         yield f"each {place} has its own internet connection"
     elif witness.type == "file_share" and (witness.site or "").casefold() not in _node_sites(plan):

@@ -12,6 +12,7 @@ from planner.core.grouping import by_key
 from planner.core.hosted_arrays import hosted_arrays, physical_arrays
 from planner.core.paths import path
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.diagrams.cluster.model import (
     CLIENT_NETWORK,
     Cluster,
@@ -163,6 +164,7 @@ def _client_network(plan: Plan, site: str, options: DrawingOptions) -> Part:
 def _site_links(plan: Plan, damage: FailureOverlay) -> Iterator[Part]:
     """Yield the links between the sites that have nodes."""
     with_nodes = {node.site.casefold() for node in plan.nodes if node.site}
+    kind = f"{site_noun(plan).capitalize()} link"
     for link in plan.site_links:
         if not {(link.a or "").casefold(), (link.b or "").casefold()} <= with_nodes:
             continue
@@ -171,10 +173,10 @@ def _site_links(plan: Plan, damage: FailureOverlay) -> Iterator[Part]:
         has_parallel = sum({other.a, other.b} == {link.a, link.b} for other in plan.site_links) > 1
         title = link.name if has_parallel else f"{link.a} to {link.b}"
         if damage.loss and link.name.casefold() in damage.loss.broken.links:
-            yield Part(link_id, title, "Site link failed", "failed", component)
+            yield Part(link_id, title, f"{kind} failed", "failed", component)
             continue
         speed = gbps(link.bandwidth_mbps / 1000) if link.bandwidth_mbps else ""
         delay = "" if link.round_trip_ms is None else ms(link.round_trip_ms)
         yield Part(
-            link_id, title, SEPARATOR.join(filter(None, ("Site link", speed, delay))), "", component
+            link_id, title, SEPARATOR.join(filter(None, (kind, speed, delay))), "", component
         )

@@ -64,7 +64,7 @@ def room_proviso(plan: Plan) -> Iterator[str]:
 
 
 def _conditions(plan: Plan) -> list[str]:
-    clauses = [*route_conditions(plan), *survival_conditions(plan, "room")]
+    clauses = [*route_conditions(plan), *survival_conditions(plan)]
     if guessed_hardware(plan):
         clauses.append("the client's hardware is as the plan assumes")
     return clauses

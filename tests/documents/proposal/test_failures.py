@@ -28,7 +28,7 @@ def told(plan):
     """
     facts = Facts(plan, check(plan), date(2026, 12, 22), date(2027, 4, 2))
     return {
-        "maintenance" if "maintenance" in line.subjects else what_fails(line): (
+        "maintenance" if "maintenance" in line.subjects else what_fails(line, plan): (
             describe_user_impact(line.outcome, facts, at_worst=line.is_worst),
             describe_recovery(line, facts),
         )
@@ -89,8 +89,8 @@ def test_site_failure_is_promised_only_if_failover_is_known_to_be_automatic():
 
     automatic, not_set = told(plan), told(with_arrays(plan, automatic_failover=None))
 
-    assert automatic["one of the two sites"][1] == "usually within minutes"
-    assert not_set["one of the two sites"][1] == "to be confirmed"
+    assert automatic["one of the two rooms"][1] == "usually within minutes"
+    assert not_set["one of the two rooms"][1] == "to be confirmed"
 
 
 def test_failure_impact_is_open_question_for_incomplete_plan():
@@ -116,7 +116,9 @@ def test_server_failure_stops_everything_only_in_single_node_plan(count):
     names = {node.name for node in plan.nodes[:count]}
     fewer = replace(plan, nodes=tuple(node for node in plan.nodes if node.name in names))
 
-    assert ("all VMs stop" in told(fewer)["a server"][0]) is (count == 1)
+    impact, _ = told(fewer)["the server" if count == 1 else "a server"]
+
+    assert ("all VMs stop" in impact) is (count == 1)
 
 
 def test_vms_on_s2d_volumes_survive_external_array_failure():

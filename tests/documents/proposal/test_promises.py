@@ -78,7 +78,7 @@ def test_proposal_promises_only_states_that_the_cluster_survives(name):
         ("without taking VMs offline|VMs restart after a", nodes),
         (bar.format("Failure during maintenance"), pairs),
         ("even if a server fails while another", pairs),
-        (bar.format("One site down"), sites),
+        (bar.format("One (site|room) down"), sites),
     )
 
     for promise, cases in promises:
@@ -137,9 +137,11 @@ def test_chart_shows_a_lost_site_only_if_its_storage_fails_over(is_automatic):
 
     text = text_of(*sections(plan)[DESCRIPTIVE[2]])
 
-    assert bool(re.search(r"One site down: Memory \d+%, CPU \d+%\.", text)) is bool(is_automatic)
+    assert bool(re.search(r"One (site|room) down: Memory \d+%, CPU \d+%\.", text)) is bool(
+        is_automatic
+    )
     assert (
-        bool(re.search("fails? over (between sites )?automatically( if|[.])", text))
+        bool(re.search("fails? over (between (site|room)s )?automatically( if|[.])", text))
     ) is not bool(is_automatic)
 
 

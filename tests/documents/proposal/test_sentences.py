@@ -294,7 +294,7 @@ def test_site_and_array_failures_are_recovered_from_replica():
         re.search(rf"One of the two {kind}.*?(After failover to the replica|After repair)", found)[
             1
         ]
-        for kind in ("sites", "storage arrays")
+        for kind in ("rooms", "storage arrays")
     )
     assert room == storage == "After failover to the replica"
 

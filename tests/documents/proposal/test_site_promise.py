@@ -85,7 +85,7 @@ def test_complete_design_is_promised_with_mediator_if_it_needs_one(method, needs
 def test_promise_with_cloud_witness_requires_internet_at_each_site():
     plan = replace_at(stretched(), ("quorum", "witness"), Witness(type="cloud"))
 
-    assert "each site has its own internet connection" in text_of(*sections(plan)[""])
+    assert "each room has its own internet connection" in text_of(*sections(plan)[""])
 
 
 def test_recovery_by_stretched_cluster_is_not_met_without_replica():

@@ -100,8 +100,8 @@ def test_options_with_the_same_volumes_show_the_same_storage_size():
 def test_open_storage_failover_is_named_on_the_first_page_and_as_a_question():
     found = sections(with_arrays(example("fc-8node-2025"), automatic_failover=None))
 
-    assert "across two sites" in text_of(*found[""])
-    assert "from a site failure is still to be confirmed" in text_of(*found[""])
+    assert "across two rooms" in text_of(*found[""])
+    assert "from a room failure is still to be confirmed" in text_of(*found[""])
     assert "confirm that the storage fails over automatically if" in text_of(*found[RESILIENCE])
     assert "fail over to its replica" in text_of(*found["Project plan"])
 

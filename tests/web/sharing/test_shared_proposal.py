@@ -360,4 +360,4 @@ def test_two_rooms_are_pictured_after_the_loss_of_a_room(client, address, rows, 
 
     ((_, _, failure),) = page.context["content"].failed_clusters
     assert [part.kind for part in failure.parts] == ["site"]
-    assert "<h2>If a site is lost</h2>" in page.text
+    assert "<h2>If a room is lost</h2>" in page.text

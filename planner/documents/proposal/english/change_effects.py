@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator
 
 from planner.core.formatting import date
+from planner.core.rooms import site_noun
 from planner.documents.content.blocks import Heading, Table, TableCell, Tone
 from planner.documents.proposal.change_effects import (
     AFFECTED_BY,
@@ -36,8 +37,8 @@ EVENTS: dict[Subject, str] = {
     "maintenance": "A server fails during maintenance on another",
     "chassis": "A chassis fails",
     "rack": "A rack fails",
-    "site": "A site fails",
-    "line": "A site link fails",
+    "site": "A {site} fails",
+    "line": "A {site} link fails",
     "storage": "The entire storage fails",
 }
 IMPACTS: dict[Impact, tuple[str, Tone]] = {
@@ -62,7 +63,7 @@ def effects_table(facts: Facts) -> Table:
     """Return the first page's table: what changes and why, followed by what stays as it is."""
     changed, unchanged = [], []
     for subject, today, afterward in failure_changes(facts):
-        label = TableCell(EVENTS[subject], "strong")
+        label = TableCell(EVENTS[subject].format(site=site_noun(facts.plan)), "strong")
         # Work on the servers may help without ending the outage, or its effect may be unknown.
         has_work = not measures(facts.plan).keys().isdisjoint(AFFECTED_BY[subject])
         if today != afterward or (subject == "server" and has_work and not today.is_survived):

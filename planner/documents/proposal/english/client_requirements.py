@@ -50,15 +50,15 @@ def goals(proposal: Proposal) -> Iterator[Block]:
 
 
 def _site_goals(proposal: Proposal) -> Iterator[Goal]:
-    """Extend the standard failover objective to a site, if every option tests and survives that."""
+    """Extend the standard failover objective to a room, if every option tests and survives that."""
     clauses = {clause_of(goal.goal) for goal in proposal.offer.goals or ()}
     if Clause.FAILOVER in clauses and all(
         survives_either_room(facts) and "site" in choose_failover_tests(facts.plan).kinds
         for facts in proposal.facts.values()
     ):
         yield Goal(
-            goal="VMs restart after the loss of a site",
-            proof="We will cut off each site in turn in your presence.",
+            goal="VMs restart after the loss of a room",
+            proof="We will cut off each room in turn in your presence.",
         )
 
 
@@ -144,7 +144,7 @@ def _explain_failure(answered: AnsweredRequirement, failure: FailureResult, fact
         part = failure.parts[0]
         line = FailureLine((SUBJECTS[part.kind],), outcome, (part.last,))
         opening = "for example, if" if is_met else "if"
-        event = describe_failure(line, facts.servers)
+        event = describe_failure(line, facts)
         text = f"{opening} {event}, {describe_user_impact(outcome, facts)}"
     else:
         text = describe_user_impact(outcome, facts, at_worst=True)

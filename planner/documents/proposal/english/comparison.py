@@ -9,6 +9,7 @@ from planner.change_plan import change_plan
 from planner.core.formatting import and_list, format_rounded
 from planner.core.grouping import by_key
 from planner.core.labels import system_name
+from planner.core.rooms import site_noun
 from planner.documents.content.blocks import DASH, Block, Heading, Strong, Table, TableCell, Text
 from planner.documents.proposal.english.failure_table import LIMITS
 from planner.documents.proposal.english.failures import describe_line, describe_recovery
@@ -49,8 +50,8 @@ FAILURES = {
     "witness": "the witness (the cluster's tiebreaker) fails",
     "chassis": "a chassis fails",
     "rack": "a rack fails",
-    "site": "a site fails",
-    "line": "a link between the sites fails",
+    "site": "a {site} fails",
+    "line": "a link between the {site}s fails",
 }
 
 
@@ -158,10 +159,10 @@ def _failure_row(proposal: Proposal, subject: str) -> Row | None:
     lines = _lines_by_option(facts, subject)
     if not lines:
         return None
-    label = sentence(FAILURES[subject])
     # The wording varies with a cluster's size, as in "the other server" and "other servers".
     # Wording every outcome for the largest option leaves only the differences that users notice.
     largest = max((facts[key] for key in lines), key=lambda option: option.servers)
+    label = sentence(FAILURES[subject].format(site=site_noun(largest.plan)))
     impacts = {key: describe_line(line, largest) for key, line in lines.items()}
     descriptions = {
         (impacts[key], describe_recovery(line, facts[key]), _is_slower(facts[key], subject))

@@ -6,7 +6,7 @@ depends on values that the plan lacks.
 
 from planner.analysis.failures.effects import FAILOVER, OUTAGE, UNNOTICED
 from planner.analysis.failures.room_conditions import needs_mediator
-from planner.core.rooms import rooms_of
+from planner.core.rooms import rooms_of, site_noun
 from planner.core.vms import manually_started_vms
 from planner.documents.proposal.english.failures import (
     MOVES,
@@ -59,11 +59,12 @@ def if_site_fails(facts: Facts) -> str:
     outcome = site_failure(facts.plan) if len(facts.clusters) == 1 else None
     if outcome is None:
         return ""
+    place = site_noun(facts.plan)
     if outcome.is_open:
-        return " Automatic recovery from a site failure is still to be confirmed."
+        return f" Automatic recovery from a {place} failure is still to be confirmed."
     if not outcome.is_survived or outcome.stopped or outcome.cut_off:
-        return " A site failure can leave VMs unavailable."
-    survives = f"also survives the loss of an entire site{site_proviso(facts.plan)}"
+        return f" A {place} failure can leave VMs unavailable."
+    survives = f"also survives the loss of an entire {place}{site_proviso(facts.plan)}"
     if any(line.is_outgrown and "site" in line.subjects for line in facts.failures):
         return f" At today's load, the cluster {survives}."
     return f" The cluster {survives}."
@@ -88,9 +89,9 @@ def main_failure(facts: Facts) -> tuple[str, str]:
     """Return a heading and a text for the failure that the platform is bought to survive."""
     if not survives_either_room(facts):
         return "If a server fails", when_one_fails(facts)
-    return "If a site is lost", (
-        f"After a fire or power outage, the site's VMs restart at the other site, {SOON}. "
-        "Data is written to both sites synchronously, so only unsaved work is lost."
+    return "If a room is lost", (
+        f"After a fire or power outage, the room's VMs restart in the other room, {SOON}. "
+        "Data is written to both rooms synchronously, so only unsaved work is lost."
     )
 
 

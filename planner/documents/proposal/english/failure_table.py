@@ -1,6 +1,7 @@
 """The proposal section that lists the simulated failures."""
 
 from planner.core.formatting import and_list
+from planner.core.rooms import site_noun
 from planner.documents.content.blocks import Block, Heading, Table, TableCell, Text
 from planner.documents.proposal.english.failures import (
     describe_failure,
@@ -21,8 +22,8 @@ TESTED = {
     "power": "power",
     "controller": "storage controller",
     "server": "server",
-    "line": "site link",
-    "site": "site",
+    "line": "{site} link",
+    "site": "{site}",
     "witness": "witness",
 }
 
@@ -51,7 +52,7 @@ def _failure_table(facts: Facts) -> Table:
     )
     rows = tuple(
         (
-            TableCell(sentence(describe_failure(line, facts.servers)), "strong"),
+            TableCell(sentence(describe_failure(line, facts)), "strong"),
             TableCell(sentence(describe_line(line, facts)) + ("." if line.is_outgrown else "")),
             TableCell(sentence(describe_recovery(line, facts))),
         )
@@ -67,4 +68,5 @@ def promised_tests(facts: Facts) -> str:
     texts = [TESTED[subject] for subject in TESTED if subject in subjects & facts.tested]
     if not texts or facts.plan.is_existing:
         return ""
-    return f"Before go-live, we will test how the platform handles {and_list(texts)} failures."
+    kinds = and_list(texts).format(site=site_noun(facts.plan))
+    return f"Before go-live, we will test how the platform handles {kinds} failures."

@@ -7,7 +7,9 @@ are unavailable at today's load, and its ``left_out`` VMs do not fit after the p
 from collections.abc import Iterator
 
 from planner.analysis.placement.site_loss import site_losses
+from planner.core.rooms import site_noun
 from planner.documents.content.blocks import Block, Figure, Text
+from planner.documents.proposal.english.failures import location_name
 from planner.documents.proposal.english.words import growth, percent, storage_size
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import site_failure
@@ -20,7 +22,6 @@ from planner.documents.proposal.headroom import (
 from planner.documents.proposal.pictures import CapacityRow, ResourceBar, capacity_picture
 
 STATES = ("Normal operation", "One server down", "Failure during maintenance")
-SITE_DOWN = "One site down"
 
 
 def headroom(facts: Facts, accent: str) -> Iterator[Block]:
@@ -29,7 +30,7 @@ def headroom(facts: Facts, accent: str) -> Iterator[Block]:
         return
     rows = [_row(STATES[load.down], load, facts) for load in facts.loads]
     if load := load_after_site_loss(facts.plan):
-        rows.append(_row(SITE_DOWN, load, facts))
+        rows.append(_row(f"One {site_noun(facts.plan)} down", load, facts))
     added = (
         f"Growth of {percent(facts.growth_percent)}" if facts.growth_percent else "Planned growth"
     )
@@ -151,11 +152,12 @@ def _site_conclusion(facts: Facts) -> str:
     outcome = site_failure(facts.plan)
     if loss is None or outcome is None:
         return ""
-    opening = f"If site {loss.site} is lost, the remaining servers"
+    place = site_noun(facts.plan)
+    opening = f"If {location_name(place, loss.site)} is lost, the remaining servers"
     if loss.fits:
         has_site_bound_vms = any(site_loss.stranded for site_loss in site_losses(facts.plan))
-        vms = "the VMs that can run at either site" if has_site_bound_vms else "all VMs"
-        text = f"If a site is lost, the remaining servers have enough capacity for {vms}."
+        vms = f"the VMs that either {place} can run" if has_site_bound_vms else "all VMs"
+        text = f"If a {place} is lost, the remaining servers have enough capacity for {vms}."
     elif site_lacks_only_cpu(facts.plan):
         text = f"{opening} have enough memory for the VMs, but the VMs may run more slowly."
     elif loss.today.left_out:
@@ -167,11 +169,11 @@ def _site_conclusion(facts: Facts) -> str:
     if outcome.is_open:
         rows = [line for line in facts.failures if line.subjects == ("site",)]
         names = [name for line in rows if line.outcome.is_open for name in line.names]
-        site = f"site {names[0]}" if len(names) == 1 else "a site"
+        site = location_name(place, names[0]) if len(names) == 1 else f"a {place}"
         is_storage = outcome.depends_on == "automatic_failover"
         subject = "the storage fails" if is_storage else "the VMs fail"
         return f"{text} We have yet to confirm that {subject} over automatically if {site} is lost."
     stops_vms_that_would_fit = outcome.stopped > len(loss.today.left_out)
     if not outcome.is_survived or stops_vms_that_would_fit:
-        return f"{text} Not all VMs fail over between sites automatically."
+        return f"{text} Not all VMs fail over between {place}s automatically."
     return text

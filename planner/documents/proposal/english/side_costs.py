@@ -20,6 +20,7 @@ from planner.change_plan import change_plan
 from planner.core.formatting import and_list, pluralize
 from planner.core.guest_os import is_desktop, parse_guest_os
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.core.vms import vms_by_guest
 from planner.documents.proposal.english.recovery import external_recovery
 from planner.documents.proposal.english.site_conditions import join_conditions
@@ -215,7 +216,7 @@ def _site_link(plan: Plan) -> str:
     clusters = [cluster for cluster in cluster_plans(plan) if spans_sites(cluster)]
     if not clusters:
         return ""
-    text = "You will provide and pay for the network links between your sites"
+    text = f"You will provide and pay for the network links between your {site_noun(clusters[0])}s"
     routes = cables_by_route(clusters[0]) if len(clusters) == 1 else {}
     if not routes:
         return f"{text}."
@@ -225,9 +226,7 @@ def _site_link(plan: Plan) -> str:
 
 
 def _site_network(plan: Plan) -> str:
-    clauses = [
-        clause for cluster in cluster_plans(plan) for clause in network_conditions(cluster, "site")
-    ]
+    clauses = [clause for cluster in cluster_plans(plan) for clause in network_conditions(cluster)]
     return f"You will ensure that {join_conditions(clauses)}." if clauses else ""
 
 
@@ -273,12 +272,14 @@ def _witness_share(plan: Plan) -> str:
 
 
 def _mediator(plan: Plan) -> str:
-    if not any(needs_mediator(cluster) for cluster in cluster_plans(plan)):
+    cluster = next(filter(needs_mediator, cluster_plans(plan)), None)
+    if cluster is None:
         return ""
+    place = site_noun(cluster)
     return (
-        "You will provide a location outside both sites for the storage vendor's mediator "
-        "service, which decides which array stays online if a site fails. If the vendor supports "
-        "it, this can be in the cloud."
+        f"You will provide a location outside both {place}s for the storage vendor's mediator "
+        f"service, which decides which array stays online if a {place} fails. If the vendor "
+        "supports it, this can be in the cloud."
     )
 
 

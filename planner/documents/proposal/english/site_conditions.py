@@ -6,7 +6,7 @@ from planner.core.plan import Plan
 
 def site_proviso(*plans: Plan) -> str:
     """Return the conditions as a clause that starts with a comma, or "" if there are none."""
-    clauses = [clause for plan in plans for clause in survival_conditions(plan, "site")]
+    clauses = [clause for plan in plans for clause in survival_conditions(plan)]
     return f", provided that {join_conditions(clauses)}" if clauses else ""
 
 
