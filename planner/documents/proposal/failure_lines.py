@@ -8,6 +8,7 @@ from planner.analysis.failures.effects import (
     RANKS,
     UNNOTICED,
 )
+from planner.analysis.failures.replicas import serving_arrays
 from planner.analysis.placement.after_failure import place_after_failure
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.assumptions import assumed_places
@@ -15,6 +16,7 @@ from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import is_hosted
 from planner.core.plan import Plan
+from planner.core.rooms import room_routes
 from planner.documents.proposal.failures import (
     LOCATIONS,
     FailureCase,
@@ -23,6 +25,7 @@ from planner.documents.proposal.failures import (
     failure_cases,
     failure_in_maintenance,
     maintenance_outcomes,
+    room_split,
     without_ratio,
 )
 
@@ -84,9 +87,11 @@ def _have_different_kinds(outcomes: Iterable[Outcome]) -> bool:
 def _subject_lines(plan: Plan, subject: Subject, cases: list[FailureCase]) -> Iterator[FailureLine]:
     outcomes = {case.outcome for case in cases}
     worst = max(outcomes, key=lambda outcome: outcome.badness)
-    if subject == "line" and worst.effect == UNNOTICED:
+    if subject == "line" and (split := room_split(plan)):
+        yield from _room_link_lines(plan, worst, split)
+    elif subject == "line" and worst.effect == UNNOTICED:
         return
-    if subject == "storage":
+    elif subject == "storage":
         yield from _storage_lines(plan, cases)
     elif subject in LOCATIONS:
         yield from _location_lines(plan, subject, cases)
@@ -94,6 +99,15 @@ def _subject_lines(plan: Plan, subject: Subject, cases: list[FailureCase]) -> It
         yield _with_growth(
             plan, FailureLine((subject,), worst, is_worst=_have_different_kinds(outcomes)), cases
         )
+
+
+def _room_link_lines(plan: Plan, one_link: Outcome, split: FailureCase) -> Iterator[FailureLine]:
+    """Yield the rows for one link and for all links between two rooms, which may be the same."""
+    subjects: tuple[Subject, ...] = ("line", "split")
+    if len(room_routes(plan)) > 1:
+        yield FailureLine(("line",), one_link)
+        subjects = ("split",)
+    yield _with_growth(plan, FailureLine(subjects, split.outcome, is_worst=True), [split])
 
 
 def _with_growth(plan: Plan, line: FailureLine, cases: Sequence[FailureCase]) -> FailureLine:
@@ -115,12 +129,14 @@ def _storage_lines(plan: Plan, cases: list[FailureCase]) -> Iterator[FailureLine
     """Yield the failure table's row for the loss of a storage array.
 
     ``cases`` holds the simulated failure of each array. Arrays whose failure users would not
-    notice, such as idle replicas, are ignored.
+    notice, such as idle replicas, are ignored, unless a mirror hides the failure of every array.
     """
-    noticed_cases = [case for case in cases if case.outcome.effect != UNNOTICED]
-    if noticed_cases:
-        names = tuple(case.part.last for case in noticed_cases)
-        worst = max((case.outcome for case in noticed_cases), key=lambda outcome: outcome.badness)
+    listed_cases = [case for case in cases if case.outcome.effect != UNNOTICED]
+    if not listed_cases and any(len(serving_arrays(plan, name)) > 1 for name in plan.array_by_name):
+        listed_cases = cases
+    if listed_cases:
+        names = tuple(case.part.last for case in listed_cases)
+        worst = max((case.outcome for case in listed_cases), key=lambda outcome: outcome.badness)
         arrays = [plan.array_by_name[name.casefold()] for name in names]
         has_copy = all(array.replicates_to for array in arrays)
         line = FailureLine(("storage",), worst, names, len(cases), has_copy=has_copy)
@@ -128,7 +144,7 @@ def _storage_lines(plan: Plan, cases: list[FailureCase]) -> Iterator[FailureLine
             line = replace(line, storage="software")
         elif all(plan.type_of(array) == "smb" for array in arrays):
             line = replace(line, storage="file_server")
-        yield replace(line, is_worst=_have_different_kinds(case.outcome for case in noticed_cases))
+        yield replace(line, is_worst=_have_different_kinds(case.outcome for case in listed_cases))
 
 
 def _location_lines(

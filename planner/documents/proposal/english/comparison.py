@@ -52,6 +52,7 @@ FAILURES = {
     "rack": "a rack fails",
     "site": "a {site} fails",
     "line": "a link between the {site}s fails",
+    "split": "every link between the rooms fails",
 }
 
 
