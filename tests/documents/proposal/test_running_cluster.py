@@ -232,3 +232,15 @@ def test_returning_client_is_told_about_new_downtime_and_another_job():
     assert "proposes changes" in proposal_news(assessment, repair)[0]
     assert "The downtime has changed" in " ".join(proposal_news(repair, expansion))
     assert "downtime" not in " ".join(proposal_news(repair, repair))
+
+
+@pytest.mark.slow
+def test_options_with_the_same_findings_share_one_table():
+    plans = {"A": improved(), "B": improved(), "C": start_change(today())}
+
+    text = text_of(*sections(plans)["Proposed changes"])
+
+    assert re.findall(r"Technical findings in (options A and B|option .)", text) == [
+        "options A and B",
+        "option C",
+    ]

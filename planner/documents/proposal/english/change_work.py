@@ -5,10 +5,11 @@ from collections.abc import Iterator
 from planner.change_plan import ChangePlan, Task, change_plan
 from planner.change_plan.model import task_numbers
 from planner.core.formatting import and_list
+from planner.core.grouping import by_key
 from planner.core.name_ranges import name_ranges
 from planner.documents.content.blocks import Block, Callout, Heading, Table, TableCell, Text
 from planner.documents.proposal.english.change_effects import findings
-from planner.documents.proposal.english.words import sentence
+from planner.documents.proposal.english.words import options_named, sentence
 from planner.documents.proposal.proposal import Proposal
 
 MAX_VM_NAMES = 12  # names and ranges
@@ -17,14 +18,15 @@ MAX_VM_NAMES = 12  # names and ranges
 def proposed_changes(proposal: Proposal) -> Iterator[Block]:
     """Yield the findings and the tasks of each option that changes the running cluster."""
     offer = proposal.offer
-    for key in sorted(proposal.facts, key=lambda key: key != offer.best):
-        facts = proposal.facts[key]
-        if not facts.plan.is_change:
-            continue
+    keys = [key for key, facts in proposal.facts.items() if facts.plan.is_change]
+    keys.sort(key=lambda key: key != offer.best)
+    for table, alike in by_key((findings(proposal.facts[key]), key) for key in keys).items():
+        if table:
+            options = f" in {options_named(sorted(alike))}" if len(offer.keys) > 1 else ""
+            yield from (Text(f"Technical findings{options}", "heading"), table)
+    for key in keys:
         option = f" in option {key}" if len(offer.keys) > 1 else ""
-        if table := findings(facts):
-            yield from (Text(f"Technical findings{option}", "heading"), table)
-        work = change_plan(facts.plan)
+        work = change_plan(proposal.facts[key].plan)
         if work.tasks:
             yield Text(f"Work and downtime{option}", "heading")
             yield Text(" ".join(_introduction(work)))
