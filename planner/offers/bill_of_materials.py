@@ -74,7 +74,7 @@ DOMAIN_CONTROLLER = Material(
     "Domain controller",
     1,
     "Small server with a Windows Server license, unless the client has a spare host",
-    "The proposal does not include this server.",
+    "The proposal excludes this server unless you add a line item for it.",
     brief="Small licensed server, unless the client has a spare host",
 )
 
@@ -156,7 +156,7 @@ def _owned_line(plan: Plan, line: Material, part: Hardware) -> Material:
 
 
 def _upgrades(plan: Plan, parts: Sequence[Hardware]) -> Iterator[Material]:
-    """Yield what is added to the client's servers and arrays, apart from cards and drives."""
+    """Yield what is added to servers and arrays, apart from adapters and drives."""
     for part in parts:
         piece, device = part.piece, part.device
         is_upgrade = piece.kind == "upgrade" and piece.type in UPGRADE_REMARKS

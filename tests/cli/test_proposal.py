@@ -17,7 +17,7 @@ OTHERS = [
     {"group": group, "name": name, "unit_price_cents": 100, "quantity": {"A": count}}
     for group, name, count in (
         ("hardware", "Storage system HP P2000 G3 FC MSA, 3.1 TiB usable", 1),
-        ("hardware", "Switch HP ProCurve 2910al-24G, included", 1),
+        ("hardware", "Switch HP ProCurve 2910al-24G, included with cables", 1),
         ("hardware", "Switch HP ProCurve 1810G-8", 1),
         ("hardware", "Switch HP StorageWorks 8/8 SAN Switch", 1),
         ("licences", "Windows Server 2008 R2 Datacenter", 4),
@@ -178,7 +178,9 @@ def test_unpriced_hardware_leaves_total_incomplete(run, tmp_path):
     code, said = run(example("article-fc"), prices=[work])
 
     assert code == 0
-    assert said.splitlines() == [
+    *open_prices, remark = said.splitlines()
+    assert remark.startswith("The price excludes 11 cables.")
+    assert open_prices == [
         f"Pricing is incomplete. {name}: not priced."
         for name in (
             LINE["name"],

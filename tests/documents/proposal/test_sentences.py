@@ -306,7 +306,7 @@ def test_costlier_option_is_recommended_only_with_stated_reason():
     cheaper = tuple(replace(each, days={**each.days, "B": 1}) for each in offer.phases)
 
     found = text(plans, phases=cheaper)
-    (remark,) = remarks(offer, prepare(replace(offer, phases=cheaper), plans, INFO))
+    *_, remark = remarks(offer, prepare(replace(offer, phases=cheaper), plans, INFO))
 
     assert "We recommend" not in found
     assert "(recommended)" not in found
@@ -358,10 +358,11 @@ def test_start_date_before_offer_expiry_is_postponed_and_user_is_told_why():
 
     assert prepared.proposal.offer.start_on == "2027-01-25"
     assert [*remarks(offer, prepared)] == [
+        "The price excludes 40 cables. Add a line item for anything that you supply",
         (
             "The start date was moved to 25 January 2027 because the client has until 22 January "
             "2027 to decide"
-        )
+        ),
     ]
 
 

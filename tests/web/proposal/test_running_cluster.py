@@ -203,7 +203,7 @@ def test_purchases_without_a_price_line_are_pointed_out_before_sending(web, team
 
     for page in (create(web, today), web.get(reverse("plan-proposal-send", args=[today.code]))):
         assert "is not priced. Enter the memory of HD-HV2 in Today" in page.text
-        assert "Option B needs 7 cables, which the price excludes" in page.text
+        assert "excludes 7 cables" in page.text
         assert "Option A needs" not in page.text
 
 

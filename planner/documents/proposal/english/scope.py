@@ -17,7 +17,7 @@ from planner.documents.proposal.english.side_costs import (
     AZURE,
     CABLES,
     CABLING,
-    DOMAIN_CONTROLLER,
+    DOMAIN_CONTROLLER_SERVER,
     MIGRATION_STORAGE,
     NO_SERVICE,
     REPLICATION,
@@ -32,6 +32,7 @@ from planner.documents.proposal.english.side_costs import (
     migration_storage,
     replication_license,
 )
+from planner.documents.proposal.english.unpriced_parts import unpriced_parts
 from planner.documents.proposal.english.words import join_with_or, options_named, sentence
 from planner.documents.proposal.headroom import ClusterLoad, cluster_loads, storage_shortage
 from planner.offers.bill_of_materials import bill_of_materials
@@ -144,7 +145,20 @@ def _side_cost_note(cost: SideCost, offer: Offer, plans: Mapping[str, Plan]) -> 
     return for_options(text, list(unpriced), offer)
 
 
-def unpriced_cables(offer: Offer, key: str, plan: Plan) -> int:
+def unpriced_purchases(offer: Offer, key: str, plan: Plan) -> Iterator[str]:
+    """Name everything on an option's order list that its price leaves out."""
+    if cable_exclusion(plan) and (cables := _unpriced_cables(offer, key, plan)):
+        yield pluralize(cables, "cable")
+    if replication_license(plan) and not _is_priced(offer, REPLICATION, key):
+        yield "the array replication license"
+    if added_domain_controller(plan) and not _is_priced(offer, DOMAIN_CONTROLLER_SERVER, key):
+        yield "a server for the domain controller"
+    if migration_storage(plan) and not _is_priced(offer, MIGRATION_STORAGE, key):
+        yield "additional storage for the migration"
+    yield from unpriced_parts(offer, key, plan)
+
+
+def _unpriced_cables(offer: Offer, key: str, plan: Plan) -> int:
     """Return the number of cables that an option needs, or 0 if a price line covers them."""
     if _is_priced(offer, CABLING, key):
         return 0
@@ -153,7 +167,7 @@ def unpriced_cables(offer: Offer, key: str, plan: Plan) -> int:
 
 def _cable_counts(plans: Mapping[str, Plan], offer: Offer) -> str:
     """Return a remark on the number of cables in the bills of materials of ``plans``."""
-    counts = {key: unpriced_cables(offer, key, plan) for key, plan in plans.items()}
+    counts = {key: _unpriced_cables(offer, key, plan) for key, plan in plans.items()}
     if not all(counts.values()):  # Without a number, the remark only names the options.
         return for_options("", list(plans), offer)
     is_same_for_all_options = len(counts) == len(offer.keys) and len(set(counts.values())) == 1
@@ -287,11 +301,15 @@ def _price_notes(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
     keys = options_without(REPLICATION, replication_license)
     if keys and not any(mentions(REPLICATION, text) for text in own_texts(promises)):
         yield for_options("Any license for storage replication costs extra.", keys, offer)
-    if keys := options_without(DOMAIN_CONTROLLER, added_domain_controller):
+    if keys := options_without(DOMAIN_CONTROLLER_SERVER, added_domain_controller):
         text = "You also need a server for a domain controller, which is not included."
         yield for_options(text, keys, offer)
     if keys := options_without(MIGRATION_STORAGE, migration_storage):
         yield for_options("Additional storage for the migration costs extra.", keys, offer)
+    parts = ((and_list(unpriced_parts(offer, key, plan)), key) for key, plan in plans.items())
+    for names, keys in by_key(parts).items():
+        if names:
+            yield for_options(f"Any {names} that the design needs cost extra.", keys, offer)
     if keys := options_without(AZURE, azure_assumption):
         prefix = f"with {options_named(keys)}, " if len(keys) < len(offer.keys) else ""
         yield sentence(f"{prefix}you also need an Azure subscription, which is billed separately.")

@@ -53,6 +53,7 @@ MIGRATION_STORAGE = (
     r"(temporary|additional|loan) (storage|capacity|array)|expansion (shelf|enclosure)"
 )
 DOMAIN_CONTROLLER = r"domain controller"
+DOMAIN_CONTROLLER_SERVER = NO_SERVICE + DOMAIN_CONTROLLER
 REPLICATION = (
     r"^(?!services: |.*(backup|veeam|zerto))(?=.*(licen[sc]e|includ))"
     r".*(replication|mirroring|metro ?cluster|peer persistence)"
@@ -185,7 +186,7 @@ def _directory(plan: Plan) -> str:
 
 def _domain_controller(plan: Plan) -> str:
     text = "Supply and setup of a domain controller outside the cluster"
-    return text if _needs_outside_controller(plan) else added_domain_controller(plan)
+    return text if _needs_outside_controller(plan) else ""
 
 
 def _disaster_recovery(plan: Plan) -> str:
@@ -316,6 +317,7 @@ SIDE_COSTS = (
         is_assumption=True,
     ),
     SideCost(DOMAIN_CONTROLLER, _domain_controller),
+    SideCost(DOMAIN_CONTROLLER_SERVER, added_domain_controller),
     SideCost(r"disaster recovery", _disaster_recovery),
     SideCost(r"power (circuit|feed)", _power, is_assumption=True),
     SideCost(BACKUP_SETUP, _backups, is_assumption=True),
