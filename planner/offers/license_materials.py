@@ -10,7 +10,6 @@ from planner.core.formatting import (
     number,
     pluralize,
 )
-from planner.core.guessed_hardware import owns_servers
 from planner.core.labels import version_name
 from planner.core.plan import VERSIONS, Plan
 from planner.offers.licenses import (
@@ -18,6 +17,7 @@ from planner.offers.licenses import (
     DESKTOPS,
     is_pack,
     license_pieces,
+    may_be_licensed,
     single_licenses,
 )
 from planner.offers.materials import (
@@ -71,14 +71,17 @@ def _license_line(plan: Plan, piece: Piece, count: int) -> Material:
     remark += downgrade + _reuse_remark(plan)
     if not is_pack(piece):
         remark += " Current versions are licensed per core, so request a per-core quote."
-    return Material("Licenses", item, count, specification, remark.strip(), piece=piece)
+    brief = f"{specification}, unless already licensed" if may_be_licensed(plan) else ""
+    return Material(
+        "Licenses", item, count, specification, remark.strip(), piece=piece, brief=brief
+    )
 
 
 def _reuse_remark(plan: Plan) -> str:
     if any(isinstance(device, Node) for device in retired_devices(plan)):
         return " Deduct any licenses that can move from a retired server. OEM licenses cannot."
-    if owns_servers(plan) and not plan.is_change:
-        return " Order them only for servers that are not licensed for this version yet."
+    if may_be_licensed(plan):
+        return " Deduct any licenses for this version and edition that the client already has."
     return ""
 
 

@@ -12,6 +12,7 @@ from planner.core.added_parts import differs
 from planner.core.baseline import existing_device
 from planner.core.caching import once_per_plan
 from planner.core.formatting import pluralize
+from planner.core.guessed_hardware import owns_servers
 from planner.core.ownership import added_processors, can_be_today, with_ownership
 from planner.core.plan import Plan, at_least
 from planner.core.vms import vms_by_guest
@@ -68,6 +69,11 @@ def single_licenses(plan: Plan) -> Mapping[Piece, int]:
     if vms > 0:  # licensed per user or device, which a plan does not count
         counts[Piece(kind="licences", model=DESKTOPS, inside=(pluralize(vms, "VM"),))] = 1
     return +counts
+
+
+def may_be_licensed(plan: Plan) -> bool:
+    """Return whether licenses are counted for servers that may already have them."""
+    return owns_servers(plan) and not plan.is_change
 
 
 def _licensed_cluster(plan: Plan) -> Plan | None:

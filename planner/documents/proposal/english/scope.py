@@ -37,6 +37,7 @@ from planner.documents.proposal.english.words import join_with_or, options_named
 from planner.documents.proposal.headroom import ClusterLoad, cluster_loads, storage_shortage
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.clauses import Clause
+from planner.offers.licenses import is_pack, may_be_licensed
 from planner.offers.phases import are_changes, is_assessment
 from planner.offers.schema import OWN_TERMS, Offer, Price
 from planner.offers.stored_texts import clause_of, own_texts
@@ -45,6 +46,10 @@ from planner.offers.tailoring import Tailoring
 MORE_STORAGE = (
     "The storage volumes will need to be expanded, and the price covers only the storage listed "
     "in this proposal."
+)
+UNLICENSED = (
+    "The servers that you provide are not yet licensed for this version and edition of Windows "
+    "Server. If they are, tell us before you order so that we can deduct those licenses."
 )
 # Standard exclusions, and the price lines that would contradict them.
 CONTRADICTED_BY: dict[Clause | None, str] = {
@@ -195,6 +200,15 @@ def _assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
             yield from _sizing_assumptions(offer, plans)
         else:
             yield text
+    keys = [key for key, plan in plans.items() if any(map(may_be_licensed, cluster_plans(plan)))]
+    if keys := [key for key in keys if _charges_for_all_packs(offer, key)]:
+        yield for_options(UNLICENSED, keys, offer)
+
+
+def _charges_for_all_packs(offer: Offer, key: str) -> bool:
+    lines = (line for line in offer.prices or () if line.quantity.get(key))
+    packs = [line for line in lines if line.piece and is_pack(line.piece)]
+    return bool(packs) and not any(line.owned or line.unit_price_cents == 0 for line in packs)
 
 
 def _sizing_assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
