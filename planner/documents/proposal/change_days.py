@@ -49,9 +49,9 @@ def suggested_days(phase: Phase, plan: Plan) -> float | None:
     preparation = sum(task.minutes for task in tasks if task.kind == "prepare")
     match clause_of(phase.name) or clause_of(phase.result):
         case Clause.PREPARATION | Clause.PREPARED:
-            return _days(preparation)
+            return as_days(preparation)
         case Clause.IMPLEMENTATION | Clause.CHANGED:
-            return _days(change_plan(plan).minutes - preparation)
+            return as_days(change_plan(plan).minutes - preparation)
         case Clause.HANDOVER | Clause.HANDED_OVER:
             return HANDOVER_DAYS
     return None
@@ -65,5 +65,5 @@ def _with_suggested_days(phase: Phase, plans: Mapping[str, Plan]) -> Phase:
     return replace(phase, days=days, source=CHANGE_PLAN)
 
 
-def _days(minutes: int) -> float:
+def as_days(minutes: float) -> float:
     return math.ceil(minutes / MINUTES_PER_HALF_DAY) / 2

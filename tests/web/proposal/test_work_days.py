@@ -1,5 +1,6 @@
 """Tests that no work is sold by accident with missing days, or with those of another job."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -100,3 +101,15 @@ def test_new_cluster_with_a_migration_phase_passes_on_only_its_other_days(team, 
     inherited = days_by_phase(new_offer(team=team, plans={"A": NEW}))
 
     assert (inherited.get("Build and test"), inherited.get("Deployment")) == (2, None)
+
+
+@pytest.mark.slow
+def test_days_for_a_new_cluster_are_suggested_but_not_sold_until_entered(web, team, alice):
+    row = create_plan(team=team, plan=example("two-rooms-2025"), by=alice)
+    offer = read_offer(create_first_offer(row=row, by=alice))
+    url = reverse("plan-proposal", args=[row.code])
+
+    page = web.post(url, form_data(web.get(url)) | {"days-0-A": "3"}, follow=True)
+
+    assert re.findall(r"Rough estimate: (\S+)\sdays", page.text) == ["7.5", "2.5", "0.5"]
+    assert days_by_phase(offer) == {}
