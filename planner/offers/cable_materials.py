@@ -1,12 +1,11 @@
 """The cables in a bill of materials."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from planner.analysis.connections.cable_counts import (
     CableKind,
-    Medium,
     Purpose,
     cable_counts,
     cable_kinds,
@@ -14,12 +13,7 @@ from planner.analysis.connections.cable_counts import (
 from planner.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
 from planner.analysis.connections.cables import device_at_other_end
 from planner.analysis.connections.direct_cables import direct_partners
-from planner.analysis.connections.joining_links import joining_links
-from planner.analysis.connections.port_speeds import BMC_GBPS, port_speed, switch_speed
-from planner.analysis.connections.switch_networks import (
-    lacks_link,
-    switches_by_network,
-)
+from planner.analysis.connections.port_speeds import BMC_GBPS, port_speed
 from planner.core.formatting import NARROW, WRITE_IN, gbps, number
 from planner.core.grouping import by_key, common
 from planner.core.hosted_arrays import physical_arrays
@@ -27,14 +21,13 @@ from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
 from planner.offers.connectors import OPEN_CONNECTOR, cable_type
 from planner.offers.materials import OWNED, Material, join_details, not_set
+from planner.offers.omitted_links import CABLES_PER_LINK, omitted_links
 from planner.offers.owned_cables import is_owned_cable, owned_cables
 from planner.offers.switch_materials import (
     MEDIA,
-    switches_in_split_fabrics,
     switches_without_uplink,
 )
 
-CABLES_PER_LINK = 2
 ROUTES: dict[Purpose, str] = {
     "node": "from a server to a switch",
     "array": "from the storage to a switch",
@@ -110,7 +103,7 @@ def _omitted_cables(plan: Plan) -> Iterator[Material]:
             plan, CableKind("array", None), _CableOrder(), None, "Order one cable per storage port."
         )
     remark = "The quantity assumes two cables per link."
-    for kind, links in _omitted_links(plan).items():
+    for kind, links in Counter(omitted_links(plan).values()).items():
         order = _CableOrder(kind.speed_gbps, joins_new_devices=not _owned_switches(plan))
         yield _cable(plan, kind, order, CABLES_PER_LINK * links, remark)
     if switches := switches_without_uplink(plan) - _owned_switches(plan):
@@ -129,35 +122,6 @@ def _omitted_cables(plan: Plan) -> Iterator[Material]:
 
 def _owned_switches(plan: Plan) -> set[str]:
     return {switch.name for switch in plan.switches if switch.owned}
-
-
-def _omitted_links(plan: Plan) -> Counter[CableKind]:
-    """Count the links that would join the switches of each network and of each SAN fabric."""
-    owned_switches = _owned_switches(plan)
-    kind_by_pair = {}
-    for medium, names in _switches_to_join(plan):
-        for pair, purpose in joining_links(plan, names):
-            if not owned_switches.issuperset(pair):
-                kind_by_pair[pair] = CableKind(purpose, medium, switch_speed(plan, pair))
-    return Counter(kind_by_pair[pair] for pair in sorted(kind_by_pair))
-
-
-def _switches_to_join(plan: Plan) -> Iterator[tuple[Medium, Iterable[str]]]:
-    """Yield the medium and the names of each set of switches that lacks links."""
-    unlinked_sets = {
-        switches_by_network(plan)[network.name]
-        for network in plan.networks
-        if lacks_link(plan, network)
-    }
-    for names in unlinked_sets:
-        is_part_of_larger_set = any(names < other for other in unlinked_sets)
-        if not is_part_of_larger_set:
-            yield "ethernet", names
-    split_names = switches_in_split_fabrics(plan)
-    switches = (switch for switch in plan.switches if switch.name in split_names)
-    fabrics = by_key(((switch.fabric or "").casefold(), switch.name) for switch in switches)
-    for members in fabrics.values():
-        yield "fibre_channel", members
 
 
 def _cable(

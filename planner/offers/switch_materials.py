@@ -1,5 +1,6 @@
 """The switches in a bill of materials."""
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
@@ -14,18 +15,15 @@ from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import (
     frame_bytes,
     lacking_uplink,
-    lacks_link,
-    linked_groups,
     needs_flow_control,
     switch_mtu,
-    switches_by_network,
 )
 from planner.core.formatting import NARROW, and_list, gbps, number, pluralize
-from planner.core.grouping import by_key
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.plan import Plan
 from planner.offers.connectors import RJ45, connector, port_type
 from planner.offers.materials import Material, join_details
+from planner.offers.omitted_links import CABLES_PER_LINK, omitted_links
 from planner.offers.pieces import priced_ports
 from planner.offers.schema import Piece
 from planner.schema import Switch
@@ -53,8 +51,6 @@ def switch_line(plan: Plan, piece: Piece, switch: Switch | None) -> Material:
         return Material("Switches", item, None, remark=remark, piece=piece)
     specification = join_details(switch.model, *_switch_details(plan, piece, switch))
     uncounted_uses = []
-    if switch.name in _switches_without_link(plan) | switches_in_split_fabrics(plan):
-        uncounted_uses.append("links to other switches")
     if switch.name in switches_without_uplink(plan):
         uncounted_uses.append("uplinks")
     uncounted_uses += _unconnected_storage(plan, switch)
@@ -78,7 +74,10 @@ def owned_switch_line(plan: Plan, line: Material, switch: Switch) -> Material:
 
 
 def _switch_details(plan: Plan, piece: Piece, switch: Switch) -> Iterator[str]:
-    counts = switch_port_counts(plan, switch)
+    counts = Counter(switch_port_counts(plan, switch))
+    for pair, kind in omitted_links(plan).items():
+        if switch.name in pair:
+            counts[CableKind(kind.purpose, None)] += CABLES_PER_LINK
     if counts:
         yield _describe_ports(counts, piece)
         if not switch.owned:
@@ -149,26 +148,6 @@ def _has_mixed_speeds(kinds: Iterable[CableKind]) -> bool:
     """Return whether servers and storage connect to a switch at more than one speed."""
     device_cables = (kind for kind in kinds if kind.purpose in ("node", "array"))
     return len({kind.speed_gbps for kind in device_cables if kind.speed_gbps}) > 1
-
-
-def _switches_without_link(plan: Plan) -> set[str]:
-    unlinked_networks = (network for network in plan.networks if lacks_link(plan, network))
-    return {
-        name for network in unlinked_networks for name in switches_by_network(plan)[network.name]
-    }
-
-
-def switches_in_split_fabrics(plan: Plan) -> set[str]:
-    """Return the switches of each SAN fabric that the plan's links do not hold together."""
-    fabrics = by_key(
-        (switch.fabric.casefold(), switch.name) for switch in plan.switches if switch.fabric
-    )
-    split_names: set[str] = set()
-    for names in fabrics.values():
-        reachable_from_first = linked_groups(plan)[names[0]]
-        if any(name not in reachable_from_first for name in names):
-            split_names.update(names)
-    return split_names
 
 
 def switches_without_uplink(plan: Plan) -> set[str]:

@@ -199,3 +199,11 @@ def test_card_for_an_owned_server_is_ordered_with_the_ports_that_are_priced():
     assert "2 ports" in card.piece.inside
     assert "2 ports" in card.specification
     assert "NIC1" in card.remark
+
+
+def test_switch_has_ports_for_the_link_cables_that_are_ordered():
+    lines = bill_of_materials(example("fc-8node-2025"))
+
+    (switch,) = (line for line in lines if line.item == "Fibre Channel switch")
+    assert "at least 8 ports" in switch.specification
+    assert "2 for links between sites" in switch.specification
