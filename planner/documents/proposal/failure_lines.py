@@ -26,6 +26,7 @@ from planner.documents.proposal.failures import (
     failure_in_maintenance,
     maintenance_outcomes,
     room_split,
+    unless_guessed,
     without_ratio,
 )
 
@@ -105,7 +106,7 @@ def _room_link_lines(plan: Plan, one_link: Outcome, split: FailureCase) -> Itera
     """Yield the rows for one link and for all links between two rooms, which may be the same."""
     subjects: tuple[Subject, ...] = ("line", "split")
     if len(room_routes(plan)) > 1:
-        yield FailureLine(("line",), one_link)
+        yield FailureLine(("line",), unless_guessed(plan, "switch", one_link))
         subjects = ("split",)
     yield _with_growth(plan, FailureLine(subjects, split.outcome, is_worst=True), [split])
 
@@ -133,7 +134,11 @@ def _storage_lines(plan: Plan, cases: list[FailureCase]) -> Iterator[FailureLine
     """
     listed_cases = [case for case in cases if case.outcome.effect != UNNOTICED]
     if not listed_cases and any(len(serving_arrays(plan, name)) > 1 for name in plan.array_by_name):
-        listed_cases = cases
+        # Reaching the mirror takes the same hardware as reaching a second controller.
+        listed_cases = [
+            replace(case, outcome=unless_guessed(plan, "controller", case.outcome))
+            for case in cases
+        ]
     if listed_cases:
         names = tuple(case.part.last for case in listed_cases)
         worst = max((case.outcome for case in listed_cases), key=lambda outcome: outcome.badness)

@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.paths import replace_at
+from planner.sizing import quick_start
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import first_table
@@ -62,3 +63,10 @@ def test_takeover_is_not_promised_without_a_complete_automatic_mirror(plan):
 
 def test_mirror_is_not_presented_as_more_capacity():
     assert "capacities do not add up" in text_of(*sections(ROOMS)["Proposed solution"])
+
+
+def test_nothing_is_promised_for_hardware_that_is_only_guessed():
+    rows = failure_rows(quick_start({"rooms": 2, "owned": "servers, storage, switches"}))
+
+    for failure in (ONE_LINK, ALL_LINKS, "One of the two storage arrays fails"):
+        assert rows[failure][1] == "To be confirmed"
