@@ -322,7 +322,7 @@ SIDE_COSTS = (
     SideCost(r"power (circuit|feed)", _power, is_assumption=True),
     SideCost(BACKUP_SETUP, _backups, is_assumption=True),
     SideCost(
-        r"(site|WAN) (link|connection)|dark fib|links? between",
+        r"(site|room|WAN) (link|connection)|dark fib|links? between",
         _site_link,
         is_assumption=True,
         is_per_option=True,
