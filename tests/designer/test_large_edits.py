@@ -9,6 +9,7 @@ from planner.designer import followed
 from planner.designer.design import as_entered, design
 from planner.designer.stages.vms import vm_row
 from planner.documents.proposal import failures
+from planner.documents.proposal.failure_lines import failure_lines
 from planner.offers import licenses
 from planner.sizing import quick_start
 
@@ -43,7 +44,7 @@ def test_open_questions_do_not_simulate_pairs_of_nodes():
     with patch.object(failures, "maintenance_pairs", wraps=failures.maintenance_pairs) as pairs:
         failures.open_places(plan)
         assert not pairs.called
-        failures.failure_lines(plan)
+        failure_lines(plan)
         assert pairs.called
 
 
