@@ -56,7 +56,12 @@ def instructions(plan):
 def components_in(plan, test):
     """Return the components that the boxes of a failure test tell the tester to take down."""
     same_kind = [part for part in components_of(plan) if part.kind == test.fails.kind]
-    named = [e for e in same_kind if {" ".join(e.names), components_text([e])} & {*test.trials}]
+    trials = {trial.lower() for trial in test.trials}
+    if len(plan.storage.arrays) == 1:  # the labels of its controllers do not name it
+        trials |= {f"{trial} on {plan.storage.arrays[0].name.lower()}" for trial in trials}
+    named = [
+        e for e in same_kind if {" ".join(e.names).lower(), components_text([e]).lower()} & trials
+    ]
     if test.fails.kind in ("nic", "hba", "node"):
         assert len(named) == len(test.trials) > 0
     return [test.fails, *named]
@@ -169,7 +174,7 @@ def test_site_link_test_expects_majority_side_to_keep_running():
 def test_failure_with_an_unknown_result_is_not_tested():
     plan = with_arrays(example("fc-8node-2025"), automatic_failover=None)
 
-    assert not any("site link A-B" in each.trials for each in choose_failover_tests(plan).tests)
+    assert not any("Site link A-B" in each.trials for each in choose_failover_tests(plan).tests)
     assert any("site link A-B" in each and "depends" in each for each in untested_failures(plan))
 
 

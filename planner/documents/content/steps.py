@@ -13,7 +13,8 @@ MAX_UNBROKEN_LINES = 20  # a longer step may continue on the next page
 MAX_UNBROKEN_COMMANDS = 40  # lines; a longer block would leave most of a page empty
 LABEL_CHARACTERS, SHORT_COMMAND = 18, 58  # what fits in a label, and beside a wide one
 BOX_CHARACTERS, ROW_CHARACTERS = 3, 22  # the width of a checkbox, and the room beside a check
-MAX_COLUMN_BOXES, BOX_LABEL_PT = 8, 115  # what fits in the last column of the table of tests
+MAX_COLUMN_BOXES, BOX_LABEL_PT = 6, 65  # what fits in the last column of the table of tests
+MAX_COLUMN_CHARACTERS = 300  # of a test's actions, which is about eight lines
 BOX_FACE = Face("cell", 8.5)
 # Splits code into ordinary text and <blanks> to fill in. Angle brackets in quotes are ordinary.
 QUOTED_OR_BLANK = re.compile(r"""('[^']*'|"[^"]*"|[^<'"]+)+|(?P<blank><[^<>]*>)|.""")
@@ -155,6 +156,11 @@ class StepBlock:
         return sum(BOX_CHARACTERS + len(checkbox.text) for checkbox in self.boxes) <= ROW_CHARACTERS
 
     @property
+    def actions_fit_column(self) -> bool:
+        """Return whether a test's actions fit beside its result, rather than above it."""
+        return len(prose(self.body)) <= MAX_COLUMN_CHARACTERS
+
+    @property
     def boxes_fit_column(self) -> bool:
         """Return whether a test's boxes fit beside its result, rather than below the row."""
         are_short = all(width_of(box.text, BOX_FACE) <= BOX_LABEL_PT for box in self.boxes)
@@ -189,6 +195,6 @@ class AcceptanceTable:
     """The acceptance tests, one in each row. ``columns`` has the headers and widths in percent."""
 
     template: ClassVar[str] = "documents/_tests.html"
-    columns: ClassVar = (("Test", 6), ("Do this", 40), ("Expect", 28), ("Passed", 26))
+    columns: ClassVar = (("Test", 6), ("Do this", 42), ("Expect", 36), ("Passed", 16))
 
     tests: tuple[StepBlock, ...]

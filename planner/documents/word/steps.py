@@ -65,11 +65,7 @@ def write_step(lines: Lines, container: BlockContainer, block: StepBlock, width:
     paragraphs = [title]
     for part in block.parts:
         if isinstance(part, Actions):
-            for number, text in enumerate(part.texts, part.start):
-                is_numbered = number != UNNUMBERED
-                line = lines.add(container, "Step", f"{number}.\t{text}" if is_numbered else text)
-                paragraphs.append(line)
-                _set_hanging_indent(line, NUMBER_MM if is_numbered else 0)
+            paragraphs += _actions(lines, container, "Step", part)
         elif isinstance(part, Checklist):
             write_table(lines, container, _as_table(part), width)
         elif isinstance(part, Caution):
@@ -82,6 +78,18 @@ def write_step(lines: Lines, container: BlockContainer, block: StepBlock, width:
         paragraphs += _check(lines, container, block)
     for line in paragraphs[:-1]:
         line.paragraph_format.keep_with_next = True
+
+
+def _actions(
+    lines: Lines, container: BlockContainer, style: str, actions: Actions
+) -> list[Paragraph]:
+    paragraphs = []
+    for number, text in enumerate(actions.texts, actions.start):
+        is_numbered = number != UNNUMBERED
+        line = lines.add(container, style, f"{number}.\t{text}" if is_numbered else text)
+        _set_hanging_indent(line, NUMBER_MM if is_numbered else 0)
+        paragraphs.append(line)
+    return paragraphs
 
 
 def _as_table(checklist: Checklist) -> Table:
@@ -148,7 +156,9 @@ def write_tests(
     for row, test in zip(rows, block.tests, strict=True):
         keep_whole(row)
         number, action, result, boxes = row.cells
-        for cell in (number, action, result, boxes):
+        if not test.boxes_fit_column:
+            result = boxes = result.merge(boxes)
+        for cell in dict.fromkeys((number, action, result, boxes)):
             paint(cell, bottom=(HAIR, 4), right_mm=0 if cell is boxes else None)
         lines.add(number, "Dense Cell", test.number, strong=True)
         _write_test_action(lines, action, test)
@@ -161,7 +171,7 @@ def _write_test_action(lines: Lines, cell: BlockContainer, test: StepBlock) -> N
     lines.add(cell, "Dense Cell", test.title, strong=True)
     for part in test.parts:
         if isinstance(part, Actions):
-            lines.add(cell, "Dense Cell", "\n".join(part.texts))
+            _actions(lines, cell, "Dense Cell", part)
         elif isinstance(part, Commands):
             _add_code(lines.line(cell, "Dense Cell"), "\n".join(part.lines))
         else:
