@@ -126,11 +126,11 @@ def test_quorum_is_forced_only_after_ruling_out_a_second_partition(plan, force):
 
 
 def test_drive_and_site_procedures_appear_only_where_they_apply():
-    events = {"Shutting down the cluster", "Replacing a drive", "Recovering a failed site"}
+    events = {"Shutting down the cluster", "Replacing a drive", "Recovering a failed room"}
 
     pool, stretched = (procedures_of(each) for each in (example("s2d-4node-2022"), ACTIVE_ACTIVE))
 
-    assert events - pool.keys() == {"Recovering a failed site"}
+    assert events - pool.keys() == {"Recovering a failed room"}
     assert events - stretched.keys() == {"Replacing a drive"}
 
 

@@ -91,7 +91,7 @@ def test_replica_is_promoted_only_if_its_source_is_down():
     plan = with_standby_array()
 
     assert is_in_order(procedure(plan, "Loss of an array"), "really down", "make it writable")
-    assert "If the surviving array took over" in procedure(plan, "Recovering a failed site")
+    assert "If the surviving array took over" in procedure(plan, "Recovering a failed room")
 
 
 def test_no_paths_are_expected_to_an_array_that_presents_no_luns():

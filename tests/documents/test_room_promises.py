@@ -94,7 +94,7 @@ def test_both_arrays_need_the_same_registrations():
 def test_node_count_is_explained_by_the_loss_of_a_site():
     text = text_of(*blocks_of(rooms(nodes=4), "design"))
 
-    assert "after the loss of a site must run all VMs" in text
+    assert "after the loss of a room must run all VMs" in text
     assert "fewer nodes" not in text
 
 
@@ -115,7 +115,7 @@ def test_takeover_is_forced_only_after_the_other_array_is_off():
     text = printed("handover")
 
     assert text.index("other array is off") < text.index("force the takeover")
-    assert "spare capacity even with one site down" in text
+    assert "spare capacity even with one room down" in text
 
 
 @pytest.mark.parametrize(

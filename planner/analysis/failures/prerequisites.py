@@ -31,6 +31,7 @@ from planner.core.guessed_hardware import guessed_hardware
 from planner.core.hosted_arrays import host_of, is_hosted
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.core.standby import standby_ports
 from planner.schema import StorageArray
 
@@ -114,7 +115,7 @@ def _outside_networks(plan: Plan) -> Iterator[str]:
         yield f"{_list_names(core)} {are}, so no uplink is needed"
     yield "The client's network beyond the cluster's switches has no single point of failure"
     if spans_sites(plan):
-        yield _as_statement(services_condition(plan, "site"))
+        yield _as_statement(services_condition(plan, site_noun(plan)))
 
 
 def _fabrics(plan: Plan) -> Iterator[str]:
@@ -202,7 +203,8 @@ def _power(plan: Plan) -> Iterator[str]:
 def _witness(plan: Plan) -> Iterator[str]:
     witness = plan.quorum.witness
     if witness.type == "cloud" and spans_sites(plan):
-        yield "Each site reaches the cloud witness through its own internet connection"
+        place = site_noun(plan)
+        yield f"Each {place} reaches the cloud witness through its own internet connection"
     elif witness.type in ("file_share", "usb") and not witness.on_cluster:
         server = (witness.path or "").lstrip("\\").partition("\\")[0].casefold()
         short_name = server.partition(".")[0]

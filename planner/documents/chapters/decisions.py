@@ -20,6 +20,7 @@ from planner.core.hosted_arrays import hosted_arrays, physical_arrays
 from planner.core.labels import system_name, version_name
 from planner.core.lifecycle import SUPPORT, SupportDates, versions_after
 from planner.core.plan import Plan, at_least
+from planner.core.rooms import site_noun
 from planner.documents.build_steps.plan_terms import uses_storage_replica
 from planner.documents.chapters.network_decisions import Decision, network_decisions
 from planner.documents.chapters.resilience import (
@@ -125,7 +126,8 @@ def _describe_spare_nodes(plan: Plan) -> Iterator[str]:
     growth = " and still cover the planned growth" if any(plan.capacity.growth) else ""
     losses = site_losses(plan)
     if plan.vms and losses and not any(loss.grown.left_out or loss.stranded for loss in losses):
-        yield f"The nodes that remain after the loss of a site must run all VMs{growth}."
+        place = site_noun(plan)
+        yield f"The nodes that remain after the loss of a {place} must run all VMs{growth}."
         return
     yield f"{capitalize(in_words(remaining_count, 'node'))} can run all VMs{growth} (N+{spares})."
     if (
@@ -307,8 +309,8 @@ def _quorum(plan: Plan) -> Iterator[Decision]:
     is_at_separate_site = site and len(node_sites) > 1 and site.casefold() not in node_sites
     if kind == "file_share" and is_at_separate_site:
         reasons.append(
-            f"The witness is at a separate site ({site}), so it stays available if one of the "
-            "cluster's sites fails."
+            f"The witness is in a separate location ({site}), so it stays available if one of the "
+            f"cluster's {site_noun(plan)}s fails."
         )
     if kind == "cloud":
         reasons.append("A cloud witness needs no hardware, but the nodes need internet access.")
@@ -341,8 +343,9 @@ def _sites(plan: Plan) -> Iterator[Decision]:
     sites = by_key((node.site, node.name) for node in plan.nodes if node.site)
     if len(sites) < 2:
         return
+    place = site_noun(plan)
     decision = and_list(
-        f"{in_words(len(names), 'node')} at {site}" for site, names in sites.items()
+        f"{in_words(len(names), 'node')} in {site}" for site, names in sites.items()
     )
     impacts = by_key(
         (simulate_failure(plan, [Component("site", (site,))]).label, site) for site in sites
@@ -353,15 +356,15 @@ def _sites(plan: Plan) -> Iterator[Decision]:
     links = [row for row in single_failures(plan, "link") if row.loss.label == OUTAGE]
     reasons += [f"A failure of site link {row.parts[0].last} can cause an outage." for row in links]
     if any(loss.today.left_out for loss in site_losses(plan)):
-        reasons.append("There is not enough capacity after the loss of a site (see Sizing).")
+        reasons.append(f"There is not enough capacity after the loss of a {place} (see Sizing).")
     elif any(not loss.fits for loss in site_losses(plan)):
-        reasons.append("The growth reserve does not fit after the loss of a site (see Sizing).")
+        reasons.append(f"The growth reserve does not fit after the loss of a {place} (see Sizing).")
     has_pool = plan.has_storage("storage_spaces_direct")
     can_prefer_site = at_least(plan.oldest_version, "2016") and not has_pool
     if can_prefer_site and (preferred := preferred_site(plan)):
         why = "" if preferred.reason == TIE else f" because {preferred.reason}"
         reasons.append(f"{preferred.name} is the preferred site{why}.")
-    yield Decision("Sites", capitalize(decision), reasons)
+    yield Decision(capitalize(f"{place}s"), capitalize(decision), reasons)
 
 
 def workgroup_limit(plan: Plan) -> Iterator[str]:

@@ -10,6 +10,7 @@ from planner.core.formatting import and_list
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.documents.acceptance.conditions import (
     has_pool,
     other_nodes,
@@ -163,7 +164,7 @@ def _site_losses(plan: Plan) -> Iterator[Duty]:
     facts = ("REC-22",) if runs_at_least(plan, "2016") else ()
     for procedure, names in sites_by_procedure.items():
         site_names = " or ".join(with_kind("site", name) for name in names)
-        occasion = "Loss of a site" if names == sites else f"Loss of {site_names}"
+        occasion = f"Loss of a {site_noun(plan)}" if names == sites else f"Loss of {site_names}"
         yield Duty(occasion, (procedure, *_after_site_loss(plan)), facts)
     yield _site_return(plan)
 
@@ -177,8 +178,8 @@ def _site_loss_procedure(plan: Plan, site: str) -> str:
         ) + _manual_takeover(plan, site)
     if not loss.keeps_quorum:
         return (
-            "The cluster can lose quorum and stop. If it does, make sure that the failed site "
-            "stays offline before you force quorum on a remaining node."
+            "The cluster can lose quorum and stop. If it does, make sure that the failed "
+            f"{site_noun(plan)} stays offline before you force quorum on a remaining node."
         )
     if loss.volumes_lost:
         takeover = _manual_takeover(plan, site)
@@ -205,7 +206,8 @@ def _after_site_loss(plan: Plan) -> Iterator[str]:
         )
     is_automatic = plan.operations.updating == "cluster_aware" and runs_at_least(plan, "2012")
     updates = "Cluster-Aware Updating" if is_automatic else "updates"
-    yield f"Suspend {updates} until the site is back, and verify that backups still run."
+    place = site_noun(plan)
+    yield f"Suspend {updates} until the {place} is back, and verify that backups still run."
 
 
 def _manual_takeover(plan: Plan, site: str) -> str:
@@ -214,7 +216,7 @@ def _manual_takeover(plan: Plan, site: str) -> str:
         array for array in plan.storage.arrays if (array.site or "").casefold() == site.casefold()
     ]
     if any(array in copying_arrays(plan) and not array.automatic_failover for array in site_arrays):
-        return " If the site will not be back soon, follow “Loss of an array”."
+        return f" If the {site_noun(plan)} will not be back soon, follow “Loss of an array”."
     if any(array in storage_replica_sources(plan) for array in site_arrays):
         return (
             " If the site will not be back soon, keep it offline, and follow Microsoft's Storage "
@@ -237,8 +239,8 @@ def _site_return(plan: Plan) -> Duty:
     elif copying_arrays(plan):
         warning = (
             "If the surviving array took over any volumes, verify that they replicate to the "
-            "recovered site before you start the nodes. Do not reverse the replication of any "
-            "other volume."
+            f"recovered {site_noun(plan)} before you start the nodes. Do not reverse the "
+            "replication of any other volume."
         )
     if any(array.replicates_to for array in plan.storage.arrays):
         signs.append("replication is back in sync")
@@ -249,10 +251,10 @@ def _site_return(plan: Plan) -> Duty:
             "failed over, move it to a node at its original site."
         )
     return Duty(
-        "Recovering a failed site",
+        f"Recovering a failed {site_noun(plan)}",
         (
             Caution(warning) if warning else "",
-            f"Power on the site's {devices} and then its nodes.",
+            f"Power on the {site_noun(plan)}'s {devices} and then its nodes.",
             f"Wait until {and_list(signs)} before you move VMs back.{failback}",
         ),
     )

@@ -8,6 +8,7 @@ from planner.core.formatting import and_list
 from planner.core.host_ports import is_direct
 from planner.core.hosted_arrays import hosted_arrays, physical_arrays
 from planner.core.plan import VERSIONS, Plan
+from planner.core.rooms import site_noun
 from planner.core.vms import disks_by_format
 from planner.documents.acceptance.conditions import (
     has_cache_drives,
@@ -157,7 +158,7 @@ def _everyday_changes(plan: Plan) -> Iterator[Duty]:
     if not runs_at_least(plan, "2012"):
         advice += " The space is not freed until the VM is shut down or saved."
     yield Duty("Backup", advice, ("VM-12",))
-    reserve = " even with one site down" if spans_sites(plan) else ""
+    reserve = f" even with one {site_noun(plan)} down" if spans_sites(plan) else ""
     yield Duty(
         "Adding a VM",
         f"If the cluster has spare capacity{reserve}, create a clustered VM with a unique name "

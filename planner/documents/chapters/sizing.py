@@ -27,6 +27,7 @@ from planner.core.formatting import gib, number, pluralize
 from planner.core.grouping import by_key
 from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.core.unread_nodes import unread_nodes
 from planner.documents.chapters.resilience import (
     capitalize,
@@ -397,7 +398,7 @@ def _sites(plan: Plan) -> Iterator[Block]:
         label = f"Available if {' or '.join(sites)} fails"
         lines += [available._replace(label=label), required, headroom]
     if sentences:
-        yield Text("Loss of a site", "heading")
+        yield Text(f"Loss of a {site_noun(plan)}", "heading")
         yield Text(" ".join(sentences))
     if lines:
         yield _table("", lines)

@@ -83,7 +83,7 @@ def test_quorum_is_forced_with_the_documented_parameter():
 @pytest.mark.parametrize("automatic", [None, False])
 def test_recovered_array_is_isolated_before_it_is_powered_on(automatic):
     procedures = {each.occasion: each.work for each in disasters(two_sites(automatic=automatic))}
-    work = procedures["Recovering a failed site"]
+    work = procedures["Recovering a failed room"]
 
     assert work.index("block") < work.index("Power on")
 
@@ -99,7 +99,7 @@ def test_replication_steps_allow_for_an_open_failover_mode():
 def test_acceptance_tests_of_a_stretched_cluster_warn_that_vms_follow_their_csv():
     plan = two_sites()
 
-    assert "site that owns its CSV" in " ".join(texts_of(acceptance_tests(plan, check(plan), INFO)))
+    assert "room that owns its CSV" in " ".join(texts_of(acceptance_tests(plan, check(plan), INFO)))
 
 
 def test_untested_site_failures_are_named():
