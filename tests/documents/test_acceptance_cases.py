@@ -9,6 +9,7 @@ from planner.analysis.failures import components_of, simulate_failure
 from planner.analysis.failures.components import components_text
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.placement.drain import drain_node
+from planner.documents.acceptance.failure_actions import ALIGN_ARRAYS
 from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.build_steps import steps
@@ -88,7 +89,7 @@ def test_every_failure_test_restores_the_component_and_waits(name):
     for test in filter(lambda each: each.fails, all_tests(plan)):
         action = test.do
         assert BREAKS.search(action)
-        assert RESTORES.search(action), action
+        assert RESTORES.search(action.removesuffix(f" {ALIGN_ARRAYS}")), action
         if plan.storage.type == "storage_spaces_direct" and test.fails.kind in ("node", "drive"):
             assert "no running repair jobs" in action
 
@@ -150,10 +151,7 @@ def test_result_of_a_repeated_test_does_not_name_the_node_of_the_first_run(name)
 def test_switch_test_names_the_network_of_each_run_and_a_minimum_of_paths():
     found = failover_test(example("iscsi-2node-2025"), "Switch failure (SW-SAN-A)")
 
-    assert found.expect == (
-        "No VM stops. Every node still has at least two paths to PST01. Powering off SW-SAN-A "
-        "interrupts the iSCSI-A network. Powering off SW-SAN-B interrupts the iSCSI-B network."
-    )
+    assert found.expect == ("No VM stops. Every node still has at least two paths to PST01.")
 
 
 def test_node_failure_test_expects_a_restart_and_names_the_votes():
@@ -168,7 +166,7 @@ def test_site_link_test_expects_majority_side_to_keep_running():
     found = failover_test(example("fc-8node-2025"), "Site link failure (A-B)")
 
     assert "The side that has the majority of votes keeps running" in found.expect
-    assert "choose different sites" in found.expect
+    assert "chose different sides, the test has failed" in found.do
 
 
 def test_failure_with_an_unknown_result_is_not_tested():

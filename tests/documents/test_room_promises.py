@@ -101,7 +101,7 @@ def test_node_count_is_explained_by_the_loss_of_a_site():
 def test_site_test_is_abrupt_and_includes_the_clients_network():
     test = acceptance_tests(rooms())["fail-site:room 1"]
 
-    assert "cut the power to SAN01" in test.do
+    assert "all at once. Include SAN01" in test.do
     assert "routers, internet connection" in test.do
     assert "A user's computer" in test.expect
 

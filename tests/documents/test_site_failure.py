@@ -38,7 +38,7 @@ def test_only_the_site_whose_loss_is_survived_is_tested_and_then_restored():
 
     fail, restore = test.do.split("Check the result")
     assert test.key == "fail-site:west"
-    assert "cut the power to WEST-HV1" in fail
+    assert "Cut the power to WEST-HV1" in fail
     assert restore.index("DX-West") < restore.index("WEST-HV1") < restore.index("back in sync")
     assert "The test VM restarts on another node" in test.expect
     assert "site East" in next(each for each in untested_failures(plan) if "Do not test" in each)

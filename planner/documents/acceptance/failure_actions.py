@@ -11,6 +11,7 @@ from planner.analysis.failures.phrases import names_text
 from planner.core.formatting import and_list
 from planner.core.name_ranges import list_items
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.documents.acceptance.conditions import (
     POOL_IS_REPAIRED,
     has_cache_drives,
@@ -23,7 +24,11 @@ from planner.documents.acceptance.expected_results import (
     cuts_csvs_off_from_domain,
     lost_paths,
 )
-from planner.documents.build_steps.plan_terms import cluster_manager, uses_storage_replica
+from planner.documents.build_steps.plan_terms import (
+    cluster_manager,
+    copying_arrays,
+    uses_storage_replica,
+)
 from planner.documents.content.steps import Caution, Instruction
 from planner.schema import Node, StorageArray, Switch
 
@@ -58,6 +63,24 @@ SWITCH_PRECAUTIONS = Caution(
     "Save each switch's configuration before it loses power. If other systems use the switches, "
     "arrange a maintenance window."
 )
+ALIGN_ARRAYS = (
+    "If the arrays and the cluster chose different sides, the test has failed. Once they have "
+    "recovered, align the arrays' preferred side with the cluster's preferred site, and repeat it."
+)
+
+
+def failure_actions(impact: Impact) -> Iterator[Instruction]:
+    """Yield a test's warnings, and the actions that cause the failure and undo it."""
+    plan = impact.plan
+    (part,) = impact.parts
+    yield from _precautions(impact)
+    if part.kind == "site":
+        yield from _fail_site(plan, part.last)
+    else:
+        yield _how_to_fail(impact)
+    yield _how_to_restore(impact)
+    if impact.state.by_chance and any(array.automatic_failover for array in copying_arrays(plan)):
+        yield ALIGN_ARRAYS
 
 
 def failure_title(parts: Sequence[Component]) -> str:
@@ -69,7 +92,7 @@ def failure_title(parts: Sequence[Component]) -> str:
     return TITLES[kind]
 
 
-def precautions(impact: Impact) -> Iterator[Caution]:
+def _precautions(impact: Impact) -> Iterator[Caution]:
     plan = impact.plan
     (part,) = impact.parts
     if part.kind == "drive":
@@ -78,7 +101,9 @@ def precautions(impact: Impact) -> Iterator[Caution]:
             "drive."
         )
     if part.kind == "site":
-        yield Caution("Schedule a window for all users of the site's network or storage.")
+        yield Caution(
+            f"Schedule a window for all users of the {site_noun(plan)}'s network or storage."
+        )
     if part.kind == "site" or impact.state.broken.switches:
         yield SWITCH_PRECAUTIONS
     if part.kind == "feed":
@@ -104,7 +129,7 @@ def is_active_standby_controller(impact: Impact) -> bool:
     return impact.parts[0].kind == "controller" and bool(impact.paused or impact.without_standby)
 
 
-def how_to_fail(impact: Impact) -> str:
+def _how_to_fail(impact: Impact) -> str:
     """Return the instruction that causes a failure."""
     plan = impact.plan
     (part,) = impact.parts
@@ -117,8 +142,6 @@ def how_to_fail(impact: Impact) -> str:
     if part.kind == "switch":
         is_stacked = len(stack_members(plan, part.last)) > 1
         return "Power off the whole stack." if is_stacked else "Power off the switch."
-    if part.kind == "site":
-        return _fail_site(plan, part.last)
     if is_active_standby_controller(impact):
         role = "active" if impact.paused else "on standby"  # a takeover swaps the roles
         name = f"whichever controller is currently {role}"
@@ -145,25 +168,23 @@ def drive_text(plan: Plan, part: Component) -> str:
     return "a capacity drive" if has_cache_drives(plan) else "a drive"
 
 
-def _fail_site(plan: Plan, site: str) -> str:
-    devices = and_list(list_items(_names_at_site(site, (*plan.nodes, *plan.switches))))
-    text = (
-        f"With the test VM running at {with_kind('site', site)}, cut the power to {devices} "
-        "all at once."
-    )
+def _fail_site(plan: Plan, site: str) -> Iterator[str]:
+    yield f"Move the test VM to a node in {with_kind(site_noun(plan), site)}."
+    devices = _names_at_site(site, (*plan.nodes, *plan.switches))
+    text = f"Cut the power to {and_list(list_items(devices))} all at once."
     if arrays := _names_at_site(site, plan.storage.arrays):
         text += (
-            f" At the same time, cut the power to {names_text(arrays)}, or unplug all data and "
-            "management cables if the vendor does not allow that. An orderly shutdown would not "
-            "test the takeover."
+            f" Include {names_text(arrays)} if the vendor allows that, or else unplug all data and "
+            "management cables there. An orderly shutdown would not test the takeover."
         )
-    return (
-        f"{text} Have the client disconnect the site's core switches, routers, internet "
-        "connection, DNS servers and any domain controllers at that moment too."
+    yield text
+    yield (
+        f"At the same moment, have the client disconnect the {site_noun(plan)}'s core switches, "
+        "routers, internet connection, DNS servers and any domain controllers."
     )
 
 
-def how_to_restore(impact: Impact) -> str:
+def _how_to_restore(impact: Impact) -> str:
     """Return the instruction that undoes a failure and waits until the cluster is healthy."""
     signs = [*_signs_of_cluster_recovery(impact), *_signs_of_storage_recovery(impact)]
     text = f"Check the result, then {_repair_action(impact)}. Wait until {and_list(signs)}."
@@ -176,7 +197,7 @@ def routine_instructions(impact: Impact) -> Iterator[Instruction]:
     """Yield those of a test's instructions that ``failure_routine`` and the warning cover."""
     yield SWITCH_PRECAUTIONS
     if impact.parts[0].kind != "site" and not _may_move_csvs(impact):
-        yield how_to_restore(impact)
+        yield _how_to_restore(impact)
 
 
 def failure_routine(plan: Plan) -> str:

@@ -8,6 +8,7 @@ from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.core.rooms import mirror_array, room_routes
 from planner.documents.acceptance.conditions import storage_is_repaired
+from planner.documents.acceptance.failure_actions import ALIGN_ARRAYS
 from planner.documents.acceptance.model import AcceptanceTest
 from planner.documents.acceptance.test_cases import FAILURE_FACTS, choose_failover_tests
 from planner.documents.content.steps import Caution
@@ -25,10 +26,7 @@ def lost_contact_tests(plan: Plan) -> Iterator[AcceptanceTest]:
     expect = "One room keeps quorum, and the test VM runs or restarts there."
     if mirror_array(plan):
         signs.append("replication is back in sync")
-        expect += (
-            " The array in that room serves the volumes. If the other array does, align the "
-            "arrays' preferred side with the cluster's preferred site, and repeat the test."
-        )
+        expect += " The array in that room serves the volumes."
     yield AcceptanceTest(
         key="fail-all-routes",
         title="Loss of contact between the rooms",
@@ -37,6 +35,7 @@ def lost_contact_tests(plan: Plan) -> Iterator[AcceptanceTest]:
             f"Disconnect {and_list(routes)} at the same time, along with any path between the "
             "rooms through the client's network.",
             f"Check the result, then reconnect everything. Wait until {and_list(signs)}.",
+            *((ALIGN_ARRAYS,) if mirror_array(plan) else ()),
         ),
         expect=expect,
         facts=FAILURE_FACTS,
