@@ -2,11 +2,12 @@
 
 from collections.abc import Collection, Iterator
 
-from planner.core.formatting import and_list, number
+from planner.core.formatting import and_list
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.name_resolution import dns_servers
 from planner.core.plan import Plan
-from planner.documents.build_steps.plan_terms import BLOCK, hbas_for, is_rolling_upgrade
+from planner.documents.build_steps.plan_terms import hbas_for, is_rolling_upgrade
+from planner.documents.build_steps.storage_data import luns_by_id
 from planner.documents.chapters import storage
 from planner.documents.chapters.configuration import (
     Header,
@@ -14,7 +15,6 @@ from planner.documents.chapters.configuration import (
     even_parts,
     rows_table,
     settings_table,
-    size_text,
     tidy,
 )
 from planner.documents.chapters.nodes import address_tables
@@ -70,19 +70,11 @@ def _has_storage_sheet(plan: Plan) -> bool:
 
 
 def _luns(plan: Plan) -> tuple[Table, ...]:
-    rows = (
-        (
-            volume.name,
-            volume.array if len(plan.storage.arrays) > 1 else "",
-            number(volume.lun_id),
-            size_text(plan, volume.size_gib),
-        )
-        for volume in plan.volumes_on(*BLOCK)
-    )
+    rows = (storage.lun_row(plan, volume) for volume in luns_by_id(plan))
     wwpns = " and any planned WWPNs" if plan.has_storage("fibre_channel") else ""
     reference = f"The storage team's sheet has the serial numbers{wwpns}."
     note = reference if _has_storage_sheet(plan) else ""
-    return rows_table("LUNs", ("Name", "Array", "LUN ID", "Size"), rows, note=note)
+    return rows_table("LUNs", storage.LUN_HEADERS, rows, note=note)
 
 
 def _found_on_site(plan: Plan) -> Iterator[Table]:
