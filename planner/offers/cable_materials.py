@@ -13,6 +13,7 @@ from planner.analysis.connections.cable_counts import (
 from planner.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
 from planner.analysis.connections.cables import device_at_other_end
 from planner.analysis.connections.direct_cables import direct_partners
+from planner.analysis.connections.joining_links import CABLES_PER_LINK
 from planner.analysis.connections.port_speeds import BMC_GBPS, port_speed
 from planner.core.formatting import NARROW, WRITE_IN, gbps, number
 from planner.core.grouping import by_key, common
@@ -21,7 +22,7 @@ from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
 from planner.offers.connectors import OPEN_CONNECTOR, cable_type
 from planner.offers.materials import OWNED, Material, join_details, not_set
-from planner.offers.omitted_links import CABLES_PER_LINK, omitted_links
+from planner.offers.omitted_links import omitted_links
 from planner.offers.owned_cables import is_owned_cable, owned_cables
 from planner.offers.switch_materials import (
     MEDIA,

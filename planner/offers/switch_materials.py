@@ -10,6 +10,7 @@ from planner.analysis.connections.cable_counts import (
     cable_counts,
     switch_port_counts,
 )
+from planner.analysis.connections.joining_links import CABLES_PER_LINK
 from planner.analysis.connections.port_overlap import port_overlap
 from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import (
@@ -23,7 +24,7 @@ from planner.core.hosted_arrays import physical_arrays
 from planner.core.plan import Plan
 from planner.offers.connectors import RJ45, connector, port_type
 from planner.offers.materials import Material, join_details
-from planner.offers.omitted_links import CABLES_PER_LINK, omitted_links
+from planner.offers.omitted_links import omitted_links
 from planner.offers.pieces import priced_ports
 from planner.offers.schema import Piece
 from planner.schema import Switch

@@ -8,6 +8,23 @@ from planner.analysis.connections.switch_networks import linked_groups
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 
+CABLES_PER_LINK = 2
+
+
+def split_fabrics(plan: Plan) -> Iterator[list[str]]:
+    """Yield the switches of each SAN fabric that the plan's links do not hold together."""
+    fabrics = by_key(
+        (switch.fabric.casefold(), switch.name) for switch in plan.switches if switch.fabric
+    )
+    for names in fabrics.values():
+        if len({linked_groups(plan)[name] for name in names}) > 1:
+            yield names
+
+
+def omitted_fabric_links(plan: Plan) -> list[tuple[str, str]]:
+    """Return the pairs of switches that must be linked to complete their fabrics."""
+    return [pair for names in split_fabrics(plan) for pair, _ in joining_links(plan, names)]
+
 
 def joining_links(plan: Plan, names: Iterable[str]) -> Iterator[tuple[tuple[str, str], Purpose]]:
     """Yield the pairs of switches to link, first within each site and then between the sites.

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Literal
 
+from planner.analysis.connections.joining_links import split_fabrics
 from planner.analysis.connections.storage_paths import direct_cable, paths, stack_of, storage_ports
 from planner.analysis.connections.switch_networks import (
     core_switches,
     lacking_uplink,
     lacks_link,
-    linked_groups,
     switches_by_network,
 )
 from planner.analysis.failures.cluster_state import is_routed
@@ -26,7 +26,6 @@ from planner.analysis.fault_domains import fault_domains, pool_domains
 from planner.analysis.quorum.sites import site_topology
 from planner.core.caching import once_per_plan
 from planner.core.formatting import and_list
-from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_hardware
 from planner.core.hosted_arrays import host_of, is_hosted
 from planner.core.name_ranges import natural_sorted
@@ -119,13 +118,9 @@ def _outside_networks(plan: Plan) -> Iterator[str]:
 
 
 def _fabrics(plan: Plan) -> Iterator[str]:
-    by_fabric = by_key(
-        (switch.fabric.casefold(), switch) for switch in plan.switches if switch.fabric
-    )
-    for switches in by_fabric.values():
-        if len({linked_groups(plan)[switch.name] for switch in switches}) > 1:
-            names = _list_names(switch.name for switch in switches)
-            yield f"Inter-switch links join {names} into fabric {switches[0].fabric}"
+    for names in split_fabrics(plan):
+        fabric = plan.switch_by_name[names[0].casefold()].fabric
+        yield f"Inter-switch links join {_list_names(names)} into fabric {fabric}"
 
 
 def _array(plan: Plan, array: StorageArray) -> Iterator[str]:

@@ -5,8 +5,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from planner.analysis.connections.cabled_ports import cabled_ports
+from planner.analysis.connections.joining_links import CABLES_PER_LINK, omitted_fabric_links
 from planner.analysis.connections.port_numbers import SwitchPort, ports_by_switch
-from planner.analysis.connections.port_speeds import port_speed
+from planner.analysis.connections.port_speeds import port_speed, switch_speed
 from planner.core.formatting import WRITE_IN, number
 from planner.core.grouping import by_key
 from planner.core.name_ranges import name_ranges, natural_sorted
@@ -66,6 +67,8 @@ def port_tables(plan: Plan, *, fibre_channel: bool = False) -> Iterator[Block]:
         notes.append(ORDER_NOTE)
     if any(port.is_suggested for port in all_ports):
         notes.append(SUGGESTION_NOTE)
+    if fibre_channel:
+        yield Text("Fibre Channel switch ports", "heading")
     yield panels or _combined_table(plan, switches, " ".join(notes))
     if panels and notes:
         yield Text(" ".join(notes), "small")
@@ -122,17 +125,34 @@ def _rows(
             name = f"node {end.name}" if isinstance(end.device, Node) else end.device.name
         return name, _settings(plan, port)
 
+    is_fabric = any(
+        other.name == switch and other.kind == "fibre_channel" for other in plan.switches
+    )
     rows = []
     for (_, settings), group in by_key((row_key(port), port) for port in ports).items():
         numbers = ", ".join(name_ranges(port.number or "Stack" for port in group))
         rows.append(
             (
                 TableCell(f"{numbers}*" if settings.is_suggested else numbers, "strong"),
-                TableCell(_far_ends(switch, group), swatch=settings.swatch),
+                TableCell(
+                    _far_ends(switch, group), swatch="storage" if is_fabric else settings.swatch
+                ),
                 *map(TableCell, (settings.speed, settings.untagged, settings.tagged)),
             )
         )
-    return tuple(rows)
+    return (*rows, *_omitted_link_rows(plan, switch))
+
+
+def _omitted_link_rows(plan: Plan, switch: str) -> Iterator[tuple[TableCell, ...]]:
+    """Yield the links that a fabric needs and the plan omits, with blanks for their ports."""
+    for first, second in omitted_fabric_links(plan):
+        if switch in (first, second):
+            speed = switch_speed(plan, (first, second))
+            yield (
+                TableCell(", ".join([WRITE_IN] * CABLES_PER_LINK), "strong"),
+                TableCell(second if switch == first else first, swatch="storage"),
+                *map(TableCell, (number(speed) if speed else WRITE_IN, "", "")),
+            )
 
 
 def _settings(plan: Plan, port: SwitchPort) -> _Settings:
