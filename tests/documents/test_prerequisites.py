@@ -145,7 +145,7 @@ def test_iscsi_prerequisites_list_target_initiators_and_luns():
         "Flow control (802.3x) is on for all iSCSI ports, unless the array's vendor specifies "
         "otherwise",
         "The LUNs are provisioned, and no host outside this cluster can access them",
-        "A storage administrator is available to register the nodes on SAN01 and present the LUNs",
+        "An administrator is available to register the nodes as Windows hosts and present the LUNs",
         "Each controller can serve every volume on SAN01",
     ]
 
@@ -157,10 +157,10 @@ def test_prerequisites_request_accounts_that_can_create_fibre_channel_zones_and_
     """
     fabrics, share = example("fc-8node-2025"), storage(a_plan(a_node("HV1")), type="smb")
 
-    zones = asked(fabrics, "storage")[
-        "The build team has an account that can create zones on the Fibre Channel switches"
-    ]
-    assert zones.values == ("The zones are created on FC-A-A, FC-A-B, FC-B-A and FC-B-B.",)
+    assert (
+        "The build team has an account that can create zones on FC-A-A, FC-A-B, FC-B-A and FC-B-B"
+        in asked(fabrics, "storage")
+    )
     assert (
         "Space is available on the file server, along with an account that can create shares"
         in asked(share, "storage")

@@ -133,11 +133,9 @@ def test_separate_ports_are_not_claimed_before_the_vms_have_a_port():
 
 
 def test_sites_of_the_same_size_share_one_calculation():
-    text = text_of(sizing(plan_named("design:two_sites")))
+    text = text_of(sizing(plan_named("example:two-rooms-2025")))
 
-    assert (
-        len(re.findall(r"Available if \S+ or \S+ fails", text)) == text.count("Available if") == 1
-    )
+    assert text.count("Available if Room 1 or Room 2 fails") == text.count("Available if") == 1
 
 
 @pytest.mark.parametrize(

@@ -64,6 +64,7 @@ def failure_prerequisites(plan: Plan) -> tuple[FailurePrerequisite, ...]:
         ("network", map(_as_statement, separation_conditions(plan))),
         ("storage", map(_as_statement, array_conditions(plan))),
         ("storage", _fabrics(plan)),
+        ("storage", _controllers(plan)),
         ("storage", (text for array in plan.storage.arrays for text in _array(plan, array))),
         (None, _replication(plan)),
         ("storage", _mediators(plan)),
@@ -123,6 +124,18 @@ def _fabrics(plan: Plan) -> Iterator[str]:
         yield f"Inter-switch links join {_list_names(names)} into fabric {fabric}"
 
 
+def _controllers(plan: Plan) -> Iterator[str]:
+    arrays_by_noun: dict[str, list[str]] = {}
+    for array in plan.storage.arrays:
+        controllers = {port.controller.casefold() for port in array.ports if port.controller}
+        if len(controllers) > 1 and not is_hosted(plan, array):
+            noun = "share" if plan.type_of(array) == "smb" else "volume"
+            arrays_by_noun.setdefault(noun, []).append(array.name)
+    for noun, names in arrays_by_noun.items():
+        device = names[0] if len(names) == 1 else f"its own array ({_list_names(names)})"
+        yield f"Each controller can serve every {noun} on {device}"
+
+
 def _array(plan: Plan, array: StorageArray) -> Iterator[str]:
     if is_hosted(plan, array):
         hosts = [host_of(plan, array, port) for port in array.ports]
@@ -130,9 +143,6 @@ def _array(plan: Plan, array: StorageArray) -> Iterator[str]:
         yield f"{array.name} runs on {nodes}, each of which keeps a synchronized copy of every LUN"
     elif not array.ports:
         yield f"{array.name} has redundant controllers that every storage port of a node can reach"
-    elif len({port.controller.casefold() for port in array.ports if port.controller}) > 1:
-        volume = "share" if plan.type_of(array) == "smb" else "volume"
-        yield f"Each controller can serve every {volume} on {array.name}"
     if standby_ports(array):
         yield f"A controller takeover on {array.name} finishes before the nodes' timers expire"
     if array.ports and plan.type_of(array) != "smb" and _lacks_paths(plan, array):

@@ -191,6 +191,8 @@ def _session_commands(
         "TargetPortalAddress": var("to", session.get("Portal")),
     }
     login = logins.get(session.get("Array"))
+    if login:
+        login = literal(var("login", Code(login)), "login")
     yield command("$portal = New-IscsiTargetPortal", **addresses)
     connect = command(
         "Connect-IscsiTarget",

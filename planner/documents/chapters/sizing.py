@@ -78,7 +78,7 @@ def sizing(plan: Plan) -> tuple[Block, ...]:
     return (
         Text(" ".join(_describe(plan, state, lines[-1]))),
         _table("Memory and CPU", lines, " ".join(_notes(plan, state))),
-        *_sites(plan),
+        *_sites(plan, lines[-1]),
         *storage_sizing(plan),
     )
 
@@ -369,10 +369,11 @@ def _table(caption: str, lines: list[SizingLine], note: str = "") -> Table:
     return replace(printed, totals=totals, dense=True, is_shortfall=lines[-1].is_negative)
 
 
-def _sites(plan: Plan) -> Iterator[Block]:
+def _sites(plan: Plan, node_headroom: SizingLine) -> Iterator[Block]:
     """Yield the calculation for the loss of each site, unless that loss is an outage anyway.
 
     Sites with the same verdict share a sentence, and sites with the same figures share their lines.
+    The table is left out if it would only repeat the ``node_headroom`` of the table before it.
     """
     sentences: list[str] = []
     sites_by_verdict: dict[str, list[str]] = {}
@@ -397,6 +398,9 @@ def _sites(plan: Plan) -> Iterator[Block]:
     for (available, required, headroom), sites in sites_by_lines.items():
         label = f"Available if {' or '.join(sites)} fails"
         lines += [available._replace(label=label), required, headroom]
+    if len(sites_by_lines) == 1 and lines[-1] == node_headroom:
+        sentences.append("The headroom is the same as above.")
+        lines = []
     if sentences:
         yield Text(f"Loss of a {site_noun(plan)}", "heading")
         yield Text(" ".join(sentences))

@@ -32,7 +32,7 @@ from planner.schema import Network
 def links_and_uplinks(plan: Plan) -> Iterator[Prerequisite]:
     """Yield the links and uplinks that the plan states, and those that it needs but omits."""
     links = [link for link in switch_links(plan) if _is_ethernet(plan, link)]
-    yield from (_link(plan, link) for link in links)
+    yield from _links(plan, links)
     yield from _omitted_links(plan)
     yield from _uplinks(plan)
     yield from _loops(plan, links)
@@ -44,13 +44,22 @@ def _is_ethernet(plan: Plan, link: SwitchLink) -> bool:
     )
 
 
-def _link(plan: Plan, link: SwitchLink) -> Prerequisite:
+def _links(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
+    """Yield one item for all links that are set up in the same way."""
+    pairs_by_setup = by_key((_link_setup(plan, link), f"{link.a} and {link.b}") for link in links)
+    for (state, *settings), pairs in pairs_by_setup.items():
+        if len(pairs) == 1:
+            yield need(f"{pairs[0]} are {state}", *settings)
+        else:
+            yield need(f"The switches of each pair are {state}: {'; '.join(pairs)}", *settings)
+
+
+def _link_setup(plan: Plan, link: SwitchLink) -> tuple[str, ...]:
+    """Return how two switches are joined, followed by the sentences on the link's settings."""
     if link.stacked:
-        return need(f"{link.a} and {link.b} are stacked and operate as one switch")
-    statement = f"{link.a} and {link.b} are linked"
-    if link.cables > 1:
-        statement += " with one LACP port channel"
-    return need(statement, *_link_settings(plan, link_networks(plan, link)))
+        return ("stacked and operate as one switch",)
+    state = "linked with one LACP port channel" if link.cables > 1 else "linked"
+    return (state, *_link_settings(plan, link_networks(plan, link)))
 
 
 def _unlinked_networks(plan: Plan) -> list[Network]:
