@@ -56,7 +56,7 @@ class Server:
     """A node, or a stack of ``count`` nodes with the ports and VMs of the one in front.
 
     ``arrivals`` counts the VMs that restart on, or live migrate to, any of its nodes. ``vm_total``
-    counts the VMs on all of its nodes, and is None if they all look like the one in front.
+    counts the VMs on all of its nodes, and is None if no stack has nodes with different loads.
     """
 
     id: str

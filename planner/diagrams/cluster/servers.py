@@ -41,13 +41,16 @@ def read_servers(
     """Yield each column with the node in front, which is the one that a failure affects most."""
     vms = _vms_by_node(plan, options.failure)
     arrivals = _arrivals(options.failure)
-    for stack in _stacks(plan, options, damage, columns):
+    stacks = list(_stacks(plan, options, damage, columns))
+    shows_totals = any(_are_unlike([vms[node.name] for node in stack]) for stack in stacks)
+    for stack in stacks:
+        vm_total = sum(vm.state != "gone" for node in stack for vm in vms[node.name])
         front = max(stack, key=lambda node: _affected_gib(vms[node.name]))
         hidden_nodes = [node for node in stack if node is not front]
         server = replace(
             _server(plan, (front, *hidden_nodes), vms[front.name], options, damage),
             arrivals=sum(arrivals[node.name] for node in stack),
-            vm_total=_total_if_unlike([vms[node.name] for node in stack]),
+            vm_total=vm_total if shows_totals and hidden_nodes else None,
         )
         if server.arrivals and hidden_nodes:
             name = f"server {plan.nodes.index(front) + 1}" if options.anonymous else front.name
@@ -80,12 +83,10 @@ def _arrivals(failure: FailureResult | None) -> Counter[str]:
     return Counter(failure.hosts[name] for name in {*failure.restarted, *failure.moved})
 
 
-def _total_if_unlike(loads: Sequence[Sequence[Vm]]) -> int | None:
-    """Count the VMs on the nodes of a stack, or return None if they all have the same tiles."""
+def _are_unlike(loads: Sequence[Sequence[Vm]]) -> bool:
+    """Return whether the nodes of a stack have different tiles."""
     tiles_per_node = [sorted((vm.memory_gib, vm.state) for vm in vms) for vms in loads]
-    if all(tiles == tiles_per_node[0] for tiles in tiles_per_node):
-        return None
-    return sum(vm.state != "gone" for vms in loads for vm in vms)
+    return any(tiles != tiles_per_node[0] for tiles in tiles_per_node)
 
 
 def _affected_gib(vms: Sequence[Vm]) -> float:
