@@ -16,6 +16,7 @@ PADDING = 8
 MIN_BAYS, MAX_BAYS = 3, 6  # drive bays on a chassis
 BAY_PITCH = 9
 MAX_DRIVES = 48  # more would be too thin to see
+PORTS_PADDING = 4  # at both ends of a node's row of ports together
 
 
 def port_slots(server: Server) -> int:
@@ -144,7 +145,9 @@ def node_port_shapes(
     If the node has both NICs and HBAs, each kind has its mark on its own side.
     """
     slots = port_slots(server)
-    pitch = min(TOUCH_TARGET + 2 if selectable else 24, (outline.width - 4) / max(1, slots))
+    pitch = min(
+        TOUCH_TARGET + 2 if selectable else 24, (outline.width - PORTS_PADDING) / max(1, slots)
+    )
     free_xs = spread(outline.center, slots, pitch)
     y = outline.bottom + 1
     shapes: list[Shape] = []

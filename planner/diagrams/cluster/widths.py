@@ -12,7 +12,7 @@ from planner.analysis.connections.direct_cables import direct_partners
 from planner.core.host_ports import physical_port, ports
 from planner.core.plan import Plan
 from planner.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Site, Store
-from planner.diagrams.cluster.node_shapes import port_slots
+from planner.diagrams.cluster.node_shapes import PORTS_PADDING, port_slots
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.part_shapes import min_store_width, pill_label
 from planner.diagrams.cluster.routing import GUTTER_LANE
@@ -106,8 +106,7 @@ def columns_for(plan: Plan, options: DrawingOptions) -> int:
     is_wide = options.compact and site_count(plan) > 1
     drawing_format = WIDE if is_wide else format_of(options)
     port_counts = [len(set(map(physical_port, ports(node)))) for node in plan.nodes]
-    port_pitch = TOUCH_TARGET if options.links else MIN_PITCH
-    node_width = max(port_counts, default=0) * port_pitch + 4
+    node_width = _ports_width(max(port_counts, default=0), options, MIN_PITCH)
     gap = NODE_GAPS.least
     max_columns = int(
         (drawing_format.width - 2 * drawing_format.margin + gap) // (node_width + gap)
@@ -117,6 +116,11 @@ def columns_for(plan: Plan, options: DrawingOptions) -> int:
     if options.narrow:  # each site has a row of its own
         return columns * max(1, site_count(plan))
     return columns
+
+
+def _ports_width(count: int, options: DrawingOptions, pitch: float) -> float:
+    """Return the width of a node's row of ports. Ports that are links are further apart."""
+    return count * (TOUCH_TARGET if options.links else pitch) + PORTS_PADDING
 
 
 def _avoids_stack(plan: Plan, options: DrawingOptions) -> bool:
@@ -205,13 +209,8 @@ class Widths:
         return Span(x, width - self._stack_overhang(self.cluster.sites[index]))
 
     def node_slot(self) -> Slot:
-        if self.options.links:
-            pitch = TOUCH_TARGET
-        elif self.options.marks:
-            pitch = MARK_PITCH
-        else:
-            pitch = MIN_PITCH
-        ports = max(map(port_slots, self.cluster.servers), default=0) * pitch + 4
+        count = max(map(port_slots, self.cluster.servers), default=0)
+        ports = _ports_width(count, self.options, MARK_PITCH if self.options.marks else MIN_PITCH)
         return Slot(max(self.format.node.least, ports), max(self.format.node.most, ports))
 
     def switch_slots(self, site: Site) -> list[Slot]:
