@@ -20,7 +20,7 @@ def test_restored_backup_is_taken_after_the_shutdown():
 def test_new_hardware_is_set_up_during_the_build():
     plan = plan_named("example:article-fc")
     steps = {step.key: step.how for step in rack_and_cables(plan)}
-    assert "Mount and power any new switches" in steps["connect-switches"]
+    assert "Mount and power on SW-CORE, SW-PRIV and FC-SW1" in steps["connect-switches"]
     assert "storage team complete its sheet" in steps["rack-storage"]
 
 

@@ -108,7 +108,7 @@ def _validation(plan: Plan) -> Iterator[Remedy]:
 
 
 def _creation_actions(plan: Plan) -> Iterator[Instruction]:
-    cno = ", or disable its CNO" if has_cno(plan) else ""
+    cno = ", and never disable that cluster's CNO" if has_cno(plan) else ""
     yield Caution(f"Never clear a node of a working cluster{cno}.")
     if has_cno(plan):
         yield (

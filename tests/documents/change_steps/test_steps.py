@@ -198,7 +198,7 @@ def test_upgrade_secures_the_keys_and_vms_before_it_reinstalls_each_node():
     per_node = (
         "The node still has VMs",
         "Remove-ClusterNode",
-        "install on the boot disk",
+        "Windows on the boot disk",
         "Import-PfxCertificate",
         "Add-ClusterNode",
     )
