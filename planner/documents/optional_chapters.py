@@ -15,10 +15,13 @@ class Part(NamedTuple):
 SUMMARY = "summary"  # a page of its own; the design opens with a variant of it
 PARTS = {
     SUMMARY: Part("Summary", "Everyone", "The design, its risks and the recommended changes"),
-    "design": Part("Design", "The approver", "Summary, sizing and points to confirm"),
+    "design": Part("Design", "The approver", "Summary, decisions, sizing and bill of materials"),
     "preparation": Part("Preparation", "The client's teams", "What each team must prepare"),
     "build": Part("Build", "The engineer", "Values, cabling, steps and tests"),
     "handover": Part("Handover", "The operations team", "Operating procedures"),
+}
+LAB_PARTS = PARTS | {
+    "design": Part("Design", "The approver", "Summary, sizing and points to confirm")
 }
 AS_BUILT_PARTS = {
     SUMMARY: Part("Assessment", "The client", "The risks and recommended changes on one page"),
@@ -45,9 +48,11 @@ CHAPTERS = {
 
 
 def parts_of(plan: Plan) -> dict[str, Part]:
-    if plan.is_change:
-        return CHANGE_PARTS if has_change_plan(plan) else PARTS
-    return AS_BUILT_PARTS if plan.is_existing else PARTS
+    if has_change_plan(plan):
+        return CHANGE_PARTS
+    if plan.is_existing and not plan.is_change:
+        return AS_BUILT_PARTS
+    return LAB_PARTS if plan.environment == "lab" else PARTS
 
 
 def chapters_of(plan: Plan) -> dict[str, str]:

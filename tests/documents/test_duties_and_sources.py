@@ -125,4 +125,4 @@ def test_only_a_build_ends_with_signatures(scenario, is_signed):
 
     blocks = operation.handover(plan, check(plan), INFO)
 
-    assert ("Sign-off" in str(blocks[-1])) is is_signed
+    assert ("Signature" in str(blocks[-1])) is is_signed

@@ -79,7 +79,7 @@ def test_assessment_states_the_problem_and_the_outage_that_remains():
     assert "Whole array" in text
     assert "This outage remains possible." in text
     assert "No VM has to stop for the work." in text
-    assert "annex.pdf" not in text
+    assert "appendix" not in text
 
 
 @pytest.mark.parametrize("scenario", [None, "existing_cluster"])

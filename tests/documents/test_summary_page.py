@@ -81,7 +81,7 @@ def test_crowded_page_keeps_every_outage_and_refers_to_no_annex():
     assert failures["Switch"] == ["All VMs stop.", "All VMs keep running."]
     assert failures["Node"] == ["All VMs can stop.", "Its VMs restart on the other node."]
     assert failures["Whole array"] == ["All VMs stop.", "This outage remains possible."]
-    assert "annex" not in " ".join(texts_of(crowded_summary()))
+    assert "appendix" not in " ".join(texts_of(crowded_summary()))
 
 
 @pytest.mark.slow

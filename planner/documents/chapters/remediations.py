@@ -66,7 +66,7 @@ def _describe(report: Report, rule_findings: Sequence[Finding]) -> str:
 
 def _describe_scope(subjects: Sequence[str]) -> str:
     if len(subjects) == 1:
-        return "Further cases are listed in annex.pdf."
+        return "Further cases are listed in the separate technical appendix."
     return f"This finding applies to {_list_subjects(subjects)}."
 
 
