@@ -33,7 +33,7 @@ def crowded_summary(paper="letter"):
         witness="none",
         domain_controllers="inside",
     )
-    return build_plan_document(plan, replace(INFO, paper=paper), "summary")
+    return build_plan_document(plan, replace(INFO, paper=paper, team="Fabrikam IT"), "summary")
 
 
 def blocks(document, kind):
@@ -98,6 +98,15 @@ def test_reasons_give_causes_and_figures():
 @pytest.mark.parametrize("paper", ["a4", "letter"])
 def test_crowded_summary_is_one_page(setter, paper):
     assert len(pypdf.PdfReader(io.BytesIO(setter.document(crowded_summary(paper)))).pages) == 1
+
+
+@pytest.mark.slow
+def test_crowded_summary_keeps_its_drawings_and_purchases_on_us_letter():
+    text = " ".join(texts_of(crowded_summary()))
+
+    assert len(blocks(crowded_summary(), Panels)) == 1
+    for quantity, item, _ in rows(crowded_summary("a4"), "What to buy"):
+        assert f"{quantity} \u00d7 {item}" in text
 
 
 def test_only_the_key_words_of_a_result_are_colored():

@@ -89,6 +89,12 @@ def purchase_table(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Ta
     return (table,) if rows else ()
 
 
+def purchase_paragraph(table: Table) -> Text:
+    """Return the table of purchases as running text, which takes about half the height."""
+    items = (f"{quantity.text}\u00a0\u00d7\u00a0{item.text}" for quantity, item, *_ in table.rows)
+    return Text((Strong(f"{table.caption}: "), f"{'; '.join(items)}."))
+
+
 def describe_owned(plan: Plan) -> str:
     """Name the hardware that a new cluster reuses, which is therefore not among the purchases."""
     if plan.is_existing or plan.is_change:
