@@ -1,0 +1,127 @@
+"""Tests for the order, completeness and consistency of the build plan's tables and drawings."""
+
+import io
+from dataclasses import replace
+
+import pypdf
+import pytest
+from lxml import html
+
+import clusterwright
+from planner.documents.build_steps.preparation import rack_and_cables
+from planner.documents.chapters.acceptance import acceptance_tests
+from planner.documents.chapters.storage import lun_table
+from planner.documents.content.blocks import Figure, Table
+from planner.documents.content.steps import Caution
+from planner.documents.html import document_html
+from planner.sizing import quick_start
+from tests.documents.conftest import INFO
+from tests.documents.corpus import document_named, plan_named, texts_of
+from tests.documents.test_team_sheets import column
+
+ROOMS, FABRICS = "example:two-rooms-2025", "example:fc-8node-2025"
+
+
+def section(name, title):
+    return next(section for section in document_named(name).sections if title in section.title)
+
+
+def text(part):
+    return " ".join(texts_of(part))
+
+
+def test_luns_are_listed_by_id():
+    assert column(lun_table(quick_start({})), "LUN ID") == list("01234")
+
+
+@pytest.mark.slow
+def test_engineer_gets_the_luns_in_order_and_with_their_mirror():
+    values = section(ROOMS, "Values").body
+    formatting = section(ROOMS, "Stage 4").body[-1]
+
+    assert column(values, "LUN ID") == list("01234")
+    assert column(values, "Replicated to") == ["SAN02"] * 5
+    assert [part.label.split()[3] for part in formatting.body[-5:]] == list("01234")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "phrase", ["function Connect(", "Each controller can", "one LACP port", "portals are conf"]
+)
+def test_what_applies_to_both_rooms_is_printed_once(phrase):
+    assert text(document_named(ROOMS)).count(phrase) == 1
+
+
+@pytest.mark.slow
+def test_rooms_are_not_called_sites():
+    words = text(document_named(ROOMS)).casefold()
+
+    assert "loss of a room" in words
+    assert [phrase for phrase in ("site room", "of a site", "one site") if phrase in words] == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "count"), [(ROOMS, 2), (FABRICS, 1)])
+def test_loss_of_a_room_has_a_table_only_if_its_figures_differ(name, count):
+    assert column(section(name, "Sizing").body, "Item").count("Headroom") == count
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("stage", ["Stage 3", "Stage 4"])
+def test_stage_in_two_rooms_has_one_drawing(stage):
+    assert sum(isinstance(block, Figure) for block in section(FABRICS, stage).body) == 1
+
+
+@pytest.mark.slow
+def test_stacks_of_one_drawing_are_labeled_alike():
+    assert document_named(FABRICS).cover.drawing.svg.count(">3 nodes, ") == 2
+
+
+@pytest.mark.slow
+def test_fabric_links_have_ports_and_hbas_have_their_own_cable_table():
+    cabling = section(FABRICS, "Cabling").body
+    tables = (block for block in cabling if isinstance(block, Table))
+    headers = [[heading.label for heading in table.headings] for table in tables]
+
+    assert "FC-B-A ports ____ and ____" in column(cabling, "To")
+    assert column(section(FABRICS, "storage team").body, "Port").count("____, ____") == 4
+    assert ["Node", "FC1", "FC2"] in headers
+
+
+@pytest.mark.slow
+def test_long_test_spans_both_columns_and_numbers_its_actions():
+    page = html.fromstring(document_html(document_named(ROOMS)))
+    (cell,) = page.xpath("//td[p='Site failure (Room 1)']")
+
+    assert (cell.get("colspan"), len(cell.xpath("ol/li"))) == ("2", 4)
+    assert "Expect: The test VM restarts" in cell.text_content()
+
+
+@pytest.mark.slow
+def test_offline_vm_is_not_an_expected_result():
+    _, table, *_ = acceptance_tests(plan_named(FABRICS), None, INFO)
+    test = next(test for test in table.tests if test.title == "Site link failure (A-B)")
+
+    assert "offline" not in test.result
+    assert "the test has failed" in test.body[-1]
+
+
+@pytest.mark.parametrize("owned", [True, False])
+def test_only_new_switches_are_mounted_and_the_fabric_warning_comes_first(owned):
+    plan = plan_named(FABRICS)
+    plan = replace(plan, switches=tuple(replace(switch, owned=owned) for switch in plan.switches))
+    step = next(rack_and_cables(plan))
+    warning = step.body[0 if owned else 1]
+
+    assert ("Mount" in step.how) is not owned
+    assert isinstance(warning, Caution)
+    assert "different fabrics" in warning.text
+
+
+@pytest.mark.slow
+def test_second_page_of_a_sheet_names_its_team_and_has_more_than_the_firewall_rules():
+    pdf = clusterwright.pdf(plan_named("example:iscsi-6node-2022"), part="preparation")
+    page = " ".join(pypdf.PdfReader(io.BytesIO(pdf)).pages[2].extract_text().split())
+
+    assert "For the network team" in page
+    assert page.index("During the build") < page.index("Firewall rule")
