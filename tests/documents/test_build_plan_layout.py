@@ -125,3 +125,11 @@ def test_second_page_of_a_sheet_names_its_team_and_has_more_than_the_firewall_ru
 
     assert "For the network team" in page
     assert page.index("During the build") < page.index("Firewall rule")
+
+
+@pytest.mark.slow
+def test_vm_sizes_include_the_disks_and_share_the_page_of_the_cabling():
+    pdf = clusterwright.pdf(quick_start({}), part="build")
+    page = " ".join(pypdf.PdfReader(io.BytesIO(pdf)).pages[2].extract_text().split())
+
+    assert page.index("Cabling") < page.index("VM sizes") < page.index("500")
