@@ -158,12 +158,17 @@ def write_tests(
         number, action, result, boxes = row.cells
         if not test.boxes_fit_column:
             result = boxes = result.merge(boxes)
+        elif not test.actions_fit_column:
+            action = result = action.merge(result)
         for cell in dict.fromkeys((number, action, result, boxes)):
             paint(cell, bottom=(HAIR, 4), right_mm=0 if cell is boxes else None)
         lines.add(number, "Dense Cell", test.number, strong=True)
         _write_test_action(lines, action, test)
-        lines.add(result, "Dense Cell", test.result)
-        _add_boxes(lines.line(boxes, "Dense Cell"), test.boxes)
+        expected = (Strong("Expect: "), test.result) if result is action else test.result
+        lines.add(result, "Dense Cell", expected)
+        per_line = 1 if test.boxes_fit_column else 2
+        for start in range(0, len(test.boxes), per_line):
+            _add_boxes(lines.line(boxes, "Dense Cell"), test.boxes[start : start + per_line])
     lines.gap(container)
 
 
