@@ -115,7 +115,7 @@ class _Writer:
         attributes = self._style(group.style)
         body = self.write(group.shapes)
         if not self._is_interactive:
-            return f"<g{attributes}>{body}</g>"
+            return f"<g{attributes}>{body}</g>" if attributes and body else body
         if group.part:
             attributes += f' data-part="{_clean(group.part)}"'
         links = self.options.links
