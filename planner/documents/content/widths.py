@@ -1,8 +1,15 @@
-"""Widens table columns so that their longest words fit, for both PDF and Word."""
+"""Fits table columns to their longest words, for both PDF and Word."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 MAX_SHARE = 0.3  # of the table's width; longer words, such as file paths, may still break
+MAX_SHORT_WORD = 18  # characters, which fit a quarter of the page in small print
+
+
+def all_words_are_short(columns: Iterable[Sequence[str]]) -> bool:
+    """Return whether a row of up to four columns fits the page without a break inside a word."""
+    words = (word for column in columns for text in column for word in text.split(" "))
+    return all(len(word) <= MAX_SHORT_WORD for word in words)
 
 
 def widen(planned: Sequence[float], longest: Sequence[float]) -> list[float]:
