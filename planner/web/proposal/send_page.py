@@ -9,7 +9,7 @@ from django.urls import reverse
 from planner.core.formatting import pluralize
 from planner.documents.proposal.english.measures import describe_scope
 from planner.documents.proposal.english.migration import wave_schedule
-from planner.documents.proposal.english.summary import title as default_title
+from planner.documents.proposal.english.opening import title as default_title
 from planner.documents.proposal.english.words import has_cents, money, percent, sentence
 from planner.documents.proposal.preparation import missing_days_remarks, unpriced_purchase_remarks
 from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review, Revision, User

@@ -197,6 +197,16 @@ def test_each_downtime_commitment_names_its_option(web, team, alice):
         assert f"<li>Option {option.letter}: {downtime}" in page.text
 
 
+@pytest.mark.slow
+def test_send_tab_shows_the_title_that_the_client_will_see(web, team, alice):
+    today, *_ = a_running_project(team, alice, MORE_MEMORY, add_node)
+    create(web, today)
+
+    page = web.get(reverse("plan-proposal-send", args=[today.code]))
+
+    assert page.context["title"] == draft_of(today, alice).prepared.document.title
+
+
 def test_purchases_without_a_price_line_are_pointed_out_before_sending(web, team, alice):
     unsized = with_node("HD-HV2", memory_gib=None)(cluster())
     today, *_ = a_running_project(team, alice, MORE_MEMORY, add_node, today=unsized)
