@@ -268,6 +268,8 @@ def _server_text(model: str, node: Node) -> str:
         details.append(f"{cores} {vendor} cores" if vendor else f"{cores} cores")
     if node.memory_gib:
         details.append(f"{gib(node.memory_gib)} of memory")
+    if node.gpu_count:
+        details.append(pluralize(node.gpu_count, "GPU"))
     if node.nics:
         details.append(_ports_text(node.nics, "network port"))
     if node.hbas:

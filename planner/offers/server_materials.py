@@ -44,9 +44,9 @@ def _server_details(plan: Plan, node: Node) -> Iterator[str]:
         yield f"{gib(node.memory_gib)} of {memory}"
     if node.tpm not in (None, "none"):
         yield f"TPM {node.tpm}"
-    if node.owned and node.gpu_count:  # A new server's GPUs have their own line.
+    if node.gpu_count:
         yield f"{node.gpu_count} {TIMES} {node.gpu_model or 'GPU'}"
-    elif node.owned and node.gpu_model:
+    elif node.gpu_model:
         yield node.gpu_model
     if not node.owned:
         yield f"{BOOT_DRIVES} outside the pool" if has_pool(plan) else BOOT_DRIVES

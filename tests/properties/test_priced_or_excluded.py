@@ -75,7 +75,6 @@ def test_every_purchase_is_priced_or_excluded(seed):
     for line in lines:
         if line.piece:
             assert prices[line.piece].quantity["A"] >= (line.quantity or 1)
-            assert ("GPU" in line.item + line.specification) == ("GPU" in prices[line.piece].name)
         elif line.item.endswith(("adapter", "HBA")):
             assert all(prices[servers[name]].includes for name in line.devices)
         else:
@@ -100,15 +99,14 @@ def test_only_a_line_that_supplies_a_part_ends_its_exclusion(name, group, option
     assert (name in " ".join(unpriced_purchase_remarks(proposal))) is is_excluded
 
 
-def test_gpus_in_new_servers_need_a_price_while_the_other_lines_keep_theirs():
+def test_gpus_in_new_servers_are_pointed_out_and_a_stored_offer_stays_complete():
     plan = quick_start({"nodes": 3})
     stored = offer_for({"A": plan})
 
     proposal = proposal_for(with_nodes(plan, gpu_model="L4", gpu_count=2), offer=stored)
 
-    *kept, added = proposal.offer.prices
-    assert tuple(replace(line, includes=None) for line in kept) == stored.prices
-    assert (added.name, added.quantity, added.unit_price_cents) == ("GPU L4", {"A": 6}, None)
+    assert tuple(replace(line, includes=None) for line in proposal.offer.prices) == stored.prices
+    assert "6 GPUs" in " ".join(unpriced_purchase_remarks(proposal))
 
 
 @pytest.mark.parametrize("owned_packs", [None, 2])
