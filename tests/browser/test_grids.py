@@ -548,6 +548,7 @@ def test_unknown_switch_can_be_created_from_grid_cell(page, stored, open_page):
     assert now(row).nodes[0].nics[0].switch == "SW-C"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("page", ["script"], indirect=True)
 def test_assumed_values_are_marked_on_a_phone(page, team, alice):
     row = create_plan(team=team, plan=quick_start({"server": "512 GB"}), by=alice)

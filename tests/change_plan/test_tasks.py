@@ -71,6 +71,7 @@ def improved():
     return change_plan(recommend(running_cluster()).plan)
 
 
+@pytest.mark.slow
 def test_smaller_node_goes_first_so_that_no_vm_stops(improved):
     assert [(task.title, task.minutes) for task in improved.tasks] == [
         ("Prepare", 60),
@@ -118,6 +119,7 @@ def test_only_assumed_paths_need_confirming(improved):
     assert improved.confirmations[0] not in confirmed.confirmations
 
 
+@pytest.mark.slow
 def test_two_small_nodes_stop_their_vms_once():
     changes = change_plan(recommend(running_cluster(servers=servers(128, 128))).plan)
 

@@ -64,6 +64,7 @@ def test_plan_read_from_a_running_cluster_gets_changes(file, capsys):
     assert {"witness", "memory"} <= {each["key"] for each in changes}
 
 
+@pytest.mark.slow
 def test_running_cluster_stays_the_baseline_of_further_changes(file):
     file.write_text(plan_json.dumps(running_cluster()))
 
@@ -73,6 +74,7 @@ def test_running_cluster_stays_the_baseline_of_further_changes(file):
     assert clusterwright.read(file).baseline == running_cluster()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("declined", "expected"),
     [(["memory"], {"nodes"}), (["memory", "nodes", "replace-servers"], set())],

@@ -98,6 +98,7 @@ def check_change(today, change):
     assert {len(n.interfaces) for n in plan.nodes} == {len(n.interfaces) for n in today.nodes}
 
 
+@pytest.mark.slow
 @for_any_cluster(40)
 def test_each_change_suits_a_generated_cluster(seed):
     today = any_cluster(seed, scenario=RUNNING)

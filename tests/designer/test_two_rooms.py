@@ -37,6 +37,7 @@ def faults(plan):
     ]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "answers",
     [
@@ -56,6 +57,7 @@ def test_either_room_runs_all_vms(answers):
         assert (loss.label, loss.stopped) == ("failover", frozenset())
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("storage", STORAGE)
 def test_order_of_answers_does_not_matter(storage):
     expected = two_rooms(storage=storage)
@@ -65,6 +67,7 @@ def test_order_of_answers_does_not_matter(storage):
         assert changed(two_rooms(storage=former), storage=STORAGE[storage]) == expected
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("storage", ["iSCSI, Fabrikam A1, 20 TB", "FC, 1 fabric", "S2D"])
 def test_going_back_restores_design_and_keeps_what_was_typed(storage):
     plan = quick_start({"storage": storage, "switches": "2, stacked", "node_names": "FAB-HV1"})

@@ -57,6 +57,7 @@ def test_documents_state_the_shortfall_and_the_way_out():
     assert "Do not start the build" in build_plan_document(plan, INFO, "handover").cover.text
 
 
+@pytest.mark.slow
 def test_assumed_volumes_are_a_question_and_confirmed_ones_a_shortfall():
     plan = with_unassigned_space(2800)
     confirmed = replace(plan, baseline=confirm(plan.baseline, assumed_places(plan.baseline)))

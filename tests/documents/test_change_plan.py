@@ -55,7 +55,7 @@ def kit_scripts(plan):
         return {name: kit.read(name) for name in kit.namelist() if ".ps" in name}
 
 
-@pytest.mark.sampled(2)
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CHANGES)
 def test_change_plan_prints_every_step_and_assumption_and_has_no_build_scripts(name):
     plan = change(name)
@@ -69,6 +69,7 @@ def test_change_plan_prints_every_step_and_assumption_and_has_no_build_scripts(n
     assert list(kit_scripts(plan)) == ["scripts/Get-ClusterReport.ps1"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("scenario", [None, "new_cluster", "hyper_v_migration"])
 def test_no_scenario_turns_a_change_into_an_installation(scenario):
     plan = replace(change("drawn"), scenario=scenario)
@@ -112,6 +113,7 @@ def test_network_sheet_has_the_old_temporary_and_new_values_of_what_changes():
     assert {"SAN01 A0", "HD-HV1 NIC5"}.isdisjoint(rows)
 
 
+@pytest.mark.slow
 def test_each_port_channel_is_removed_during_the_visit_of_its_own_node():
     plan = change("lacp_to_set")
     visits = [task for task in change_plan(plan).tasks if task.kind == "visit_node"]

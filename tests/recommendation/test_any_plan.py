@@ -80,6 +80,7 @@ def installed(plan, key):
     return {node.name: AMOUNTS[key](node) for node in with_ownership(plan).nodes if node.owned}
 
 
+@pytest.mark.slow
 @for_any_cluster(40)
 def test_declined_change_does_not_return_under_another_name(seed):
     plan = as_today(replace(any_cluster(seed), scenario="existing_cluster"))

@@ -22,7 +22,7 @@ def speeds(plan):
     return {nic.speed_gbps for connection in plan.connections for nic in connection.nics}
 
 
-@pytest.mark.sampled(1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answers", "renewal", "repair"),
     [
@@ -59,6 +59,7 @@ def test_fault_that_costs_nothing_renews_nothing():
     assert keys(recommend(client_cluster(**answers))) == ["witness"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("network", "keeps_array"), [({}, True), (GIGABIT, False)])
 def test_new_cluster_can_run_beside_the_old_one(network, keeps_array):
     plan = recommend(client_cluster(**FULL, **network, windows_server="2012 R2")).plan
@@ -79,6 +80,7 @@ def test_new_pool_has_rdma_and_a_cache_for_its_final_size():
     assert (keys(advice), advice.considerations) == (["replace-cluster"], ())
 
 
+@pytest.mark.slow
 def test_running_cluster_uses_its_new_fast_ports_for_live_migration():
     connections = recommend(running_cluster()).plan.connections_by_network["live-migration"]
 

@@ -9,6 +9,7 @@ from tests.recommendation.designs import client_cluster, keys
 TWO_PORTS = {"cards": {"Mezzanine": "2 x 25"}}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answers", "first", "second"),
     [

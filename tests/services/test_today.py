@@ -262,6 +262,7 @@ def test_hardware_queries_skip_baseline(team, alice):
     assert not [term for term in option.search_terms.values() if "hd-hv2" in str(term).lower()]
 
 
+@pytest.mark.slow
 def test_inventory_lists_each_device_once(team, alice):
     today, larger, _ = a_running_project(team, alice, add_node, lambda plan: recommend(plan).plan)
 

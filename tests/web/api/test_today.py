@@ -79,6 +79,7 @@ def test_rename_in_option_is_recorded(ask, alice, project, document):
     assert snapshot(project[1]).nodes[1].former_name == "HD-HV2"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("options", "status"), [((), 200), ((start_change,), 422)])
 def test_recommendation_is_saved_in_place_until_there_are_options(
     ask, alice, team, options, status

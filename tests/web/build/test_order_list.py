@@ -121,6 +121,7 @@ def test_order_list_warns_that_resolving_a_risk_may_change_it(web, team, alice, 
     assert (reverse("plan-changes", args=[row.code]) in page) == warns
 
 
+@pytest.mark.slow
 def test_order_list_of_a_change_deducts_what_the_client_has(team, alice, web):
     change = recommend(running_cluster()).plan
     rows = [create_plan(team=team, plan=plan, by=alice) for plan in (change.baseline, change)]

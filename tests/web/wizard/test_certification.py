@@ -78,6 +78,7 @@ def certified_for_2019(web, row):
     return row
 
 
+@pytest.mark.slow
 def test_another_version_reopens_the_question_until_it_is_looked_up(web, certified_for_2019):
     row = certified_for_2019
 
@@ -92,6 +93,7 @@ def test_another_version_reopens_the_question_until_it_is_looked_up(web, certifi
     assert not check(now(row)).is_certification_open
 
 
+@pytest.mark.slow
 def test_page_with_all_steps_asks_again_for_another_version(web, certified_for_2019):
     page = open_step(web, certified_for_2019).submit("Check", windows_server="2025")
 
@@ -103,6 +105,7 @@ def test_page_with_all_steps_asks_again_for_another_version(web, certified_for_2
     assert node.nics[0].certification.windows_server == "2019"
 
 
+@pytest.mark.slow
 def test_status_that_is_changed_together_with_the_version_is_saved(web, certified_for_2019):
     open_step(web, certified_for_2019).apply(windows_server="2025", server_1_status="not_certified")
 

@@ -86,6 +86,7 @@ def test_standby_controller_is_offered_only_for_an_array(web, store):
     assert enabled == ["1", "2", "standby"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("storage", ["iSCSI", "iSCSI, standby"])
 def test_selecting_smb_makes_a_standby_controller_active(web, store, storage):
     row = store(quick_start({"storage": storage}))
@@ -96,6 +97,7 @@ def test_selecting_smb_makes_a_standby_controller_active(web, store, storage):
     assert (values["storage"], values["controllers"]) == ("smb", "2")
 
 
+@pytest.mark.slow
 def test_stored_standby_controller_stays_selectable_for_smb(web, store):
     row = store(quick_start({"storage": "iSCSI, Dell EqualLogic PS6210"}))
 

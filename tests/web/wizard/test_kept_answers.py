@@ -11,6 +11,7 @@ from tests.web.wizard.pages import example, open_step
 pytestmark = pytest.mark.django_db
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("storage", ["FC", "SAS"])
 def test_more_hba_ports_stay_on_the_one_card_that_was_entered(web, store, storage):
     row = store(quick_start({"nodes": 2, "storage": f"{storage}, 2 HBA ports, 1 HBA card"}))
@@ -28,6 +29,7 @@ def test_number_of_controllers_stays_entered_when_direct_cables_add_ports(web, s
     assert answers_of(plan).controllers == 2
 
 
+@pytest.mark.slow
 def test_subnet_moves_entered_addresses_only_after_a_review(web, store):
     row = store(example("iscsi-2node-2025"))
 

@@ -60,7 +60,7 @@ def left_over(page):
     return page.texts("//*[@id='outdated-form']//li")
 
 
-@pytest.mark.sampled(2)
+@pytest.mark.slow
 @pytest.mark.parametrize("step", ["", *STEPS])
 def test_form_is_shown_again_with_all_its_answers_after_an_upgrade(web, edited, upgrade, step):
     page = open_step(web, edited, step)
@@ -73,6 +73,7 @@ def test_form_is_shown_again_with_all_its_answers_after_an_upgrade(web, edited, 
     assert not has_notice(again.submit())
 
 
+@pytest.mark.slow
 def test_change_that_was_reviewed_before_an_upgrade_is_reviewed_again(web, edited, upgrade):
     review = open_step(web, edited, "storage").submit(storage="fibre_channel")
     assert review.is_review
@@ -86,6 +87,7 @@ def test_change_that_was_reviewed_before_an_upgrade_is_reviewed_again(web, edite
     assert now(edited).storage.type == "fibre_channel"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("route", ["wizard", "wizard-all"])
 def test_new_plan_is_created_only_from_the_current_form(web, upgrade, route):
     page = visit(web, reverse(route))
@@ -106,6 +108,7 @@ def test_live_checks_are_refused_for_an_outdated_form(web, row, upgrade):
     assert (response.status_code, response["Clusterwright-Banner"]) == (409, "true")
 
 
+@pytest.mark.slow
 def test_former_server_fields_fill_the_table(web, row):
     typed = {"servers": "known", "memory": "768", "nodes_other": "5", "processor_vendor": "amd"}
     page = post_former(web, row, "nodes", NODES | typed)
@@ -122,6 +125,7 @@ def test_untouched_former_form_confirms_no_suggestion(web, row, step, fields):
     assert post_former(web, row, step, fields).answers == open_step(web, row, step).answers
 
 
+@pytest.mark.slow
 def test_former_ports_and_answers_that_moved_to_another_step_are_kept(web, row):
     typed = {"nics": "6", "speed": "10", "dns_servers": "10.0.0.53"}
 
@@ -155,6 +159,7 @@ def test_certification_is_not_applied_to_rows_that_were_regrouped(web, store):
     assert left_over(page) == ["NIC 1 status: certified"]
 
 
+@pytest.mark.slow
 def test_outdated_form_keeps_what_a_colleague_saved(web, row):
     open_step(web, row, "addresses").apply(domain="ad.tailspin.com")
 

@@ -143,12 +143,14 @@ def test_page_with_all_steps_certifies_the_cards_that_were_entered_on_it(one_pag
     }
 
 
+@pytest.mark.slow
 def test_typing_the_suggested_speed_of_one_card_keeps_the_team_across_both(one_page):
     row = one_page.submit(card_2_speed="25").row
 
     assert len({nic.card for nic in snapshot(row).nodes[0].nics if nic.team}) == 2
 
 
+@pytest.mark.slow
 def test_added_card_with_the_suggested_speed_matches_the_stored_cards(web, store):
     row = store(quick_start({"storage": "FC", "cards": {"LOM": "2 x 25"}}))
     page = open_step(web, row, "networking").submit("Add a card")

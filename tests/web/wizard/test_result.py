@@ -79,6 +79,7 @@ def test_live_update_does_not_search(web, row, monkeypatch):
     assert open_step(web, row, "networking").type(switches="2").checks
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("scenario", [{}, {"scenario": "existing_cluster"}])
 def test_declined_change_is_remembered_until_it_is_reconsidered(web, store, scenario):
     row = store(drawn_design(**scenario))
@@ -96,6 +97,7 @@ def test_declined_change_is_remembered_until_it_is_reconsidered(web, store, scen
     assert [line.change.key for line in response.context["lines"]] == ALL
 
 
+@pytest.mark.slow
 def test_last_change_can_be_reconsidered_although_none_is_left(web, store):
     row = store(quick_start({"storage": "SAS, 1 HBA port"}))
 
@@ -105,6 +107,7 @@ def test_last_change_can_be_reconsidered_although_none_is_left(web, store):
     assert 'name="reconsider" value="hba"' in response.text
 
 
+@pytest.mark.slow
 def test_change_that_is_not_listed_cannot_be_declined(web, row):
     response = post(web, row, [], decline="cache")
 
@@ -112,6 +115,7 @@ def test_change_that_is_not_listed_cannot_be_declined(web, row):
     assert stored(row).declined_changes == ()
 
 
+@pytest.mark.slow
 def test_assumption_behind_a_purchase_links_to_its_answer(web, store):
     row = store(quick_start({"nodes": 2, "server": "2 x 8 cores, 128 GB", "vms": "12 x 2/8/60"}))
 

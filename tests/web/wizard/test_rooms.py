@@ -23,6 +23,7 @@ def test_selecting_two_and_next_gives_the_plan_of_an_answer_file(first_step):
     assert now(page.row) == quick_start({"rooms": 2})
 
 
+@pytest.mark.slow
 def test_one_room_has_no_further_questions(web, row, stretched):
     def fields(plan_row):
         return set(open_step(web, plan_row).form.inputs.keys())
@@ -46,6 +47,7 @@ def test_repeated_room_name_is_reported_at_its_field(web, row):
     assert page.errors == {"room_2": "Give each room a unique name."}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("field", "value", "text"),
     [
@@ -94,6 +96,7 @@ def test_confirmed_facts_are_no_longer_conditions(web, stretched):
     ]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("step", "typed", "finding"),
     [

@@ -60,6 +60,7 @@ def drawing_key(page):
     return page.texts("//*[@class='board-wide']/*[@class='board-key']/span")
 
 
+@pytest.mark.slow
 def test_running_cluster_is_never_sized_or_asked_for_its_owner(first_step):
     page = first_step.submit(scenario="existing_cluster")
     asked = set()
@@ -74,6 +75,7 @@ def test_running_cluster_is_never_sized_or_asked_for_its_owner(first_step):
     assert heading(page) == "This assessment needs more answers"
 
 
+@pytest.mark.slow
 def test_guessed_witness_is_not_preselected_and_can_be_confirmed(web, store):
     page = open_step(web, store(running_cluster(witness=None)), "storage")
     assert "witness" not in page.values
@@ -91,6 +93,7 @@ def test_guessed_addresses_do_not_pass(web, store):
     assert open_step(web, row, "addresses").values["domain_controllers"] == "outside"
 
 
+@pytest.mark.slow
 def test_job_can_be_corrected_by_going_back(first_step):
     page = first_step.submit(scenario="existing_cluster").submit("Back")
 
@@ -100,12 +103,14 @@ def test_job_can_be_corrected_by_going_back(first_step):
     assert not any(node.owned for node in snapshot(row).nodes)
 
 
+@pytest.mark.slow
 def test_page_with_all_steps_takes_the_servers_of_a_running_cluster(one_page):
     page = one_page.submit(scenario="existing_cluster", server_1_count=2, server_1_memory=640)
 
     assert [node.memory_gib for node in snapshot(page.row).nodes] == [640, 640]
 
 
+@pytest.mark.slow
 def test_cluster_report_leads_to_the_assessment(first_step):
     report = SimpleUploadedFile("report.json", report_bytes(running_cluster()))
 
@@ -124,6 +129,7 @@ def test_wrong_report_is_refused_and_keeps_the_answers(first_step):
     assert not PlanRow.objects.exists()
 
 
+@pytest.mark.slow
 def test_vmware_export_starts_a_migration_with_the_answers(first_step):
     page = first_step.submit(scenario="vmware_migration", windows_server="2022", export=a_file())
 
@@ -132,6 +138,7 @@ def test_vmware_export_starts_a_migration_with_the_answers(first_step):
     assert "import" in page.path
 
 
+@pytest.mark.slow
 def test_upload_is_not_dropped_after_going_back_in_the_browser(first_step):
     first_step.submit()
 
@@ -160,6 +167,7 @@ def test_planning_the_recommended_changes_leaves_today_alone(web, today):
     assert snapshot(PlanRow.objects.get(pk=today.pk)) == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("key", "step"),
     [
@@ -177,6 +185,7 @@ def test_other_change_opens_its_step_in_a_new_option(web, today, key, step):
     assert last_step(web, page.row).texts("//*[@id='tasks']/li")
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("data", [{}, {"planned": "unknown"}, {"change": "unknown"}])
 def test_empty_or_unknown_change_creates_no_option(web, today, data):
     assert "Nothing was applied" in post_changes(web, today, **data).text
@@ -193,6 +202,7 @@ def test_guest_sees_the_assessment_but_cannot_plan_a_change(today, mallory):
     assert "Plan these changes" not in last_step(guest, today).text
 
 
+@pytest.mark.slow
 def test_unchanged_option_has_no_tasks_and_offers_the_recommendations(web, today):
     page = post_changes(web, today, planned="other")
 
@@ -201,6 +211,7 @@ def test_unchanged_option_has_no_tasks_and_offers_the_recommendations(web, today
     assert heading(page.follow("Find fixes")) == "We recommend 3 changes"
 
 
+@pytest.mark.slow
 def test_selected_task_is_drawn(web, store, improved):
     row = store(improved)
     drain = last_step(web, row, task="none")
@@ -231,6 +242,7 @@ def with_new_cluster():
     return replace(plan, nodes=tuple(nodes))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "headline", "text"),
     [
@@ -266,6 +278,7 @@ def test_conflicts_lead_to_the_pages_that_resolve_them(web, store):
     assert [web.get(link).status_code for link in links] == [200, 200]
 
 
+@pytest.mark.slow
 def test_review_says_that_a_version_needs_a_new_cluster(web, store):
     row = store(replace_servers(running_cluster(windows_server="2019")))
 
@@ -288,6 +301,7 @@ def test_live_updates_show_the_difference_without_computing_tasks(web, today, mo
     assert web.get(url, headers={"HX-Request": "true"}).status_code == 200
 
 
+@pytest.mark.slow
 def test_review_of_a_change_lists_what_will_be_ordered(web, store):
     row = store(start_change(running_cluster()))
     web.post(reverse("plan-proposal-create", args=[row.code]))
