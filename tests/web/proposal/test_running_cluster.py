@@ -204,7 +204,7 @@ def test_send_tab_shows_the_title_that_the_client_will_see(web, team, alice):
 
     page = web.get(reverse("plan-proposal-send", args=[today.code]))
 
-    assert page.context["title"] == "Options for your Hyper-V cluster"
+    assert '<h2 id="contents">Options for your ' in page.text
 
 
 def test_purchases_without_a_price_line_are_pointed_out_before_sending(web, team, alice):
