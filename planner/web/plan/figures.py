@@ -2,10 +2,12 @@
 
 from dataclasses import dataclass
 
+from planner.analysis.placement.site_loss import site_losses
 from planner.analysis.placement.tolerance import Tolerance, placement_tolerance
 from planner.core.caching import once_per_plan
 from planner.core.formatting import pluralize, utilization
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.core.vms import total_load
 from planner.rules import Level, Report
 
@@ -42,11 +44,21 @@ def _worst_case(plan: Plan) -> Tolerance:
 def _nodes(plan: Plan, worst: Tolerance) -> Figure:
     """Count the nodes. Redundancy is stated only if the VMs could be placed to verify it."""
     label = "node" if len(plan.nodes) == 1 else "nodes"
-    if worst.failures and worst.vms:
+    if worst.fits and _is_sized_for_site_loss(plan, worst):
+        label += f", sized for the loss of a {site_noun(plan)}"
+    elif worst.failures and worst.vms:
         label += (
             f", sized for N+{worst.failures}" if worst.fits else f", N+{worst.failures} not met"
         )
     return Figure(str(len(plan.nodes)), label, "plan-servers")
+
+
+def _is_sized_for_site_loss(plan: Plan, worst: Tolerance) -> bool:
+    """Return whether all VMs fit without any one site, unless N+x is the stronger claim."""
+    losses = site_losses(plan)
+    return bool(losses) and all(
+        loss.fits and not loss.stranded and len(loss.nodes) >= worst.failures for loss in losses
+    )
 
 
 def _memory(worst: Tolerance) -> Figure:

@@ -134,6 +134,15 @@ def test_figures_state_redundancy_and_memory_use_after_failures(hub, sizes, node
     assert figures(hub(a_sized_plan(**sizes)))[:3] == [nodes, "1 VM", memory]
 
 
+@pytest.mark.slow
+def test_figures_claim_the_loss_of_a_room_only_if_the_other_room_suffices(hub):
+    plan = quick_start({"rooms": 2, "nodes": 4, "vms": "40 x 2/16/100"})
+    smaller = replace(plan, nodes=tuple(replace(node, memory_gib=384) for node in plan.nodes))
+
+    assert figures(hub(plan))[0] == "4 nodes, sized for the loss of a room"
+    assert figures(hub(smaller))[0] == "4 nodes, sized for N+1"
+
+
 def test_figures_claim_no_redundancy_when_sizes_are_missing(hub):
     answer = hub(a_plan(a_node("HV01"), a_node("HV02"), vms=(a_vm(),)))
 
