@@ -9,6 +9,7 @@ from planner.analysis.capacity.array_space import (
     is_calculated_minimum,
     volumes_by_array,
 )
+from planner.analysis.capacity.storage_need import needed_volume_sizes
 from planner.change_plan.model import Confirmation
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import gib
@@ -22,6 +23,7 @@ class SharedSpace:
     """The space on an array that both clusters use. ``usable_gib`` is None if it is not known.
 
     Unless ``has_known_volumes``, ``old_gib`` is a lower bound that counts the VMs' disks.
+    ``reducible_gib`` is the part of ``new_gib`` that nobody entered and today's VMs do not need.
     """
 
     array: str
@@ -29,6 +31,7 @@ class SharedSpace:
     old_gib: float
     has_known_volumes: bool
     new_gib: float
+    reducible_gib: float
 
     @property
     def missing_gib(self) -> int:
@@ -45,9 +48,19 @@ def shortfalls(today: Plan, target: Plan, kept: Collection[Volume]) -> Iterator[
         yield (
             f"{space.array} is at least {gib(space.missing_gib)} short while both clusters run. "
             f"Of its {gib(space.usable_gib or 0)}, {contents} take {gib(space.old_gib)} at full "
-            f"size, and the new volumes need {gib(space.new_gib)}. The build cannot start "
-            f"until {space.array} is expanded or replaced."
+            f"size, and the new volumes need {gib(space.new_gib)}. {_remedy(space)}"
         )
+
+
+def _remedy(space: SharedSpace) -> str:
+    if space.reducible_gib < space.missing_gib:
+        return f"The build cannot start until {space.array} is expanded or replaced."
+    least = gib(math.ceil(space.new_gib - space.reducible_gib))
+    condition = "" if space.has_known_volumes else f" if {space.array} has that much unallocated"
+    return (
+        f"Their sizes are only suggested, and {least} is enough before any growth. Smaller volumes "
+        f"would fit{condition}, and can be extended once the old ones are deleted."
+    )
 
 
 def space_confirmations(
@@ -68,8 +81,8 @@ def _shared_spaces(today: Plan, target: Plan, kept: Collection[Volume]) -> Itera
     for space in array_spaces(target):
         array, key = space.array, space.array.name.casefold()
         volumes = volumes_by_array(target)[key]
-        has_new_volumes = any(volume not in kept for volume in volumes)
-        if key not in today.array_by_name or not (has_new_volumes or space.copies_gib):
+        new_volumes = [volume for volume in volumes if volume not in kept]
+        if key not in today.array_by_name or not (new_volumes or space.copies_gib):
             continue
         kept_gib = sum(volume.size_gib or 0 for volume in volumes if volume in kept)
         old_gib, has_known_volumes = _space_in_use(today, key)
@@ -79,7 +92,18 @@ def _shared_spaces(today: Plan, target: Plan, kept: Collection[Volume]) -> Itera
             old_gib=old_gib,
             has_known_volumes=has_known_volumes,
             new_gib=max(0, (space.volumes_gib or 0) - kept_gib) + (space.copies_gib or 0),
+            reducible_gib=_reducible_gib(target, new_volumes),
         )
+
+
+def _reducible_gib(target: Plan, volumes: Collection[Volume]) -> float:
+    needed_gib = needed_volume_sizes(target, with_growth=False)
+    return sum(
+        max(0, (volume.size_gib or 0) - needed_gib[volume.name])
+        for volume in volumes
+        if volume.name in needed_gib
+        and is_assumed(target, "storage", "volumes", volume.name, "size_gib")
+    )
 
 
 def _space_in_use(today: Plan, array_key: str) -> tuple[float, bool]:

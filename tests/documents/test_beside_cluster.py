@@ -44,12 +44,12 @@ def assumptions(plan):
 
 @pytest.mark.slow
 def test_documents_state_the_shortfall_and_the_way_out():
-    plan = with_unassigned_space(2000)
+    plan = with_unassigned_space(0)
     chapters = proposal.sections(plan)
 
     assert "cannot hold both clusters" in proposal.text_of(*chapters[""])
     for text in (text_of(plan, "summary"), proposal.text_of(*chapters["Proposed changes"])):
-        assert "SAN01 is at least 800 GiB short" in " ".join(text.split())
+        assert "SAN01 is at least 2,800 GiB short" in " ".join(text.split())
         assert "until SAN01 is expanded or replaced" in text
         assert "volume by volume" not in text
     for title in ("", "Pricing", "Order form"):
@@ -65,6 +65,17 @@ def test_assumed_volumes_are_a_question_and_confirmed_ones_a_shortfall():
     assert change_plan(plan).new_cluster.shortfalls == ()
     assert "free-space:SAN01" in assumptions(plan)
     assert "the existing volumes" in change_plan(confirmed).new_cluster.shortfalls[0]
+
+
+@pytest.mark.slow
+def test_smaller_volumes_are_the_remedy_only_if_they_fit_and_their_sizes_are_suggested():
+    plan = with_unassigned_space(2700)
+    entered = confirm(plan, assumed_places(plan))
+
+    assert "Smaller volumes would fit if SAN01 has" in change_plan(plan).shortfalls[0]
+    assert "expanded or replaced" not in change_plan(plan).shortfalls[0]
+    for other in (entered, with_unassigned_space(0)):
+        assert "expanded or replaced" in change_plan(other).shortfalls[0]
 
 
 def test_new_array_is_not_shared():

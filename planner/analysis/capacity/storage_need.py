@@ -8,17 +8,18 @@ from planner.core.plan import Plan
 from planner.schema import StorageArray
 
 
-def needed_volume_sizes(plan: Plan) -> dict[str, int]:
+def needed_volume_sizes(plan: Plan, *, with_growth: bool = True) -> dict[str, int]:
     """Return the GiB that each volume needs, by name. The result is empty if that is not known."""
     spaces = volume_spaces(plan)
     usable_share = 1 - plan.capacity.volume_free_percent / 100
     if usable_share <= 0 or unplaced_spaces(plan) or any(space.undecided for space in spaces):
         return {}
-    return {
-        space.volume.name: ceil(round((space.taken_gib + space.growth_gib) / usable_share, 6))
-        for space in spaces
-        if space.taken_gib or space.volume.purpose == "csv"
-    }
+    sizes = {}
+    for space in spaces:
+        if space.taken_gib or space.volume.purpose == "csv":
+            files_gib = space.taken_gib + (space.growth_gib if with_growth else 0)
+            sizes[space.volume.name] = ceil(round(files_gib / usable_share, 6))
+    return sizes
 
 
 def needed_array_gib(plan: Plan, array: StorageArray) -> int | None:

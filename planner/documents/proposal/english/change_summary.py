@@ -119,7 +119,7 @@ def work_warnings(facts: Facts) -> Iterator[Callout]:
     work = change_plan(facts.plan)
     if work.shortfalls:
         text = (
-            "Your storage cannot hold both clusters, so it must be expanded or replaced before "
+            "Your storage cannot hold both clusters as planned, which must be resolved before "
             f"we start. See “{CHANGES}”."
         )
         downtime = "" if work.downtime == "none" else f" {work.downtime_statement}"
