@@ -219,7 +219,7 @@
   });
 
   // The answers of a page: not left behind without a word, and not sent where nobody answers.
-  const answers = document.getElementById("answers");
+  const answers = document.querySelector("#answers, #reviewed-answers");
   if (answers) {
     let unsaved = answers.hasAttribute("data-unsaved");
     let sending = false;

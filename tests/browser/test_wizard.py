@@ -228,6 +228,7 @@ def test_review_of_redesign_is_accessible_and_saves_it_as_an_option(page, alice,
     press(page, next_button(page))
     expect(page.get_by_role("heading", level=1)).to_have_text("Review this change")
     page.get_by_text("All changes to the design and findings").click()
+    assert page.evaluate("!dispatchEvent(new Event('beforeunload', {cancelable: true}))")
     assert barriers(page) == {}
 
     press(page, page.get_by_role("button", name="Save as option B"))

@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from planner.change_plan import change_plan
 from planner.change_plan.feasibility import new_cluster_reason
 from planner.change_plan.starting_point import starting_point
 from planner.core.baseline import devices
@@ -84,6 +85,7 @@ class ChangeSummary:
 
     ``hardware``, ``licenses`` and ``design`` hold one sentence for each difference. ``order`` is
     set if the design reuses the client's hardware, where not every difference is a purchase.
+    ``obstacles`` are the new reasons why a new cluster cannot be built beside the running one.
     """
 
     asked: str
@@ -92,13 +94,18 @@ class ChangeSummary:
     design: list[str]
     order: OrderChange | None
     findings: FindingEffects
+    obstacles: list[str]
     price: PriceChange | None
     dates: DateChange | None
 
     @property
     def effect(self) -> str:
         parts = [self.price.text] if self.price else []
-        return ", ".join([*parts, self.findings.text])
+        if self.obstacles:
+            parts.append(f"{pluralize(len(self.obstacles), 'problem')} to resolve before the build")
+        if self.findings.new or self.findings.resolved or not self.obstacles:
+            parts.append(self.findings.text)
+        return ", ".join(parts)
 
     @property
     def headline(self) -> str:
@@ -120,6 +127,7 @@ def summarize_change(
     design = describe_design(before, after)
     if (reason := _new_cluster_reason(after)) and not _new_cluster_reason(before):
         design.insert(0, reason)
+    old_obstacles = _obstacles(before)
     price = dates = None
     is_correction = is_description(after)
     if with_price and not is_correction:
@@ -132,6 +140,7 @@ def summarize_change(
         design=design,
         order=None if is_correction else _order_change(before, after),
         findings=finding_effects(preview),
+        obstacles=[text for text in _obstacles(after) if text not in old_obstacles],
         price=price,
         dates=dates,
     )
@@ -141,6 +150,11 @@ def _new_cluster_reason(plan: Plan) -> str:
     if not (plan.baseline and plan.baseline.nodes and plan.nodes):
         return ""
     return new_cluster_reason(starting_point(plan), plan)
+
+
+def _obstacles(plan: Plan) -> tuple[str, ...]:
+    new_cluster = change_plan(plan).new_cluster if _new_cluster_reason(plan) else None
+    return (*new_cluster.shortfalls, *new_cluster.conflicts) if new_cluster else ()
 
 
 def _order_change(before: Plan, after: Plan) -> OrderChange | None:

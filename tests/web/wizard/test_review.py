@@ -19,6 +19,7 @@ from planner.services.offers.storing import create_offer, save_offer
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from planner.web.wizard import change_summary
+from tests.documents.test_beside_cluster import with_unassigned_space
 from tests.support.builders import example
 from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
@@ -207,3 +208,21 @@ def test_review_warns_once_the_client_has_accepted_the_design(web, team, alice):
     accept(sent, alice, "B")
 
     assert one_more_node(web, rows["B"]).texts(warning)
+
+
+def test_steps_do_not_lead_away_from_an_unsaved_review(web, edited):
+    page = one_more_node(web, edited)
+
+    assert "This change has not been saved yet." in page.text
+    assert page.texts("//*[@id='stops']//a")
+    assert not page.texts("//*[@id='stops']//a[@href]")
+
+
+def test_review_names_what_keeps_a_new_cluster_from_being_built(web, store):
+    row = store(replace(with_unassigned_space(0), windows_server="2019"))
+
+    page = open_step(web, row, "project").submit(windows_server="2025")
+
+    assert "to resolve before the build" in headline(page)
+    assert any("short while both clusters run" in effect for effect in effects(page))
+    assert "no new risks" not in page.text
