@@ -19,6 +19,8 @@ from planner.change_plan.work import (
 )
 from planner.core.assumptions import assumed_fields, is_assumed
 from planner.core.formatting import gib, join_names, pluralize, value_text
+from planner.core.grouping import by_key
+from planner.core.guessed_hardware import has_guessed_layout
 from planner.core.labels import version_name
 from planner.core.paths import parts_at
 from planner.core.plan import Plan, at_least
@@ -33,7 +35,7 @@ PATH_VALUES = (
 
 
 def confirmations(today: Plan, target: Plan, tasks: Sequence[Task]) -> tuple[Confirmation, ...]:
-    found = [*_paths(today, tasks), *_single_paths(tasks)]
+    found = [*_port_layout(today, tasks), *_paths(today, tasks), *_single_paths(tasks)]
     if any(task.drain for task in tasks):
         found += [*_drains(today), *_sizes(today)]
     found += [
@@ -68,6 +70,26 @@ def _assumes(plan: Plan, *patterns: str) -> bool:
 
 def _command(key: str, statement: str, command: str) -> Confirmation:
     return Confirmation(key, statement, command, is_command=True)
+
+
+def _port_layout(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
+    visits = [task.work for task in tasks if isinstance(task.work, VisitNode)]
+    changes_nics = any(visit.old.nics != visit.new.nics for visit in visits)
+    adds_node = any(isinstance(task.work, AddNode) for task in tasks)
+    if not (has_guessed_layout(today) and (changes_nics or adds_node)):
+        return
+    node = today.nodes[0]
+    networks_by_nics = by_key(
+        (join_names(nic.name for nic in connection.nics), connection.network.name)
+        for connection in today.connections_by_node[node.name.casefold()]
+        if connection.nics
+    )
+    if uses := [f"{nics} for {join_names(names)}" for nics, names in networks_by_nics.items()]:
+        yield Confirmation(
+            "port-layout",
+            f"{node.name} uses {'; '.join(uses)}.",
+            "Check each node before you order, and confirm the layout on Today's Networking step.",
+        )
 
 
 def _paths(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:

@@ -71,6 +71,24 @@ def has_guessed_controllers(plan: Plan, array: StorageArray) -> bool:
     return all(is_assumed(plan, *ports, port.name, "controller") for port in array.ports)
 
 
+def has_guessed_layout(plan: Plan) -> bool:
+    """Return whether nobody has entered what the NIC ports of a running cluster carry.
+
+    The first node stands for all nodes, as it does in the wizard's table.
+    """
+    if not (plan.is_existing and plan.nodes):
+        return False
+    node = with_ownership(plan).nodes[0]
+    if not node.owned or len(node.nics) < 2 or not node.interfaces:
+        return False
+    if plan.baseline and not has_guessed_layout(plan.baseline):
+        return False
+    return all(
+        _is_guess(plan, node, interface, "interfaces", interface.network, "via")
+        for interface in node.interfaces
+    )
+
+
 @once_per_plan
 def guessed_volumes(plan: Plan) -> frozenset[str]:
     """Return the names of a running cluster's volumes that nobody has entered."""

@@ -21,6 +21,7 @@ from planner.recommendation.premises import (
     SIZE_RULES,
     controller_premises,
     edition_premises,
+    layout_premises,
     sizing_premises,
 )
 from planner.recommendation.purchase_notes import purchase_notes
@@ -76,6 +77,7 @@ def explain_changes(
             reason = _prevented_problem(final, trial_without[step], ranked_problems) or reason
         finding = next((fault for fault in reason.findings if fault in faults), reason.findings[0])
         premises = list(controller_premises(plan, *final.plans_around(step)))
+        premises += layout_premises(plan, finding)
         if final.purchases[step] and resolves_by_itself:
             premises += sizing_premises(plan, faults)
         premises += edition_premises(plan, *final.plans_around(step))

@@ -7,7 +7,7 @@ from planner.as_built import NOT_VISIBLE, AsBuilt, Deviation, summary
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import LEVEL_WORDS, and_list, day
 from planner.core.grouping import by_key
-from planner.core.guessed_hardware import SIZES, guessed_topics
+from planner.core.guessed_hardware import SIZES, guessed_topics, has_guessed_layout
 from planner.core.plan import Plan
 from planner.core.unread_nodes import unread_nodes
 from planner.documents.confirmed_values import has_assumed_values, remaining_assumptions
@@ -74,7 +74,10 @@ def describe_assumed(plan: Plan) -> str:
     """Return the caveat for a running cluster's drawing and results, or "" if it needs none."""
     if not plan.is_existing or not has_assumed_values(plan):
         return ""
-    example = ", such as the volumes" if _has_assumed_volumes(plan) else ""
+    details = ["the port layout"] if has_guessed_layout(plan) else []
+    if _has_assumed_volumes(plan):
+        details.append("the volumes")
+    example = f", such as {' and '.join(details)}" if details else ""
     return f"The results include assumed details{example}."
 
 

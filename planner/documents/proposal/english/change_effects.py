@@ -22,6 +22,8 @@ from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import Subject
 from planner.offers.pieces import has_pool
 from planner.offers.purchases import adds_domain_controller
+from planner.rules.port_layout import rests_on_guessed_layout
+from planner.rules.problems import Problem
 
 Row = tuple[TableCell, ...]
 
@@ -157,13 +159,21 @@ def findings(facts: Facts) -> Table | None:
     """Return the technical findings, if any, with their consequences and what becomes of them."""
     rows = tuple(
         (
-            TableCell(change.problem.title, note=change.problem.findings[0].message),
+            TableCell(change.problem.title, note=_evidence(change.problem)),
             _status(facts, change),
         )
         for change in finding_changes(facts)
     )
     headings = (Heading("Finding", 75, "text"), Heading("Afterward", 25, "text"))
     return Table("", headings, rows, dense=True) if rows else None
+
+
+def _evidence(problem: Problem) -> str:
+    finding = problem.findings[0]
+    if rests_on_guessed_layout(problem.plan, finding):
+        caveat = "This is based on an assumed port layout, which we will check on your servers."
+        return f"{finding.message} {caveat}"
+    return finding.message
 
 
 def _status(facts: Facts, change: FindingChange) -> TableCell:

@@ -1,0 +1,53 @@
+"""Tests that advice which is based on an assumed port layout says so until it is confirmed."""
+
+import pytest
+
+from planner.change_plan import change_plan
+from planner.recommendation import recommend
+from planner.rules import RULES, check
+from planner.rules.port_layout import CARD_RULES, TRAFFIC_RULES, rests_on_guessed_layout
+from tests.documents.proposal import test_promises as proposal
+from tests.documents.test_change_plan import text_of
+from tests.support.running import running_cluster
+from tests.web.wizard.pages import LAST, open_step
+
+pytestmark = pytest.mark.slow
+
+CARDS = {"Intel X710": "2 x 10", "Intel X520": "2 x 10"}
+PORTS = {"NIC1, NIC2": "management, VMs, heartbeat, live migration", "NIC3, NIC4": "iSCSI"}
+CAVEAT = "based on an assumed port layout"
+
+
+def test_listed_rules_exist():
+    assert set(RULES) >= CARD_RULES | TRAFFIC_RULES
+
+
+@pytest.mark.parametrize("cards", [CARDS, {"Card 1": "2 x 10", "Card 2": "2 x 10"}])
+def test_assessment_leads_to_the_layout_until_it_is_confirmed(web, store, cards):
+    row = store(running_cluster(cards=cards, ports=None))
+    page = open_step(web, row, LAST.slug)
+    assert page.text.count(CAVEAT) == 1
+
+    page.follow("Confirm the port layout").submit("Confirm this assumed layout").apply()
+
+    assert CAVEAT not in open_step(web, row, LAST.slug).text
+
+
+@pytest.mark.parametrize("ports", [None, PORTS])
+def test_documents_qualify_only_an_assumed_layout(ports):
+    today = running_cluster(cards=CARDS, ports=ports)
+    change = recommend(today).plan
+    chapter = proposal.text_of(*proposal.sections(change)["Proposed changes"])
+    keys = {confirmation.key for confirmation in change_plan(change).confirmations}
+
+    for text in (text_of(today, "summary"), chapter):
+        assert (CAVEAT in text) == (ports is None)
+    assert ("port-layout" in keys) == (ports is None)
+
+
+def test_only_card_is_a_weakness_in_every_layout():
+    plan = running_cluster(cards={"Onboard": "4 x 10"}, ports=None)
+    findings = [finding for finding in check(plan).findings if finding.rule.id in CARD_RULES]
+
+    assert findings
+    assert not any(rests_on_guessed_layout(plan, finding) for finding in findings)
