@@ -284,6 +284,8 @@ def _vlan_text(vlan: int | None) -> str | None:
 
 def _node_names_hint(plan: Plan) -> str:
     hint = "Enter the first name, or list them all."
+    if plan.is_existing or plan.is_change:
+        hint = "List them all. Commands have a blank for any existing node that you leave out."
     rooms = rooms_of(plan)
     if not (rooms and plan.nodes):
         return hint

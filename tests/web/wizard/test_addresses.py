@@ -4,6 +4,7 @@ import pytest
 
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
+from tests.support.running import running_cluster
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
 
@@ -129,3 +130,10 @@ def test_subnet_is_read_from_a_mask_or_the_gateways_address(web, row, typed, sub
 
     lan = now(row).networks_for("management")[0]
     assert (lan.subnet, lan.gateway) == (subnet, gateway)
+
+
+def test_running_cluster_asks_for_every_node_name(web, row, team, alice):
+    running = create_plan(team=team, plan=running_cluster(), by=alice)
+
+    assert "Enter the first name" in open_step(web, row, "addresses").text
+    assert "List them all. Commands" in open_step(web, running, "addresses").text
