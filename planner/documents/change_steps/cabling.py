@@ -7,6 +7,8 @@ from planner.analysis.connections.fibre_channel_zones import build_fabric_zones
 from planner.analysis.connections.storage_paths import array_cables
 from planner.core.assumptions import assumed_fields
 from planner.core.formatting import and_list
+from planner.core.grouping import by_key
+from planner.core.name_ranges import natural_sorted
 from planner.core.paths import part_at
 from planner.core.plan import Plan
 from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
@@ -18,7 +20,7 @@ from planner.documents.build_steps.switch_ports import (
 )
 from planner.documents.change_steps.transition import Transition
 from planner.documents.content.steps import Checklist, Instruction
-from planner.schema import Node, StorageArray
+from planner.schema import Nic, Node, StorageArray
 
 UNPLUGGED = "Unplugged"
 HEADERS = ("Port", "Before", "Afterward")
@@ -121,6 +123,39 @@ def _port_channel_actions(change: Transition) -> Iterator[str]:
             )
 
 
+def _nics_by_network(plan: Plan, node: Node) -> dict[str, list[Nic]]:
+    connections = plan.connections_by_node[node.name.casefold()]
+    return by_key((each.network.name, nic) for each in connections for nic in each.nics)
+
+
+def _spare_ports_note(change: Transition, cables: Checklist) -> str:
+    """Explain the NICs that stay in a node without a cable, because others take their traffic."""
+    unplugged = {port for port, _, afterward in cables.rows if afterward == UNPLUGGED}
+    names = [nic.name for nic in change.new_node.nics if nic.name in unplugged]
+    new_nics = _nics_by_network(change.after, change.new_node)
+    old: list[Nic] = []
+    new: list[Nic] = []
+    for network, nics in _nics_by_network(change.before, change.old_node).items():
+        if any(nic.name in names for nic in nics):
+            old += nics
+            new += new_nics.get(network, ())
+    if not new:
+        return ""
+    stay = "becomes a spare port. Its" if len(names) == 1 else "become spare ports. Their"
+    successors = and_list(natural_sorted({nic.name for nic in new}))
+    return f"{and_list(names)} {stay} traffic will use {successors}{_benefit(old, new)}."
+
+
+def _benefit(old: list[Nic], new: list[Nic]) -> str:
+    old_cards, new_cards = ({nic.card for nic in nics} for nics in (old, new))
+    if all(old_cards | new_cards) and len(old_cards) == 1 < len(new_cards):
+        is_one_model = all(nic.model and nic.model == new[0].model for nic in new)
+        cards = "cards of the same model" if is_one_model else "cards"
+        return f", which are on separate {cards}, so that it survives the failure of a card"
+    old_speed, new_speed = (min(nic.speed_gbps or 0 for nic in nics) for nics in (old, new))
+    return " for more bandwidth" if 0 < old_speed < new_speed else ""
+
+
 def recable_node(change: Transition) -> Iterator[Step]:
     cables = cable_changes(change, change.subject)
     channels = list(_port_channel_actions(change))
@@ -129,6 +164,8 @@ def recable_node(change: Transition) -> Iterator[Step]:
     how: list[Instruction] = [port_warning(change.before) if cables.rows else "", cables]
     if change.is_rollback and cables.rows:
         how = ["Restore the cables and switch ports to the Before column of the task's table."]
+    else:
+        how.insert(0, _spare_ports_note(change, cables))
     yield once(
         "Change the cables and switch ports" if cables.rows else "Change the port channels",
         NETWORK_TEAM,

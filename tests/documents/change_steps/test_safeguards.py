@@ -1,13 +1,14 @@
 """Tests for the checks and values that keep a running cluster safe during a change."""
 
 import re
+from dataclasses import replace
 from functools import cache
 
 import pytest
 
 from planner.change_plan import change_plan
 from planner.core.baseline import start_change
-from planner.core.paths import change_part, with_value
+from planner.core.paths import change_part, map_parts, with_value
 from planner.designer.planned_changes import (
     add_node,
     replace_array,
@@ -271,3 +272,17 @@ def test_rollback_tests_the_network_and_repairs_the_domain_trust():
 
     assert_in_order(undo, "VLANs and MTU", "NoFailback", "Ping the test VM")
     assert "repair its domain trust" in change_plan(change("upgrade")).tasks[1].way_back
+
+
+@pytest.mark.slow
+def test_ports_that_are_left_unplugged_are_explained():
+    def with_model(_, nic):
+        model = "Intel X710" if nic.team else "Intel X520"
+        return replace(nic, model=model, card=model, speed_gbps=10)
+
+    today = map_parts(sound(), "nodes/*/nics/*", with_model)
+
+    text = printed(recommend(today).plan, "visit_node")
+
+    assert_in_order(text, "become spare ports", "separate cards of the same model", "Unplugged")
+    assert "spare port" not in printed(change("second_path"), "visit_node")
