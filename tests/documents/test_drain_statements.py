@@ -47,7 +47,7 @@ def test_maintenance_without_downtime_is_promised_only_for_compatible_processors
 def test_answers_blame_the_processors_instead_of_the_capacity(processors, reason):
     plan = cluster(*processors)
 
-    answer = drain_answer(drain_node(plan, plan.nodes[0]))
+    answer = drain_answer(plan, drain_node(plan, plan.nodes[0]))
 
     assert reason in answer
     assert "do not fit" not in answer

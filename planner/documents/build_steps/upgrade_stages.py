@@ -144,6 +144,8 @@ def _downtime_warnings(plan: Plan) -> Iterator[Caution]:
             vms = all_names(task.stopped_vms)
             if task.downtime == "all" and len(task.stopped_vms) > 1:
                 vms = "all VMs"
+            elif task.memory_to_free_gib:
+                vms = f"the VMs that the client needs least (for example, {vms})"
             yield Caution(
                 f"Schedule downtime for {vms}, to be shut down before you drain {task.subject}. "
                 f"{task.outcome}"

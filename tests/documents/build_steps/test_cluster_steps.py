@@ -112,6 +112,13 @@ def test_rolling_upgrade_warns_about_vms_that_cannot_leave_their_node():
     assert "Schedule downtime for Fax" in by_key(replace(plan, vms=(tied,)))["remove-node"].how
 
 
+def test_rolling_upgrade_lets_the_client_choose_the_vms_that_free_memory():
+    plan = edited(read("s2d-4node-2022"), "cluster", upgrade_from="2019")
+    vms = replace(plan.vms[0], count=32, memory_gib=plan.nodes[0].memory_gib // 10, disks=())
+
+    assert "needs least (for example, " in by_key(replace(plan, vms=(vms,)))["remove-node"].how
+
+
 def test_rolling_upgrade_warns_if_the_processors_limit_the_drain():
     plan = edited(read("s2d-4node-2022"), "cluster", upgrade_from="2019")
     first, *others = plan.nodes

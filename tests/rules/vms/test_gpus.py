@@ -73,7 +73,7 @@ def test_drain_result_warns_that_gpu_vm_may_restart():
     plan = two_nodes("NVIDIA L4", gpus=(1, 1))
     node = plan.node_by_name[place_all(plan).hosts["CAD"].casefold()]
 
-    assert "CAD uses a GPU and may restart" in drain_answer(drain_node(plan, node))
+    assert "CAD uses a GPU and may restart" in drain_answer(plan, drain_node(plan, node))
 
 
 def test_gpu_vm_is_placed_only_on_node_with_gpu():

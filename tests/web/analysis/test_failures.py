@@ -293,8 +293,8 @@ def test_drain_names_vms_that_do_not_fit_on_other_nodes(show):
     page = show(cluster(a_vm("WEB", count=2, memory_gib=40)), "how=drain&lose=node:HV01")
 
     assert page.context["outcome"]["answer"] == (
-        "HV01 cannot be drained while keeping all VMs running. The following VMs do not fit on "
-        "the other nodes: WEB-1."
+        "HV01 cannot be drained while keeping all VMs running. Some VMs, for example WEB-1, do "
+        "not fit on the other nodes."
     )
 
 

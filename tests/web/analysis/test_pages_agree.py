@@ -70,7 +70,7 @@ def test_capacity_shows_the_placement_of_the_failure_analysis(array_cluster):
 
     assert list(shown["page"]) == list(failure.vms_not_placed) != []
     assert shown["placement_answer"].startswith(f"{len(failure.vms_not_placed)} VMs stay down")
-    assert "stay offline" in failure_during_drain(array_cluster)
+    assert "stay offline, for example" in failure_during_drain(array_cluster)
 
 
 def test_explanation_does_not_repeat_the_restarts_in_the_headline(array_cluster):
