@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from planner.analysis.connections.port_overlap import port_overlap
 from planner.analysis.connections.storage_paths import paths_to
 from planner.analysis.placement.model import vm_instances
-from planner.change_plan.model import Confirmation, Task, task_numbers
+from planner.change_plan.model import Confirmation, Task, moves_to_new_processors, task_numbers
 from planner.change_plan.slots import occupants
 from planner.change_plan.storage_effects import reached_ports
 from planner.change_plan.work import (
@@ -37,7 +37,7 @@ PATH_VALUES = (
 def confirmations(today: Plan, target: Plan, tasks: Sequence[Task]) -> tuple[Confirmation, ...]:
     found = [*_port_layout(today, tasks), *_paths(today, tasks), *_single_paths(tasks)]
     if any(task.drain for task in tasks):
-        found += [*_drains(today), *_sizes(today)]
+        found += [*_live_migration(tasks), *_drains(today), *_sizes(today)]
     found += [
         *_hardware(today, tasks),
         *_edition(today, tasks),
@@ -125,12 +125,22 @@ def _single_paths(tasks: Sequence[Task]) -> Iterator[Confirmation]:
         )
 
 
-def _drains(today: Plan) -> Iterator[Confirmation]:
+def _live_migration(tasks: Sequence[Task]) -> Iterator[Confirmation]:
+    is_mixed = any(task.mixes_processors for task in tasks)
+    scope = "between nodes with the same processors" if is_mixed else "in both directions"
     yield Confirmation(
-        "live-migration",
-        "Live migration works in both directions.",
-        "Move a test VM there and back.",
+        "live-migration", f"Live migration works {scope}.", "Move a test VM there and back."
     )
+    if moves_to_new_processors(tasks):
+        yield Confirmation(
+            "new-processors",
+            "Running VMs can move to the new processors. A VM that was started there needs a "
+            "shutdown to move back.",
+            "Ask the server vendor whether the new processors lack any feature of the old ones.",
+        )
+
+
+def _drains(today: Plan) -> Iterator[Confirmation]:
     tied = [vm for vm in vm_instances(today).values() if vm.tied]
     if unplaced := [instance.name for instance in tied if len(instance.vm.owners) != 1]:
         statement = f"The tasks name the right host for {join_names(unplaced)}."

@@ -1,5 +1,6 @@
 """The ordered tasks that lead from a running cluster to the planned one."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
 from typing import Any, Literal
@@ -7,7 +8,8 @@ from typing import Any, Literal
 from planner.analysis.failures.components import Component
 from planner.analysis.placement.drain import Drain
 from planner.analysis.placement.live_migration import can_live_migrate
-from planner.change_plan.work import Kind, Work
+from planner.analysis.placement.processors import processor_mismatches
+from planner.change_plan.work import AddNode, Kind, VisitNode, Work
 from planner.core.formatting import and_list, gib, pluralize
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
@@ -69,6 +71,18 @@ class Task:
         if self.downtime == "some" and not self.memory_to_free_gib:
             return pluralize(len(self.stopped_vms), "VM stops", "VMs stop")
         return DOWNTIME_LABELS[self.downtime]
+
+    @property
+    def mixes_processors(self) -> bool:
+        """Return whether the task brings processors whose features may differ from the others'."""
+        if isinstance(self.work, AddNode):
+            model = self.work.node.processor.model
+        elif isinstance(self.work, VisitNode) and self.work.changes_processors:
+            model = self.work.new.processor.model
+        else:
+            return False
+        is_alike = model and all(node.processor.model == model for node in self.before.nodes)
+        return not (is_alike or self.after.live_migration.processor_compatibility)
 
     def as_json(self) -> dict[str, Any]:
         return {
@@ -210,6 +224,14 @@ class ChangePlan:
         return replace(self, tasks=tasks)
 
     @property
+    def processor_caveat(self) -> str:
+        """Return a sentence if the stated downtime relies on live migration to other processors."""
+        change = self.without_full_validation
+        if change.downtime == "all" or not moves_to_new_processors(change.tasks):
+            return ""
+        return "Any VM that cannot move to the new processors while running needs a short shutdown."
+
+    @property
     def downtime_statement(self) -> str:
         """Return the answer to "Will anything go down?" without the names of the VMs."""
         if self.is_blocked:
@@ -225,6 +247,9 @@ class ChangePlan:
                 sentences.append("VMs may have to stop while they move to the new cluster.")
             else:
                 sentences.append(f"The downtime of {task_numbers(unknown)} is unknown.")
+        if caveat := self.processor_caveat:
+            sentences = sentences or ["No downtime is planned for the change itself."]
+            sentences.append(caveat)
         if validation := self.full_validation:
             sentences = sentences or ["The change itself stops no VM."]
             vms = "all VMs" if validation.downtime == "all" else "the VMs on the array"
@@ -233,6 +258,23 @@ class ChangePlan:
                 f"stops {vms} and can be scheduled separately."
             )
         return " ".join(sentences) or "No VM has to stop."
+
+
+def moves_to_new_processors(tasks: Sequence[Task]) -> bool:
+    """Return whether a drain expects running VMs to move to processors of another model.
+
+    That usually works, but a newer processor can lack a feature that an older one has.
+    """
+    new_nodes: list[str] = []
+    for task in tasks:
+        if task.drain and task.downtime != "all" and task.subject not in new_nodes:
+            for target in new_nodes:
+                mismatch = processor_mismatches(task.before).get((task.subject, target))
+                if mismatch is None or mismatch.missing:
+                    return True
+        if task.mixes_processors:
+            new_nodes.append(task.subject)
+    return False
 
 
 def task_numbers(tasks: list[Task] | tuple[Task, ...]) -> str:

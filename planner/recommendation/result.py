@@ -171,7 +171,11 @@ def _downtime(plan: Plan) -> str:
     if change.downtime == "all":
         return "All VMs must stop for part of the work."
     if change.downtime == "some":
-        return f"For part of the work, {change.vms_to_stop} must stop."
+        stopping = f"For part of the work, {change.vms_to_stop} must stop."
+        return f"{stopping} {work.processor_caveat}".strip()
+    if work.processor_caveat:
+        validation = " The validation afterward needs downtime." if work.full_validation else ""
+        return work.processor_caveat + validation
     if work.full_validation:
         return "Only the validation afterward needs downtime."
     return "No VM has to stop for the work."

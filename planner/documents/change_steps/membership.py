@@ -110,10 +110,9 @@ def _join(change: Transition, *, pauses_drives: bool) -> Iterator[Step]:
 
 
 def _one_way_warning(change: Transition) -> Iterator[Caution]:
-    model = change.new_node.processor.model
     is_new = change.subject.casefold() not in change.before.node_by_name
-    is_alike = model and all(node.processor.model == model for node in change.before.nodes)
-    if is_new and not is_alike and not change.after.live_migration.processor_compatibility:
+    tasks = (task for task in change.overview.tasks if task.subject == change.subject)
+    if is_new and any(task.mixes_processors for task in tasks):
         yield Caution(
             "A VM that is started on newer processors needs a shutdown to move to older ones."
         )
@@ -151,12 +150,13 @@ def _prove_new_nodes(change: Transition, work: RemoveNode) -> Iterator[Step]:
     removals = change.overview.removals_after_trial
     if not removals or removals[0].work is not work:
         return
+    caveat = change.overview.processor_caveat
     yield on(
         change.peer,
         "Run all VMs on the nodes that stay",
         f"Live migrate every VM to {and_list(node.name for node in removals[-1].after.nodes)}, "
-        "starting with the least important. If Hyper-V refuses one because of processor "
-        "features, agree on a shutdown to move it.",
+        "starting with the least important.",
+        caveat and f"{caveat} Agree on a time with the client.",
         key="prove-new-nodes",
         expected="The VMs have run there for a business day, and a backup has succeeded.",
     )

@@ -131,6 +131,8 @@ def _downtime(advice: Recommendation) -> str:
         sentences.append(f"The work needs planned downtime for {vms}.")
     if work.is_blocked or any(task.downtime == "unknown" for task in work.tasks):
         sentences.append("The downtime of some of the work has yet to be determined.")
+    if change.processor_caveat:
+        sentences.append(change.processor_caveat)
     if change.full_validation:
         sentences.append("Microsoft asks for a full validation afterward, which stops the VMs.")
     return " ".join(sentences) or "No VM has to stop for the work."

@@ -11,6 +11,7 @@ import clusterwright
 from planner import cli, plan_json
 from planner.change_plan import change_plan
 from planner.core.baseline import start_change, without_baseline
+from planner.core.paths import with_value
 from planner.designer.planned_changes import (
     add_node,
     replace_array,
@@ -25,6 +26,8 @@ from planner.offers.schema import Offer, Option, Price
 from planner.recommendation import recommend
 from planner.rules import Level
 from planner.web.sharing.proposal_news import proposal_news
+from tests.documents.change_steps.changes import sound
+from tests.documents.change_steps.test_safeguards import first_page, printed
 from tests.documents.proposal.reading import plain
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_promises import INFO, sections, text_of
@@ -244,3 +247,25 @@ def test_options_with_the_same_findings_share_one_table():
         "options A and B",
         "option C",
     ]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("model", "compatibility", "may_refuse"),
+    [
+        ("Intel Xeon Gold 6526Y", False, True),
+        ("Intel Xeon Gold 6526Y", True, False),
+        ("Intel Xeon Silver 4214", False, False),
+    ],
+)
+def test_client_and_engineer_get_the_same_processor_caveat(model, compatibility, may_refuse):
+    old = with_value(sound(), "nodes/*/processor/model", "Intel Xeon Silver 4214")
+    old = with_value(old, "live_migration/processor_compatibility", compatibility)
+    plan = with_value(replace_servers(old), "nodes/*/processor/model", model)
+
+    chapters = sections(plan)
+
+    for text in (text_of(*chapters[""]), first_page(plan), printed(plan, "remove_node")):
+        assert ("needs a short shutdown" in text) == may_refuse
+    assert ("shutdown to move back" in whole(chapters)) == may_refuse
+    assert ("in both directions" in whole(chapters)) != may_refuse

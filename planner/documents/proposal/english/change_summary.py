@@ -3,7 +3,7 @@
 import math
 from collections.abc import Iterator
 
-from planner.change_plan import change_plan
+from planner.change_plan import ChangePlan, change_plan
 from planner.core.formatting import date
 from planner.core.labels import version_name
 from planner.diagrams.cluster import DrawingOptions
@@ -93,10 +93,14 @@ def lead(proposal: Proposal) -> tuple[str, ...]:
     if not (work.tasks or work.is_blocked):
         return (f"{situation} No changes to it have been planned yet.",)
     opening = f"In option {proposal.offer.best}, we" if len(proposal.offer.keys) > 1 else "We"
-    ending = ", with no planned downtime." if work.downtime == "none" else "."
+    ending = "." if _may_stop_vms(work) else ", with no planned downtime."
     if work.new_cluster:
         ending += " Your VMs move to a new cluster, which we build beside the current one."
     return f"{situation} {opening} propose ", Strong(describe_scope(plan)), ending
+
+
+def _may_stop_vms(work: ChangePlan) -> bool:
+    return work.downtime != "none" or bool(work.processor_caveat)
 
 
 def _situation(proposal: Proposal) -> str:
@@ -124,7 +128,7 @@ def work_warnings(facts: Facts) -> Iterator[Callout]:
         )
         downtime = "" if work.downtime == "none" else f" {work.downtime_statement}"
         yield Callout("More storage is needed", text + downtime, is_warning=True)
-    elif work.downtime != "none":
+    elif _may_stop_vms(work):
         reference = f" See “{CHANGES}” for the tasks." if work.tasks else ""
         yield Callout("Downtime", work.downtime_statement + reference, is_warning=True)
 
