@@ -194,7 +194,7 @@ def _edition(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
     installs_windows = any(isinstance(task.work, AddNode | UpgradeWindows) for task in tasks)
     if installs_windows and _assumes(today, "edition"):
         edition = value_text(Plan, "edition", today.edition)
-        statement = f"The nodes run the {edition} edition. Check this before you order licenses."
+        statement = f"The nodes run the {edition} edition, which determines the licenses to order."
         yield _command("edition", statement, "Get-WindowsEdition -Online")
 
 

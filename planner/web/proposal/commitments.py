@@ -8,6 +8,7 @@ from django.urls import reverse
 from planner.change_plan import change_plan
 from planner.core.formatting import date
 from planner.documents.content.blocks import Line
+from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.failure_table import promised_tests
 from planner.documents.proposal.english.migration import approach
 from planner.documents.proposal.english.order import terms
@@ -76,7 +77,7 @@ def _promised_methods(draft: Draft) -> Iterator[Line]:
     yield from (paragraph.text for paragraph in approach(proposal))
     for key, plan in draft.plans.items():
         if plan.is_change:
-            downtime = change_plan(plan).downtime_statement
+            downtime = client_downtime(change_plan(plan))
             yield f"Option {key}: {downtime}" if len(draft.plans) > 1 else downtime
     if len(proposal.offer.keys) == 1 and "resilience" not in draft.info.left_out:
         tests = (promised_tests(facts) for _, facts in proposal.best.clusters)

@@ -19,6 +19,7 @@ from planner.designer.planned_changes import (
     upgrade_windows,
 )
 from planner.documents.content.blocks import Table
+from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.opening import title
 from planner.documents.proposal.preparation import prepare, remarks
 from planner.offers import offer_json
@@ -101,7 +102,7 @@ def test_title_schedule_and_downtime_follow_the_change(change, expected_title, h
     work = change_plan(plan)
     assert title(proposal) == expected_title
     assert bool(proposal.calendar.delivery) == has_delivery
-    assert work.downtime_statement in text_of(*chapters["Proposed changes"])
+    assert client_downtime(work) in text_of(*chapters["Proposed changes"])
     assert ("no planned downtime" in text_of(*chapters[""])) == (work.downtime == "none")
     assert ("Removal and disposal" in whole(chapters)) == expected_title.startswith("Replacing")
     assert not re.search(NEW_CLUSTER_PHRASES, whole(chapters))
@@ -133,7 +134,9 @@ def test_vms_that_must_stop_are_announced_on_the_first_page():
     plan = improved(servers=("Fabrikam R2, Intel, 2 x 16 cores, 128 GB",) * 2)
 
     assert change_plan(plan).downtime == "some"
-    assert plain(change_plan(plan).downtime_statement) in text_of(*sections(plan)[""])
+    page = text_of(*sections(plan)[""])
+    assert "Some VMs must stop for part of the work, and you choose which ones." in page
+    assert not re.search(r"task \d", page)
 
 
 @pytest.mark.slow

@@ -10,6 +10,7 @@ from django.utils import timezone
 from planner.change_plan import change_plan
 from planner.designer.planned_changes import add_node
 from planner.documents.pdf.process import Printer
+from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.models import Plan as PlanRow
 from planner.offers.offer_json import InvalidOfferError
 from planner.offers.schema import Option
@@ -193,7 +194,7 @@ def test_each_downtime_commitment_names_its_option(web, team, alice):
     page = web.get(reverse("plan-proposal-send", args=[today.code]))
 
     for option in options:
-        downtime = change_plan(snapshot(option)).downtime_statement
+        downtime = client_downtime(change_plan(snapshot(option)))
         assert f"<li>Option {option.letter}: {downtime}" in page.text
 
 

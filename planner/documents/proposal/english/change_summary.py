@@ -18,6 +18,7 @@ from planner.documents.content.blocks import (
 from planner.documents.content.drawn import cluster_panels
 from planner.documents.proposal.change_effects import Impact, failure_changes
 from planner.documents.proposal.change_scope import Measure, measures
+from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.change_effects import (
     CHANGES,
     EVENTS,
@@ -126,11 +127,12 @@ def work_warnings(facts: Facts) -> Iterator[Callout]:
             "Your storage cannot hold both clusters as planned, which must be resolved before "
             f"we start. See “{CHANGES}”."
         )
-        downtime = "" if work.downtime == "none" else f" {work.downtime_statement}"
+        downtime = "" if work.downtime == "none" else f" {client_downtime(work)}"
         yield Callout("More storage is needed", text + downtime, is_warning=True)
     elif _may_stop_vms(work):
-        reference = f" See “{CHANGES}” for the tasks." if work.tasks else ""
-        yield Callout("Downtime", work.downtime_statement + reference, is_warning=True)
+        has_details = work.tasks and work.without_full_validation.downtime != "none"
+        reference = f" See “{CHANGES}” for the tasks." if has_details else ""
+        yield Callout("Downtime", client_downtime(work) + reference, is_warning=True)
 
 
 def summary(proposal: Proposal, paper: str) -> Iterator[Block]:

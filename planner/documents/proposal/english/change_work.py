@@ -4,10 +4,11 @@ from collections.abc import Iterator
 
 from planner.change_plan import ChangePlan, Task, change_plan
 from planner.change_plan.model import task_numbers
-from planner.core.formatting import and_list
+from planner.core.formatting import and_list, gib
 from planner.core.grouping import by_key
 from planner.core.name_ranges import name_ranges
 from planner.documents.content.blocks import Block, Callout, Heading, Table, TableCell, Text
+from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.change_effects import findings
 from planner.documents.proposal.english.words import options_named, sentence
 from planner.documents.proposal.proposal import Proposal
@@ -45,7 +46,7 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
 def _introduction(work: ChangePlan) -> Iterator[str]:
     if work.new_cluster:
         yield work.new_cluster.reason
-    yield work.downtime_statement
+    yield client_downtime(work)
     if tasks := work.window_tasks:
         verb = "needs" if len(tasks) == 1 else "need"
         yield f"{sentence(task_numbers(tasks))} {verb} a maintenance window."
@@ -65,7 +66,8 @@ def _tasks(work: ChangePlan) -> Table:
 
 def _downtime(task: Task) -> TableCell:
     if task.memory_to_free_gib:
-        return TableCell(task.downtime_label, note="You choose which ones.", tone="bad")
+        note = f"You choose which ones, to free {gib(task.memory_to_free_gib)} of memory."
+        return TableCell(task.downtime_label, note=note, tone="bad")
     names = list(name_ranges(task.stopped_vms)) if task.downtime == "some" else []
     if len(names) > MAX_VM_NAMES:
         names[MAX_VM_NAMES:] = ["others"]

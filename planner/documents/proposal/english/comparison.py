@@ -11,6 +11,7 @@ from planner.core.grouping import by_key
 from planner.core.labels import system_name
 from planner.core.rooms import site_noun
 from planner.documents.content.blocks import DASH, Block, Heading, Strong, Table, TableCell, Text
+from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.failure_table import LIMITS
 from planner.documents.proposal.english.failures import describe_line, describe_recovery
 from planner.documents.proposal.english.headroom import capacity
@@ -124,7 +125,7 @@ def _design_rows(proposal: Proposal) -> Iterator[Row]:
             for facts in options
         ],
         "Downtime": [
-            change_plan(facts.plan).downtime_statement if facts.plan.is_change else ""
+            client_downtime(change_plan(facts.plan)) if facts.plan.is_change else ""
             for facts in options
         ],
         "Configuration": [configuration(facts) for facts in options],

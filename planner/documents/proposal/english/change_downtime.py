@@ -1,0 +1,32 @@
+"""Tells a buyer, who has not seen the tasks, whether a change stops any VMs."""
+
+from planner.change_plan import ChangePlan
+
+
+def client_downtime(work: ChangePlan) -> str:
+    """Return the facts of ``downtime_statement`` without task numbers or memory sizes."""
+    if work.is_blocked:
+        return work.downtime_statement
+    change = work.without_full_validation
+    sentences = []
+    if change.downtime == "all":
+        sentences.append("All VMs must stop for part of the work.")
+    elif change.memory_to_free_gib:
+        sentences.append("Some VMs must stop for part of the work, and you choose which ones.")
+    elif change.stopped_vms:
+        sentences.append(f"For part of the work, {change.vms_to_stop} must stop.")
+    if unknown := [task for task in change.tasks if task.downtime == "unknown"]:
+        if unknown[0].kind == "move_vms":
+            sentences.append("VMs may have to stop while they move to the new cluster.")
+        else:
+            sentences.append("The downtime of some of the work is not known yet.")
+    if work.processor_caveat:
+        sentences.append(work.processor_caveat)
+    if validation := work.full_validation:
+        vms = "all VMs" if validation.downtime == "all" else "the VMs on the storage array"
+        sentences = sentences or ["We plan no downtime for the change itself."]
+        sentences.append(
+            f"Microsoft asks for a full validation afterward, which stops {vms} and can be "
+            "scheduled separately."
+        )
+    return " ".join(sentences) or work.downtime_statement
