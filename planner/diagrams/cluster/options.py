@@ -29,7 +29,8 @@ class DrawingOptions:
 
     ``narrow`` lays the drawing out for a phone. ``anonymous`` is for buyers: it uses plain words,
     and leaves out every name except those of the sites. ``compact`` leaves out the VMs, the volumes
-    and other details, so that the labels stay legible in a small picture.
+    and other details, so that the labels stay legible in a small picture. With ``keeps_names``,
+    an anonymous drawing still names its servers, switches and arrays.
     """
 
     upto: DrawingScope | None = None
@@ -42,6 +43,11 @@ class DrawingOptions:
     narrow: bool = False
     anonymous: bool = False
     compact: bool = False
+    keeps_names: bool = False
+
+    @property
+    def names_devices(self) -> bool:
+        return self.keeps_names or not self.anonymous
 
     @property
     def node_noun(self) -> str:

@@ -133,7 +133,7 @@ def _switch(
     plan: Plan, switch: Switch, number: int, options: DrawingOptions, damage: FailureOverlay
 ) -> Part:
     kind = "FC switch" if switch.kind == "fibre_channel" else "Switch"
-    title = f"{kind} {number}" if options.anonymous else switch.name
+    title = switch.name if options.names_devices else f"{kind} {number}"
     component = Component("switch", (switch.name,))
     if damage.switch(switch.name):
         return Part(switch_id(switch), title, "Failed", "failed", component)

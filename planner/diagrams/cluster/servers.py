@@ -53,7 +53,7 @@ def read_servers(
             vm_total=vm_total if shows_totals and hidden_nodes else None,
         )
         if server.arrivals and hidden_nodes:
-            name = f"server {plan.nodes.index(front) + 1}" if options.anonymous else front.name
+            name = front.name if options.names_devices else f"server {plan.nodes.index(front) + 1}"
             server = replace(server, facts=(f"Showing {name} (+{arrivals[front.name]:,})",))
         if options.marks:
             server = _with_marks(plan, stack, server)
@@ -98,7 +98,7 @@ def _server(
 ) -> Server:
     front = stack[0]
     positions = {node.name: index for index, node in enumerate(plan.nodes)}
-    if options.anonymous:
+    if not options.names_devices:
         title = _anonymous_title(tuple(str(positions[node.name] + 1) for node in stack))
     else:
         title = _title(tuple(node.name for node in stack))

@@ -111,7 +111,7 @@ class StorageReader:
         return list(self.plan.arrays_of(self.plan.storage_of(volume) or "")) == [array]
 
     def _array_title(self, array: StorageArray) -> str:
-        if not self.options.anonymous:
+        if self.options.names_devices:
             return array.name
         arrays = self.plan.storage.arrays
         if is_hosted(self.plan, array):

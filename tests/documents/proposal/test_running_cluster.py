@@ -272,3 +272,10 @@ def test_client_and_engineer_get_the_same_processor_caveat(model, compatibility,
         assert ("needs a short shutdown" in text) == may_refuse
     assert ("shutdown to move back" in whole(chapters)) == may_refuse
     assert ("in both directions" in whole(chapters)) != may_refuse
+
+
+def test_drawings_use_the_names_that_the_tasks_use():
+    before, after = map(repr, sections(improved())[""][1].panels)
+
+    assert "HD-HV1" in before
+    assert "LAN-B" in after

@@ -179,7 +179,8 @@ def drawings(proposal: Proposal) -> Panels:
     offer = proposal.offer
     afterward = f"With option {offer.best}" if len(offer.keys) > 1 else "Afterward"
     plans = {"Today": proposal.best.before.plan, afterward: proposal.best.plan}
-    return cluster_panels(plans, DRAWING_MM, DrawingOptions(anonymous=True, compact=True))
+    options = DrawingOptions(anonymous=True, compact=True, keeps_names=True)
+    return cluster_panels(plans, DRAWING_MM, options)
 
 
 def _subtotals(proposal: Proposal) -> Iterator[tuple[str, str]]:
