@@ -129,6 +129,19 @@ class Confirmation:
 
 
 @dataclass(frozen=True, slots=True)
+class Trial:
+    """A time for which the VMs run as usual before a task that is hard to undo."""
+
+    task_number: int
+    business_days: int
+    length: str
+
+    @property
+    def statement(self) -> str:
+        return f"Task {self.task_number} starts with a trial of {self.length}."
+
+
+@dataclass(frozen=True, slots=True)
 class NewCluster:
     """Why a change needs a new cluster, and what that must not share with the running one.
 
@@ -212,6 +225,16 @@ class ChangePlan:
             return ()
         removals = tuple(takewhile(lambda task: task.kind == "remove_node", self.tasks[first:]))
         return removals if all(task.downtime == "none" for task in removals) else ()
+
+    @property
+    def trials(self) -> tuple[Trial, ...]:
+        trials = []
+        if removals := self.removals_after_trial:
+            trials.append(Trial(removals[0].number, 1, "one business day"))
+        for task in self.tasks:
+            if task.kind == "raise_functional_level":
+                trials.append(Trial(task.number, 3, "a few days"))
+        return tuple(trials)
 
     @property
     def full_validation(self) -> Task | None:

@@ -117,20 +117,12 @@ def _downtime(change: ChangePlan) -> Callout:
         )
     if change.window_tasks:
         sentences.append(f"Schedule {task_numbers(change.window_tasks)} outside business hours.")
-    sentences += _waits(change)
+    sentences += [trial.statement for trial in change.trials]
     if change.confirmations:
         count = in_words(len(change.confirmations), "assumption")
         sentences.append(f"Confirm the {count} first.")
     is_warning = change.downtime != "none" or bool(exposed)
     return Callout(change.downtime_statement, " ".join(sentences), is_warning=is_warning)
-
-
-def _waits(change: ChangePlan) -> Iterator[str]:
-    if removals := change.removals_after_trial:
-        yield f"Task {removals[0].number} starts with a trial of one business day."
-    for task in change.tasks:
-        if task.kind == "raise_functional_level":
-            yield f"Task {task.number} starts with a trial of a few days."
 
 
 def _task_table(change: ChangePlan) -> Table:

@@ -8,6 +8,7 @@ from planner.change_plan import change_plan
 from planner.core.plan import Plan
 from planner.offers.clauses import Clause
 from planner.offers.phases import CHANGE_PHASES
+from planner.offers.schedule import DAYS_PER_WEEK, weeks_of
 from planner.offers.schema import Offer, Phase
 from planner.offers.stored_texts import clause_of
 
@@ -29,6 +30,19 @@ def with_current_days(phases: tuple[Phase, ...], plans: Mapping[str, Plan]) -> t
         _with_suggested_days(phase, plans) if phase.source == CHANGE_PLAN else phase
         for phase in phases
     )
+
+
+def with_time_for_trials(phase: Phase, plans: Mapping[str, Plan]) -> Phase:
+    """Extend the implementation by the trials, which are not billed, unless its weeks are set."""
+    clause = clause_of(phase.name) or clause_of(phase.result)
+    if phase.weeks is not None or clause not in (Clause.IMPLEMENTATION, Clause.CHANGED):
+        return phase
+    for key, plan in plans.items():
+        if plan.is_change and (trials := change_plan(plan).trials):
+            work_days = phase.days.get(key) or suggested_days(phase, plan) or 0
+            days = work_days + sum(trial.business_days for trial in trials)
+            phase = replace(phase, weeks=max(weeks_of(phase), math.ceil(days / DAYS_PER_WEEK)))
+    return phase
 
 
 def with_edited_days_kept(before: Offer, after: Offer) -> Offer:

@@ -23,7 +23,7 @@ from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.opening import title
 from planner.documents.proposal.preparation import prepare, remarks
 from planner.offers import offer_json
-from planner.offers.schema import Offer, Option, Price
+from planner.offers.schema import Offer, Option, Phase, Price
 from planner.recommendation import recommend
 from planner.rules import Level
 from planner.web.sharing.proposal_news import proposal_news
@@ -279,3 +279,16 @@ def test_drawings_use_the_names_that_the_tasks_use():
 
     assert "HD-HV1" in before
     assert "LAN-B" in after
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("days", "entered", "weeks"), [(2, None, 1), (2.5, None, 2), (2.5, 1, 1)])
+def test_default_schedule_allows_for_the_trial_without_billing_it(days, entered, weeks):
+    plan = upgrade_windows(sound())
+    phase = Phase(name="Implementation", days={"A": days}, weeks=entered)
+
+    (planned,) = prepared(plan, phases=(phase,)).proposal.phases
+
+    assert (planned.end - planned.start).days == 7 * weeks - 3
+    assert planned.phase.days == {"A": days}
+    assert "Task 4 starts with a trial of a few days" in whole(sections(plan))
