@@ -74,7 +74,7 @@ DOMAIN_CONTROLLER = Material(
     "Domain controller",
     1,
     "Small server with a Windows Server license, unless the client has a spare host",
-    "The proposal excludes this server unless you add a line item for it.",
+    "The proposal excludes this server unless you enter a price for it.",
     brief="Small licensed server, unless the client has a spare host",
 )
 

@@ -19,7 +19,7 @@ ITEMS = {  # by what Today does not describe
     "usable capacity": UPGRADES["capacity"],
 }
 GROUPS: dict[type, Group] = {Node: "Servers", StorageArray: "Storage", Switch: "Switches"}
-NOT_PRICED = "The proposal excludes this part unless you add a line item for it."
+NOT_PRICED = "The proposal excludes this part unless you enter a price for it."
 
 
 def open_upgrade_lines(plan: Plan) -> Iterator[Material]:

@@ -14,6 +14,8 @@ from planner.offers.pieces import pieces
 from planner.offers.schema import Piece, Price
 from planner.offers.unnamed_pieces import unnamed_pieces
 
+ORDER_ONCE = "If this item is also listed above, order it only once."
+
 
 @dataclass(frozen=True)
 class Sale:
@@ -46,7 +48,8 @@ class Sale:
         for price in prices:
             count = ceil(price.quantity[self.key]) - (price.owned or 0)
             if count > 0:
-                materials.append(Material("Also in the proposal", price.name, count, remark=remark))
+                text = f"{remark} {ORDER_ONCE}".strip() if price.supplies else remark
+                materials.append(Material("Also in the proposal", price.name, count, remark=text))
         return materials
 
     def differences(self) -> Iterator[str]:
@@ -71,7 +74,8 @@ class Sale:
                     f"The client accepted {number(accepted)} {TIMES} {line.name}, but the design "
                     f"has {planned_counts[piece] or 'none'} of these."
                 )
-        if not self._manual_lines:  # A line that was entered manually may cover anything.
+        # A manual line may cover anything unless it says what it supplies.
+        if all(line.supplies for line in self._manual_lines):
             yield from self._describe_missing_items(reported_kinds)
 
     def _describe_missing_items(self, reported_kinds: set[str]) -> Iterator[str]:

@@ -1,5 +1,6 @@
 """Everything on the order list is either priced or stated beside the total as not included."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -7,6 +8,7 @@ import pytest
 from planner.core.baseline import start_change
 from planner.core.paths import map_parts, replace_at
 from planner.designer.planned_changes import available_changes
+from planner.documents.proposal.english.side_purchases import suggested_lines
 from planner.documents.proposal.preparation import prepare, unpriced_purchase_remarks
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
@@ -97,6 +99,33 @@ def test_only_a_line_that_supplies_a_part_ends_its_exclusion(name, group, option
 
     assert (name in " ".join(proposal.offer.price_notes)) is is_excluded
     assert (name in " ".join(unpriced_purchase_remarks(proposal))) is is_excluded
+
+
+@for_any_cluster(12)
+def test_suggested_line_ends_only_its_own_exclusion_under_any_name(seed):
+    plans = {"A": any_job(seed)}
+    offer = offer_for(plans)
+    lines = list(suggested_lines(offer, plans))
+
+    for line in lines:
+        remaining = suggested_lines(replace(offer, prices=(*offer.prices, line)), plans)
+        assert list(remaining) == [other for other in lines if other != line]
+    renamed = (replace(line, name="Dell R260", unit_price_cents=100) for line in lines)
+    proposal = proposal_for(plans["A"], *renamed)
+
+    notes = " ".join((*(proposal.offer.price_notes or ()), *proposal.offer.exclusions))
+    assert not re.search("costs? extra|for a domain controller|for replication", notes)
+    assert not re.search("excludes|quantity", " ".join(unpriced_purchase_remarks(proposal)))
+
+
+@pytest.mark.parametrize(("unit", "is_reported"), [("cable", True), ("set", False)])
+def test_cables_that_were_counted_for_a_smaller_design_are_pointed_out(unit, is_reported):
+    plans = {"A": quick_start({"nodes": 3})}
+    (cables,) = suggested_lines(offer_for(plans), plans)
+
+    proposal = proposal_for(quick_start({"nodes": 4}), replace(cables, unit=unit))
+
+    assert ("Check the quantity" in " ".join(unpriced_purchase_remarks(proposal))) is is_reported
 
 
 def test_gpus_in_new_servers_are_pointed_out_and_a_stored_offer_stays_complete():

@@ -145,7 +145,7 @@ def test_all_amounts_have_two_decimals_if_one_has_cents(sign_in, alice, project)
 
     amounts = [cell.amount for group in table.groups for row in group.rows for cell in row.cells]
     amounts += [text for each in table.totals for text in (each.total, each.vat, each.with_vat)]
-    assert all(each[-3] == "." for each in amounts if each)
+    assert all(each[-3] == "." for each in amounts if each not in ("", "Excluded"))
 
 
 def test_postponed_start_is_explained_once_at_its_field(sign_in, alice, project):

@@ -32,10 +32,13 @@ from planner.documents.proposal.english.side_costs import (
     migration_storage,
     replication_license,
 )
-from planner.documents.proposal.english.unpriced_parts import unpriced_parts
+from planner.documents.proposal.english.side_purchases import (
+    covers,
+    needed_purchases,
+    unpriced_parts,
+)
 from planner.documents.proposal.english.words import join_with_or, options_named, sentence
 from planner.documents.proposal.headroom import ClusterLoad, cluster_loads, storage_shortage
-from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.clauses import Clause
 from planner.offers.licenses import is_pack, may_be_licensed
 from planner.offers.phases import are_changes, is_assessment
@@ -66,7 +69,7 @@ CONTRADICTED_BY: dict[Clause | None, str] = {
 def _matching_lines(offer: Offer, keywords: str, key: str) -> list[Price]:
     """Return an option's price lines that match ``keywords``, including optional ones."""
     lines = (line for line in offer.prices or () if line.quantity.get(key))
-    return [line for line in lines if mentions(keywords, f"{line.group}: {line.name}")]
+    return [line for line in lines if covers(line, keywords)]
 
 
 def _is_priced(offer: Offer, keywords: str, key: str) -> bool:
@@ -150,29 +153,9 @@ def _side_cost_note(cost: SideCost, offer: Offer, plans: Mapping[str, Plan]) -> 
     return for_options(text, list(unpriced), offer)
 
 
-def unpriced_purchases(offer: Offer, key: str, plan: Plan) -> Iterator[str]:
-    """Name everything on an option's order list that its price leaves out."""
-    if cable_exclusion(plan) and (cables := _unpriced_cables(offer, key, plan)):
-        yield pluralize(cables, "cable")
-    if replication_license(plan) and not _is_priced(offer, REPLICATION, key):
-        yield "the array replication license"
-    if added_domain_controller(plan) and not _is_priced(offer, DOMAIN_CONTROLLER_SERVER, key):
-        yield "a server for the domain controller"
-    if migration_storage(plan) and not _is_priced(offer, MIGRATION_STORAGE, key):
-        yield "additional storage for the migration"
-    yield from unpriced_parts(offer, key, plan)
-
-
-def _unpriced_cables(offer: Offer, key: str, plan: Plan) -> int:
-    """Return the number of cables that an option needs, or 0 if a price line covers them."""
-    if _is_priced(offer, CABLING, key):
-        return 0
-    return sum(line.quantity or 0 for line in bill_of_materials(plan) if line.group == "Cables")
-
-
 def _cable_counts(plans: Mapping[str, Plan], offer: Offer) -> str:
     """Return a remark on the number of cables in the bills of materials of ``plans``."""
-    counts = {key: _unpriced_cables(offer, key, plan) for key, plan in plans.items()}
+    counts = {key: needed_purchases(plan).get("cables", 0) for key, plan in plans.items()}
     if not all(counts.values()):  # Without a number, the remark only names the options.
         return for_options("", list(plans), offer)
     is_same_for_all_options = len(counts) == len(offer.keys) and len(set(counts.values())) == 1

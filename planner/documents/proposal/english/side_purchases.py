@@ -1,0 +1,168 @@
+"""The purchases on the order list that a proposal excludes unless a line supplies them.
+
+Most parts are needed only if the client's device lacks them, which a plan does not say.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from planner.core.plan import Plan
+from planner.documents.proposal.english import side_costs
+from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.materials import OWNED
+from planner.offers.schema import Group, Offer, Price, SidePurchase
+
+
+class Purchase(NamedTuple):
+    """``name`` is that of the price line, and ``phrase`` names the purchase in a sentence.
+
+    ``keywords`` recognize a line that does not say what it ``supplies``.
+    """
+
+    name: str
+    phrase: str
+    keywords: str
+    unit: str = "piece"
+    group: Group = "hardware"
+
+
+# The name of a part is its ``Material.item``.
+PARTS: dict[SidePurchase, Purchase] = {
+    "chassis": Purchase("Chassis", "server chassis", r"chassis|enclosure"),
+    "drives": Purchase(
+        "Drive", "additional local drives", r"\b(drive|disk|SSD|HDD|NVMe)s?\b(?! controller)"
+    ),
+    "power_supplies": Purchase(
+        "Power supply", "additional power supplies", r"(?<!uninterruptible )power suppl|\bPSU"
+    ),
+    "tpm": Purchase("TPM module", "TPM modules", r"\bTPM"),
+    "ecc_memory": Purchase("ECC memory kit", "ECC memory kits", r"\bECC\b"),
+    "drive_controllers": Purchase(
+        "Drive controller", "drive controllers", r"(drive|disk|SAS) controller|pass.?through"
+    ),
+    "host_ports": Purchase(
+        "Host port module", "storage host port modules", r"host port|(port|I/O) module"
+    ),
+    "memory": Purchase("Memory upgrade", "further memory upgrades", r"memory|\bRAM\b|DIMM"),
+    "processors": Purchase("Processor upgrade", "further processor upgrades", r"processor|\bCPU"),
+    "gpus": Purchase("GPU", "further GPUs", r"\bGPU"),
+    "drive_upgrades": Purchase(
+        "Drive upgrade", "further drive upgrades", r"drive upgrade|\b(disk|SSD|HDD|NVMe)"
+    ),
+    "storage_expansion": Purchase(
+        "Storage expansion", "further storage expansions", r"expansion|shelf"
+    ),
+}
+PURCHASES: dict[SidePurchase, Purchase] = {
+    "cables": Purchase("Cables and optical transceivers", "cables", side_costs.CABLING, "cable"),
+    "replication_license": Purchase(
+        "Array replication license",
+        "the array replication license",
+        side_costs.REPLICATION,
+        "license",
+        "licences",
+    ),
+    "domain_controller": Purchase(
+        "Domain controller server and license",
+        "a server for the domain controller",
+        side_costs.DOMAIN_CONTROLLER_SERVER,
+        "server",
+    ),
+    "migration_storage": Purchase(
+        "Additional storage for the migration",
+        "additional storage for the migration",
+        side_costs.MIGRATION_STORAGE,
+        "lump sum",
+    ),
+    **PARTS,
+}
+PURCHASE_BY_KEYWORDS: dict[str, SidePurchase] = {
+    side_costs.DOMAIN_CONTROLLER: "domain_controller",
+    **{purchase.keywords: kind for kind, purchase in PURCHASES.items()},
+}
+
+
+def covers(line: Price, keywords: str) -> bool:
+    """Return whether a line is for the side cost that ``keywords`` recognize."""
+    if line.supplies and line.supplies == PURCHASE_BY_KEYWORDS.get(keywords):
+        return True
+    return side_costs.mentions(keywords, f"{line.group}: {line.name}")
+
+
+def needed_purchases(plan: Plan) -> dict[SidePurchase, int]:
+    """Return the quantity of each side purchase that a plan needs."""
+    cables = 0
+    items: Counter[str] = Counter()
+    for line in bill_of_materials(plan):
+        if line.group == "Cables":
+            cables += line.quantity or 0
+        elif line.group != OWNED and not line.piece:
+            items[line.item] += line.quantity or 1
+    licenses = items[PURCHASES["replication_license"].name]
+    counts: dict[SidePurchase, int] = {
+        "cables": cables if side_costs.cable_exclusion(plan) else 0,
+        "replication_license": licenses if side_costs.replication_license(plan) else 0,
+        "domain_controller": 1 if side_costs.added_domain_controller(plan) else 0,
+        "migration_storage": 1 if side_costs.migration_storage(plan) else 0,
+        **{kind: items[part.name] for kind, part in PARTS.items()},
+    }
+    return {kind: count for kind, count in counts.items() if count}
+
+
+def unpriced_purchases(offer: Offer, key: str, plan: Plan) -> dict[SidePurchase, int]:
+    """Return the quantities on the order list that the price of option ``key`` leaves out."""
+    lines = [line for line in offer.prices or () if line.quantity.get(key) and not line.optional]
+    return {
+        kind: count
+        for kind, count in needed_purchases(plan).items()
+        if not any(_supplies(line, kind) for line in lines)
+    }
+
+
+def _supplies(line: Price, kind: SidePurchase) -> bool:
+    # A device's name lists its components, which are not the parts that another device needs.
+    if kind in PARTS and (line.supplies or line.piece or line.group != "hardware"):
+        return line.supplies == kind
+    return covers(line, PURCHASES[kind].keywords)
+
+
+def unpriced_parts(offer: Offer, key: str, plan: Plan) -> list[str]:
+    return [PARTS[kind].phrase for kind in unpriced_purchases(offer, key, plan) if kind in PARTS]
+
+
+def suggested_lines(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Price]:
+    """Yield a line without a price for each purchase that is neither priced nor optional."""
+    quantities: dict[SidePurchase, dict[str, float]] = {}
+    for key, plan in plans.items():
+        offered = {line.supplies for line in offer.prices or () if line.quantity.get(key)}
+        for kind, count in unpriced_purchases(offer, key, plan).items():
+            if kind not in offered:
+                quantities.setdefault(kind, {})[key] = count
+    for kind, quantity in quantities.items():
+        purchase = PURCHASES[kind]
+        yield Price(
+            group=purchase.group,
+            name=purchase.name,
+            unit=purchase.unit,
+            quantity=quantity,
+            supplies=kind,
+        )
+
+
+def miscounted_purchases(offer: Offer, key: str, plan: Plan) -> Iterator[tuple[str, int]]:
+    """Yield a line's name and the planned quantity for each purchase that is sold in another.
+
+    Lines in a different unit, such as a set of cables, cannot be compared with the plan.
+    """
+    needed = needed_purchases(plan)
+    for kind, purchase in PURCHASES.items():
+        if kind == "domain_controller" and not plan.is_change:
+            continue  # A new cluster's plan does not say whether the client already has one.
+        lines = [
+            line
+            for line in offer.prices or ()
+            if line.supplies == kind and line.unit == purchase.unit and line.quantity.get(key)
+        ]
+        if lines and sum(line.quantity[key] for line in lines) != needed.get(kind, 0):
+            yield lines[0].name, needed.get(kind, 0)

@@ -1,0 +1,68 @@
+"""Tests for pricing the purchases that a proposal otherwise excludes, such as cables."""
+
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+
+from planner.offers.prices import total
+from planner.services.offers.options import options_of
+from planner.services.offers.storing import create_offer, current_offer, read_offer
+from planner.services.plans.stored_plan import load_stored_plan
+from tests.support.offers import offer_for
+from tests.support.pages import form_data
+
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+
+EXCLUDED = "The price excludes cables"
+
+
+@pytest.fixture
+def save(web, row, alice, proposal_url):
+    """Store a complete offer without custom lines, and return a function that saves its editor."""
+    offer = offer_for({"A": load_stored_plan(row)}, options=options_of(row))
+    prices = tuple(line for line in offer.prices if line.piece)
+    create_offer(row=row, offer=replace(offer, prices=prices), by=alice)
+    return lambda values: web.post(
+        proposal_url, form_data(web.get(proposal_url)) | values, follow=True
+    )
+
+
+def test_purchase_is_excluded_until_it_is_priced_and_can_then_be_renamed(save, row):
+    page = save({})
+    before = total(read_offer(current_offer(row)), "A")
+    assert EXCLUDED in page.text
+    assert page.context["table"].open_prices == []
+
+    save({"purchase-cables": "25"})
+    page = save({"prices-0-name": "Patch leads"})
+
+    offer = read_offer(current_offer(row))
+    (line,) = (line for line in offer.prices if line.name == "Patch leads")
+    assert total(offer, "A") == before + 2500 * line.quantity["A"]
+    assert EXCLUDED not in page.text
+    assert "purchase-cables" not in form_data(page)
+
+
+def test_custom_line_ends_the_exclusion_that_it_covers(save):
+    save({"purchase-cables": "25"})
+
+    assert EXCLUDED in save({"prices-0-name": "Patch leads", "prices-0-supplies": ""}).text
+    assert EXCLUDED not in save({"prices-0-supplies": "cables"}).text
+
+
+@pytest.mark.parametrize("price", ["a lot", "25 CHF"])
+def test_invalid_price_is_reported_and_kept(save, price):
+    page = save({"purchase-cables": price})
+
+    assert [anchor for anchor, _ in page.context["errors"]] == ["id_purchase-cables"]
+    assert form_data(page)["purchase-cables"] == [price]
+
+
+def test_unsaved_price_stays_in_its_row(web, save, row):
+    data = form_data(save({})) | {"purchase-cables": "0"}
+
+    table = web.post(reverse("plan-proposal-preview", args=[row.code]), data).context["table"]
+
+    (cables,) = (line for group in table.groups for line in group.rows if "Cables" in line.name)
+    assert (cables.field.name, float(cables.cells[0].amount)) == ("purchase-cables", 0)
