@@ -69,7 +69,7 @@ def publish(today, user):
 def test_changes_are_priced_on_one_page_and_the_soundest_is_featured(web, team, alice):
     today, first, second = a_running_project(team, alice, add_node, lambda _: improved())
 
-    page = create(web, second)
+    page = create(web, today)
     edit(web, second)
 
     result = draft_of(today, alice)
@@ -78,6 +78,15 @@ def test_changes_are_priced_on_one_page_and_the_soundest_is_featured(web, team, 
     assert (result.rows, result.offer.best) == ({"A": first, "B": second}, "B")
     names = [option.name for option in result.prepared.proposal.offer.options]
     assert names == ["An additional server", "Upgraded equipment"]
+
+
+def test_option_from_which_the_proposal_is_created_is_featured(web, team, alice):
+    today, _, second = a_running_project(team, alice, lambda _: improved(), add_node)
+
+    create(web, second)
+
+    offer = read_offer(current_offer(today))
+    assert (offer.best, offer.recommended_key) == ("B", None)
 
 
 def test_improved_new_cluster_on_owned_hardware_is_featured(web, team, alice):
