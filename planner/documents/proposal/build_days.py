@@ -1,16 +1,28 @@
 """Suggests the days of work for a new cluster from its hardware and VMs."""
 
+from collections.abc import Mapping
+
 from planner.change_plan.durations import MINUTES
 from planner.core.plan import Plan
 from planner.documents.proposal.change_days import HANDOVER_DAYS, as_days
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
+from planner.offers.phases import lacks_days
 from planner.offers.schema import Phase
 from planner.offers.stored_texts import clause_of
 
 TEST_MINUTES_PER_SITE = 180
 MINUTES_PER_VM = 30
 DESIGN_SHARE = 1 / 3  # of the time to build and test
+
+
+def missing_days(phase: Phase, plans: Mapping[str, Plan]) -> dict[str, float]:
+    """Return the estimate for each option that has no days for a phase yet."""
+    return {
+        key: days
+        for key, plan in plans.items()
+        if lacks_days(phase, key) and (days := build_days(phase, plan))
+    }
 
 
 def build_days(phase: Phase, plan: Plan) -> float:

@@ -113,3 +113,9 @@ def test_days_for_a_new_cluster_are_suggested_but_not_sold_until_entered(web, te
 
     assert re.findall(r"Rough estimate: (\S+)\sdays", page.text) == ["7.5", "2.5", "0.5"]
     assert days_by_phase(offer) == {}
+    assert "Use rough estimates" in page.text
+
+    page = web.post(url, form_data(page) | {"days-3-A": "0", "use-estimates": ""}, follow=True)
+
+    assert list(days_by_phase(read_offer(current_offer(row))).values()) == [3, 7.5, 0, 0.5]
+    assert "Use rough estimates" not in page.text
