@@ -40,5 +40,5 @@ def change_sections(
 
 
 def _verification(info: DocumentInfo) -> Iterator[Text]:
-    if seal := release_stamp(info):
+    if (seal := release_stamp(info)) and seal.address:
         yield Text(f"To verify this version, open {seal.address}", "small")

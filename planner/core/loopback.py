@@ -1,0 +1,12 @@
+"""Tells whether a URL is of any use to somebody at another computer."""
+
+from ipaddress import ip_address
+from urllib.parse import urlsplit
+
+
+def is_loopback_url(url: str) -> bool:
+    host = urlsplit(url).hostname or ""
+    try:
+        return ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost" or host.endswith(".localhost")
