@@ -2,9 +2,9 @@
 
 from collections import Counter
 from collections.abc import Sequence
-from string import ascii_uppercase
 from typing import NamedTuple
 
+from planner.core.vms import AVERAGE_VM_NAMES
 from planner.designer.stages.vms import vm_row
 from planner.schema import Vm
 
@@ -26,7 +26,7 @@ def average_vms(totals: VmTotals) -> tuple[Vm, ...]:
     )
     rows: list[Vm] = []
     for (vcpus, memory, disk), count in Counter(sizes).items():
-        name = _name(len(rows))
+        name = AVERAGE_VM_NAMES[len(rows)]
         rows.append(
             vm_row(name=name, count=count, vcpus=int(vcpus), memory_gib=memory, disk_gib=disk)
         )
@@ -45,7 +45,7 @@ def _split(total: float, count: int) -> list[float]:
 
 def entered_totals(vms: Sequence[Vm]) -> VmTotals | None:
     """Return the totals of rows that ``average_vms`` created, or None for any other workload."""
-    if not vms or any(vm.name != _name(row) for row, vm in enumerate(vms)):
+    if not vms or tuple(vm.name for vm in vms) != AVERAGE_VM_NAMES[: len(vms)]:
         return None
     return VmTotals(
         sum(vm.count for vm in vms),
@@ -53,7 +53,3 @@ def entered_totals(vms: Sequence[Vm]) -> VmTotals | None:
         round(sum(vm.count * (vm.memory_gib or 0) for vm in vms), 2),
         round(sum(vm.count * (disk.size_gib or 0) for vm in vms for disk in vm.disks), 2),
     )
-
-
-def _name(row: int) -> str:
-    return f"Size-{ascii_uppercase[row]}"

@@ -171,6 +171,16 @@ def test_totals_must_be_complete_and_give_each_vm_a_size(page, wrong):
     assert list(page.submit(**TOTALS | wrong).errors) == list(wrong)
 
 
+@pytest.mark.slow
+def test_proposal_does_not_list_the_names_that_totals_generate(web, page, row):
+    page.apply(**TOTALS)
+
+    proposal = web.post(f"/plans/{row.code}/proposal/", follow=True).context["pages"]
+
+    assert "37" in proposal
+    assert [name for name in names(row) if name in proposal] == []
+
+
 def test_totals_do_not_overwrite_sizes_that_were_typed_with_them(page):
     page = page.submit(**TOTALS, **{page.name_of("Small: quantity"): "5"})
 
