@@ -358,7 +358,7 @@ def test_start_date_before_offer_expiry_is_postponed_and_user_is_told_why():
 
     assert prepared.proposal.offer.start_on == "2027-01-25"
     assert [*remarks(offer, prepared)] == [
-        "The price excludes 40 cables. On the Prices tab, price anything that you supply",
+        "The price excludes 40 cables. Enter a price for anything that you supply",
         (
             "The start date was moved to 25 January 2027 because the client has until 22 January "
             "2027 to decide"
