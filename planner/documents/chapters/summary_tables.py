@@ -16,9 +16,12 @@ from planner.rules import Report
 from planner.rules.problems import Problem, as_problems
 
 MAX_PROBLEMS = 4
-# The messages of these rules only say that what the change adds is missing.
+# Shorter and plainer reasons than the messages and explanations of these rules
 CONSEQUENCES = {
     "quorum.two-nodes-alone": "With two nodes and no witness, one failed node can stop both.",
+    "directory.no-domain-controller-outside": (
+        "If the cluster is down, so is every domain controller, and no one can sign in."
+    ),
 }
 CHANGE_HEADINGS = (
     Heading("No.", 5, "text"),
