@@ -4,10 +4,18 @@ The second room repeats the first. Each switch has a *twin* there, and the array
 *mirror*. Routed sites and Storage Replica are other designs, and have no rooms in this sense.
 """
 
+from collections.abc import Iterable
+
 from planner.core.plan import Plan
 from planner.schema import SiteLink, StorageArray, Switch
 
 ROOM_COUNT = 2
+
+
+def are_same_sites(first: Iterable[str | None], second: Iterable[str | None]) -> bool:
+    """Return whether two lists name the same one or more sites, in any order and letter case."""
+    keys = {site.casefold() for site in first if site}
+    return bool(keys) and keys == {site.casefold() for site in second if site}
 
 
 def rooms_of(plan: Plan) -> tuple[str, ...]:
@@ -15,7 +23,7 @@ def rooms_of(plan: Plan) -> tuple[str, ...]:
     names = tuple(site.name for site in plan.sites if not site.witness_only)
     if len(names) != ROOM_COUNT or any(network.site for network in plan.networks):
         return ()
-    if plan.nodes and {node.site for node in plan.nodes if node.site} != set(names):
+    if plan.nodes and not are_same_sites((node.site for node in plan.nodes), names):
         return ()
     if any(array.replicated_by == "storage_replica" for array in plan.storage.arrays):
         return ()
@@ -29,14 +37,14 @@ def site_noun(plan: Plan) -> str:
 
 def room_routes(plan: Plan) -> list[SiteLink]:
     """Return the site links between the two rooms. Each is a separate cable route."""
-    rooms = set(rooms_of(plan))
-    return [link for link in plan.site_links if {link.a, link.b} == rooms]
+    rooms = rooms_of(plan)
+    return [link for link in plan.site_links if are_same_sites((link.a, link.b), rooms)]
 
 
 def first_room_switches(plan: Plan) -> list[Switch]:
     """Return the switches that are not in a second room."""
     second_room = rooms_of(plan)[1:]
-    return [switch for switch in plan.switches if switch.site not in second_room]
+    return [switch for switch in plan.switches if not are_same_sites([switch.site], second_room)]
 
 
 def switch_twins(plan: Plan) -> dict[str, str]:
@@ -47,8 +55,8 @@ def switch_twins(plan: Plan) -> dict[str, str]:
     twins: dict[str, str] = {}
     for kind in ("ethernet", "fibre_channel"):
         switches = [switch for switch in plan.switches if switch.kind == kind]
-        first = [switch.name for switch in switches if switch.site == rooms[0]]
-        second = [switch.name for switch in switches if switch.site == rooms[1]]
+        first = [switch.name for switch in switches if are_same_sites([switch.site], rooms[:1])]
+        second = [switch.name for switch in switches if are_same_sites([switch.site], rooms[1:])]
         twins.update(zip(first, second, strict=False))
     return twins
 
@@ -58,7 +66,8 @@ def mirror_array(plan: Plan) -> StorageArray | None:
     if len(plan.storage.arrays) != ROOM_COUNT:
         return None
     first, second = sorted(plan.storage.arrays, key=lambda array: not array.replicates_to)
-    if first.replicates_to != second.name or {first.site, second.site} != set(rooms_of(plan)):
+    are_in_both_rooms = are_same_sites((first.site, second.site), rooms_of(plan))
+    if first.replicates_to != second.name or not are_in_both_rooms:
         return None
     return None if any(volume.array == second.name for volume in plan.storage.volumes) else second
 

@@ -4,7 +4,7 @@ from itertools import cycle
 
 from planner.analysis.connections.switch_links import SwitchLink, switch_links
 from planner.core.plan import Plan
-from planner.core.rooms import room_routes, rooms_of
+from planner.core.rooms import are_same_sites, room_routes, rooms_of
 
 
 def cables_by_route(plan: Plan) -> dict[str, list[SwitchLink]]:
@@ -28,4 +28,4 @@ def cables_by_route(plan: Plan) -> dict[str, list[SwitchLink]]:
 
 def joins_rooms(plan: Plan, link: SwitchLink) -> bool:
     sites = {plan.switch_by_name[name.casefold()].site for name in (link.a, link.b)}
-    return sites == set(rooms_of(plan))
+    return are_same_sites(sites, rooms_of(plan))
