@@ -99,9 +99,10 @@ def test_recabled_nic_updates_diagram_failure_analysis_and_exports(web, row):
         "unnoticed",
         "degraded",
     ]
-    line = next(r for r in cables(after).rows if (r[0].value, r[1].value) == ("HV01", "iSCSI-A"))
+    sheet = cables(after)
+    line = next(r for r in sheet.rows if (r[0].value, r[1].value) == ("HV01", "iSCSI-A"))
     assert [cell.value for cell in line[4:6]] == ["SW-SAN-B", "1/1/9"]
-    assert line[-2].value == "HV01 iSCSI-A > SW-SAN-B 1/1/9"
+    assert line[sheet.headers.index("Label at the port")].value == "HV01 iSCSI-A > SW-SAN-B 1/1/9"
     assert {
         (each["side_a_name"], each["side_b_device.description"].split()[0], each["side_b_name"])
         for each in netbox_files(after)["16-cables"]
