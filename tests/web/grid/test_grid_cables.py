@@ -138,4 +138,4 @@ def test_recabled_bmc_and_array_port_update_diagram_and_cable_list(web, row):
     listed = {(device, port): line for device, port, *line in lines}
     assert listed["HV01", "BMC"][2:4] == ["SW-LAN-B", "1/1/40"]
     assert listed["PST01", "A-P0"][2:4] == ["SW-LAN-B", "1/1/41"]
-    assert listed["PST01", "A-P0"][-1] == "SW-LAN-B 1/1/41 > PST01 A-P0"
+    assert listed["PST01", "A-P0"][-2] == "SW-LAN-B 1/1/41 > PST01 A-P0"
