@@ -6,14 +6,18 @@ from dataclasses import replace
 import pypdfium2
 import pytest
 
+from planner.designer.planned_changes import replace_servers
+from planner.documents.content.blocks import Text
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.preparation import document, prepare
 from planner.offers.schema import Price
+from planner.recommendation import recommend
 from planner.rules import check
 from planner.sizing import quick_start
 from tests.documents.proposal.reading import plain
 from tests.support.builders import EXAMPLES, example
 from tests.support.offers import offer_for
+from tests.support.running import running_cluster
 
 INFO = DocumentInfo(made_on="2026-12-22")
 
@@ -89,6 +93,34 @@ def test_comparison_that_is_longer_than_a_page_starts_below_its_heading(setter):
     assert_no_orphan_page(
         setter, prepared("ABC", "s2d-4node-2022", "fc-8node-2025", "article-2nic-lab")
     )
+
+
+def pages_with_longer_opening(setter, added_lines):
+    """Print a proposal whose first page is nearly full, with more lines at the end of that page."""
+    improved = recommend(running_cluster()).plan
+    plans = {"A": improved, "B": replace_servers(improved)}
+    info = replace(INFO, paper="letter")
+    proposal = document(prepare(offer_for(plans, recommended="B"), plans, info), info)
+    opening, *chapters = proposal.sections
+    lines = [Text(f"Added line {number + 1}.") for number in range(added_lines)]
+    sections = (replace(opening, body=(*opening.body, *lines)), *chapters)
+    return pages(setter.document(replace(proposal, sections=sections), max_pages=len(sections)))
+
+
+@pytest.mark.slow
+def test_opening_that_is_slightly_too_long_stays_on_one_page(setter):
+    first, second, *_ = pages_with_longer_opening(setter, 5)
+
+    assert "Added line 5." in first
+    assert second.startswith("1 Comparison of options")
+
+
+@pytest.mark.slow
+def test_first_section_follows_an_opening_that_needs_a_second_page(setter):
+    _, second, *_ = pages_with_longer_opening(setter, 12)
+
+    assert "Added line 12." in second
+    assert "1 Comparison of options" in second
 
 
 def test_proposal_points_out_when_an_option_costs_more_and_is_less_resilient():
