@@ -20,6 +20,7 @@ from planner.core.grouping import by_key, common
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.offers.connectors import OPEN_CONNECTOR, cable_type
 from planner.offers.materials import OWNED, Material, join_details, not_set
 from planner.offers.omitted_links import omitted_links
@@ -36,12 +37,12 @@ ROUTES: dict[Purpose, str] = {
     "node_to_node": "directly between two servers",
     "link": "between two switches",
     "stack": "for stacking two switches",
-    "site_link": "between switches in different sites",
+    "site_link": "between switches in different {site}s",
     "uplink": "from a switch to the client's network",
     "bmc": "from a server's BMC to a switch",
 }
 ADVICE: dict[Purpose, str] = {
-    "site_link": "Choose the transceivers and fiber type for the distance between the sites.",
+    "site_link": "Choose the transceivers and fiber type for the distance between the {site}s.",
     "uplink": "Ask the client's network team for the speed and connector.",
 }
 
@@ -59,7 +60,7 @@ def cable_lines(plan: Plan) -> Iterator[Material]:
     plan = with_ownership(plan)
     owned = owned_cables(plan)
     for kind, count in owned.items():
-        text = _speed_and_route(kind, kind.speed_gbps)
+        text = _speed_and_route(plan, kind, kind.speed_gbps)
         yield Material(
             OWNED, _cable_name(kind), count, text, "Confirm that the client has these cables."
         )
@@ -139,13 +140,14 @@ def _cable(
             cable_type(plan, kind.medium, speed) if order.joins_new_devices else OPEN_CONNECTOR
         )
     length = number(order.length_metres) if order.length_metres else WRITE_IN
+    advice = ADVICE.get(kind.purpose, "").format(site=site_noun(plan))
     return Material(
         "Cables",
         _cable_name(kind),
         count,
-        join_details(*details, f"{length}{NARROW}m", ROUTES[kind.purpose]),
-        f"{remark} {ADVICE.get(kind.purpose, '')}".strip(),
-        brief=_speed_and_route(kind, speed),
+        join_details(*details, f"{length}{NARROW}m", _route(plan, kind)),
+        f"{remark} {advice}".strip(),
+        brief=_speed_and_route(plan, kind, speed),
         speed_gbps=speed,
     )
 
@@ -154,5 +156,9 @@ def _cable_name(kind: CableKind) -> str:
     return f"{MEDIA[kind.medium]} cable" if kind.medium else "Cable"
 
 
-def _speed_and_route(kind: CableKind, speed: float | None) -> str:
-    return join_details(speed and gbps(speed), ROUTES[kind.purpose])
+def _route(plan: Plan, kind: CableKind) -> str:
+    return ROUTES[kind.purpose].format(site=site_noun(plan))
+
+
+def _speed_and_route(plan: Plan, kind: CableKind, speed: float | None) -> str:
+    return join_details(speed and gbps(speed), _route(plan, kind))

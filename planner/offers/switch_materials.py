@@ -22,6 +22,7 @@ from planner.analysis.connections.switch_networks import (
 from planner.core.formatting import NARROW, and_list, gbps, number, pluralize
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.offers.connectors import RJ45, connector, port_type
 from planner.offers.materials import Material, join_details
 from planner.offers.omitted_links import omitted_links
@@ -38,7 +39,7 @@ PORT_USES: dict[Purpose, str] = {
     "node": "for servers",
     "array": "for storage",
     "link": "for inter-switch links",
-    "site_link": "for links between sites",
+    "site_link": "for links between {site}s",
     "uplink": "for uplinks",
     "bmc": "for BMCs",
 }
@@ -80,7 +81,7 @@ def _switch_details(plan: Plan, piece: Piece, switch: Switch) -> Iterator[str]:
         if switch.name in pair:
             counts[CableKind(kind.purpose, None)] += CABLES_PER_LINK
     if counts:
-        yield _describe_ports(counts, piece)
+        yield _describe_ports(plan, counts, piece)
         if not switch.owned:
             yield from _switch_connectors(plan, switch, counts)
     if switch.kind == "ethernet" and _has_mixed_speeds(counts):
@@ -116,7 +117,7 @@ def _unconnected_storage(plan: Plan, switch: Switch) -> Iterator[str]:
             yield array.name
 
 
-def _describe_ports(counts: Mapping[CableKind, int], piece: Piece) -> str:
+def _describe_ports(plan: Plan, counts: Mapping[CableKind, int], piece: Piece) -> str:
     """Describe the ports to order for a switch that has ``counts`` cables.
 
     ``piece`` is the switch as the proposal sells it. If that has enough ports, its size is ordered:
@@ -127,22 +128,25 @@ def _describe_ports(counts: Mapping[CableKind, int], piece: Piece) -> str:
     if priced_ports(piece) >= needed:
         ports_and_speed = [text.replace(" Gbit/s", f"{NARROW}Gbit/s") for text in piece.inside]
         stated = [] if _has_mixed_speeds(counts) else ports_and_speed
-        uses = and_list(f"{count} {_port_use(kind, stated)}" for kind, count in counts.items())
+        uses = and_list(
+            f"{count} {_port_use(plan, kind, stated)}" for kind, count in counts.items()
+        )
         return f"{' at '.join(ports_and_speed)} (the design uses {uses})"
     minimum = f"at least {pluralize(needed, 'port')}"
     if len(counts) == 1:
         (only_kind,) = counts
-        return f"{minimum} {_port_use(only_kind)}"
-    uses = and_list(f"{count} {_port_use(kind)}" for kind, count in counts.items())
+        return f"{minimum} {_port_use(plan, only_kind)}"
+    uses = and_list(f"{count} {_port_use(plan, kind)}" for kind, count in counts.items())
     return f"{minimum} ({uses})"
 
 
-def _port_use(kind: CableKind, stated: Collection[str] = ()) -> str:
+def _port_use(plan: Plan, kind: CableKind, stated: Collection[str] = ()) -> str:
     """Return a phrase such as "at 25 Gbit/s for servers", without a speed already ``stated``."""
+    use = PORT_USES[kind.purpose].format(site=site_noun(plan))
     speed = gbps(kind.speed_gbps)
     if kind.speed_gbps and speed not in stated:
-        return f"at {speed} {PORT_USES[kind.purpose]}"
-    return PORT_USES[kind.purpose]
+        return f"at {speed} {use}"
+    return use
 
 
 def _has_mixed_speeds(kinds: Iterable[CableKind]) -> bool:

@@ -91,7 +91,7 @@ def test_fabric_links_have_ports_and_hbas_have_their_own_cable_table():
 @pytest.mark.slow
 def test_long_test_spans_both_columns_and_numbers_its_actions():
     page = html.fromstring(document_html(document_named(ROOMS)))
-    (cell,) = page.xpath("//td[p='Site failure (Room 1)']")
+    (cell,) = page.xpath("//td[p='Room failure (Room 1)']")
 
     assert (cell.get("colspan"), len(cell.xpath("ol/li"))) == ("2", 4)
     assert "Expect: The test VM restarts" in cell.text_content()

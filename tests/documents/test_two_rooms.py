@@ -1,5 +1,6 @@
 """Tests for what the documents say about a cluster in two rooms."""
 
+from planner.core.paths import with_value
 from planner.documents.chapters.room_failures import room_outcomes
 from planner.documents.prerequisites.switch_links import links_and_uplinks
 from planner.documents.proposal.english.site_conditions import site_proviso
@@ -38,3 +39,22 @@ def test_replication_license_is_ordered_only_with_a_new_mirror():
     assert has_license()
     assert not has_license(arrays=1)
     assert not has_license(owned="storage")
+
+
+def test_order_list_does_not_call_the_rooms_sites():
+    lines = bill_of_materials(quick_start({"rooms": 2}))
+    text = " ".join(f"{line.specification} {line.remark} {line.brief}" for line in lines)
+
+    assert "links between rooms" in text
+    assert "switches in different rooms" in text
+    assert "site" not in text
+
+
+def test_order_list_keeps_the_word_site_for_storage_replica():
+    plan = with_value(
+        quick_start({"rooms": 2}), "storage/arrays/*/replicated_by", "storage_replica"
+    )
+    text = " ".join(line.specification for line in bill_of_materials(plan))
+
+    assert "links between sites" in text
+    assert "switches in different sites" in text

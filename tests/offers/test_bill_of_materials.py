@@ -115,7 +115,7 @@ def test_links_and_uplinks_that_the_plan_omits_get_the_usual_minimum():
 def test_fabric_that_spans_sites_without_links_gets_two_cables_per_fabric():
     found = lines(plan_named("design:two_sites"), "Fibre Channel cable")
 
-    assert (4, "32 Gbit/s, fiber type ____, ____ m, between switches in different sites") in found
+    assert (4, "32 Gbit/s, fiber type ____, ____ m, between switches in different rooms") in found
 
 
 def test_every_server_gets_a_bmc_cable():
@@ -206,4 +206,4 @@ def test_switch_has_ports_for_the_link_cables_that_are_ordered():
 
     (switch,) = (line for line in lines if line.item == "Fibre Channel switch")
     assert "at least 8 ports" in switch.specification
-    assert "2 for links between sites" in switch.specification
+    assert "2 for links between rooms" in switch.specification

@@ -43,7 +43,7 @@ TITLES = {
     "link": "Site link failure",
     "witness": "Witness failure",
     "node": "Node failure",
-    "site": "Site failure",
+    "site": "{site} failure",
 }
 WITNESSES = {"disk": "witness disk", "disk_only": "witness disk", "cloud": "cloud witness"}
 # What to do to restore each kind of component, and the sign that it is back.
@@ -83,13 +83,14 @@ def failure_actions(impact: Impact) -> Iterator[Instruction]:
         yield ALIGN_ARRAYS
 
 
-def failure_title(parts: Sequence[Component]) -> str:
+def failure_title(plan: Plan, parts: Sequence[Component]) -> str:
     """Return a test's title, which names the components if a plan often has several such tests."""
     kind = parts[0].kind
+    title = TITLES[kind].format(site=site_noun(plan).capitalize())
     if kind in ("nic", "hba", "switch", "link", "site"):
         names = names_text({part.last for part in parts})
-        return f"{TITLES[kind]} ({names})"
-    return TITLES[kind]
+        return f"{title} ({names})"
+    return title
 
 
 def _precautions(impact: Impact) -> Iterator[Caution]:
