@@ -78,6 +78,15 @@ def test_smaller_volumes_are_the_remedy_only_if_they_fit_and_their_sizes_are_sug
         assert "expanded or replaced" in change_plan(other).shortfalls[0]
 
 
+@pytest.mark.slow
+def test_proposal_does_not_demand_more_storage_if_smaller_volumes_fit():
+    chapters = proposal.sections(with_unassigned_space(2700))
+    text = " ".join(proposal.text_of(*blocks) for blocks in chapters.values()).lower()
+
+    assert "more storage is needed" not in text
+    assert text.count("additional storage") == text.count("any additional storage") > 0
+
+
 def test_new_array_is_not_shared():
     plan = replace_array(with_unassigned_space(0))
     change = change_plan(plan)

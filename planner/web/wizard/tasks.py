@@ -38,7 +38,8 @@ def _headline(work: ChangePlan) -> str:
     if not work.tasks:
         return "There is nothing to do yet"
     if work.new_cluster:
-        return f"This change needs a new cluster{' and more storage' if work.shortfalls else ''}"
+        shortfall = ", whose volumes do not fit" if work.shortfalls else ""
+        return f"This change needs a new cluster{shortfall}"
     change = work.without_full_validation
     downtimes = {
         "none": "only validation stops VMs" if work.full_validation else "no VM has to stop",

@@ -266,7 +266,7 @@ def test_lack_of_space_is_in_the_headline_and_leads_to_the_storage(web, store):
 
     page = last_step(web, store(plan))
 
-    assert heading(page).endswith("needs a new cluster and more storage")
+    assert heading(page).endswith("needs a new cluster, whose volumes do not fit")
     (link,) = page.tree.xpath("//a[.='plan more storage']/@href")
     assert web.get(link).status_code == 200
 

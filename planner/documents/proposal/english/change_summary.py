@@ -128,7 +128,7 @@ def work_warnings(facts: Facts) -> Iterator[Callout]:
             f"we start. See “{CHANGES}”."
         )
         downtime = "" if work.downtime == "none" else f" {client_downtime(work)}"
-        yield Callout("More storage is needed", text + downtime, is_warning=True)
+        yield Callout("Not enough space for the migration", text + downtime, is_warning=True)
     elif _may_stop_vms(work):
         has_details = work.tasks and work.without_full_validation.downtime != "none"
         reference = f" See “{CHANGES}” for the tasks." if has_details else ""

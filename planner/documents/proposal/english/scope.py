@@ -302,7 +302,7 @@ def _price_notes(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
         text = "You also need a server for a domain controller, which is not included."
         yield for_options(text, keys, offer)
     if keys := options_without(MIGRATION_STORAGE, migration_storage):
-        yield for_options("Additional storage for the migration costs extra.", keys, offer)
+        yield for_options("Any additional storage for the migration costs extra.", keys, offer)
     parts = ((and_list(unpriced_parts(offer, key, plan)), key) for key, plan in plans.items())
     for names, keys in by_key(parts).items():
         if names:

@@ -162,7 +162,7 @@ def added_domain_controller(plan: Plan) -> str:
 
 def migration_storage(plan: Plan) -> str:
     if plan.is_change and change_plan(plan).shortfalls:
-        return "The additional storage that is needed while both clusters run"
+        return "Any additional storage that is needed while both clusters run"
     return ""
 
 
