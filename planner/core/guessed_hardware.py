@@ -28,6 +28,7 @@ RESULTS_ON_GUESSES = (
     "These results apply only if the client's hardware is as the plan assumes, which has not been "
     "confirmed."
 )
+RESULTS_ON_GUESSED_LAYOUT = "These results are based on an assumed port layout."
 GUESSED_VOLUMES = "The volumes are guesses based on the size of the VMs."
 
 

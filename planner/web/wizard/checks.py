@@ -112,7 +112,8 @@ def _problem_line(problem: Problem, pin: Pin | None = None) -> Check:
         text += " This is acceptable for a lab."
     # A fix would describe the running cluster as repaired. Its assessment plans the change instead.
     fix = None if is_description(plan) else _first_fix(problem.findings, plan)
-    return Check(problem.level, text, f"{problem.title}.", problem.remedy, fix, pin)
+    remedy = f"{problem.layout_caveat} {problem.remedy}".lstrip()
+    return Check(problem.level, text, f"{problem.title}.", remedy, fix, pin)
 
 
 def _guess_line(rule: Rule) -> Check:

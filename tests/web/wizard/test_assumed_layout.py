@@ -1,15 +1,17 @@
 """Tests that advice which is based on an assumed port layout says so until it is confirmed."""
 
 import pytest
+from django.urls import reverse
 
 from planner.change_plan import change_plan
 from planner.recommendation import recommend
 from planner.rules import RULES, check
 from planner.rules.port_layout import CARD_RULES, TRAFFIC_RULES, rests_on_guessed_layout
+from planner.web.sharing.plan_overview import plan_overview
 from tests.documents.proposal import test_promises as proposal
 from tests.documents.test_change_plan import text_of
 from tests.support.running import running_cluster
-from tests.web.wizard.pages import LAST, open_step
+from tests.web.wizard.pages import LAST, Page, open_step
 
 pytestmark = pytest.mark.slow
 
@@ -43,6 +45,38 @@ def test_documents_qualify_only_an_assumed_layout(ports):
     for text in (text_of(today, "summary"), chapter):
         assert (CAVEAT in text) == (ports is None)
     assert ("port-layout" in keys) == (ports is None)
+
+
+@pytest.mark.parametrize("ports", [None, PORTS])
+@pytest.mark.parametrize(
+    "route", [("plan",), ("plan-findings",), ("plan-failures",), ("plan-wizard", "networking")]
+)
+def test_pages_qualify_only_an_assumed_layout(web, store, route, ports):
+    row = store(running_cluster(cards=CARDS, ports=ports))
+    name, *arguments = route
+
+    response = web.get(reverse(name, args=[row.code, *arguments]))
+
+    assert (CAVEAT in Page(web, response).text) == (ports is None)
+
+
+def test_finding_leads_to_the_layout(web, store):
+    row = store(running_cluster(cards=CARDS, ports=None))
+    url = reverse("plan-findings", args=[row.code])
+    page = Page(web, web.get(url))
+
+    page.follow("Confirm the port layout").submit("Confirm this assumed layout").apply()
+
+    assert CAVEAT not in Page(web, web.get(url)).text
+
+
+@pytest.mark.parametrize("ports", [None, PORTS])
+def test_shared_plan_qualifies_only_an_assumed_layout(ports):
+    plan = running_cluster(cards=CARDS, ports=ports)
+
+    overview = plan_overview(plan, check(plan), with_findings=False)
+
+    assert any(CAVEAT in problem for problem in overview.worst) == (ports is None)
 
 
 def test_only_card_is_a_weakness_in_every_layout():
