@@ -14,7 +14,7 @@ from planner.analysis.placement.site_loss import worst_site_loss
 from planner.core.assumptions import assumed_fields, is_assumed
 from planner.core.formatting import and_list, choice, gib, percent, pluralize
 from planner.core.grouping import common
-from planner.core.guessed_hardware import Topic, guessed_topics
+from planner.core.guessed_hardware import Topic, guessed_topics, has_guessed_layout
 from planner.core.labels import lower_first, version_name
 from planner.core.lifecycle import SUPPORT
 from planner.core.plan import Plan
@@ -133,7 +133,7 @@ def _all_disks_fit(report: Report) -> bool:
 
 def of_networking(report: Report) -> Iterator[str]:
     plan = report.plan
-    if not _is_known(plan, "cards"):
+    if not _is_known(plan, "cards") or has_guessed_layout(plan):
         return
     arrays = plan.arrays_of("iscsi")
     if arrays and plan.nodes and _is_known(plan, "switches") and _is_iscsi_dedicated(report):
@@ -215,7 +215,9 @@ def _names(models: list[HardwareModel]) -> str:
 
 def of_whole_plan(report: Report) -> Iterator[str]:
     """Yield a sentence that lists the components whose failure the cluster survives."""
-    if not report.acceptable or not report.plan.vms or guessed_topics(report.plan):
+    if not report.acceptable or not report.plan.vms:
+        return
+    if guessed_topics(report.plan) or has_guessed_layout(report.plan):
         return
     tested_kinds = set()
     critical_kinds = set()

@@ -4,10 +4,12 @@ import pytest
 from django.urls import reverse
 
 from planner.change_plan import change_plan
+from planner.core.assumptions import assumed_places, confirm
 from planner.recommendation import recommend
 from planner.rules import RULES, check
 from planner.rules.port_layout import CARD_RULES, TRAFFIC_RULES, rests_on_guessed_layout
 from planner.web.sharing.plan_overview import plan_overview
+from planner.web.wizard import passed_checks
 from tests.documents.proposal import test_promises as proposal
 from tests.documents.test_change_plan import text_of
 from tests.support.running import running_cluster
@@ -77,6 +79,16 @@ def test_shared_plan_qualifies_only_an_assumed_layout(ports):
     overview = plan_overview(plan, check(plan), with_findings=False)
 
     assert any(CAVEAT in problem for problem in overview.worst) == (ports is None)
+
+
+@pytest.mark.parametrize("passed", [passed_checks.of_networking, passed_checks.of_whole_plan])
+def test_assumed_layout_is_never_a_pass(passed):
+    cards = {"Card 1": "2 x 10", "Card 2": "2 x 10"}
+    plan = running_cluster(cards=cards, ports=None, switches=2, vms="4 x 2/8/80")
+    confirmed = confirm(plan, assumed_places(plan))
+
+    assert not any(passed(check(plan).for_stage("proposal")))
+    assert any(passed(check(confirmed).for_stage("proposal")))
 
 
 def test_only_card_is_a_weakness_in_every_layout():
