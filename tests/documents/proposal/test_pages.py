@@ -95,21 +95,23 @@ def test_comparison_that_is_longer_than_a_page_starts_below_its_heading(setter):
     )
 
 
-def pages_with_longer_opening(setter, added_lines):
-    """Print a proposal whose first page is nearly full, with more lines at the end of that page."""
+def pages_with_added_lines(setter, added_lines, *, before):
+    """Print a proposal whose pages are nearly full, with more lines before the named section."""
     improved = recommend(running_cluster()).plan
     plans = {"A": improved, "B": replace_servers(improved)}
     info = replace(INFO, paper="letter")
     proposal = document(prepare(offer_for(plans, recommended="B"), plans, info), info)
-    opening, *chapters = proposal.sections
+    sections = list(proposal.sections)
+    index = [section.title for section in sections].index(before) - 1
     lines = [Text(f"Added line {number + 1}.") for number in range(added_lines)]
-    sections = (replace(opening, body=(*opening.body, *lines)), *chapters)
-    return pages(setter.document(replace(proposal, sections=sections), max_pages=len(sections)))
+    sections[index] = replace(sections[index], body=(*sections[index].body, *lines))
+    longer = replace(proposal, sections=tuple(sections))
+    return pages(setter.document(longer, max_pages=len(sections)))
 
 
 @pytest.mark.slow
 def test_opening_that_is_slightly_too_long_stays_on_one_page(setter):
-    first, second, *_ = pages_with_longer_opening(setter, 5)
+    first, second, *_ = pages_with_added_lines(setter, 5, before="Comparison of options")
 
     assert "Added line 5." in first
     assert second.startswith("1 Comparison of options")
@@ -117,10 +119,20 @@ def test_opening_that_is_slightly_too_long_stays_on_one_page(setter):
 
 @pytest.mark.slow
 def test_first_section_follows_an_opening_that_needs_a_second_page(setter):
-    _, second, *_ = pages_with_longer_opening(setter, 12)
+    _, second, *_ = pages_with_added_lines(setter, 12, before="Comparison of options")
 
     assert "Added line 12." in second
     assert "1 Comparison of options" in second
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("added_lines", [6, 9])
+def test_prices_share_a_page_with_the_last_lines_of_the_previous_section(setter, added_lines):
+    texts = pages_with_added_lines(setter, added_lines, before="Pricing")
+
+    (page,) = (text for text in texts if f"Added line {added_lines}." in text)
+    assert "Pricing" in page
+    assert "Total excluding VAT" in page
 
 
 def test_proposal_points_out_when_an_option_costs_more_and_is_less_resilient():
