@@ -22,7 +22,6 @@ from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import Subject
 from planner.offers.pieces import has_pool
 from planner.offers.purchases import adds_domain_controller
-from planner.rules.port_layout import rests_on_guessed_layout
 from planner.rules.problems import Problem
 
 Row = tuple[TableCell, ...]
@@ -169,11 +168,10 @@ def findings(facts: Facts) -> Table | None:
 
 
 def _evidence(problem: Problem) -> str:
-    finding = problem.findings[0]
-    if rests_on_guessed_layout(problem.plan, finding):
-        caveat = "This is based on an assumed port layout, which we will check on your servers."
-        return f"{finding.message} {caveat}"
-    return finding.message
+    message = problem.findings[0].message
+    if caveat := problem.layout_caveat:
+        return f"{message} {caveat} We will check the layout on your servers."
+    return message
 
 
 def _status(facts: Facts, change: FindingChange) -> TableCell:
