@@ -1,4 +1,4 @@
-"""Tells whether a URL is of any use to somebody at another computer."""
+"""Recognizes URLs that open only on the local computer."""
 
 from ipaddress import ip_address
 from urllib.parse import urlsplit

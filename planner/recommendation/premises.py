@@ -17,7 +17,7 @@ from planner.recommendation.remedies.space import SPACE_RULES
 from planner.recommendation.urgency import has_assumed_growth
 from planner.rules import RULES, Finding
 from planner.rules.fixes.edits import faulty_subjects
-from planner.rules.port_layout import rests_on_guessed_layout
+from planner.rules.port_layout import depends_on_guessed_layout
 from planner.rules.report import FAULTS
 
 RELAXED_RATIO = 6  # vCPUs per core, in the middle of the usual range
@@ -100,7 +100,7 @@ def controller_premises(original: Plan, before: Plan, after: Plan) -> Iterator[P
 
 def layout_premises(plan: Plan, reason: Finding) -> Iterator[Premise]:
     """Point out a change that is needed only if the ports are used as assumed."""
-    if rests_on_guessed_layout(plan, reason):
+    if depends_on_guessed_layout(plan, reason):
         text = "This is based on an assumed port layout, so check that first."
         subject = path("nodes", plan.nodes[0].name)
         yield Premise(text, "Confirm the port layout", subject, "interfaces")

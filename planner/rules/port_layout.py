@@ -28,7 +28,7 @@ TRAFFIC_RULES = frozenset(
 )
 
 
-def rests_on_guessed_layout(plan: Plan, finding: Finding) -> bool:
+def depends_on_guessed_layout(plan: Plan, finding: Finding) -> bool:
     if not has_guessed_layout(plan):
         return False
     nodes = nodes_of(plan, finding)

@@ -15,7 +15,7 @@ from planner.rules.base import Level
 from planner.rules.causes import CARDS, PORTS, Cause, group_by_cause, nodes_of
 from planner.rules.checks.failures.survival import switch_label
 from planner.rules.finding_parts import parts_of, ports_of
-from planner.rules.port_layout import rests_on_guessed_layout
+from planner.rules.port_layout import depends_on_guessed_layout
 from planner.rules.report import FAULTS, Finding, Report
 
 MAX_MARKED_FINDINGS = 64  # findings per problem, which is enough for one on every node
@@ -84,7 +84,7 @@ class Problem:
     @property
     def layout_caveat(self) -> str:
         """Return a sentence if the problem exists only with the assumed use of the NIC ports."""
-        if rests_on_guessed_layout(self.plan, self.findings[0]):
+        if depends_on_guessed_layout(self.plan, self.findings[0]):
             return "This is based on an assumed port layout."
         return ""
 

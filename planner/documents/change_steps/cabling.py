@@ -125,7 +125,9 @@ def _port_channel_actions(change: Transition) -> Iterator[str]:
 
 def _nics_by_network(plan: Plan, node: Node) -> dict[str, list[Nic]]:
     connections = plan.connections_by_node[node.name.casefold()]
-    return by_key((each.network.name, nic) for each in connections for nic in each.nics)
+    return by_key(
+        (connection.network.name, nic) for connection in connections for nic in connection.nics
+    )
 
 
 def _spare_ports_note(change: Transition, cables: Checklist) -> str:

@@ -7,7 +7,7 @@ from planner.change_plan import change_plan
 from planner.core.assumptions import assumed_places, confirm
 from planner.recommendation import recommend
 from planner.rules import RULES, check
-from planner.rules.port_layout import CARD_RULES, TRAFFIC_RULES, rests_on_guessed_layout
+from planner.rules.port_layout import CARD_RULES, TRAFFIC_RULES, depends_on_guessed_layout
 from planner.web.sharing.plan_overview import plan_overview
 from planner.web.wizard import passed_checks
 from tests.documents.proposal import test_promises as proposal
@@ -96,4 +96,4 @@ def test_only_card_is_a_weakness_in_every_layout():
     findings = [finding for finding in check(plan).findings if finding.rule.id in CARD_RULES]
 
     assert findings
-    assert not any(rests_on_guessed_layout(plan, finding) for finding in findings)
+    assert not any(depends_on_guessed_layout(plan, finding) for finding in findings)

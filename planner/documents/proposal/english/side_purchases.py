@@ -151,7 +151,7 @@ def suggested_lines(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Price]:
 
 
 def miscounted_purchases(offer: Offer, key: str, plan: Plan) -> Iterator[tuple[str, int]]:
-    """Yield a line's name and the planned quantity for each purchase that is sold in another.
+    """Yield the line's name and the planned quantity wherever the quoted quantity differs.
 
     Lines in a different unit, such as a set of cables, cannot be compared with the plan.
     """
