@@ -444,6 +444,7 @@ class MoveVms(Work):
     cause: StopCause | None = None
     is_pilot: bool = False
     has_unnamed_vms: bool = False
+    has_guessed_vms: bool = False  # Nobody has said which VMs are on the ``volumes``.
     data_gib: float = 0
     is_size_known: bool = True
     keeps_files: bool = False  # All of them are on shares that both clusters use.
@@ -478,6 +479,8 @@ class RetireCluster(Work):
     arrays: tuple[StorageArray, ...] = ()
     switches: tuple[Switch, ...] = ()
     volumes: tuple[Volume, ...] = ()
+    vms: tuple[str, ...] = ()  # The plan drops them, so they are in no wave.
+    other_data_gib: tuple[tuple[str, int], ...] = ()  # by array, outside the cluster's volumes
 
 
 @dataclass(frozen=True)
