@@ -9,33 +9,7 @@ from planner.core.labels import label, lower_first
 from planner.core.paths import Names, is_within, item_names_in, owner_class, path
 from planner.core.plan import Plan
 from planner.core.structure import KEYS, UNSET, shape_of
-from planner.schema.nodes import UPGRADE_ROOM
-
-# Fields that record what somebody knows or intends, in whichever part they appear.
-DESCRIPTIVE_FIELDS = frozenset((
-    "baseline", "cable", "capacity", "certification", "changed_gib_per_day", "client",
-    "creates_objects", "down_hours", "environment", "former_name", "height_units", "lost_minutes",
-    "management_cable", "migration_window_minutes", "notes", "power_watts", "powered_off_vms",
-    "prestaged", "replacement", "requirements", "roles", "scenario", "serial", "title",
-    "upgrade_from", *UPGRADE_ROOM, "free_gib", "used_gib", "internet_at_each_site",
-    "port_speed_gbps", "shares_disks",
-))  # fmt: skip
-# Facts about what exists. Filling one in is not work, but changing it is.
-FACTS = frozenset((
-    "array", "backup_product", "bus", "card", "chassis", "controller", "dep", "driver",
-    "ecc_memory", "fabric", "firmware", "generation", "guest_os", "hardware_virtualization",
-    "iscsi_initiator", "kind", "lun_id", "management_switch_port", "media", "model", "monitoring",
-    "numa_nodes", "persistent_reservations", "port", "rack", "rack_unit", "registration_limit",
-    "site", "slat", "slot", "speed_gbps", "switch_port", "system_drive", "target",
-    "threads_per_core", "update_level", "usable_gib", "vendor", "wwnn", "wwpn", "x64",
-    "secure_boot_2023",
-))  # fmt: skip
-# Clearing one of these removes something. Clearing any other value only makes it unknown.
-REMOVABLE = frozenset((
-    "anti_affinity", "dedicated_nic", "direct_cable", "dynamic_memory", "gateway", "local_device",
-    "management_switch", "presented_to", "replicates_to", "stacked_with", "switch", "team",
-    "uplink_vlan", "via", "virtual_san", "virtual_switch", "vlan",
-))  # fmt: skip
+from planner.schema.field_info import FieldInfo, field_infos
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,8 +64,10 @@ class Difference:
 
 def differences(old: Any, new: Any, names: Names = (), prefix: str = "") -> Iterator[Difference]:
     """Yield the work between two plans, or between two parts at ``names`` with that ``prefix``."""
-    for field, nested in shape_of(type(new)).items():
-        if field in DESCRIPTIVE_FIELDS or field.startswith("owned"):
+    part_class: type = type(new)
+    infos = field_infos(part_class)
+    for field, nested in shape_of(part_class).items():
+        if infos[field].work == "never":
             continue
         before, after = getattr(old, field), getattr(new, field)
         if before is after or before == after:
@@ -101,7 +77,7 @@ def differences(old: Any, new: Any, names: Names = (), prefix: str = "") -> Iter
             yield from _item_differences(before, after, place, f"{pattern}/*")
         elif is_dataclass(before) and is_dataclass(after):
             yield from differences(before, after, place, f"{pattern}/")
-        elif _is_work(field, before, after):
+        elif _is_work(field, infos[field], before, after):
             yield Difference(pattern, place, before, after)
 
 
@@ -117,14 +93,14 @@ def _item_differences(old: Any, new: Any, names: Names, pattern: str) -> Iterato
         yield Difference(pattern, (*names, item.name), item, None)
 
 
-def _is_work(field: str, old: Any, new: Any) -> bool:
+def _is_work(field: str, info: FieldInfo, old: Any, new: Any) -> bool:
     if old in UNSET and new in UNSET:
         return False
     if new is None:
-        return bool(old) and field in REMOVABLE
+        return bool(old) and info.removable
     if old is None:
         is_off_by_default = field in ("direct_cable", "processor_compatibility") and not new
-        return field not in FACTS and not is_off_by_default and new != "none"
+        return info.work != "if_changed" and not is_off_by_default and new != "none"
     if isinstance(old, str) and isinstance(new, str):
         return old.casefold() != new.casefold()
     if isinstance(old, tuple) and field not in ("dns_servers", "more_volumes", "networks"):

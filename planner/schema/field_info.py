@@ -2,7 +2,7 @@
 
 from dataclasses import MISSING, dataclass, field, fields
 from functools import cache
-from typing import Any, TypeVar, dataclass_transform
+from typing import Any, Literal, TypeVar, dataclass_transform
 
 T = TypeVar("T")
 STRICT: dict[str, Any] = {"extra": "forbid", "strict": True}
@@ -24,6 +24,11 @@ class FieldInfo:
     # The field was added to the format later. It is left out of the JSON while it is not set, so
     # that older plans keep their fingerprints.
     added: bool = False
+    # Whether a new value in a planned change takes work: "always" for a setting, "never" for a
+    # record such as a serial number, and "if_changed" for a fact that may merely be filled in. A
+    # test requires added fields to state this, and the others are settings unless they do.
+    work: Literal["always", "if_changed", "never"] | None = None
+    removable: bool = False  # Clearing the value removes something, instead of making it unknown.
 
 
 def required(label: str, hint: str = "", **traits: Any) -> Any:

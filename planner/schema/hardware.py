@@ -51,6 +51,7 @@ def former_name_field(noun: str) -> Any:
         client_data=True,
         unique=True,
         added=True,
+        work="never",
     )
 
 
@@ -62,4 +63,5 @@ def replacement_field(noun: str) -> Any:
         client_data=True,
         unique=True,
         added=True,
+        work="never",
     )

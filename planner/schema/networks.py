@@ -41,12 +41,13 @@ class SiteLink:
     name: Name = required("Site link")
     a: SiteRef | None = optional("From site")
     b: SiteRef | None = optional("To site")
-    round_trip_ms: Number | None = optional("Round-trip time", unit="ms")
-    bandwidth_mbps: Number | None = optional("Bandwidth", unit="Mbit/s")
+    round_trip_ms: Number | None = optional("Round-trip time", unit="ms", work="if_changed")
+    bandwidth_mbps: Number | None = optional("Bandwidth", unit="Mbit/s", work="if_changed")
     single_route: bool | None = optional(
         "Single cable route",
         "Select Yes if all of this link's cables share a duct or trench.",
         added=True,
+        work="if_changed",
     )
 
 
@@ -59,12 +60,16 @@ class Switch:
     """
 
     name: Name = required("Switch")
-    kind: Literal["ethernet", "fibre_channel"] | None = optional("Type")
-    site: SiteRef | None = optional("Site")
-    rack: Text | None = optional("Rack", client_data=False, unique=False)
-    model: Text | None = optional("Model", client_data=False, unique=False)
+    kind: Literal["ethernet", "fibre_channel"] | None = optional("Type", work="if_changed")
+    site: SiteRef | None = optional("Site", work="if_changed")
+    rack: Text | None = optional("Rack", client_data=False, unique=False, work="if_changed")
+    model: Text | None = optional("Model", client_data=False, unique=False, work="if_changed")
     fabric: Text | None = optional(
-        "SAN fabric", "For a Fibre Channel switch, enter A or B.", client_data=False, unique=False
+        "SAN fabric",
+        "For a Fibre Channel switch, enter A or B.",
+        client_data=False,
+        unique=False,
+        work="if_changed",
     )
     max_mtu: Count | None = optional("Maximum MTU", unit="bytes")
     dcb: bool | None = optional(
@@ -75,6 +80,7 @@ class Switch:
         "Switches in the same stack fail and restart together.",
         empty="None",
         unique=True,
+        removable=True,
     )
     connected_to: tuple[SwitchRef, ...] = optional(
         "Connected switches",
@@ -97,24 +103,28 @@ class Switch:
         unit="U",
         unique=True,
         added=True,
+        work="if_changed",
     )
-    height_units: Number | None = optional("Height", unit="U", added=True)
-    power_watts: Number | None = optional("Power", unit="W", added=True)
+    height_units: Number | None = optional("Height", unit="U", added=True, work="never")
+    power_watts: Number | None = optional("Power", unit="W", added=True, work="never")
     link_cables: LinkCables | None = optional(
         "Cables per link",
         "Enter the number of cables to each connected or stacked switch. The default is one.",
         added=True,
+        work="always",
     )
     uplink_cables: UplinkCables | None = optional(
         "Uplink cables",
         "Enter the number of cables from this switch to the client's network, or 0 for none.",
         added=True,
+        work="always",
     )
     owned: bool | None = optional(
         "Owned by the client",
         "Select Yes if the client already has this switch.",
         client_data=True,
         added=True,
+        work="never",
     )
     former_name: Name | None = former_name_field("switch")
     replacement: bool | None = replacement_field("switch")
@@ -124,6 +134,7 @@ class Switch:
         unit="Gbit/s",
         client_data=True,
         added=True,
+        work="never",
     )
 
 
@@ -133,7 +144,9 @@ class Network:
 
     name: Name = required("Network")
     purposes: tuple[Purpose, ...] = optional("Traffic types", default=())
-    vlan: VlanId | None = optional("VLAN", "Enter 0 for untagged traffic.", unique=True)
+    vlan: VlanId | None = optional(
+        "VLAN", "Enter 0 for untagged traffic.", unique=True, removable=True
+    )
     subnet: Subnet | None = optional(
         "Subnet", "Example: 192.168.10.0/24.", client_data=True, unique=True
     )
@@ -143,6 +156,7 @@ class Network:
         empty="None",
         client_data=True,
         unique=True,
+        removable=True,
     )
     dns_servers: tuple[Address, ...] = optional(
         "DNS servers",
@@ -169,6 +183,7 @@ class Network:
         "Site",
         "Select a site only if the cluster is stretched and each site has its own subnet.",
         empty="None",
+        work="if_changed",
     )
     bandwidth_weight: Weight | None = optional(
         "Bandwidth weight",
@@ -182,7 +197,7 @@ class NicTeam:
     """A NIC team that exists on every node. Member NICs refer to it by name."""
 
     name: Name = required("Team")
-    kind: Literal["lbfo", "set", "vendor"] | None = optional("Type")
+    kind: Literal["lbfo", "set", "vendor"] | None = optional("Type", work="if_changed")
     mode: Literal["switch_independent", "static", "lacp"] | None = optional("Teaming mode")
 
     @classmethod
@@ -207,11 +222,13 @@ class VirtualSwitch:
         "Uplink",
         "Select the team or NIC that the virtual switch uses on every node.",
         empty="None or not set",
+        removable=True,
     )
     uplink_vlan: VlanId | None = optional(
         "Uplink VLAN",
         "Enter a VLAN ID only if the virtual switch uses a VLAN interface on a vendor team.",
         empty="None (uses the uplink directly)",
+        removable=True,
     )
     type: Literal["external", "internal", "private"] | None = optional("Type")
     allow_management_os: bool | None = optional(

@@ -25,18 +25,22 @@ from planner.schema.hardware import Cable, Certification, former_name_field, rep
 
 @plan_model
 class Processor:
-    vendor: Literal["intel", "amd"] | None = optional("Processor vendor")
-    model: Text | None = optional("Processor model")
+    vendor: Literal["intel", "amd"] | None = optional("Processor vendor", work="if_changed")
+    model: Text | None = optional("Processor model", work="if_changed")
     sockets: Count | None = optional("Sockets")
     cores_per_socket: Count | None = optional("Cores per socket")
-    threads_per_core: Count | None = optional("Threads per core")
-    x64: bool | None = optional("64-bit (x64)")
+    threads_per_core: Count | None = optional("Threads per core", work="if_changed")
+    x64: bool | None = optional("64-bit (x64)", work="if_changed")
     hardware_virtualization: bool | None = optional(
-        "Hardware virtualization enabled", "This is the Intel VT or AMD-V setting in the firmware."
+        "Hardware virtualization enabled",
+        "This is the Intel VT or AMD-V setting in the firmware.",
+        work="if_changed",
     )
-    slat: bool | None = optional("SLAT", "This feature is also known as Intel EPT or AMD RVI.")
+    slat: bool | None = optional(
+        "SLAT", "This feature is also known as Intel EPT or AMD RVI.", work="if_changed"
+    )
     dep: bool | None = optional(
-        "DEP enabled", "This is the Intel XD or AMD NX setting in the firmware."
+        "DEP enabled", "This is the Intel XD or AMD NX setting in the firmware.", work="if_changed"
     )
 
     @property
@@ -64,42 +68,56 @@ class Nic:
 
     name: Name = required("NIC")
     card: Text | None = optional(
-        "Card", "All ports on the same card fail together.", client_data=False, unique=False
+        "Card",
+        "All ports on the same card fail together.",
+        client_data=False,
+        unique=False,
+        work="if_changed",
     )
     port: Text | None = optional(
         "Card port",
         "NICs and HBAs with the same card and port share a physical port.",
         client_data=False,
         unique=False,
+        work="if_changed",
     )
-    slot: Text | None = optional("Slot", client_data=False, unique=False)
-    model: Text | None = optional("Model", in_library=True)
-    speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True)
+    slot: Text | None = optional("Slot", client_data=False, unique=False, work="if_changed")
+    model: Text | None = optional("Model", in_library=True, work="if_changed")
+    speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True, work="if_changed")
     sr_iov: bool | None = optional("SR-IOV", in_library=True)
     rdma: Literal["none", "roce", "roce_v2", "iwarp", "infiniband"] | None = optional(
         "RDMA",
         "SMB Direct requires RDMA. Check the NIC's data sheet for the supported protocol.",
         in_library=True,
     )
-    certification: Certification | None = optional("Certification")
-    switch: SwitchRef | None = optional("Switch")
-    switch_port: Text | None = optional("Switch port", client_data=False, unique=True)
+    certification: Certification | None = optional("Certification", work="never")
+    switch: SwitchRef | None = optional("Switch", removable=True)
+    switch_port: Text | None = optional(
+        "Switch port", client_data=False, unique=True, work="if_changed"
+    )
     direct_cable: bool | None = optional(
-        "Direct cable", "Select Yes if the port is connected directly, without a switch."
+        "Direct cable",
+        "Select Yes if the port is connected directly, without a switch.",
+        removable=True,
     )
-    team: TeamRef | None = optional("Team", empty="None")
-    driver: Text | None = optional("Driver", client_data=False, unique=False)
-    firmware: Text | None = optional("Firmware", client_data=False, unique=False)
+    team: TeamRef | None = optional("Team", empty="None", removable=True)
+    driver: Text | None = optional("Driver", client_data=False, unique=False, work="if_changed")
+    firmware: Text | None = optional("Firmware", client_data=False, unique=False, work="if_changed")
     mtu: Count | None = optional(
-        "NIC MTU", "Enter the NIC's jumbo frame setting. Example: 9000.", unit="bytes", added=True
+        "NIC MTU",
+        "Enter the NIC's jumbo frame setting. Example: 9000.",
+        unit="bytes",
+        added=True,
+        work="always",
     )
-    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
+    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True, work="never")
     owned: bool | None = optional(
         "Owned by the client",
         "Select No if this card is to be bought for a server that the client already has.",
         empty="Same as node",
         client_data=True,
         added=True,
+        work="never",
     )
     owned_cable: bool | None = optional(
         "Existing cable",
@@ -107,6 +125,7 @@ class Nic:
         empty="Automatic",
         client_data=True,
         added=True,
+        work="never",
     )
 
 
@@ -116,24 +135,33 @@ class Hba:
 
     name: Name = required("HBA port")
     kind: Literal["fibre_channel", "fcoe", "sas", "iscsi"] | None = optional(
-        "Type", in_library=True
+        "Type", in_library=True, work="if_changed"
     )
     card: Text | None = optional(
-        "Card", "All ports on the same card fail together.", client_data=False, unique=False
+        "Card",
+        "All ports on the same card fail together.",
+        client_data=False,
+        unique=False,
+        work="if_changed",
     )
     port: Text | None = optional(
         "Card port",
         "NICs and HBAs with the same card and port share a physical port.",
         client_data=False,
         unique=False,
+        work="if_changed",
     )
-    model: Text | None = optional("Model", in_library=True)
-    speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True)
-    certification: Certification | None = optional("Certification")
-    switch: SwitchRef | None = optional("Switch")
-    switch_port: Text | None = optional("Switch port", client_data=False, unique=True)
+    model: Text | None = optional("Model", in_library=True, work="if_changed")
+    speed_gbps: Number | None = optional("Speed", unit="Gbit/s", in_library=True, work="if_changed")
+    certification: Certification | None = optional("Certification", work="never")
+    switch: SwitchRef | None = optional("Switch", removable=True)
+    switch_port: Text | None = optional(
+        "Switch port", client_data=False, unique=True, work="if_changed"
+    )
     direct_cable: bool | None = optional(
-        "Direct cable", "Select Yes if the port is connected directly, without a switch."
+        "Direct cable",
+        "Select Yes if the port is connected directly, without a switch.",
+        removable=True,
     )
     network: NetworkRef | None = optional(
         "iSCSI network", "This setting applies only to iSCSI HBAs."
@@ -146,21 +174,26 @@ class Hba:
         "Enter 16 hexadecimal digits. To find the WWPN, run Get-InitiatorPort.",
         client_data=True,
         unique=True,
+        work="if_changed",
     )
-    wwnn: Wwn | None = optional("WWNN", client_data=True, unique=True)
+    wwnn: Wwn | None = optional("WWNN", client_data=True, unique=True, work="if_changed")
     npiv: bool | None = optional("NPIV", "Virtual Fibre Channel requires NPIV.", in_library=True)
     virtual_san: VirtualSanRef | None = optional(
-        "Virtual SAN", "This setting applies only to virtual Fibre Channel.", empty="None"
+        "Virtual SAN",
+        "This setting applies only to virtual Fibre Channel.",
+        empty="None",
+        removable=True,
     )
-    driver: Text | None = optional("Driver", client_data=False, unique=False)
-    firmware: Text | None = optional("Firmware", client_data=False, unique=False)
-    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
+    driver: Text | None = optional("Driver", client_data=False, unique=False, work="if_changed")
+    firmware: Text | None = optional("Firmware", client_data=False, unique=False, work="if_changed")
+    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True, work="never")
     owned: bool | None = optional(
         "Owned by the client",
         "Select No if this HBA is to be bought for a server that the client already has.",
         empty="Same as node",
         client_data=True,
         added=True,
+        work="never",
     )
     owned_cable: bool | None = optional(
         "Existing cable",
@@ -168,6 +201,7 @@ class Hba:
         empty="Automatic",
         client_data=True,
         added=True,
+        work="never",
     )
 
 
@@ -194,19 +228,25 @@ class Drive:
         client_data=False,
         unique=False,
         added=True,
+        work="if_changed",
     )
-    media: Literal["pmem", "nvme", "ssd", "hdd"] | None = optional("Media type")
-    bus: Literal["nvme", "sas", "sata", "pmem", "raid", "usb"] | None = optional("Bus type")
+    media: Literal["pmem", "nvme", "ssd", "hdd"] | None = optional("Media type", work="if_changed")
+    bus: Literal["nvme", "sas", "sata", "pmem", "raid", "usb"] | None = optional(
+        "Bus type", work="if_changed"
+    )
     count: Count | None = optional("Quantity")
     size_gib: Number | None = optional("Drive size", unit="GiB")
     role: Literal["cache", "capacity"] | None = optional("Role", empty="Automatic")
-    firmware: Text | None = optional("Firmware", client_data=False, unique=False, added=True)
+    firmware: Text | None = optional(
+        "Firmware", client_data=False, unique=False, added=True, work="if_changed"
+    )
     owned: bool | None = optional(
         "Owned by the client",
         "Select No if these drives are to be bought for a server that the client already has.",
         empty="Same as node",
         client_data=True,
         added=True,
+        work="never",
     )
 
 
@@ -221,11 +261,11 @@ class Node:
     name: Name = required(
         "Node", "Enter the computer name, using up to 15 letters, digits and hyphens."
     )
-    site: SiteRef | None = optional("Site")
-    rack: Text | None = optional("Rack", client_data=False, unique=False)
-    vendor: Text | None = optional("Vendor", in_library=True)
-    model: Text | None = optional("Model", in_library=True)
-    certification: Certification | None = optional("Certification")
+    site: SiteRef | None = optional("Site", work="if_changed")
+    rack: Text | None = optional("Rack", client_data=False, unique=False, work="if_changed")
+    vendor: Text | None = optional("Vendor", in_library=True, work="if_changed")
+    model: Text | None = optional("Model", in_library=True, work="if_changed")
+    certification: Certification | None = optional("Certification", work="never")
     windows_server: Version | None = optional(
         "Windows Server version",
         "Select a version only if this node uses a different version from the rest of the plan.",
@@ -254,20 +294,29 @@ class Node:
         "media is older, enter its update level as well.",
         client_data=False,
         unique=False,
+        work="if_changed",
     )
     processor: Processor = optional("Processor", factory=Processor, in_library=True)
     memory_gib: Number | None = optional("Memory", unit="GiB")
-    numa_nodes: Count | None = optional("NUMA nodes")
-    ecc_memory: bool | None = optional("ECC memory", in_library=True)
+    numa_nodes: Count | None = optional("NUMA nodes", work="if_changed")
+    ecc_memory: bool | None = optional("ECC memory", in_library=True, work="if_changed")
     secure_boot: bool | None = optional("Secure Boot")
     tpm: Literal["none", "1.2", "2.0"] | None = optional("TPM", in_library=True)
-    firmware: Text | None = optional("Firmware (BIOS or UEFI)", client_data=False, unique=False)
-    serial: Text | None = optional("Serial or asset number", client_data=True, unique=True)
-    rack_unit: Number | None = optional(
-        "Rack unit", "Rack units are counted from the bottom of the rack.", unit="U", unique=True
+    firmware: Text | None = optional(
+        "Firmware (BIOS or UEFI)", client_data=False, unique=False, work="if_changed"
     )
-    height_units: Number | None = optional("Height", unit="U", in_library=True)
-    power_watts: Number | None = optional("Power", unit="W", in_library=True)
+    serial: Text | None = optional(
+        "Serial or asset number", client_data=True, unique=True, work="never"
+    )
+    rack_unit: Number | None = optional(
+        "Rack unit",
+        "Rack units are counted from the bottom of the rack.",
+        unit="U",
+        unique=True,
+        work="if_changed",
+    )
+    height_units: Number | None = optional("Height", unit="U", in_library=True, work="never")
+    power_watts: Number | None = optional("Power", unit="W", in_library=True, work="never")
     nics: tuple[Nic, ...] = optional("NICs", default=())
     hbas: tuple[Hba, ...] = optional("HBAs", default=())
     interfaces: tuple[Interface, ...] = optional("Host IP addresses", default=())
@@ -280,6 +329,7 @@ class Node:
         "You can find the IQN on the Configuration tab in iSCSI Initiator.",
         client_data=True,
         unique=True,
+        work="if_changed",
     )
     management_address: Address | None = optional(
         "BMC address (iDRAC, iLO)", client_data=True, unique=True
@@ -298,10 +348,14 @@ class Node:
         client_data=False,
         unique=False,
         added=True,
+        work="always",
     )
-    gpu_count: Count | None = optional("GPUs for VMs", added=True)
+    gpu_count: Count | None = optional("GPUs for VMs", added=True, work="always")
     gpu_partitions: Count | None = optional(
-        "Partitions per GPU", "This setting applies only to GPU partitioning.", added=True
+        "Partitions per GPU",
+        "This setting applies only to GPU partitioning.",
+        added=True,
+        work="always",
     )
     chassis: Text | None = optional(
         "Chassis",
@@ -310,19 +364,23 @@ class Node:
         client_data=False,
         unique=False,
         added=True,
+        work="if_changed",
     )
-    management_switch: SwitchRef | None = optional("BMC switch", added=True)
+    management_switch: SwitchRef | None = optional(
+        "BMC switch", added=True, work="always", removable=True
+    )
     management_switch_port: Text | None = optional(
-        "BMC switch port", client_data=False, unique=True, added=True
+        "BMC switch port", client_data=False, unique=True, added=True, work="if_changed"
     )
     management_cable: Cable | None = optional(
-        "BMC cable", client_data=True, unique=True, added=True
+        "BMC cable", client_data=True, unique=True, added=True, work="never"
     )
     owned: bool | None = optional(
         "Owned by the client",
         "Select Yes if the client already has this server. You can mark upgrades separately.",
         client_data=True,
         added=True,
+        work="never",
     )
     owned_memory_gib: Number | None = optional(
         "Existing memory",
@@ -331,6 +389,7 @@ class Node:
         empty="No upgrade",
         client_data=True,
         added=True,
+        work="never",
     )
     owned_sockets: Count | None = optional(
         "Existing processors",
@@ -338,6 +397,7 @@ class Node:
         empty="No upgrade",
         client_data=True,
         added=True,
+        work="never",
     )
     owned_cores_per_socket: Count | None = optional(
         "Existing cores per socket",
@@ -345,6 +405,7 @@ class Node:
         empty="No upgrade",
         client_data=True,
         added=True,
+        work="never",
     )
     owned_processor_model: Text | None = optional(
         "Existing processor model",
@@ -353,6 +414,7 @@ class Node:
         client_data=True,
         unique=False,
         added=True,
+        work="never",
     )
     owned_gpu_count: Count | None = optional(
         "Existing GPUs",
@@ -360,19 +422,25 @@ class Node:
         empty="No upgrade",
         client_data=True,
         added=True,
+        work="never",
     )
     former_name: Name | None = former_name_field("server")
     replacement: bool | None = replacement_field("server")
-    memory_slots: Count | None = optional("DIMM slots", client_data=True, added=True)
-    memory_modules: Count | None = optional("DIMM slots in use", client_data=True, added=True)
+    memory_slots: Count | None = optional("DIMM slots", client_data=True, added=True, work="never")
+    memory_modules: Count | None = optional(
+        "DIMM slots in use", client_data=True, added=True, work="never"
+    )
     max_memory_gib: Number | None = optional(
         "Maximum memory",
         "Recommended upgrades stay within this limit.",
         unit="GiB",
         client_data=True,
         added=True,
+        work="never",
     )
-    free_card_slots: Count | None = optional("Free expansion slots", client_data=True, added=True)
+    free_card_slots: Count | None = optional(
+        "Free expansion slots", client_data=True, added=True, work="never"
+    )
 
 
 # The fields of a node that say how much room one particular server has for upgrades

@@ -36,19 +36,24 @@ class ArrayPort:
     """One front-end port of a storage array."""
 
     name: Name = required("Port")
-    controller: Text | None = optional("Controller", client_data=False, unique=False)
-    switch: SwitchRef | None = optional("Switch")
+    controller: Text | None = optional(
+        "Controller", client_data=False, unique=False, work="if_changed"
+    )
+    switch: SwitchRef | None = optional("Switch", removable=True)
     address: Address | None = optional("IP address", client_data=True, unique=True)
-    wwpn: Wwn | None = optional("WWPN", client_data=True, unique=True)
+    wwpn: Wwn | None = optional("WWPN", client_data=True, unique=True, work="if_changed")
     network: NetworkRef | None = optional("Network")
-    switch_port: Text | None = optional("Switch port", client_data=False, unique=True, added=True)
-    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True)
+    switch_port: Text | None = optional(
+        "Switch port", client_data=False, unique=True, added=True, work="if_changed"
+    )
+    cable: Cable | None = optional("Cable", client_data=True, unique=True, added=True, work="never")
     owned: bool | None = optional(
         "Owned by the client",
         "Select No for all ports of a controller that is to be bought for the client's array.",
         empty="Same as array",
         client_data=True,
         added=True,
+        work="never",
     )
     owned_cable: bool | None = optional(
         "Existing cable",
@@ -56,6 +61,7 @@ class ArrayPort:
         empty="Automatic",
         client_data=True,
         added=True,
+        work="never",
     )
 
 
@@ -69,42 +75,51 @@ class StorageArray:
         "Select a type only if this array uses a different storage type from the rest of the plan.",
         empty="Same as plan",
     )
-    site: SiteRef | None = optional("Site")
-    rack: Text | None = optional("Rack", client_data=False, unique=False)
-    vendor: Text | None = optional("Vendor", in_library=True)
-    model: Text | None = optional("Model", in_library=True)
-    certification: Certification | None = optional("Certification")
+    site: SiteRef | None = optional("Site", work="if_changed")
+    rack: Text | None = optional("Rack", client_data=False, unique=False, work="if_changed")
+    vendor: Text | None = optional("Vendor", in_library=True, work="if_changed")
+    model: Text | None = optional("Model", in_library=True, work="if_changed")
+    certification: Certification | None = optional("Certification", work="never")
     persistent_reservations: bool | None = optional(
         "SCSI-3 persistent reservations",
         "Shared cluster disks require persistent reservations.",
         in_library=True,
+        work="if_changed",
     )
     chap: Literal["none", "one_way", "mutual"] | None = optional("CHAP")
-    target: Text | None = optional("iSCSI target (IQN)", client_data=True, unique=True)
+    target: Text | None = optional(
+        "iSCSI target (IQN)", client_data=True, unique=True, work="if_changed"
+    )
     ports: tuple[ArrayPort, ...] = optional("Ports", default=())
-    firmware: Text | None = optional("Firmware", client_data=False, unique=False)
-    usable_gib: Number | None = optional("Usable capacity", unit="GiB")
+    firmware: Text | None = optional("Firmware", client_data=False, unique=False, work="if_changed")
+    usable_gib: Number | None = optional("Usable capacity", unit="GiB", work="if_changed")
     registration_limit: Count | None = optional(
         "Maximum SCSI-3 registrations",
         "Ask the array vendor for this limit. Each node needs one registration per path for each "
         "LUN.",
         in_library=True,
+        work="if_changed",
     )
-    replicates_to: ArrayRef | None = optional("Replicates to", empty="None")
+    replicates_to: ArrayRef | None = optional("Replicates to", empty="None", removable=True)
     replicated_by: Literal["array", "storage_replica"] | None = optional(
-        "Replicated by", "Windows Server Storage Replica works with any array.", added=True
+        "Replicated by",
+        "Windows Server Storage Replica works with any array.",
+        added=True,
+        work="always",
     )
     automatic_failover: bool | None = optional(
         "Automatic failover",
         "Select Yes if the replica takes over without an administrator, as with active-active "
         "arrays.",
         added=True,
+        work="always",
     )
     runs_on_nodes: bool | None = optional(
         "Runs on the nodes",
         "Select Yes for storage software that mirrors the nodes' own drives, such as StarWind "
         "Virtual SAN. Enter the node's name as the controller of each port.",
         added=True,
+        work="if_changed",
     )
     power_feeds: tuple[Text, ...] = optional(
         "Power feeds",
@@ -120,14 +135,16 @@ class StorageArray:
         unit="U",
         unique=True,
         added=True,
+        work="if_changed",
     )
-    height_units: Number | None = optional("Height", unit="U", added=True)
-    power_watts: Number | None = optional("Power", unit="W", added=True)
+    height_units: Number | None = optional("Height", unit="U", added=True, work="never")
+    power_watts: Number | None = optional("Power", unit="W", added=True, work="never")
     owned: bool | None = optional(
         "Owned by the client",
         "Select Yes if the client already has this array.",
         client_data=True,
         added=True,
+        work="never",
     )
     single_subnet: bool | None = optional(
         "One iSCSI subnet",
@@ -135,6 +152,7 @@ class StorageArray:
         "the default for EqualLogic and Nimble arrays.",
         empty="Depends on model",
         added=True,
+        work="if_changed",
     )
     standby_controller: Text | None = optional(
         "Standby controller",
@@ -144,6 +162,7 @@ class StorageArray:
         client_data=False,
         unique=False,
         added=True,
+        work="if_changed",
     )
     owned_usable_gib: Number | None = optional(
         "Existing capacity",
@@ -152,6 +171,7 @@ class StorageArray:
         empty="No expansion",
         client_data=True,
         added=True,
+        work="never",
     )
     owned_type: Literal["iscsi", "fibre_channel", "sas"] | None = optional(
         "Existing storage type",
@@ -159,6 +179,7 @@ class StorageArray:
         empty="No upgrade",
         client_data=True,
         added=True,
+        work="never",
     )
     former_name: Name | None = former_name_field("array")
     replacement: bool | None = replacement_field("array")
@@ -169,6 +190,7 @@ class StorageArray:
         client_data=True,
         unique=True,
         added=True,
+        work="never",
     )
 
 
@@ -180,14 +202,14 @@ class Volume:
     """
 
     name: Name = required("Volume")
-    array: ArrayRef | None = optional("Array")
+    array: ArrayRef | None = optional("Array", work="if_changed")
     size_gib: Number | None = optional("Size", unit="GiB")
     purpose: Literal["witness", "csv", "disk", "pass_through"] | None = optional("Purpose")
     file_system: Literal["ntfs", "refs"] | None = optional("File system")
     partition_style: Literal["gpt", "mbr"] | None = optional("Partition style")
     dynamic_disk: bool | None = optional("Dynamic disk", "Failover clusters require basic disks.")
     presented_to: tuple[NodeRef, ...] | None = optional(
-        "Presented to", "Leave blank to present the volume to all nodes."
+        "Presented to", "Leave blank to present the volume to all nodes.", removable=True
     )
     resiliency: (
         Literal[
@@ -206,9 +228,10 @@ class Volume:
         "This setting applies to mirror-accelerated parity. Example: 20.",
         unit="%",
         added=True,
+        work="always",
     )
     bitlocker: bool | None = optional("BitLocker")
-    lun_id: Count | None = optional("LUN ID", unique=True)
+    lun_id: Count | None = optional("LUN ID", unique=True, work="if_changed")
     allocation_unit_kib: Count | None = optional("Allocation unit size", unit="KiB")
     thin: bool | None = optional("Thin provisioning")
     snapshot_reserve_percent: Number | None = optional("Snapshot reserve", unit="%")
@@ -235,6 +258,7 @@ class Volume:
         client_data=True,
         unique=True,
         added=True,
+        work="never",
     )
 
 

@@ -13,7 +13,7 @@ from typing import get_args
 from planner.core.labels import FIELDS
 from planner.core.plan import Plan
 from planner.core.references import ref_of
-from planner.core.structure import field_annotations, part_of
+from planner.core.structure import field_annotations, part_of, shape_of
 from planner.schema import Cable
 from planner.schema.field_info import field_infos
 
@@ -42,6 +42,15 @@ def find_text_fields(model=Plan, *, in_list=False):
             yield f"{model.__name__}.{name}", info, in_list
         elif inner and not (info.client_data or info.in_library):
             yield from find_text_fields(inner[0], in_list=inner[1])
+
+
+def find_compared_fields(model=Plan):
+    """Yield ("Class.field", field metadata) for each field that could lead to a task."""
+    for name, inner in shape_of(model).items():
+        info = field_infos(model)[name]
+        yield f"{model.__name__}.{name}", info
+        if inner and info.work != "never":
+            yield from find_compared_fields(inner.part_class)
 
 
 def find_field_keys(path):
@@ -78,6 +87,12 @@ def test_every_text_field_of_a_list_item_states_whether_it_is_unique():
     undecided = {name for name, info, in_list in fields if in_list and info.unique is None}
 
     assert not undecided, "Add unique=True or unique=False to these fields."
+
+
+def test_every_added_field_states_whether_it_is_work():
+    undecided = {name for name, info in find_compared_fields() if info.added and not info.work}
+
+    assert not undecided, 'Add work="always", "if_changed" or "never" to these fields.'
 
 
 def test_every_new_plan_field_is_marked_as_added_so_fingerprints_stay_unchanged():
