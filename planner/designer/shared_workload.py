@@ -40,6 +40,7 @@ VM_FIELDS = (
     "highly_available",
     "virtual_tpm",
     "shares_disks",
+    "configuration_version",
     "depends_on",
     "roles",
     "local_device",
