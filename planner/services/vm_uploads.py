@@ -12,6 +12,7 @@ from planner.core.formatting import pluralize
 from planner.importers.vms.column_meanings import AssignedColumn
 from planner.importers.vms.files import MissingColumnsError, NotAnExportError, read_inventory
 from planner.importers.vms.inventory import Inventory
+from planner.importers.vms.sheet_roles import SheetRole
 from planner.models import Plan as PlanRow, Team, User, VmImport, VmImportJob, VmListColumns
 from planner.models.import_vms import ImportOrigin
 from planner.services import moves
@@ -42,8 +43,10 @@ def request_reading(
     )
 
 
-def read_again(upload: VmImport, columns: ColumnsByList) -> VmImportJob:
-    """Start reading an upload with other meanings for its columns, and return the job."""
+def read_again(
+    upload: VmImport, columns: ColumnsByList, roles: Mapping[str, SheetRole]
+) -> VmImportJob:
+    """Start reading an upload with other meanings for its columns or sheets, and return the job."""
     return _start(
         VmImportJob(
             plan=upload.plan,
@@ -53,6 +56,7 @@ def read_again(upload: VmImport, columns: ColumnsByList) -> VmImportJob:
             content=upload.files,
             origin=upload.origin,
             columns=[asdict(column) for assigned in columns.values() for column in assigned],
+            roles=roles,
             vm_import=upload,
         )
     )
@@ -84,7 +88,7 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
     concatenated_files = io.BytesIO(job.content)
     files = [concatenated_files.read(size) for size in job.sizes]
     try:
-        inventory = read_inventory(*files, assigned=_assigned_columns(job))
+        inventory = read_inventory(*files, assigned=_assigned_columns(job), roles=job.roles)
     except MissingColumnsError as error:  # Keep the upload, so that the user can assign columns.
         inventory = error.inventory
     except NotAnExportError as error:
@@ -103,7 +107,7 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
         by=job.requested_by,
         inventory=inventory,
         file_name=job.file_name,
-        files=files if inventory.lists else (),  # Only lists can be read again with other columns.
+        files=files if inventory.lists or inventory.sheets else (),  # to read them again
         origin=job.origin,
     )
     claim.finish(vm_import=upload, content=b"")

@@ -47,14 +47,16 @@ def sheet(rows, before="", after="", hidden=()):
     return f'{HEAD}<worksheet xmlns="{MAIN}"><sheetData>{data}</sheetData></worksheet>'
 
 
-def workbook(sheets, extra=None):
+def workbook(sheets, extra=None, states=None):
     """Return an .xlsx file from a mapping of sheet names to rows or raw XML.
 
-    ``extra`` holds additional files to put in the archive.
+    ``extra`` holds additional files to put in the archive. ``states`` hides sheets by name.
     """
     names = list(sheets)
+    states = dict.fromkeys(names, "visible") | (states or {})
     listed = "".join(
-        f'<sheet name="{escape(name)}" sheetId="{number}" r:id="rId{number}"/>'
+        f'<sheet name="{escape(name)}" sheetId="{number}" r:id="rId{number}" '
+        f'state="{states[name]}"/>'
         for number, name in enumerate(names, 1)
     )
     book = f'<workbook xmlns="{MAIN}" xmlns:r="{LINKS}"><sheets>{listed}</sheets></workbook>'

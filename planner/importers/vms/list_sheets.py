@@ -12,9 +12,10 @@ from dataclasses import dataclass
 from planner.core.formatting import pluralize
 from planner.importers.column_headers import plain_header
 from planner.importers.columns import text_at
-from planner.importers.vms.joining import Document, fill_missing_values
+from planner.importers.vms.joining import fill_missing_values
 from planner.importers.vms.list_columns import ListColumns
 from planner.importers.vms.list_disks import with_unique_names
+from planner.importers.vms.sheet_roles import Document, SheetUse, record_repeat
 
 # The plain name of a sheet or column of hosts. A sheet such as "Host 1" lists that host's VMs.
 HOSTS = re.compile(
@@ -41,6 +42,10 @@ class VmList:
     @property
     def sheet(self) -> str:
         return self.columns.table.sheet
+
+    @property
+    def use(self) -> SheetUse:
+        return self.columns.table.use
 
     @property
     def vms(self) -> list[Document]:
@@ -74,8 +79,6 @@ class _CountedVms:
 def combine_sheets(vm_lists: Sequence[VmList]) -> list[str]:
     """Change the lists so that each VM counts once, and return notes on what was changed."""
     candidates = [vm_list for vm_list in vm_lists if vm_list.has_vcpus_or_memory]
-    if len(vm_lists) < 2 or not candidates:
-        return []
     notes = []
     host_lists = [
         vm_list for vm_list in candidates if vm_list.vms and _lists_hosts(vm_list, candidates)
@@ -85,14 +88,35 @@ def combine_sheets(vm_lists: Sequence[VmList]) -> list[str]:
             notes.append(_set_aside(host_list, host_list.vms, "Probably a host"))
             host_list.is_used = False
 
+    _select_sheets(vm_lists, candidates or vm_lists)
+    if len(vm_lists) < 2 or not candidates:
+        return notes
+
     counted = _CountedVms()
-    for vm_list in sorted(candidates, key=lambda candidate: len(candidate.vms), reverse=True):
+    for vm_list in sorted(candidates, key=_precedence, reverse=True):
         notes += _set_aside_repeats(vm_list, counted)
         counted.add(vm_list.vms)
     for vm_list in vm_lists:
         if not vm_list.has_vcpus_or_memory:
             notes += _join_disks(vm_list, counted)
     return notes
+
+
+def _select_sheets(vm_lists: Sequence[VmList], candidates: Sequence[VmList]) -> None:
+    """Empty the skipped lists. Hidden ones are skipped at first, unless no other one has VMs."""
+    has_visible_vms = any(vm_list.vms and not vm_list.use.is_hidden for vm_list in candidates)
+    for vm_list in vm_lists:
+        use = vm_list.use
+        if not vm_list.vms or not (vm_list in candidates or use.is_hidden):
+            continue
+        if use.is_hidden and has_visible_vms:
+            use.detected = "skipped"
+        vm_list.rows = use.select(vm_list.rows)
+        vm_list.is_used = bool(vm_list.rows)
+
+
+def _precedence(vm_list: VmList) -> tuple[bool, int]:
+    return vm_list.use.assigned == "vms", len(vm_list.vms)
 
 
 def _set_aside(vm_list: VmList, rows: Sequence[Document], reason: str) -> str:
@@ -127,10 +151,12 @@ def _short_name(name: str) -> str:
 def _set_aside_repeats(vm_list: VmList, counted: _CountedVms) -> list[str]:
     """Set known VMs aside if they make up most of a sheet. Two sites may share a few names."""
     repeats = [row for row in vm_list.vms if counted.matching(row)]
-    if len(repeats) <= len(vm_list.vms) / 2:
+    likely_role = "new_vms" if len(repeats) > len(vm_list.vms) / 2 else "vms"
+    if not repeats or (vm_list.use.assigned or likely_role) == "vms":
         return []
     for row in repeats:
         original, *namesakes = counted.matching(row)
+        record_repeat(row, [original, *namesakes], is_same_tool=True)
         if not namesakes:
             fill_missing_values(original, row, f"the “{vm_list.sheet}” sheet")
     return [_set_aside(vm_list, repeats, "Already listed on another sheet")]

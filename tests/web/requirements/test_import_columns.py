@@ -1,10 +1,12 @@
 """Tests for assigning the columns of a VM list in the importer, without JavaScript."""
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 
 from planner.models import Membership, Team, VmImport, VmImportJob, VmListColumns
 from planner.services.moves import stored_move
 from planner.services.plans.saving import create_plan
+from tests.importers.test_sheet_roles import UPLOADS
 from tests.support.builders import a_plan
 from tests.support.pages import form_data
 from tests.web.requirements.test_import_vms import bring_in, stored, upload
@@ -101,3 +103,19 @@ def test_ignored_size_has_a_warning_beside_the_totals_until_it_is_assigned(web, 
     assert warning in totals
     assert warning not in rest
     assert warning not in bring_in(web, page, meaning_0_4="disks.size_gib").text
+
+
+@pytest.mark.parametrize("kind", ["sheets", "exports"])
+def test_skipped_list_is_previewed_first_and_reaches_neither_plan_nor_migration(web, row, kind):
+    page = upload(web, row, file=[SimpleUploadedFile("vms.xlsx", file) for file in UPLOADS[kind]])
+    old, current = page.context["sheets"].fields
+    assert "disagree" in page.text
+    for wrong in ("skipped", "other"):
+        assert bring_in(web, page, **{old: "skipped", current: wrong}).context["sheets"].errors
+
+    page = bring_in(web, page, **{old: "skipped"})
+    assert (page.context["found"], stored().vms) == (3, ())
+    bring_in(web, bring_in(web, page, detect=""))
+
+    assert [vm.memory_gib for vm in stored().vms] == [8, 48, 4]
+    assert stored_move(row).inventory.vm_count == 3

@@ -1,0 +1,121 @@
+"""Records how each VM list of an upload is used, and where the lists disagree.
+
+Here, a sheet is any list that a user can select: a worksheet, a text file or a tool's whole export.
+"""
+
+import math
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+from planner.core.formatting import pluralize
+
+Document = dict[str, Any]
+SheetRole = Literal["vms", "new_vms", "skipped"]  # "new_vms" are those that no other sheet has.
+
+# Lists round their sizes, and confuse decimal with binary units.
+MEMORY_TOLERANCE = 0.03
+DISK_TOLERANCE = 0.1
+
+
+@dataclass(frozen=True, slots=True)
+class SheetPreview:
+    """A sheet as the import preview shows it. Its totals include the VMs that it repeats."""
+
+    key: str
+    name: str
+    role: SheetRole
+    vm_count: int
+    memory_gib: float
+    is_hidden: bool
+    is_assigned: bool
+
+
+@dataclass(eq=False)
+class SheetUse:
+    """What becomes of a sheet while an upload is read. Its rows refer to it as their "sheet".
+
+    ``key`` stays the same when the upload is read again, and ``assigned`` is the user's choice.
+    ``differences`` describes each VM that has another size on a sheet that takes precedence.
+    """
+
+    key: str = ""
+    name: str = ""
+    is_hidden: bool = False
+    assigned: SheetRole | None = None
+    detected: SheetRole = "vms"
+    vm_count: int = 0
+    memory_gib: float = 0
+    differences: dict["SheetUse", list[str]] = field(default_factory=dict)
+
+    @property
+    def role(self) -> SheetRole:
+        return self.assigned or self.detected
+
+    def select(self, rows: list[Document]) -> list[Document]:
+        """Count the sheet's VMs, and return its rows unless it is skipped."""
+        for vm in rows:
+            if vm.get("left_out"):
+                continue
+            vm["sheet"] = self
+            self.vm_count += vm.get("count", 1)
+            self.memory_gib += vm.get("count", 1) * (vm.get("memory_gib") or 0)
+        return [] if self.role == "skipped" else rows
+
+    def preview(self) -> SheetPreview:
+        return SheetPreview(
+            key=self.key,
+            name=self.name,
+            role=self.role,
+            vm_count=self.vm_count,
+            memory_gib=round(self.memory_gib, 1),
+            is_hidden=self.is_hidden,
+            is_assigned=self.assigned is not None,
+        )
+
+    def notes(self) -> Iterator[str]:
+        if self.assigned == "skipped":
+            yield f"“{self.name}” was skipped."
+        elif self.role == "skipped":
+            yield f"The “{self.name}” sheet was skipped because it is hidden."
+
+    def warnings(self) -> Iterator[str]:
+        for preferred, differences in self.differences.items():
+            lead = "For example, " if len(differences) > 1 else ""
+            yield (
+                f"“{preferred.name}” and “{self.name}” disagree about the size of "
+                f"{pluralize(len(differences), 'VM')}. {lead}{differences[0]}. The totals use the "
+                f"sizes in “{preferred.name}”."
+            )
+
+
+def record_repeat(row: Document, originals: Sequence[Document], *, is_same_tool: bool) -> None:
+    """Record that a row is skipped as one of the ``originals``, and whether its size differs."""
+    sheet: SheetUse = row["sheet"]
+    sheet.detected = "new_vms"
+    differences = [_difference(vm, row, is_same_tool=is_same_tool) for vm in originals]
+    if all(differences):
+        sheet.differences.setdefault(originals[0]["sheet"], []).append(differences[0])
+
+
+def _difference(vm: Document, row: Document, *, is_same_tool: bool) -> str:
+    """Describe the first size that both rows state differently, or return ""."""
+    sizes = [
+        ("memory", " GiB", vm.get("memory_gib"), row.get("memory_gib"), MEMORY_TOLERANCE),
+        ("vCPU count", "", vm.get("vcpus"), row.get("vcpus"), 0),
+        ("quantity", "", vm.get("count"), row.get("count"), 0),
+    ]
+    if is_same_tool:  # Some tools count swap files and snapshots as disk space.
+        sizes.append(("disk space", " GiB", _disk_gib(vm), _disk_gib(row), DISK_TOLERANCE))
+    for label, unit, first, second, tolerance in sizes:
+        if first and second and not math.isclose(first, second, rel_tol=tolerance):
+            return (
+                f"{vm['name']}'s {label} is {first:,g}{unit} in the first list and "
+                f"{second:,g}{unit} in the second"
+            )
+    return ""
+
+
+def _disk_gib(vm: Document) -> float | None:
+    total = math.fsum(disk.get("size_gib") or 0 for disk in vm.get("disks", ()))
+    return total or vm.get("together_gib")
