@@ -14,7 +14,7 @@ from planner.core.structure import field_annotations, key_fields, part_of
 
 ORDER = "order"  # used in place of a field name when a list was reordered
 # Two items of these lists are unrelated, however much their other values agree.
-NEVER_RENAMED = ("observed", "edits", "step_notes", "steps")
+NEVER_RENAMED = ("observed", "edits", "step_notes", "steps", "waves")
 Key = tuple[str, ...]
 
 

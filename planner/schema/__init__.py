@@ -40,7 +40,15 @@ from planner.schema.vms import (
     VmHba,
     VmNic,
 )
-from planner.schema.work import MaintenanceWindow, OwnStep, OwnTask, OwnWork, StepNote, TaskEdit
+from planner.schema.work import (
+    FixedWave,
+    MaintenanceWindow,
+    OwnStep,
+    OwnTask,
+    OwnWork,
+    StepNote,
+    TaskEdit,
+)
 
 __all__ = [
     "AcceptedFinding",
@@ -58,6 +66,7 @@ __all__ = [
     "DomainController",
     "Drive",
     "DynamicMemory",
+    "FixedWave",
     "Growth",
     "Hba",
     "Host",

@@ -87,6 +87,19 @@ class OwnStep:
     on_each_node: bool | None = optional("On each node", added=True)
 
 
+@plan_model
+class FixedWave:
+    """A wave that is not regrouped. Its task has the key ``move_vms.<name>``.
+
+    ``vms`` are single VMs, such as ``RDS-3``. A handover has ``volumes`` instead, because it moves
+    whichever VMs are on them.
+    """
+
+    name: Name = required("Wave", added=True)
+    vms: tuple[Name, ...] = optional("VMs", default=(), added=True)
+    volumes: tuple[Name, ...] = optional("Volumes", default=(), added=True)
+
+
 MAX_ITEMS: dict[type, int] = {
     TaskEdit: MAX_EDITS,
     OwnTask: MAX_ADDITIONS,
@@ -105,3 +118,4 @@ class OwnWork:
     steps: tuple[OwnStep, ...] = optional("Own steps", default=(), added=True)
     upgrade_method: UpgradeMethod | None = optional("Upgrade method", added=True)
     copy_gb_per_hour: CopyRate | None = optional("Copy rate", unit="GB per hour", added=True)
+    waves: tuple[FixedWave, ...] = optional("Fixed waves", default=(), added=True)

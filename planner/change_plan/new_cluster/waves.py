@@ -2,12 +2,15 @@
 
 All VMs of a wave move in the same way. The pilot comes first, then the VMs that keep running, then
 those that stop, and last the volumes that are handed over, one at a time.
+
+Progress and edits refer to a wave by its name, and only a save can fix its VMs (``fixed_waves``).
+An unchanged plan must therefore get the same waves in every version.
 """
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import islice
+from itertools import count, islice
 
 from planner.analysis.waves import (
     MIB_PER_GIB,
@@ -24,11 +27,13 @@ from planner.change_plan.new_cluster.moves import VmMove, vm_moves
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.own_order import rearranged
 from planner.change_plan.timetable import USABLE_SHARE
-from planner.change_plan.work import GB_PER_GIB, MoveVms, VolumeChange
+from planner.change_plan.work import GB_PER_GIB, MoveVms, StopCause, VolumeChange
 from planner.core.grouping import by_key
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
+from planner.schema import FixedWave
 
+PILOT = "pilot"
 USUAL_WINDOW_HOURS = 8
 MAX_WINDOWS = 100  # about two years of weekends
 
@@ -43,17 +48,10 @@ def migration_waves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> tupl
     window_hours = new.work.window.hours if new.work.window else None
     pace = _Pace(new.work.copy_gb_per_hour or estimate, window_hours or USUAL_WINDOW_HOURS)
     moves = list(vm_moves(old, new, volumes))
-    sharing = [move for move in moves if move.own_cause == "shared" and not move.luns]
-    copies = [move for move in moves if move.own_cause != "shared" and not move.luns]
-    waves = []
+    fixed, free = _take_fixed(new.work.waves, [move for move in moves if not move.luns])
     # Entering the rate that the pilot has measured must not choose another pilot.
-    if pilot := _pilot(copies, replace(pace, gb_per_hour=estimate)):
-        waves.append(_wave("pilot", pilot, pace))
-    for name, batch in _batches([move for move in copies if move not in pilot]).items():
-        for number, members in enumerate(_divided(batch, pace), 1):
-            waves.append(_wave(f"{name}-{number}", members, pace))
-    if sharing:  # The plan does not say which of them share the same disk.
-        waves.append(_wave("shared", sharing, pace))
+    calculated = _grouped(free, pace, replace(pace, gb_per_hour=estimate), taken_names=fixed)
+    waves = [_wave(name, members, pace) for name, members in _in_order(fixed | calculated)]
     if old and volumes.handed_over:
         waves += _handovers(old, new, volumes, moves, pace)
     if not waves:
@@ -85,6 +83,65 @@ class _Pace:
             minutes_per_vm=minutes_per_vm(cause),
         )
         return rules.for_vms(len(batch))
+
+
+def _take_fixed(
+    waves: Sequence[FixedWave], moves: Sequence[VmMove]
+) -> tuple[dict[str, list[VmMove]], list[VmMove]]:
+    """Return the VMs of each fixed wave, and the others. A VM counts where it is listed first."""
+    homes = {name.casefold(): wave.name for wave in reversed(waves) for name in wave.vms}
+    fixed: dict[str, list[VmMove]] = {wave.name: [] for wave in waves}
+    free = []
+    for move in moves:
+        if home := homes.get(move.group.name.casefold()):
+            fixed[home].append(move)
+        else:
+            free.append(move)
+    return fixed, free
+
+
+def _grouped(
+    moves: Sequence[VmMove], pace: _Pace, pilot_pace: _Pace, taken_names: Collection[str]
+) -> dict[str, list[VmMove]]:
+    sharing = [move for move in moves if move.own_cause == "shared"]
+    copies = [move for move in moves if move.own_cause != "shared"]
+    waves = {}
+    pilot = [] if PILOT in taken_names else _pilot(copies, pilot_pace)
+    if pilot:
+        waves[PILOT] = pilot
+    for stem, batch in _batches([move for move in copies if move not in pilot]).items():
+        waves.update(zip(_numbered_names(stem, taken_names), _divided(batch, pace), strict=False))
+    if sharing:  # The plan does not say which of them share the same disk.
+        waves[_unused_name("shared", taken_names)] = sharing
+    return waves
+
+
+def _numbered_names(stem: str, taken_names: Collection[str]) -> Iterator[str]:
+    taken = {name.casefold() for name in taken_names}
+    for number in count(1):
+        if f"{stem}-{number}".casefold() not in taken:
+            yield f"{stem}-{number}"
+
+
+def _unused_name(name: str, taken_names: Collection[str]) -> str:
+    return next(_numbered_names(name, taken_names)) if name in taken_names else name
+
+
+def _in_order(waves: Mapping[str, list[VmMove]]) -> list[tuple[str, list[VmMove]]]:
+    """Sort the waves that have VMs by the way in which they move, and then by name."""
+
+    def rank(name: str) -> tuple[bool, bool, str, bool]:
+        moves = waves[name]
+        has_shared_disks = any(move.own_cause == "shared" for move in moves)
+        keeps_files = all(move.keeps_files for move in moves)
+        return name != PILOT, has_shared_disks, _cause(moves) or "", keeps_files
+
+    return [(name, waves[name]) for name in sorted(natural_sorted(waves), key=rank) if waves[name]]
+
+
+def _cause(moves: Sequence[VmMove]) -> StopCause | None:
+    """Return what stops a wave. A fixed wave stops as a whole once any of its VMs must."""
+    return next((move.cause for move in moves if move.cause), None)
 
 
 def _batches(moves: Sequence[VmMove]) -> dict[str, list[VmMove]]:
@@ -145,11 +202,19 @@ def _handovers(
             if key in luns
         )
         yield replace(
-            _wave(f"volume-{changes[0].old.name}", members.get(luns, []), pace),
+            _wave(_handover_name(changes, new.work.waves), members.get(luns, []), pace),
             cause="version" if cause_for_all(old, new) == "version" else "handover",
             volumes=changes,
             is_size_known=all(move.is_size_known for move in members.get(luns, [])),
         )
+
+
+def _handover_name(changes: Sequence[VolumeChange], fixed_waves: Sequence[FixedWave]) -> str:
+    luns = {volume.name.casefold() for volume, _ in changes}
+    for wave in fixed_waves:
+        if not wave.vms and luns == {name.casefold() for name in wave.volumes}:
+            return wave.name
+    return _unused_name(f"volume-{changes[0].old.name}", [wave.name for wave in fixed_waves])
 
 
 def _wave(name: str, moves: Sequence[VmMove], pace: _Pace) -> MoveVms:
@@ -158,7 +223,7 @@ def _wave(name: str, moves: Sequence[VmMove], pace: _Pace) -> MoveVms:
     return MoveVms(
         name=name,
         vms=tuple(natural_sorted({move.group.name for move in moves})),
-        cause=moves[0].cause,
+        cause=_cause(moves),
         keeps_files=all(move.keeps_files for move in moves),
         has_attachments=any(move.own_cause for move in moves),
         data_gib=sum(move.group.data_gib for move in moves),

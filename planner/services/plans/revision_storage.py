@@ -21,6 +21,7 @@ from planner.services.plans.revisions import (
     packed_section,
 )
 from planner.services.plans.searchable import write_searchable
+from planner.services.plans.started_waves import with_started_waves
 from planner.services.plans.verdicts import NOT_CHECKED
 
 
@@ -42,6 +43,10 @@ def write_revision(
     ``texts`` holds sections that were compressed before the lock was taken. The verdict is left
     pending. The next page view checks the plan, and ``verdicts`` stores the result.
     """
+    if old is not None:
+        with_waves = with_started_waves(row, old, new, is_restored=restores is not None)
+        if with_waves is not new:
+            new, texts = with_waves, None
     columns = write_searchable(row=row, old=old, new=new)
     if old is not None:
         comments.follow_renames(row=row, old=old, new=new)

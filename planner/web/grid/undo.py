@@ -30,6 +30,7 @@ from planner.services.plans.shared_changes import (
     changed_only_details,
     saved_together,
 )
+from planner.services.plans.started_waves import was_regrouped
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import CannotUndoError, Undone, undo_save
 from planner.web.grid.sections import list_on_page
@@ -58,6 +59,7 @@ CLIENT_CHANGED = {
         "links have been restored."
     ),
 }
+REGROUPED = "Waves with progress or edits keep their VMs. Only the other VMs were regrouped."
 MAX_REASONS = 3  # maximum number of listed reasons why an undo failed
 
 
@@ -133,6 +135,8 @@ def message_with_undo(
     request: PageRequest, row: PlanRow, text: str, undo: str = "Undo", level: int = messages.SUCCESS
 ) -> None:
     messages.add_message(request, level, text, extra_tags=f"undo {row.code} {row.version} {undo}")
+    if any(map(was_regrouped, (row, *saved_together(row, request.user)))):
+        messages.info(request, REGROUPED)
 
 
 def with_changed_options(request: PageRequest, row: PlanRow, message: str) -> str:

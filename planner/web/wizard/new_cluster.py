@@ -62,7 +62,7 @@ class CopyRateForm(TaskForm):
     heading = "The pilot's copy rate"
     introduction = (
         "The rate determines how long each wave takes, and how many VMs can stop and move in one "
-        "maintenance window. Enter it before the second wave, because it can regroup those VMs."
+        "maintenance window. Waves with progress or edits keep their VMs."
     )
     save_label = "Save rate"
     saved_message = "Copy rate saved."

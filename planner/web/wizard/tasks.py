@@ -24,13 +24,17 @@ MAX_NAMED_VMS = 12
 def tasks_context(report: Report, selection: str) -> dict[str, Any]:
     work = change_plan(report.plan)
     own_work = report.plan.work
+    has_own_values = with_suggestions(own_work).edits != own_work.edits
+    can_regroup = bool(work.waves and own_work.waves)
     context: dict[str, Any] = {
         "work": work,
         "headline": _headline(work),
         "task_warnings": list(own_work_warnings(work, own_work)),
         "stray_edits": stray_edits(work, own_work),
         "stray_tasks": [(own_key(own), own) for own in stray_tasks(work, own_work)],
-        "has_own_values": with_suggestions(own_work).edits != own_work.edits,
+        "has_own_values": has_own_values,
+        "can_regroup": can_regroup,
+        "has_resets": bool(own_work.order) or has_own_values or can_regroup,
         "remaining": [
             problem for problem in problems(report.plan, after_work(report)) if problem.is_fault
         ],

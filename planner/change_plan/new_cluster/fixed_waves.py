@@ -1,0 +1,97 @@
+"""Fixes the VMs of waves that have progress or edits, so that a later edit cannot regroup them."""
+
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+
+from planner.change_plan.new_cluster.states import old_cluster
+from planner.change_plan.new_cluster.successors import vm_successors
+from planner.change_plan.new_cluster.volumes import reused_volumes
+from planner.change_plan.new_cluster.waves import migration_waves
+from planner.change_plan.starting_point import starting_point
+from planner.change_plan.work import MoveVms
+from planner.core.baseline import without_baseline
+from planner.core.caching import once_per_plan
+from planner.core.paths import names_in, path
+from planner.core.plan import Plan
+from planner.core.rename_detection import follow_path, moved_paths
+from planner.schema import FixedWave, OwnWork
+
+WAVE_IN_STEP_KEY = f":{MoveVms.kind}."
+
+
+def waves_in_keys(keys: Iterable[str | None]) -> set[str]:
+    """Return the names of the waves that the keys of some tasks or steps belong to."""
+    return {f":{key}".partition(WAVE_IN_STEP_KEY)[2] for key in keys if key} - {""}
+
+
+def edited_waves(work: OwnWork) -> set[str]:
+    keys: list[str | None] = [edit.name for edit in work.edits]
+    keys += [note.name for note in work.step_notes]
+    keys += [task.after for task in work.additions]
+    keys += [step.after for step in work.steps]
+    return waves_in_keys(keys)
+
+
+@once_per_plan
+def wave_contents(change: Plan) -> dict[str, FixedWave]:
+    """Return what each wave moves, even while a blocker hides the tasks."""
+    if not (change.baseline and change.baseline.nodes and change.nodes):
+        return {}
+    old, new = _running_cluster(change), without_baseline(change)
+    contents = {}
+    for wave in migration_waves(old, new, reused_volumes(old, new)):
+        volumes = tuple(volume.name for volume, _ in wave.volumes)
+        vms = () if volumes else wave.vms
+        contents[wave.name] = FixedWave(name=wave.name, vms=vms, volumes=volumes)
+    return contents
+
+
+def with_waves_kept(before: Plan, after: Plan, names: Collection[str]) -> Plan:
+    """Return an edited change in which the named waves move the same as before the edit."""
+    if not (names or after.work.waves):
+        return after
+    renames = _Renames(_running_cluster(before), _running_cluster(after))
+    after = _with_waves(after, map(renames.follow, after.work.waves))
+    earlier = wave_contents(before) | {wave.name: wave for wave in before.work.waves}
+    # A wave that is gone keeps its name, so that no other VMs inherit its progress.
+    kept = [renames.follow(earlier.get(name, FixedWave(name=name))) for name in sorted(names)]
+    current = wave_contents(after) | {wave.name: wave for wave in after.work.waves}
+    if all(_moves_same(wave, current.get(wave.name, FixedWave(name=wave.name))) for wave in kept):
+        return after
+
+    kept_vms = {name for wave in kept for name in wave.vms}
+    waves = {}
+    for wave in after.work.waves:
+        other_vms = tuple(name for name in wave.vms if name not in kept_vms)
+        waves[wave.name.casefold()] = replace(wave, vms=other_vms)
+    waves.update((wave.name.casefold(), wave) for wave in kept)
+    return _with_waves(after, waves.values())
+
+
+def _moves_same(wave: FixedWave, other: FixedWave) -> bool:
+    return set(wave.vms) == set(other.vms) and set(wave.volumes) == set(other.volumes)
+
+
+def _with_waves(plan: Plan, waves: Iterable[FixedWave]) -> Plan:
+    work = replace(plan.work, waves=tuple(waves))
+    return plan if work == plan.work else replace(plan, work=work)
+
+
+@once_per_plan
+def _running_cluster(change: Plan) -> Plan:
+    return old_cluster(starting_point(change))
+
+
+class _Renames:
+    """The new names of a running cluster's VMs and volumes after a correction."""
+
+    def __init__(self, before: Plan, after: Plan) -> None:
+        self._vms = vm_successors(before, after)
+        self._paths = moved_paths(before, after)
+
+    def follow(self, wave: FixedWave) -> FixedWave:
+        vms = tuple(self._vms.get(name, name) for name in wave.vms)
+        return replace(wave, vms=vms, volumes=tuple(map(self._volume, wave.volumes)))
+
+    def _volume(self, name: str) -> str:
+        return names_in(follow_path(path("storage", "volumes", name), self._paths))[-1]

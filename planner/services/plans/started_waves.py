@@ -1,0 +1,43 @@
+"""Keeps a save from regrouping the waves on which somebody has already worked."""
+
+from planner.change_plan.new_cluster.fixed_waves import (
+    WAVE_IN_STEP_KEY,
+    edited_waves,
+    wave_contents,
+    waves_in_keys,
+    with_waves_kept,
+)
+from planner.core.plan import Plan
+from planner.models import Plan as PlanRow
+from planner.services.clients.client_change import since_client_change
+from planner.services.plans.revisions import plan_as_of
+
+
+def started_waves(row: PlanRow) -> set[str]:
+    records = since_client_change(row.step_records.filter(key__contains=WAVE_IN_STEP_KEY), row)
+    return waves_in_keys(records.values_list("key", flat=True))
+
+
+def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool = False) -> Plan:
+    """Return the plan to store, in which the waves with progress or edits keep their VMs.
+
+    Edits do not overrule a wave that ``new`` fixes itself, or the waves of a restored revision,
+    which brings its own edits. Progress does, because it is not part of any revision.
+    """
+    if not (old.is_change and new.is_change):
+        return new
+    names = started_waves(row)
+    if not is_restored:
+        edited = edited_waves(old.work) & edited_waves(new.work)
+        names |= edited - {wave.name for wave in new.work.waves}
+    return with_waves_kept(old, new, names)
+
+
+def was_regrouped(row: PlanRow) -> bool:
+    """Return whether the latest save has changed any waves beside the fixed ones."""
+    plan = row.document
+    if not plan.work.waves or row.version <= row.history_from:
+        return False
+    before, after = wave_contents(plan_as_of(row, row.version - 1, plan)), wave_contents(plan)
+    free_names = (before.keys() | after.keys()) - {wave.name for wave in plan.work.waves}
+    return any(before.get(name) != after.get(name) for name in free_names)
