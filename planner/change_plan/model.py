@@ -7,7 +7,6 @@ from typing import Any, Literal
 
 from planner.analysis.failures.components import Component
 from planner.analysis.placement.drain import Drain
-from planner.analysis.placement.model import vm_instances
 from planner.analysis.placement.processors import processor_mismatches
 from planner.analysis.plan_field import PlanField
 from planner.analysis.unnamed_vms import describe_vms
@@ -19,6 +18,7 @@ from planner.change_plan.work import (
     MoveVms,
     Own,
     Prepare,
+    RetireCluster,
     VisitNode,
     Work,
 )
@@ -93,6 +93,12 @@ class Task:
         return self.kind == "own"
 
     @property
+    def retired_vms(self) -> tuple[str, ...]:
+        if isinstance(self.work, MoveVms):
+            return self.work.retired_vms
+        return self.work.vms if isinstance(self.work, RetireCluster) else ()
+
+    @property
     def downtime_label(self) -> str:
         if self.is_estimate:
             return f"{DOWNTIME_LABELS[self.downtime]} (estimate)"
@@ -138,6 +144,7 @@ class Task:
             "risk": self.risk,
             "rollback": self.way_back,
             "reversible": self.is_reversible,
+            "retired_vms": list(self.retired_vms),
             "wave": _wave_json(self.work) if isinstance(self.work, MoveVms) else None,
         }
 
@@ -239,7 +246,7 @@ class ChangePlan:
         if not self.waves or any(task.downtime == "all" for task in self.tasks):
             return False
         stopped_count = sum(len(wave.stopped_vms) for wave in self.waves)
-        return 0 < stopped_count == len(vm_instances(self.waves[0].before))
+        return 0 < stopped_count == sum(len(wave.vms) for wave in self.vm_moves)
 
     @property
     def blocking_reasons(self) -> tuple[str, ...]:

@@ -450,6 +450,11 @@ class MoveVms(Work):
     keeps_files: bool = False  # All of them are on shares that both clusters use.
     has_attachments: bool = False  # shared disks, LUNs or host devices, which move separately
     volumes: tuple[VolumeChange, ...] = ()
+    retired_vms: tuple[str, ...] = ()  # The plan drops them, and they must go before a handover.
+    renamed_vms: tuple[tuple[str, str], ...] = ()  # The only VM left in a row has no number.
+
+    def planned_name(self, vm: str) -> str:
+        return dict(self.renamed_vms).get(vm, vm)
 
     @property
     def key(self) -> str:

@@ -119,3 +119,4 @@ class OwnWork:
     upgrade_method: UpgradeMethod | None = optional("Upgrade method", added=True)
     copy_gb_per_hour: CopyRate | None = optional("Copy rate", unit="GB per hour", added=True)
     waves: tuple[FixedWave, ...] = optional("Fixed waves", default=(), added=True)
+    retire_dropped_vms: bool | None = optional("Retire dropped VMs", added=True)

@@ -3,10 +3,12 @@
 from collections.abc import Iterator, Sequence
 
 from planner.analysis.placement.model import instance_names
+from planner.analysis.unnamed_vms import describe_vms
 from planner.analysis.waves import is_domain_controller
 from planner.change_plan.confirmations import vm_versions
 from planner.change_plan.effect import Effect, stopping, undecided
 from planner.change_plan.model import Confirmation
+from planner.change_plan.new_cluster.dropped_vms import dropped_vms
 from planner.change_plan.new_cluster.methods import assumes_processors, missing_for_live_move
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.change_plan.work import MoveVms, RetireCluster
@@ -78,6 +80,7 @@ def move_confirmations(
             "handed over uses ReFS.",
             "Check the paths of each VM's files, and each volume's file system.",
         )
+    yield from _dropped_vms(old, new)
     retired = [array.name for array in retirement.arrays]
     retired += [switch.name for switch in retirement.switches]
     if retired:
@@ -85,4 +88,21 @@ def move_confirmations(
             "retired-devices",
             f"No guest OS or other device depends on {join_names(retired)}.",
             "List the connected hosts and the ports that have a link.",
+        )
+
+
+def _dropped_vms(old: Plan, new: Plan) -> Iterator[Confirmation]:
+    vms = describe_vms(old, dropped_vms(old, new))
+    if vms and new.work.retire_dropped_vms:
+        yield Confirmation(
+            "retired-vms",
+            f"Nobody needs {vms} any longer, which will be deleted instead of moved.",
+            "Have the client name and release each VM in writing.",
+        )
+    elif vms:
+        yield Confirmation(
+            "dropped-vms",
+            f"The new cluster can also hold {vms}, which the waves move but its sizing omits.",
+            "Check its memory and volumes. To retire them instead, save any edit of this option, "
+            "or set work.retire_dropped_vms in the plan file.",
         )

@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.waves import DOMAIN_CONTROLLERS, Criticality, MoveGroup, is_domain_controller
 from planner.change_plan.new_cluster.copying import data_gib
+from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.methods import cause_for_all, cause_for_vm
+from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.vm_files import vm_volumes
 from planner.change_plan.work import StopCause
@@ -32,17 +34,21 @@ class VmMove:
     luns: frozenset[str]
     keeps_files: bool
     is_size_known: bool
+    planned_name: str
 
 
 def vm_moves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> Iterator[VmMove]:
     source = old or new
     common_cause = cause_for_all(old, new)
     handed_over, shares = _keys(volumes.handed_over), _keys(volumes.shares)
+    successors, retired = vm_successors(source, new), set(retired_vms(source, new))
     members = Counter[str]()
     for name, instance in vm_instances(source).items():
-        vm = instance.vm
+        if name in retired:
+            continue
+        vm, planned_name = instance.vm, successors.get(name, name)
         origins = _places(source, vm)
-        destinations = _places(new, vm_instances(new).get(name, instance).vm)
+        destinations = _places(new, vm_instances(new).get(planned_name, instance).vm)
         luns = destinations & handed_over
         if luns:
             luns = origins & handed_over or luns
@@ -65,7 +71,9 @@ def vm_moves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> Iterator[Vm
         has_sizes = bool(disks) and all(disk.size_gib is not None for disk in disks)
         own_cause = cause_for_vm(vm)
         cause = common_cause or own_cause
-        yield VmMove(group, cause, own_cause, luns, keeps_files, has_sizes or not is_copied)
+        yield VmMove(
+            group, cause, own_cause, luns, keeps_files, has_sizes or not is_copied, planned_name
+        )
 
 
 def _keys(volumes: Iterable[Volume]) -> frozenset[str]:

@@ -32,7 +32,7 @@ def clusters_after(change: ChangePlan, task: Task) -> Clusters:
     waves = [work for work in done if isinstance(work, MoveVms)]
     received = [volume for wave in waves for _, volume in wave.volumes]
     storage = replace(built.storage, volumes=(*received, *built.storage.volumes))
-    new = running_only(built, {name for wave in waves for name in wave.vms})
+    new = running_only(built, {wave.planned_name(name) for wave in waves for name in wave.vms})
     return Clusters(task.after, replace(new, storage=storage))
 
 

@@ -14,6 +14,8 @@ from planner.change_plan.backlog import Backlog, cluster_name, device_name
 from planner.change_plan.confirmations import array_speeds, routine_assumptions, vendor_support
 from planner.change_plan.effect import Effect
 from planner.change_plan.model import ChangePlan, NewCluster
+from planner.change_plan.new_cluster.capacity import NewMemory
+from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.effects import move_confirmations, wave_effect, wave_risk
 from planner.change_plan.new_cluster.inherited_guesses import network_confirmations
 from planner.change_plan.new_cluster.states import (
@@ -49,7 +51,7 @@ from planner.core.plan import Plan
 from planner.schema import Volume
 
 UNDISTURBED = Effect("none", "Nothing that the old cluster uses is unplugged or turned off.")
-EMPTIED = Effect("none", "All VMs run on the new cluster by now.")
+EMPTIED = Effect("none", "All VMs that are kept run on the new cluster by now.")
 
 
 def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: str) -> ChangePlan:
@@ -122,13 +124,17 @@ def _add_waves(schedule: TaskList, new: Plan, waves: Sequence[MoveVms]) -> None:
     old = schedule.cluster
     remaining = set(vm_instances(old))
     handed_over: list[Volume] = []
+    memory = NewMemory(old, new)
     for wave in waves:
-        remaining.difference_update(wave.vms)
+        retired = retired_vms(old, new) if wave.volumes and not handed_over else ()
+        remaining.difference_update(wave.vms, retired)
         handed_over += [volume for volume, _ in wave.volumes]
         after = without_volumes(running_only(old, remaining), handed_over)
         reason = PILOT_REASON if wave.is_pilot else ""
-        work = replace(wave, has_unnamed_vms=any(name in unnamed_vms(old) for name in wave.vms))
-        schedule.add(work, after, wave_effect(old, new, wave), cluster_name(new), reason, wave.key)
+        has_unnamed_vms = any(name in unnamed_vms(old) for name in wave.vms)
+        work = replace(wave, has_unnamed_vms=has_unnamed_vms, retired_vms=retired)
+        effect = memory.receive(wave, wave_effect(old, new, wave))
+        schedule.add(work, after, effect, cluster_name(new), reason, wave.key)
         # Unlike other risks, that of a live move affects one VM at a time, and needs no window.
         task = schedule.tasks[-1]
         schedule.tasks[-1] = replace(task, risk=wave_risk(old, wave) or task.risk)
@@ -139,6 +145,7 @@ def _retirement(old: Plan, new: Plan, volumes: ReusedVolumes) -> RetireCluster:
     return RetireCluster(
         name=old.cluster.name or "",
         nodes=old.nodes,
+        vms=() if volumes.handed_over else retired_vms(old, new),
         arrays=tuple(
             array
             for array in physical_arrays(old)

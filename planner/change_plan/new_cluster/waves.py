@@ -223,6 +223,11 @@ def _wave(name: str, moves: Sequence[VmMove], pace: _Pace) -> MoveVms:
     return MoveVms(
         name=name,
         vms=tuple(natural_sorted({move.group.name for move in moves})),
+        renamed_vms=tuple(
+            (move.group.name, move.planned_name)
+            for move in moves
+            if move.planned_name != move.group.name
+        ),
         cause=_cause(moves),
         keeps_files=all(move.keeps_files for move in moves),
         has_attachments=any(move.own_cause for move in moves),

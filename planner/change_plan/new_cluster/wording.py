@@ -60,7 +60,14 @@ def _build_cluster(work: BuildCluster, _after: Plan) -> Wording:
 
 @describe.register
 def _move_vms(wave: MoveVms, _after: Plan) -> Wording:
-    return Wording(_wave_title(wave), _wave_summary(wave), _wave_rollback(wave))
+    summary = _wave_summary(wave)
+    if wave.retired_vms:
+        summary = f"First retire {_dropped(wave.retired_vms)}. {summary}"
+    return Wording(_wave_title(wave), summary, _wave_rollback(wave))
+
+
+def _dropped(vms: tuple[str, ...]) -> str:
+    return f"{pluralize(len(vms), 'VM')} that the new cluster will not run"
 
 
 def _wave_title(wave: MoveVms) -> str:
@@ -111,6 +118,8 @@ def _wave_rollback(wave: MoveVms) -> str:
 def _retire_cluster(work: RetireCluster, _after: Plan) -> Wording:
     names = [work.name or "the old cluster", *(array.name for array in work.arrays)]
     summary = "After two weeks and a tested restore, turn off and erase what was replaced."
+    if work.vms:
+        summary += f" This includes {_dropped(work.vms)}."
     if work.switches:
         switches = join_names(switch.name for switch in work.switches)
         summary += f" Disconnect {switches} last."

@@ -1,5 +1,6 @@
 """Keeps a save from regrouping the waves on which somebody has already worked."""
 
+from planner.change_plan.new_cluster.dropped_vms import with_retirement_decided
 from planner.change_plan.new_cluster.fixed_waves import (
     WAVE_IN_STEP_KEY,
     edited_waves,
@@ -24,6 +25,9 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
     Edits do not overrule a wave that ``new`` fixes itself, or the waves of a restored revision,
     which brings its own edits. Progress does, because it is not part of any revision.
     """
+    if new == old:
+        return new
+    new = with_retirement_decided(new)
     if not (old.is_change and new.is_change):
         return new
     names = started_waves(row)

@@ -1,0 +1,46 @@
+"""Checks that the new cluster has the memory for each wave, whose VMs arrive at today's size."""
+
+import math
+from dataclasses import replace
+
+from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
+from planner.change_plan.effect import Effect, undecided
+from planner.change_plan.work import MoveVms
+from planner.core.formatting import gib
+from planner.core.paths import path
+from planner.core.plan import Plan
+
+
+class NewMemory:
+    """Counts the memory that is left on the new nodes as the waves arrive."""
+
+    def __init__(self, old: Plan, new: Plan) -> None:
+        self._vms = vm_instances(old)
+        self._free = sum(room.memory for room in node_rooms(new))
+        self._largest_node = max(room.memory for room in node_rooms(new))
+        self._missing_values = [
+            (path("nodes", node.name), "memory_gib") for node in new.nodes if not node.memory_gib
+        ]
+
+    def receive(self, wave: MoveVms, effect: Effect) -> Effect:
+        """Return a wave's effect, including any VMs for which there is no memory."""
+        if self._missing_values:
+            doubt = "The plan does not show whether the VMs fit on the new cluster."
+            return undecided(doubt, self._missing_values) if effect.downtime == "none" else effect
+        unplaced = {}
+        for name in sorted(wave.vms, key=lambda name: -self._vms[name].priority):
+            memory = self._vms[name].kind.memory
+            if memory <= min(self._free, self._largest_node):
+                self._free -= memory
+            else:
+                unplaced[name] = memory
+        if not unplaced:
+            return effect
+        missing_gib = math.ceil(sum(unplaced.values()) / PARTS_OF_A_GIB)
+        shortage = (
+            f"At their current size, VMs with {gib(missing_gib)} of memory do not fit on the new "
+            "cluster. Plan more memory, or shut down and resize VMs before they move."
+        )
+        if wave.needs_shutdown:
+            return replace(effect, outcome=f"{effect.outcome} {shortage}")
+        return Effect("some", shortage, tuple(unplaced), memory_to_free_gib=missing_gib)
