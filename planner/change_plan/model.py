@@ -193,6 +193,7 @@ class NewCluster:
     reason: str
     conflicts: tuple[str, ...] = ()
     shortfalls: tuple[str, ...] = ()
+    may_lack_features: bool = False  # Its processors may refuse running VMs.
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -348,7 +349,12 @@ class ChangePlan:
     def processor_caveat(self) -> str:
         """Return a sentence if the stated downtime relies on live migration to other processors."""
         change = self.without_full_validation
-        if change.downtime == "all" or not moves_to_new_processors(change.tasks):
+        has_unproven_waves = bool(self.new_cluster and self.new_cluster.may_lack_features) and any(
+            not wave.needs_shutdown for wave in self.vm_moves
+        )
+        if change.downtime == "all" or not (
+            has_unproven_waves or moves_to_new_processors(change.tasks)
+        ):
             return ""
         return "Any VM that cannot move to the new processors while running needs a short shutdown."
 

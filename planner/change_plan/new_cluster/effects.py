@@ -9,7 +9,11 @@ from planner.change_plan.confirmations import vm_versions
 from planner.change_plan.effect import Effect, stopping, undecided
 from planner.change_plan.model import Confirmation
 from planner.change_plan.new_cluster.dropped_vms import dropped_vms
-from planner.change_plan.new_cluster.methods import assumes_processors, missing_for_live_move
+from planner.change_plan.new_cluster.methods import (
+    assumes_processors,
+    may_lack_features,
+    missing_for_live_move,
+)
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.change_plan.work import MoveVms, RetireCluster
 from planner.core.caching import once_per_plan
@@ -23,13 +27,19 @@ def wave_effect(old: Plan, new: Plan, wave: MoveVms) -> Effect:
         return stopping(old, wave.vms, STOP_REASONS[wave.cause])
     if missing := tuple(missing_for_live_move(old, new)):
         return undecided("The plan does not show whether the VMs can move while they run.", missing)
+    if may_lack_features(old, new):
+        return Effect(
+            "none",
+            "The VMs move while they run if the new processors accept them, which the first move "
+            "shows. Otherwise, each needs a short shutdown to turn on compatibility mode.",
+        )
     if assumes_processors(old, new):
         return Effect(
             "none",
             "The VMs move while they run, provided that the new processors are from the same "
             "vendor and no older.",
         )
-    return Effect("none", "The new processors are no older, so the VMs move while they run.")
+    return Effect("none", "The processors are compatible, so the VMs move while they run.")
 
 
 def wave_risk(old: Plan, wave: MoveVms) -> str:

@@ -56,6 +56,17 @@ def assumes_processors(old: Plan, new: Plan) -> bool:
     return any(_unproven_moves(old, new))
 
 
+def may_lack_features(old: Plan, new: Plan) -> bool:
+    """Return whether only the pilot can show that the new processors accept running VMs.
+
+    Newer generations drop features too, as Intel's Ice Lake did with MPX.
+    """
+    if old.live_migration.processor_compatibility:
+        return False
+    models = {node.processor.model for node in (*old.nodes, *new.nodes)}
+    return None in models or len({generation_of(model) or model for model in models}) > 1
+
+
 def missing_for_live_move(old: Plan, new: Plan) -> Iterator[PlanField]:
     """Yield the unset values that decide whether VMs can keep running.
 

@@ -18,6 +18,7 @@ from planner.change_plan.new_cluster.capacity import NewMemory
 from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.effects import move_confirmations, wave_effect, wave_risk
 from planner.change_plan.new_cluster.inherited_guesses import network_confirmations
+from planner.change_plan.new_cluster.methods import may_lack_features
 from planner.change_plan.new_cluster.states import (
     old_cluster,
     running_only,
@@ -86,6 +87,7 @@ def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: st
             reason,
             conflicts=tuple(clash.message for clash in clashes(plan)),
             shortfalls=tuple(shortfalls(old, new, volumes.kept)),
+            may_lack_features=may_lack_features(old, new),
         ),
     )
 

@@ -31,7 +31,7 @@ def new_cluster_headline(change: ChangePlan) -> str:
     once = " once" if stops_only_in_waves else ""
     vms_stop = in_words(len(change.stopped_vms), "VM stops", "VMs stop")
     downtimes = {
-        "none": "no VM has to stop",
+        "none": "VMs may need a restart" if change.processor_caveat else "no VM has to stop",
         "some": "some VMs stop" if change.stops_unnamed_vms else f"{vms_stop}{once}",
         "all": f"every VM stops{once}",
         "unknown": "the downtime is unknown",

@@ -99,6 +99,8 @@ def _headline(work: ChangePlan) -> str:
         "all": "all VMs have to stop",
         "unknown": "the downtime is unknown",
     }
+    if work.processor_caveat and not work.full_validation:
+        downtimes["none"] = "VMs may need a restart"
     if change.memory_to_free_gib or change.stops_unnamed_vms:
         downtimes["some"] = "some VMs have to stop"
     condition = " after the repairs" if work.preparation.repairs else ""
