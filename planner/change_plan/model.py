@@ -93,6 +93,11 @@ class Task:
         return self.kind == "own"
 
     @property
+    def has_guessed_vms(self) -> bool:
+        """Return whether ``stopped_vms`` only stands for the VMs on some volumes."""
+        return isinstance(self.work, MoveVms) and self.work.has_guessed_vms
+
+    @property
     def retired_vms(self) -> tuple[str, ...]:
         if isinstance(self.work, MoveVms):
             return self.work.retired_vms
@@ -104,7 +109,7 @@ class Task:
             return f"{DOWNTIME_LABELS[self.downtime]} (estimate)"
         if self.kind == "validate" and self.needs_window:
             return "Maintenance window"
-        if self.downtime == "some" and not self.memory_to_free_gib:
+        if self.downtime == "some" and not (self.memory_to_free_gib or self.has_guessed_vms):
             return pluralize(len(self.stopped_vms), "VM stops", "VMs stop")
         return DOWNTIME_LABELS[self.downtime]
 
@@ -152,6 +157,7 @@ class Task:
 def _wave_json(wave: MoveVms) -> dict[str, Any]:
     return {
         "vms": list(wave.vms),
+        "vms_guessed": wave.has_guessed_vms,
         "pilot": wave.is_pilot,
         "copied_gib": round(wave.data_gib) if wave.is_size_known else None,
         "gb_per_hour": wave.gb_per_hour,
@@ -275,8 +281,11 @@ class ChangePlan:
 
     @property
     def stops_unnamed_vms(self) -> bool:
-        """Return whether the consultant expects VMs to stop that ``stopped_vms`` may lack."""
-        return any(task.is_estimate and task.downtime == "some" for task in self.tasks)
+        """Return whether VMs are expected to stop that ``stopped_vms`` may lack."""
+        return any(
+            (task.is_estimate or task.has_guessed_vms) and task.downtime == "some"
+            for task in self.tasks
+        )
 
     @property
     def stops_vms(self) -> bool:
@@ -291,6 +300,8 @@ class ChangePlan:
         """Return a phrase such as "4 VMs", for a change that stops only some."""
         if self.memory_to_free_gib:
             return f"VMs with at least {gib(self.memory_to_free_gib)} of memory in total"
+        if any(task.has_guessed_vms for task in self.tasks):
+            return "some VMs"
         vms = pluralize(len(self.stopped_vms), "VM")
         if self.stops_unnamed_vms:
             return f"at least {vms}" if self.stopped_vms else "some VMs"
@@ -326,6 +337,20 @@ class ChangePlan:
     def describe_vms(self, names: Iterable[str], max_items: int | None = None) -> str:
         """Name or count VMs by their rows at the start, since the waves divide those rows."""
         return describe_vms(self.tasks[0].before, names, max_items)
+
+    def describe_wave(self, wave: MoveVms) -> str:
+        return wave.vms_by_place if wave.has_guessed_vms else self.describe_vms(wave.vms)
+
+    def describe_stopped(self, *tasks: Task, max_items: int | None = None) -> str:
+        """Name the VMs that some tasks stop, or their volumes if the names would be a guess."""
+        names: set[str] = set()
+        places = []
+        for task in tasks:
+            if isinstance(task.work, MoveVms) and task.has_guessed_vms:
+                places.append(task.work.vms_by_place)
+            else:
+                names.update(task.stopped_vms)
+        return and_list(filter(None, (self.describe_vms(names, max_items), *places)))
 
     def after_repairs(self, statement: str) -> str:
         """Qualify a statement about downtime if it holds only once the cluster is repaired."""

@@ -5,6 +5,7 @@ from typing import ClassVar, Literal, NamedTuple
 
 from planner.change_plan.differences import Difference, differences
 from planner.core.added_parts import new_gpus
+from planner.core.formatting import join_names
 from planner.core.host_ports import ports
 from planner.core.plan import Plan
 from planner.schema import (
@@ -459,6 +460,10 @@ class MoveVms(Work):
     @property
     def key(self) -> str:
         return f"{self.kind}.{self.name}"
+
+    @property
+    def vms_by_place(self) -> str:
+        return f"the VMs on {join_names(volume.name for volume, _ in self.volumes)}"
 
     @property
     def needs_shutdown(self) -> bool:

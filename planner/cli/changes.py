@@ -111,14 +111,16 @@ def _task_lines(task: Mapping[str, Any]) -> Iterator[str]:
     yield f"\n{task['number']}. {task['title']} (about {task['minutes']} minutes)"
     yield f"   {task['instructions'] or task['summary']}"
     is_partial = task["downtime"] == "some"
+    are_vms_guessed = task["wave"] and task["wave"]["vms_guessed"]
     details = {
         "Downtime": f"{task['downtime']}. {task['outcome']}".strip(),
         ("VMs that could stop" if task["memory_to_free_gib"] else "VMs that stop"): ", ".join(
             task["stopped_vms"]
         )
-        if is_partial
+        if is_partial and not are_vms_guessed
         else "",
         "VMs that move": ", ".join(task["wave"]["vms"]) if task["wave"] and not is_partial else "",
+        "VMs to retire": ", ".join(task["retired_vms"]),
         "Order": task["reason"],
         "Risk": task["risk"],
         "Rollback": task["rollback"],

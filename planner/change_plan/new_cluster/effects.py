@@ -23,6 +23,8 @@ from planner.core.plan import Plan
 
 def wave_effect(old: Plan, new: Plan, wave: MoveVms) -> Effect:
     """``old`` and ``new`` are the clusters with all of their VMs."""
+    if wave.cause and wave.has_guessed_vms:
+        return Effect("some", STOP_REASONS[wave.cause], wave.vms)
     if wave.cause:
         return stopping(old, wave.vms, STOP_REASONS[wave.cause])
     if missing := tuple(missing_for_live_move(old, new)):

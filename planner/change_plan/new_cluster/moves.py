@@ -11,8 +11,9 @@ from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.methods import cause_for_all, cause_for_vm
 from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
-from planner.change_plan.vm_files import vm_volumes
+from planner.change_plan.vm_files import unlocated_vms, vm_volumes
 from planner.change_plan.work import StopCause
+from planner.core.assumptions import is_assumed
 from planner.core.guest_os import parse_guest_os
 from planner.core.plan import Plan
 from planner.schema import Vm, Volume
@@ -74,6 +75,15 @@ def vm_moves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> Iterator[Vm
         yield VmMove(
             group, cause, own_cause, luns, keeps_files, has_sizes or not is_copied, planned_name
         )
+
+
+def has_guessed_volumes(cluster: Plan) -> bool:
+    """Return whether any VM could be on another volume than the plan says."""
+    return bool(unlocated_vms(cluster)) or any(
+        is_assumed(cluster, "vms", vm.name, "disks", disk.name, "volume")
+        for vm in cluster.vms
+        for disk in vm.disks
+    )
 
 
 def _keys(volumes: Iterable[Volume]) -> frozenset[str]:

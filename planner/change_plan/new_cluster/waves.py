@@ -23,10 +23,11 @@ from planner.analysis.waves import (
 from planner.change_plan.durations import MINUTES, ROUNDED_TO, minutes_per_vm
 from planner.change_plan.new_cluster.copying import estimated_rate
 from planner.change_plan.new_cluster.methods import cause_for_all
-from planner.change_plan.new_cluster.moves import VmMove, vm_moves
+from planner.change_plan.new_cluster.moves import VmMove, has_guessed_volumes, vm_moves
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.own_order import rearranged
 from planner.change_plan.timetable import USABLE_SHARE
+from planner.change_plan.vm_files import vm_volumes
 from planner.change_plan.work import GB_PER_GIB, MoveVms, StopCause, VolumeChange
 from planner.core.grouping import by_key
 from planner.core.name_ranges import natural_sorted
@@ -195,6 +196,8 @@ def _handovers(
     order = sorted(members, key=lambda luns: (luns in with_controllers, len(members[luns])))
     if empty := frozenset(keys).difference(*members):
         order.append(empty)
+    is_guessed = has_guessed_volumes(old)
+    holders = {volume.name.casefold() for volume in vm_volumes(old)}
     for luns in order:
         changes = tuple(
             VolumeChange(old.volume_by_name[key], new.volume_by_name[key])
@@ -205,6 +208,7 @@ def _handovers(
             _wave(_handover_name(changes, new.work.waves), members.get(luns, []), pace),
             cause="version" if cause_for_all(old, new) == "version" else "handover",
             volumes=changes,
+            has_guessed_vms=is_guessed and not holders <= luns,
             is_size_known=all(move.is_size_known for move in members.get(luns, [])),
         )
 

@@ -74,6 +74,8 @@ def _wave_title(wave: MoveVms) -> str:
     vms = pluralize(len(wave.vms), "pilot VM" if wave.is_pilot else "VM")
     if wave.volumes:
         title = f"Hand over {join_names(old.name for old, _ in wave.volumes)}"
+        if wave.has_guessed_vms:
+            return f"{title} with {'its' if len(wave.volumes) == 1 else 'their'} VMs"
         return f"{title} with {vms}" if wave.vms else title
     if len(wave.vms) <= MAX_NAMED_VMS and not (wave.is_pilot or wave.has_unnamed_vms):
         vms = and_list(wave.vms) or "the VMs"
@@ -83,6 +85,8 @@ def _wave_title(wave: MoveVms) -> str:
 def _wave_summary(wave: MoveVms) -> str:
     is_single = len(wave.vms) == 1
     vms, them = ("the VM", "it") if is_single else ("the VMs", "them")
+    if wave.has_guessed_vms:
+        vms, them = wave.vms_by_place, "them"
     data = storage_size(round(wave.data_gib)) if wave.is_size_known else "the disks"
     if not wave.needs_shutdown:
         if wave.keeps_files:
@@ -90,7 +94,7 @@ def _wave_summary(wave: MoveVms) -> str:
         return f"Copy {data} while {vms} {'runs' if is_single else 'run'}."
     if wave.volumes:
         transfer = f"move the {'LUN' if len(wave.volumes) == 1 else 'LUNs'} to the new nodes"
-        if not wave.vms:
+        if not (wave.vms or wave.has_guessed_vms):
             return f"Check that no VM is running there, and {transfer}."
         if wave.data_gib:
             transfer = f"copy {data} from other volumes, {transfer}"

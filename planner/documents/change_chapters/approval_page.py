@@ -142,7 +142,7 @@ def _downtime(change: ChangePlan, guess_count: int) -> Callout:
     if without_validation.memory_to_free_gib:
         sentences.append("Choose the least important VMs beforehand.")
     elif without_validation.stopped_vms and without_validation.downtime != "all":
-        sentences.append(f"This affects {change.describe_vms(without_validation.stopped_vms)}.")
+        sentences.append(f"This affects {change.describe_stopped(*without_validation.tasks)}.")
     if change.new_cluster:
         sentences.append(change.new_cluster.reason)
     if method := method_statement(change):

@@ -47,7 +47,8 @@ def board_context(change: ChangePlan, task: Task) -> dict[str, Any]:
         if cluster:
             count = total_load(cluster).vms
             vms = pluralize(count, "VM") if count else "no VMs"
-            status = f"runs {vms}" if change.tasks[0].before.vms else ""
+            is_count_known = change.tasks[0].before.vms and not task.has_guessed_vms
+            status = f"runs {vms}" if is_count_known else ""
             drawn.append(DrawnCluster(cluster.cluster.name or fallback, status, cluster))
     if task.kind == "install_array":  # The old cluster's drawing would not show it.
         planned = replace(change.tasks[-1].after, vms=())
@@ -55,7 +56,7 @@ def board_context(change: ChangePlan, task: Task) -> dict[str, Any]:
             DrawnCluster(planned.cluster.name or "The new cluster", "is not built yet", planned)
         )
     wave = task.work if isinstance(task.work, MoveVms) else None
-    return {"clusters": drawn, "wave": wave, "wave_vms": wave and change.describe_vms(wave.vms)}
+    return {"clusters": drawn, "wave": wave, "wave_vms": wave and change.describe_wave(wave)}
 
 
 class CopyRateForm(TaskForm):

@@ -130,4 +130,4 @@ def _offered_task(work: ChangePlan, task: Task) -> OfferedTask:
 def _affected_vms(work: ChangePlan, task: Task) -> str:
     if task.memory_to_free_gib:
         return f"You choose which ones, to free {gib(task.memory_to_free_gib)} of memory."
-    return work.describe_vms(task.stopped_vms, MAX_VM_NAMES) if task.downtime == "some" else ""
+    return work.describe_stopped(task, max_items=MAX_VM_NAMES) if task.downtime == "some" else ""
