@@ -18,6 +18,7 @@ from planner.change_plan.explanations import (
 )
 from planner.change_plan.iscsi_reach import iscsi_obstacle
 from planner.change_plan.keys import RENAME, TaskKeys
+from planner.change_plan.leftover_data import leftover_confirmations
 from planner.change_plan.model import ChangePlan
 from planner.change_plan.new_cluster.tasks import beside_old_cluster
 from planner.change_plan.own_edits import with_own_edits
@@ -71,7 +72,7 @@ def _from_healthy_cluster(plan: Plan, today: Plan) -> ChangePlan:
     if obstacle := iscsi_obstacle(start.cluster, target):
         return ChangePlan(obstacles=(obstacle,))
     if reason:
-        return _with_free_ports(plan, _with_new_cluster(plan, today, start, reason))
+        return _with_common_checks(plan, _with_new_cluster(plan, today, start, reason))
     try:
         course = best_course(start, target)
     except NoSpareError as error:
@@ -79,17 +80,20 @@ def _from_healthy_cluster(plan: Plan, today: Plan) -> ChangePlan:
     if dead_end := course.dead_end:
         if dead_end.lost_connection and feasibility.replaces_everything(start, target):
             reason = NEEDS_NEW_CLUSTER.format(SEPARATE_STORAGE)
-            return _with_free_ports(plan, _with_new_cluster(plan, today, start, reason))
+            return _with_common_checks(plan, _with_new_cluster(plan, today, start, reason))
         return ChangePlan(obstacles=(dead_end.obstacle,))
     if not course.order and not start.renames:
         return ChangePlan()
-    return _with_free_ports(plan, _in_running_cluster(plan, today, start, target, course))
+    return _with_common_checks(plan, _in_running_cluster(plan, today, start, target, course))
 
 
-def _with_free_ports(plan: Plan, change: ChangePlan) -> ChangePlan:
+def _with_common_checks(plan: Plan, change: ChangePlan) -> ChangePlan:
     if change.is_blocked:
         return change
-    return replace(change, confirmations=(*change.confirmations, *free_ports(plan)))
+    return replace(
+        change,
+        confirmations=(*change.confirmations, *free_ports(plan), *leftover_confirmations(change)),
+    )
 
 
 def _with_new_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: str) -> ChangePlan:

@@ -16,7 +16,6 @@ ANSWERS = dict.fromkeys(("cards", "ports", "networks", "teaming")) | {
 }
 
 
-@cache
 def replacement(*parts, **answers):
     request = ChangeRequest(frozenset({"servers", *parts}))
     return apply_request(running_cluster(**ANSWERS | answers), request)

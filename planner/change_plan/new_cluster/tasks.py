@@ -13,6 +13,7 @@ from planner.analysis.unnamed_vms import unnamed_vms
 from planner.change_plan.backlog import Backlog, cluster_name, device_name
 from planner.change_plan.confirmations import array_speeds, routine_assumptions, vendor_support
 from planner.change_plan.effect import Effect
+from planner.change_plan.leftover_data import other_data_gib
 from planner.change_plan.model import ChangePlan, NewCluster
 from planner.change_plan.new_cluster.capacity import NewMemory
 from planner.change_plan.new_cluster.dropped_vms import retired_vms
@@ -147,6 +148,7 @@ def _retirement(old: Plan, new: Plan, volumes: ReusedVolumes) -> RetireCluster:
     return RetireCluster(
         name=old.cluster.name or "",
         nodes=old.nodes,
+        other_data_gib=tuple(other_data_gib(old, new)),
         vms=() if volumes.handed_over else retired_vms(old, new),
         arrays=tuple(
             array

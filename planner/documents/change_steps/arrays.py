@@ -230,7 +230,8 @@ def remove_array(change: Transition, work: RemoveArray) -> Iterator[Step]:
         f"Confirm that {name} is idle",
         STORAGE_TEAM,
         key="check-array-idle",
-        how="Look for LUNs or shares that guests, backups or servers outside this plan still use.",
+        how="List all of its LUNs or shares, including unmapped ones. Look for any that guests, "
+        "backups or servers outside this plan still need.",
         expected="The array shows no I/O, and every VM has been backed up since its files moved.",
     )
     yield from _close_on_all_nodes(change)
