@@ -84,8 +84,6 @@ def _reason_to_overtake(
 
 def risk_meanwhile(work: Work, effect: Effect, cluster: Plan) -> str:
     if effect.downtime == "all":
-        if cluster.directory.controller_outside is False:
-            return "All domain controllers are VMs of this cluster, so have a local account ready."
         return ""
     if drains_for_claim(cluster, work):
         first_node = Component("node", (cluster.nodes[0].name,))

@@ -29,6 +29,7 @@ from planner.rules.report import Finding
 from planner.schema import Network
 
 Downtime = Literal["none", "some", "all", "unknown"]
+DomainOutage = Literal["certain", "possible"]
 DOWNTIME_LABELS: dict[Downtime, str] = {
     "none": "No downtime",
     "some": "Some VMs stop",
@@ -77,6 +78,7 @@ class Task:
     is_reversible: bool = True
     needs_window: bool = False  # VMs may stop or redundancy is reduced
     has_single_path: bool = False  # The work itself leaves a node with one path to an array.
+    domain_outage: DomainOutage | None = None  # whether it stops all domain controllers
     window: datetime.date | None = None
     note: str = ""
     done_by: str = ""  # Somebody other than the consultant's firm

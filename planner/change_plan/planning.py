@@ -11,6 +11,7 @@ from planner.change_plan.confirmations import (
     confirmations,
     free_ports,
 )
+from planner.change_plan.domain_outages import with_domain_outages
 from planner.change_plan.explanations import (
     DRAINS,
     reason_for_place,
@@ -54,7 +55,7 @@ def change_plan(plan: Plan) -> ChangePlan:
     if plan.baseline is None:
         return ChangePlan()
     change = with_repairs(plan, _from_healthy_cluster(plan, without_health(plan.baseline)))
-    return with_windows(change, plan.work.window)
+    return with_windows(with_domain_outages(change), plan.work.window)
 
 
 def _from_healthy_cluster(plan: Plan, today: Plan) -> ChangePlan:

@@ -1,5 +1,8 @@
 """Turns pieces of work into numbered tasks."""
 
+from collections.abc import Iterable
+from dataclasses import replace
+
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.backlog import cluster_name
 from planner.change_plan.durations import estimate_minutes, is_duration_known
@@ -59,6 +62,11 @@ class TaskList:
         )
         self.tasks.append(task)
         self.cluster = after
+
+    def extend(self, tasks: Iterable[Task]) -> None:
+        for task in tasks:
+            self.tasks.append(replace(task, number=len(self.tasks) + 1))
+            self.cluster = task.after
 
 
 def tpm_vms(today: Plan) -> tuple[str, ...]:

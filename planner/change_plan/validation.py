@@ -8,7 +8,7 @@ from planner.analysis.failures.components import Component
 from planner.analysis.failures.effects import UNNOTICED
 from planner.analysis.failures.simulation import simulate_failure
 from planner.change_plan.effect import Effect, stopping
-from planner.change_plan.model import ChangePlan, Task
+from planner.change_plan.model import Task
 from planner.change_plan.storage_effects import vms_on
 from planner.change_plan.work import (
     AddNode,
@@ -24,7 +24,6 @@ from planner.change_plan.work import (
 )
 from planner.core.plan import Plan
 from planner.core.vms import disks_by_volume
-from planner.rules.checks.identity.directory import directory_starts_without_cluster
 from planner.schema import Hba, Volume
 
 BLOCK_STORAGE = ("fibre_channel", "iscsi", "sas")
@@ -47,22 +46,6 @@ def full_validation(target: Plan, tasks: Sequence[Task]) -> tuple[FullValidation
     if effect.downtime == "none":
         return None
     return FullValidation(tuple(dict.fromkeys(causes))), effect
-
-
-def stops_domain(plan: Plan) -> bool:
-    """Return whether all domain controllers are known to stop with the cluster's volumes."""
-    return (
-        plan.directory.mode != "workgroup"
-        and plan.directory.controller_outside is False
-        and not directory_starts_without_cluster(plan)
-    )
-
-
-def validation_condition(change: ChangePlan) -> str:
-    """Return a sentence if the full validation cannot run on the cluster as it is planned."""
-    if change.full_validation and stops_domain(change.full_validation.after):
-        return "For the full validation, a domain controller must first run outside the cluster."
-    return ""
 
 
 def _causes(work: Work) -> Iterator[str]:

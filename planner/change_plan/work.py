@@ -84,6 +84,11 @@ class AddDomainController(Work):
 
 
 @dataclass(frozen=True)
+class AddTemporaryController(AddDomainController):
+    """Run a domain controller on a new node, because a wave stops all the others."""
+
+
+@dataclass(frozen=True)
 class AddSwitch(Work):
     kind = "add_switch"
     switch: Switch

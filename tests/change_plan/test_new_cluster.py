@@ -234,7 +234,6 @@ def test_volumes_that_a_vm_may_span_are_handed_over_together():
     (wave,) = change_plan(plan).waves
 
     assert (len(wave.work.volumes), wave.downtime) == (2, "all")
-    assert "every domain controller" in wave.risk
 
 
 def test_refs_on_a_full_array_needs_space_which_an_expansion_provides():

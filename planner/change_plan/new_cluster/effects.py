@@ -2,9 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.analysis.placement.model import instance_names
 from planner.analysis.unnamed_vms import describe_vms
-from planner.analysis.waves import is_domain_controller
 from planner.change_plan.confirmations import vm_versions
 from planner.change_plan.effect import Effect, stopping, undecided
 from planner.change_plan.model import Confirmation
@@ -16,7 +14,6 @@ from planner.change_plan.new_cluster.methods import (
 )
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.change_plan.work import MoveVms, RetireCluster
-from planner.core.caching import once_per_plan
 from planner.core.formatting import join_names
 from planner.core.plan import Plan
 
@@ -44,27 +41,15 @@ def wave_effect(old: Plan, new: Plan, wave: MoveVms) -> Effect:
     return Effect("none", "The processors are compatible, so the VMs move while they run.")
 
 
-def wave_risk(old: Plan, wave: MoveVms) -> str:
+def wave_risk(wave: MoveVms) -> str:
     if not wave.needs_shutdown:
         return (
             "While a VM moves, it is not a clustered role, so it would not restart after a node "
             "failure."
         )
-    risks = []
     if wave.volumes:
-        risks.append("A LUN that both clusters can access, or that is formatted, loses its data.")
-    controllers = _domain_controllers(old)
-    if controllers and controllers.issubset(wave.vms):
-        risks.append("This stops every domain controller VM, so have a local account ready.")
-        if len(controllers) > 1:
-            risks.append("To avoid that, first move one of them to a volume of another wave.")
-    return " ".join(risks)
-
-
-@once_per_plan
-def _domain_controllers(cluster: Plan) -> frozenset[str]:
-    rows = [vm for vm in cluster.vms if is_domain_controller(vm.name, vm.roles)]
-    return frozenset(name for vm in rows for name in instance_names(vm))
+        return "A LUN that both clusters can access, or that is formatted, loses its data."
+    return ""
 
 
 def move_confirmations(

@@ -12,9 +12,10 @@ from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import unnamed_vms
 from planner.change_plan.backlog import Backlog, cluster_name, device_name
 from planner.change_plan.confirmations import array_speeds, routine_assumptions, vendor_support
+from planner.change_plan.domain_outages import any_wave_stops_domain
 from planner.change_plan.effect import Effect
 from planner.change_plan.leftover_data import other_data_gib
-from planner.change_plan.model import ChangePlan, NewCluster
+from planner.change_plan.model import ChangePlan, NewCluster, Task
 from planner.change_plan.new_cluster.capacity import NewMemory
 from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.effects import move_confirmations, wave_effect, wave_risk
@@ -39,6 +40,7 @@ from planner.change_plan.states import edited
 from planner.change_plan.task_list import TaskList, tpm_vms
 from planner.change_plan.temporary_vlans import temporary_vlans
 from planner.change_plan.work import (
+    AddTemporaryController,
     BuildCluster,
     InstallArray,
     InstallSwitches,
@@ -69,7 +71,10 @@ def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: st
     _add_shared_work(schedule, Backlog(replace(start, cluster=old), new))
     _add_equipment(schedule, new)
     schedule.add(building, schedule.cluster, UNDISTURBED, cluster_name(new))
-    _add_waves(schedule, new, in_own_order(waves, new.work.order))
+    wave_tasks = _wave_tasks(schedule.cluster, new, in_own_order(waves, new.work.order))
+    if any_wave_stops_domain(wave_tasks):
+        schedule.add(AddTemporaryController(), schedule.cluster, UNDISTURBED, cluster_name(new))
+    schedule.extend(wave_tasks)
     schedule.add(retirement, new, EMPTIED, cluster_name(old))
 
     recablings = {task.number: task.after for task in schedule.tasks if task.kind == "cable_array"}
@@ -123,8 +128,8 @@ def _add_equipment(schedule: TaskList, new: Plan) -> None:
         schedule.add(cabling, after, recabling_effect(old, cabling), cabling.array)
 
 
-def _add_waves(schedule: TaskList, new: Plan, waves: Sequence[MoveVms]) -> None:
-    old = schedule.cluster
+def _wave_tasks(old: Plan, new: Plan, waves: Sequence[MoveVms]) -> list[Task]:
+    schedule = TaskList(old)
     remaining = set(vm_instances(old))
     handed_over: list[Volume] = []
     memory = NewMemory(old, new)
@@ -140,7 +145,8 @@ def _add_waves(schedule: TaskList, new: Plan, waves: Sequence[MoveVms]) -> None:
         schedule.add(work, after, effect, cluster_name(new), reason, wave.key)
         # Unlike other risks, that of a live move affects one VM at a time, and needs no window.
         task = schedule.tasks[-1]
-        schedule.tasks[-1] = replace(task, risk=wave_risk(old, wave) or task.risk)
+        schedule.tasks[-1] = replace(task, risk=wave_risk(wave) or task.risk)
+    return schedule.tasks
 
 
 def _retirement(old: Plan, new: Plan, volumes: ReusedVolumes) -> RetireCluster:

@@ -2,6 +2,7 @@
 
 from planner.change_plan.wording import Wording, describe
 from planner.change_plan.work import (
+    AddTemporaryController,
     BuildCluster,
     InstallArray,
     InstallSwitches,
@@ -55,6 +56,15 @@ def _build_cluster(work: BuildCluster, _after: Plan) -> Wording:
         f"Build and test {work.cluster.cluster.name or 'the new cluster'}",
         f"Install {nodes}, and test without disturbing the old cluster.",
         "Keep using the old cluster.",
+    )
+
+
+@describe.register
+def _add_temporary_controller(_work: AddTemporaryController, _after: Plan) -> Wording:
+    return Wording(
+        "Add a temporary domain controller",
+        "A wave stops every existing one, but needs the domain. Promote a VM on a new node.",
+        "Remove it from the nodes' DNS servers, and demote it.",
     )
 
 

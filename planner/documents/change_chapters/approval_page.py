@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 
 from planner.change_plan import ChangePlan, Task, change_plan
+from planner.change_plan.domain_outages import domain_condition
 from planner.change_plan.guesses import open_guesses
 from planner.change_plan.model import Confirmation, task_numbers
 from planner.change_plan.remaining_findings import after_work
 from planner.change_plan.upgrade_summary import method_statement
-from planner.change_plan.validation import validation_condition
 from planner.change_plan.waits import wait_statements
 from planner.core.formatting import hours
 from planner.core.plan import Plan
@@ -147,7 +147,7 @@ def _downtime(change: ChangePlan, guess_count: int) -> Callout:
         sentences.append(change.new_cluster.reason)
     if method := method_statement(change):
         sentences.append(method)
-    if condition := validation_condition(change):
+    if condition := domain_condition(change):
         sentences.append(condition)
     if exposed := [task for task in change.tasks if task.has_single_path]:
         sentences.append(

@@ -40,7 +40,10 @@ from planner.documents.change_steps import (
     witness,
 )
 from planner.documents.change_steps.blanks import with_guesses
-from planner.documents.change_steps.domain_controllers import add_domain_controller
+from planner.documents.change_steps.domain_controllers import (
+    add_domain_controller,
+    remove_temporary_controller,
+)
 from planner.documents.change_steps.draining import start_vms, stop_vms
 from planner.documents.change_steps.drive_retirement import restore_drives
 from planner.documents.change_steps.preparation import prepare
@@ -108,6 +111,8 @@ def procedure(plan: Plan, task: Task) -> Iterator[Step]:
     position = len(steps) if task.kind == "add_switch" else 0  # the link must exist first
     steps[position:position] = allow_temporary_vlans(vlans)
     yield from steps
+    if isinstance(task.work, RetireCluster):
+        yield from remove_temporary_controller(change.overview)
 
 
 def rollback(plan: Plan, task: Task) -> Iterator[Step]:

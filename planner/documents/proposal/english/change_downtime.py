@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.change_plan import ChangePlan
-from planner.change_plan.validation import validation_condition
+from planner.change_plan.domain_outages import domain_condition
 
 
 def client_downtime(work: ChangePlan) -> str:
@@ -20,7 +20,7 @@ def client_downtime(work: ChangePlan) -> str:
             f"Microsoft asks for a full validation afterward, which stops {vms} and can be "
             "scheduled separately."
         )
-    if condition := validation_condition(work):
+    if condition := domain_condition(work):
         sentences.append(condition)
     if any(task.is_estimate for task in work.tasks):
         sentences = sentences or ["We plan no downtime."]

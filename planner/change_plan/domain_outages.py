@@ -1,0 +1,86 @@
+"""Checks that a domain controller keeps running during every task that stops VMs.
+
+The steps of such a task reach other nodes by name, which takes DNS and a domain sign-in.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from planner.analysis.placement.model import instance_names
+from planner.analysis.waves import is_domain_controller
+from planner.change_plan.model import ChangePlan, DomainOutage, Task
+from planner.change_plan.work import AddTemporaryController
+from planner.core.assumptions import is_assumed
+from planner.core.caching import once_per_plan
+from planner.core.plan import Plan
+from planner.rules.checks.identity.directory import directory_starts_without_cluster
+
+IN_TURNS = ("update_vm_versions", "change_settings")  # The VMs need not be off at the same time.
+RISK = "This stops every domain controller, so another one must first run outside the cluster."
+
+
+def with_domain_outages(change: ChangePlan) -> ChangePlan:
+    tasks, waves = [], change.waves
+    has_temporary_controller = False
+    for task in change.tasks:
+        has_temporary_controller |= isinstance(task.work, AddTemporaryController)
+        with_all_vms = waves[0].before if task.kind == "move_vms" else task.before
+        outage = None if has_temporary_controller else _outage(task, with_all_vms)
+        risk = f"{task.risk} {RISK}".strip() if outage == "certain" else task.risk
+        tasks.append(replace(task, domain_outage=outage, risk=risk) if outage else task)
+    return replace(change, tasks=tuple(tasks))
+
+
+def any_wave_stops_domain(waves: Sequence[Task]) -> bool:
+    cluster = waves[0].before
+    if any(_outage(wave, cluster) == "certain" for wave in waves):
+        return True
+    # A single domain controller stops with one of the volumes, whichever that is.
+    is_alone = _has_all_controllers(cluster) and len(_controller_vms(cluster)) == 1
+    return is_alone and all(wave.has_guessed_vms for wave in waves)
+
+
+def domain_condition(change: ChangePlan) -> str:
+    """Return a sentence if some work cannot run on the cluster as it is planned."""
+    kinds = {task.kind for task in change.tasks if task.domain_outage == "certain"}
+    if not kinds:
+        return ""
+    work = "the full validation" if kinds == {"full_validation"} else "the work that stops VMs"
+    return f"For {work}, a domain controller must first run outside the cluster."
+
+
+def _outage(task: Task, cluster: Plan) -> DomainOutage | None:
+    if task.is_own or task.downtime not in ("some", "all") or _is_domain_safe(cluster):
+        return None
+    controllers = _controller_vms(cluster)
+    if task.downtime == "some":
+        are_vms_open = task.has_guessed_vms or task.memory_to_free_gib or task.is_estimate
+        if are_vms_open or not controllers:
+            return "possible"
+        if not controllers.issubset((*task.stopped_vms, *task.retired_vms)):
+            return None
+    can_take_turns = task.kind in IN_TURNS and len(controllers) != 1
+    return "certain" if _has_all_controllers(cluster) and not can_take_turns else "possible"
+
+
+def _is_domain_safe(cluster: Plan) -> bool:
+    directory = cluster.directory
+    is_listed = any(server.on_cluster is False for server in directory.domain_controllers)
+    is_guess = is_assumed(cluster, "directory", "domain_controllers_outside_cluster")
+    is_confirmed = bool(directory.controller_outside) and not is_guess
+    return directory.mode == "workgroup" or is_listed or is_confirmed
+
+
+def _has_all_controllers(cluster: Plan) -> bool:
+    """Return whether all domain controllers are known to stop with the cluster's VMs."""
+    return (
+        cluster.directory.mode != "workgroup"
+        and cluster.directory.controller_outside is False
+        and not directory_starts_without_cluster(cluster)
+    )
+
+
+@once_per_plan
+def _controller_vms(cluster: Plan) -> frozenset[str]:
+    rows = [vm for vm in cluster.vms if is_domain_controller(vm.name, vm.roles)]
+    return frozenset(name for vm in rows for name in instance_names(vm))
