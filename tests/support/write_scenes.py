@@ -22,12 +22,14 @@ from planner.models import Guest, Membership, Plan as PlanRow, Project, Role, Te
 from planner.services import comments
 from planner.services.api_tokens import create_token
 from planner.services.client_replies import NewReply, save_reply
+from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option, options_of
-from planner.services.offers.storing import create_offer, current_offer, save_offer
+from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.releases import release_plan
 from planner.services.sharing import create_link
+from planner.web.proposal.send_page import Proposal
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support import projects
 from tests.support.offers import offer_for
@@ -155,7 +157,9 @@ class Scene:
         if self.offer:
             self.proposal = self.offer.releases.get()
             self.question = _ask_question(self.proposal, by)
-            self.seen = f"{self.offer.version} A1 B1"  # the revisions of the offer and its options
+            revision = self.offer.revisions.get(number=self.offer.version)
+            current_draft = draft(row.proposal_plan, read_offer(self.offer), by)
+            self.seen = Proposal(row.proposal_plan, self.offer, revision, current_draft).seen
         self._previews = {}
 
     @cached_property

@@ -29,6 +29,7 @@ class ApprovalProgress:
     since: datetime.datetime
     plan: str
     is_advisory: bool = False
+    last_activity: datetime.datetime | None = None
 
 
 def reviews_by_project(projects: Collection[int]) -> dict[int, list[Review]]:
@@ -93,6 +94,7 @@ def _progress(state: State, reviews: Sequence[Review]) -> ApprovalProgress:
         since=min(map(_last_activity, reviews)),
         plan=str(reviews[0].plan.code),
         is_advisory=all(review.is_advisory for review in reviews),
+        last_activity=max(map(_last_activity, reviews)),
     )
 
 

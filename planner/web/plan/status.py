@@ -39,6 +39,9 @@ def status_lines(
         yield StatusLine("Proposal", _proposal_state(row, status, user), "plan-proposal")
     if status and status.offer and status.approval and "accepted" not in status.dates:
         text = APPROVAL[status.approval.state].format(status.approval.who)
+        value = offer_value(row, status, user)
+        if value and value.has_lapsed_approval:
+            text = "lapsed"
         yield StatusLine("Proposal approval", text, "plan-proposal-send")
     if approval.has_begun:
         yield StatusLine("Build plan", approval.text, "plan-history")

@@ -30,6 +30,7 @@ from planner.offers.clusters import clusters_of
 from planner.offers.prices import total
 from planner.services import approval
 from planner.services.jobs import live_workers
+from planner.services.offers.approved_totals import draft_approvals, explain_lapse
 from planner.services.offers.corrections import find_corrections
 from planner.services.offers.documents import last_release_job
 from planner.services.offers.drafts import Draft, draft
@@ -73,12 +74,15 @@ class Proposal:
 
     @property
     def seen(self) -> str:
-        """Return a token made of the revision numbers of the offer and its plans.
+        """Return a token made of the revision numbers of the offer and its plans, and the totals.
 
         Forms post it back, so that changes made after the page was shown can be detected.
         """
-        plans = " ".join(f"{key}{number}" for key, number in self.draft.versions.items())
-        return f"{self.stored.version} {plans}"
+        parts = [str(self.stored.version)]
+        parts += [f"{key}{number}" for key, number in self.draft.versions.items()]
+        for key, amounts in self.draft.totals.items():
+            parts += [f"{key}.{kind}={cents}" for kind, cents in amounts.items() if cents]
+        return " ".join(parts)
 
 
 @dataclass(frozen=True, slots=True)
@@ -234,15 +238,20 @@ def _approval(
     row = opened.row
     user = request.user
     revision: OfferRevision | Revision
+    lapse_reason = ""
     if proposal and not is_accepted:
         revision = proposal.revision
         versions = proposal.draft.versions
+        approvals, lapsed = draft_approvals(revision, proposal.draft)
+        if lapsed and not approvals:
+            lapse_reason = explain_lapse(lapsed[0], proposal.draft)
     else:
         revision = row.revisions.get(number=row.version)
         versions = None
+        approvals, lapsed = approval.approvals(revision), []
     with_prices = isinstance(revision, OfferRevision)
-    reviews = approval.latest_reviews(revision, versions)
-    approvals = approval.approvals(revision, versions)
+    latest_reviews = approval.latest_reviews(revision, versions)
+    reviews = [review for review in latest_reviews if review not in lapsed]
     readable = approval.all_reviews(row, guest=user if opened.is_guest else None)
     if opened.is_guest:  # Guests see who answered, but can read only the answers addressed to them.
         readable_ids = set(readable.values_list("pk", flat=True))
@@ -259,6 +268,7 @@ def _approval(
         "reviews": [*reviews, *pending],
         "earlier": readable.exclude(pk__in=[review.pk for review in reviews])[:MAX_EARLIER_REVIEWS],
         "approved": bool(approvals),
+        "lapse_reason": lapse_reason,
         "is_returned": bool(reviews) and not approvals,
         "lacks_approval": lacks_approval,
         "sender": sender,

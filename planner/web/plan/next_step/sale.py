@@ -36,6 +36,10 @@ def approval_step(
         return NextStep(f"Changes requested by {approval.who}", text, "Read the comments", url)
     if is_sold or (value and not value.is_final):
         return None
+    if value and value.has_lapsed_approval:
+        text = "The earlier approval does not cover the current totals."
+        title = "Approval lapsed: check the totals"
+        return NextStep(title, text, "Review and send", url, publishes="proposal")
     text = (
         f"The {document} was approved by {approval.who}. Any further change needs a new approval."
     )

@@ -1,0 +1,15 @@
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("planner", "0092_after_completion"),
+    ]
+
+    operations = [
+        migrations.AddField(
+            model_name="review",
+            name="totals",
+            field=models.JSONField(blank=True, null=True),
+        ),
+    ]
