@@ -6,6 +6,7 @@ import pytest
 from django.urls import reverse
 
 from planner.core.baseline import start_change
+from planner.core.pending_purchases import has_pending_purchases
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
@@ -55,7 +56,10 @@ def test_marked_purchase_is_offered(row, send, alice, earlier, query):
     for path in earlier:
         send(row, "POST", path)
 
-    assert send(row, "PATCH", query, MEMORY).status_code == 200
+    response = send(row, "PATCH", query, MEMORY)
+
+    assert "no longer Today" in response["Warning"]
+    assert ("Option A is now option B" in response["Warning"]) == ("options/" in earlier)
     send(row, "POST", "offer/")
     assert offered_memory(row, alice) == [{"A": 1}]
 
@@ -92,7 +96,10 @@ def test_added_option_can_be_recommended_as_b(row, send, alice, web):
     send(plans_of(row)["A"], "PATCH", body=MEMORY)
     send(row, "POST", "offer/")
 
-    assert send(row, "PATCH", "offer/", {"recommended": "B"}).status_code == 204
+    response = send(row, "PATCH", "offer/", {"recommended": "B"})
+
+    assert response.status_code == 204
+    assert "Option A is now option B" in response["Warning"]
     options = send(row, "GET", "options/").json()
     assert [(option["letter"], option["plan"], option["recommended"]) for option in options] == [
         ("A", str(row.code), False),
@@ -163,3 +170,51 @@ def test_estimated_assessment_gives_way_but_an_entered_one_stays(row, send, team
     for plan, phase in ((row, "Implementation"), (earlier, "Assessment")):
         send(plan, "PATCH", body=MEMORY)
         assert send(plan, "GET", "offer/").json()["phases"][0]["name"] == phase
+
+
+def test_becoming_today_is_reported_but_a_correction_is_not(team, alice, send):
+    row = create_plan(team=team, plan=owned_hardware(), by=alice)
+
+    assert "is now Today" in send(row, "PATCH", body=RUNNING)["Warning"]
+    assert "Warning" not in send(row, "PATCH", body={"notes": "Rack 4"})
+
+
+@pytest.mark.parametrize("path", ["recommendation/", "changes/?windows_server=2025&add_nodes=1"])
+def test_finished_option_can_be_recorded_in_today(row, send, path):
+    send(row, "PATCH", body={"windows_server": "2019"})
+    send(row, "POST", "options/")
+    option = plans_of(row)["A"]
+    send(option, "PUT", body=send(row, "GET", path).json()["plan"])
+    finished = send(option, "GET").json()
+    del finished["baseline"]
+    finished["nodes"][0]["serial"] = "CZ4711"
+
+    response = send(row, "PUT", body=finished)
+
+    assert response.json()["is_today"]
+    assert plans_of(row)["A"] == option
+    today = reloaded(row).document
+    assert [node.memory_gib for node in today.nodes] == [
+        node["memory_gib"] for node in finished["nodes"]
+    ]
+    assert not has_pending_purchases(today)
+
+
+@pytest.mark.parametrize(
+    ("patch", "is_today"),
+    [
+        (MEMORY, True),
+        ({"cluster": {"upgrade_from": "2022"}, "windows_server": "2025"}, True),
+        ({"nodes": {"HD-HV2": {"memory_gib": 768, "owned_memory_gib": 128}}}, False),
+        ({"nodes": {"HD-HV1": {"memory_gib": 768, "owned_memory_gib": 384}}}, False),
+    ],
+    ids=["same memory", "same upgrade", "more memory", "other node"],
+)
+def test_today_keeps_its_role_only_for_the_purchases_of_an_option(row, send, patch, is_today):
+    send(row, "POST", "options/")
+    send(plans_of(row)["A"], "PATCH", body=MEMORY | {"windows_server": "2025"})
+
+    response = send(row, "PATCH", body=patch)
+
+    assert (response.json()["is_today"], "Warning" in response) == (is_today, True)
+    assert has_pending_purchases(reloaded(row).document) != is_today

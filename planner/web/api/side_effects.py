@@ -1,0 +1,35 @@
+"""``Warning`` headers that tell a program about effects of a request that it may not expect."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from django.http import HttpResponse
+
+from planner.models import Plan as PlanRow
+
+
+def warn(response: HttpResponse, text: str) -> None:
+    """Add a warning to any earlier ones. ``text`` is not escaped, so it must have no user input."""
+    warning = f'299 - "{text}"'
+    earlier = response.get("Warning")
+    response["Warning"] = f"{earlier}, {warning}" if earlier else warning
+
+
+@contextmanager
+def reporting_role_changes(response: HttpResponse, row: PlanRow) -> Iterator[None]:
+    """Warn if the block changes which plan of a locked project is Today, or an option's letter."""
+    plans = PlanRow.objects.of_project(row).order_by("letter").only("code", "is_today", "letter")
+    before = {plan.pk: plan for plan in plans.all()}
+    yield
+    sentences = []
+    for plan in plans.all():
+        old = before[plan.pk]
+        if old.is_today and not plan.is_today:
+            role = f"option {plan.letter}" if plan.letter else "an ordinary plan"
+            sentences.append(f"Plan {plan.code} is no longer Today and has become {role}.")
+        elif plan.is_today and not old.is_today:
+            sentences.append(f"Plan {plan.code} is now Today.")
+        elif old.letter and old.letter != plan.letter:
+            sentences.append(f"Option {old.letter} is now option {plan.letter}.")
+    if sentences:
+        warn(response, " ".join(sentences))
