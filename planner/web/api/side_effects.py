@@ -2,10 +2,13 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import fields, is_dataclass
 
 from django.http import HttpResponse
 
+from planner.core.formatting import and_list, pluralize
 from planner.models import Plan as PlanRow
+from planner.schema import OwnWork
 
 
 def warn(response: HttpResponse, text: str) -> None:
@@ -33,3 +36,26 @@ def reporting_role_changes(response: HttpResponse, row: PlanRow) -> Iterator[Non
             sentences.append(f"Option {old.letter} is now option {plan.letter}.")
     if sentences:
         warn(response, " ".join(sentences))
+
+
+def warn_about_removed_work(
+    response: HttpResponse, stored: OwnWork, sent: OwnWork, revision: int
+) -> None:
+    """Warn if the work that a program ``sent`` lacks items or settings of the stored revision."""
+    removed = []
+    for field in fields(stored):
+        old, new = getattr(stored, field.name), getattr(sent, field.name)
+        if not old:
+            continue
+        if isinstance(old, tuple) and is_dataclass(old[0]):
+            names = {item.name.casefold() for item in new}
+            if count := sum(item.name.casefold() not in names for item in old):
+                removed.append(f"{pluralize(count, 'item')} of work.{field.name}")
+        elif not new:
+            removed.append(f"work.{field.name}")
+    if removed:
+        warn(
+            response,
+            f"This request removed {and_list(removed)}. To undo this, copy the work field from "
+            f"revision {revision}.",
+        )

@@ -104,3 +104,23 @@ def test_proposal_contains_the_option_that_it_was_created_from(ask, web, alice, 
 
     offer = ask(alice, "GET", f"plans/{last.code}/offer/").json()
     assert [option["key"] for option in offer["options"]] == ["A", "B", "D"]
+
+
+def test_put_reports_the_own_work_that_it_removes(ask, alice, project, document):
+    path = f"plans/{project[1].code}/"
+    backup, call = {"name": "Back up"}, {"name": 'Call "Zoë"'}
+
+    def put(version, work):
+        return ask(alice, "PUT", path, document | {"work": work}, **{"If-Match": f'"{version}"'})
+
+    added = put(1, {"additions": [backup, call], "copy_gb_per_hour": 60})
+    edited = put(2, {"additions": [backup | {"minutes": 5}, call], "copy_gb_per_hour": 80})
+    reduced = put(3, {"additions": [backup]})
+    cleared = put(4, {})
+
+    assert "Warning" not in added
+    assert "Warning" not in edited
+    assert "1 item of work.additions and work.copy_gb_per_hour" in reduced["Warning"]
+    assert "revision 3" in reduced["Warning"]
+    assert "revision 4" in cleared["Warning"]
+    assert snapshot(project[1]).work.additions == ()
