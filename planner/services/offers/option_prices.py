@@ -1,6 +1,7 @@
 """Total prices of a project's options, from the accepted release or else the current draft."""
 
 from collections.abc import Mapping
+from typing import NamedTuple
 
 from planner.models import Plan as PlanRow, User
 from planner.offers.prices import total
@@ -11,8 +12,15 @@ from planner.services.offers.released import released_offer
 from planner.services.offers.storing import current_offer, read_offer
 
 
-def option_prices(row: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, int | None]]:
-    """Return a project's offer and a mapping from option letter to total price in cents.
+class OptionPrice(NamedTuple):
+    """An option's total, and the offer with the quantities and days that add up to it."""
+
+    cents: int | None
+    offer: Offer
+
+
+def option_prices(row: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, OptionPrice]]:
+    """Return a project's offer and a mapping from option letter to price.
 
     Totals exclude VAT, and a total is None while any of its items is not priced. Once the client
     has accepted an option, the released offer is used instead of the draft. Return ``(None, {})``
@@ -24,18 +32,22 @@ def option_prices(row: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, 
         return None, {}
     accepted = released_offer(first) if first.project.accepted_id else None
     if accepted:  # the accepted price stands, even if the draft changes
-        return accepted, {key: total(accepted, key) for key in accepted.keys}
+        return accepted, _prices_in(accepted)
     offer = read_offer(stored)
     if offers_assessment(offer, first) and first.other_plans.exists():
         return None, {}
     current = draft(first, offer, user)
     return offer, {
-        **current.prepared.proposal.totals,
+        **_prices_in(current.prepared.proposal.offer),
         **_totals_published_without_services(first, current),
     }
 
 
-def _totals_published_without_services(first: PlanRow, current: Draft) -> dict[str, int | None]:
+def _prices_in(offer: Offer) -> dict[str, OptionPrice]:
+    return {key: OptionPrice(total(offer, key), offer) for key in offer.keys}
+
+
+def _totals_published_without_services(first: PlanRow, current: Draft) -> dict[str, OptionPrice]:
     """Return the published totals of the options in which only services lack a price.
 
     Such an option has no total in the draft, but earlier Clusterwright versions could publish it
@@ -51,4 +63,8 @@ def _totals_published_without_services(first: PlanRow, current: Draft) -> dict[s
     if published_offer is None:
         return {}
     totals = {key: total(published_offer, key) for key in keys}
-    return {key: cents for key, cents in totals.items() if cents == total(current.offer, key)}
+    return {
+        key: OptionPrice(cents, published_offer)
+        for key, cents in totals.items()
+        if cents == total(current.offer, key)
+    }

@@ -35,3 +35,27 @@ def test_lone_today_is_listed_with_the_price_of_its_assessment(ask, team, alice)
 
     (summary,) = ask(alice, "GET", f"plans/{today.code}/options/").json()
     assert (summary["plan"], summary["price_cents"]) == (str(today.code), 3000)
+
+
+def test_options_list_the_lines_and_days_behind_the_current_total(ask, team, alice, mallory):
+    _, option = a_running_project(team, alice, with_node("HD-HV2", memory_gib=384))
+    option.guests.create(user=mallory, role="editor")
+    path = f"plans/{option.code}/"
+    offer = ask(alice, "POST", f"{path}offer/").json()
+    offer |= {"day_rate_cents": 1000, "discount_percent": 10}
+    offer["prices"][0]["unit_price_cents"] = 700
+    support = {"group": "yearly", "name": "Support", "unit_price_cents": 9, "quantity": {"A": 1}}
+    offer["prices"].append(support)
+    ask(alice, "PUT", f"{path}offer/", offer, **{"If-Match": '"1"'})
+    stored = ask(alice, "GET", f"{path}offer/").json()
+    work = {"additions": [{"name": "Test the ERP", "minutes": 720}]}
+
+    ask(alice, "PATCH", path, {"work": work}, **{"If-Match": '"1"'})
+
+    (summary,) = ask(alice, "GET", f"{path}options/").json()
+    assert summary["days"] == 1.5 + 2
+    assert sum(line["total_cents"] for line in summary["lines"]) == 3500 + 700
+    assert (summary["discount_cents"], summary["price_cents"]) == (420, 3780)
+    assert ask(alice, "GET", f"{path}offer/").json() == stored
+    (for_guest,) = ask(mallory, "GET", f"{path}options/").json()
+    assert for_guest["lines"] is for_guest["days"] is for_guest["discount_cents"] is None

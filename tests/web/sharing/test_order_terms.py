@@ -94,6 +94,6 @@ def test_proposal_sent_without_work_or_scope_notes_keeps_its_total_and_scope(
 
     text = Html(client.get(address).text).text
 
-    assert option_prices(rows["A"], alice)[1]["A"] == total(sent, "A")
+    assert option_prices(rows["A"], alice)[1]["A"].cents == total(sent, "A")
     assert f"EUR {amount(total(sent, 'A'))}" in text
     assert [e for e in ("not priced", "Cables and optical", "Invoices are") if e in text] == []
