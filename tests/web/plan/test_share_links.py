@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from planner import plan_json, rules
 from planner.models import Event, Export, Membership, ShareLink
+from planner.schema import Observation
 from planner.services import jobs, sharing
 from planner.services.documents import exports
 from planner.services.link_passwords import LOCKOUT, MAX_WRONG_PASSWORDS
@@ -20,6 +21,7 @@ from planner.web.request_log import NoSecrets
 from planner.web.sharing.plan_overview import plan_overview
 from planner.web_server import ServerLog
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
+from tests.support.running import running_cluster
 
 pytestmark = pytest.mark.django_db
 
@@ -547,3 +549,15 @@ def test_client_sees_rounded_figures_and_no_empty_columns():
     (nodes,) = shown.chapters[0].registers
     assert [each.label for each in nodes.headings] == ["Node", "Memory"]
     assert not any("." in each.value for each in shown.figures)
+
+
+def test_link_without_findings_hides_typed_fault(client, team, alice):
+    fault = Observation(kind="other", subject="cluster", on="2026-03-02", detail="Tom unplugged it")
+    row = create_plan(team=team, plan=replace(running_cluster(), observed=(fault,)), by=alice)
+
+    for shows in (ShareLink.Shows.DESIGN, ShareLink.Shows.ALL):
+        _, token = sharing.create_link(row=row, by=alice, label="Client", days=1, shows=shows)
+        text = client.get(f"/s/{token}/").text
+
+        assert "2 March 2026" in text
+        assert (fault.detail in text) == (shows == ShareLink.Shows.ALL)
