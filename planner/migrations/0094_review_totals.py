@@ -3,7 +3,7 @@ from django.db import migrations, models
 
 class Migration(migrations.Migration):
     dependencies = [
-        ("planner", "0092_after_completion"),
+        ("planner", "0093_vm_import_roles"),
     ]
 
     operations = [
