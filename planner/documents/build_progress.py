@@ -23,7 +23,7 @@ from planner.former_wording.released_titles import SPLIT_FROM, SUCCESSORS, key_o
 
 DONE, SKIPPED = "done", "skipped"
 ONCE = ""  # used in place of a node name for a task that is done once
-FORMER_ACTIONS = {"move-stopped-vms": "export-source-vms", "recable": "move-array-cables"}
+FORMER_ACTIONS = {"move-stopped-vms": "import-source-vms", "recable": "move-array-cables"}
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,8 +6,10 @@ from pathlib import Path
 import pytest
 
 from planner import plan_json
+from planner.core.paths import with_value
 from planner.documents.build_progress import acceptance_progress, earlier_attempts, step_progress
 from planner.documents.content.document_info import Attempt
+from tests.change_plan.test_new_cluster import with_new_array
 
 FILE = Path(__file__).parent.parent / "data" / "replacement-progress.json"
 TIME = "2026-12-01T10:00:00"
@@ -36,3 +38,17 @@ def test_every_result_counts_unless_its_step_is_gone():
         "export-source-vms",
         "import-source-vms",
     }
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("key", "done"),
+    [("export-source-vms", []), ("import-source-vms", ["move-stopped-vms:move_vms.pilot"])],
+)
+def test_stopped_vms_have_moved_once_they_are_imported(key, done):
+    plan = with_value(with_new_array(), "nodes/*/processor/vendor", "amd")
+    attempt = Attempt("14.5", "A former title", "", "", TIME, TIME, "done", "", "ann", key)
+
+    groups = step_progress(plan, [attempt])
+
+    assert [task.key for group in groups for task in group.tasks if task.is_done] == done
