@@ -52,6 +52,11 @@ class Task:
         return self.nodes or (ONCE,)
 
     @property
+    def is_done_once(self) -> bool:
+        """Return whether a result counts regardless of the node for which it was recorded."""
+        return not self.nodes or (self.step is not None and self.step.is_done_once)
+
+    @property
     def anchor(self) -> str:
         """Return the task's HTML element ID."""
         return element_id(self.number)
@@ -307,14 +312,19 @@ class TaskIndex:
 
     def task_and_node(self, attempt: Attempt) -> tuple[Task, str] | None:
         """Return the task and the node that an attempt counts toward, or None if there are none."""
+        if attempt.is_task_gone:
+            return None
         candidates = self._candidates(attempt.step, attempt.title, attempt.script, attempt.key)
         task = next((task for task in candidates if not self._is_too_early(attempt, task)), None)
         if task is None:
             return None
         if not task.nodes:
             return task, attempt.node
-        if task.former_key and attempt.key == task.former_key:  # That step named no node.
+        is_former_step = task.former_key and attempt.key == task.former_key  # It named no node.
+        if is_former_step or task.is_done_once:
             return task, task.nodes[0]
+        if attempt.is_node_gone:
+            return None
         node = attempt.node.casefold()
         return next(((task, name) for name in task.nodes if name.casefold() == node), None)
 

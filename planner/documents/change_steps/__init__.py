@@ -5,12 +5,10 @@ Commands run on ``Step.nodes``. A step without nodes is done at the place ``Step
 """
 
 from collections.abc import Iterable
-from itertools import takewhile
 
-from planner.change_plan import change_plan
 from planner.change_plan.model import Task
-from planner.change_plan.own_order import rearranged
-from planner.change_plan.work import Manual, Own
+from planner.change_plan.outline import recorded_names
+from planner.change_plan.work import Own
 from planner.core.plan import Plan
 from planner.documents import build_steps
 from planner.documents.build_steps.beside_cluster import built_plan
@@ -42,34 +40,19 @@ def task_steps(plan: Plan, task: Task) -> tuple[Step, ...]:
         steps = [own_task_step(task, task.work.instructions)]
     else:
         steps = [*keep_domain_controller(task), *procedure(plan, task)]
-    numbered = _finish(steps, _task_key(plan, task), str(task.number), task.key)
+    numbered = _finish(steps, recorded_names(plan)[task.key], str(task.number), task.key)
     return with_own_steps(numbered, plan.work, task.after.nodes)
 
 
 def way_back_steps(plan: Plan, task: Task) -> tuple[Step, ...]:
     """Return the steps that undo a task, or none if ``task.way_back`` says all there is to say."""
-    return _finish(rollback(plan, task), f"undo {_task_key(plan, task)}", f"U{task.number}")
+    return _finish(
+        rollback(plan, task), f"undo {recorded_names(plan)[task.key]}", f"U{task.number}"
+    )
 
 
 def location(step: Step) -> str:
     return f"on {all_names(step.nodes)}" if step.nodes else step.where
-
-
-def _task_key(plan: Plan, task: Task) -> str:
-    """Return the task's name in recorded progress, which the consultant's order must not change."""
-    if task.is_own or task.kind == "move_vms":
-        return task.key
-    change = change_plan(plan)
-    tasks = rearranged({each.key: each for each in change.tasks}, change.suggested_order)
-    earlier = takewhile(lambda other: other.key != task.key, tasks)
-    name = _recorded_name(task)
-    repeats = sum(_recorded_name(other) == name for other in earlier)
-    return f"{name} {repeats + 1}" if repeats else name
-
-
-def _recorded_name(task: Task) -> str:
-    # Stored progress calls all work by hand "manual", whether or not it has a procedure.
-    return f"{Manual.kind if isinstance(task.work, Manual) else task.kind} {task.subject}"
 
 
 def _finish(
@@ -89,6 +72,7 @@ def _finish(
                 result=step.result,
                 where=step.where,
                 nodes=tuple(map(str, step.nodes)),
+                is_done_once=step.is_done_once,
                 optional=step.optional,
             )
         )

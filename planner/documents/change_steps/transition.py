@@ -66,8 +66,10 @@ def on(
 
 
 def placed(step: Step, nodes: Node | Iterable[Node]) -> Step:
-    hosts = (nodes,) if isinstance(nodes, Node) else nodes
-    return replace(step, where=EVERY_NODE, nodes=tuple(str(node.name) for node in hosts))
+    if isinstance(nodes, Node):
+        return replace(step, where=EVERY_NODE, nodes=(str(nodes.name),), is_done_once=True)
+    names = tuple(str(node.name) for node in nodes)
+    return replace(step, where=EVERY_NODE, nodes=names, is_done_once=False)
 
 
 def when_drained(plan: Plan, *lines: str, lead: str = "") -> Commands:

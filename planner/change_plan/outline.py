@@ -1,0 +1,125 @@
+"""Reduces a plan to what identifies its devices and tasks, for comparing two of its revisions."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+
+from planner.change_plan import work as kinds
+from planner.change_plan.differences import differences
+from planner.change_plan.own_order import rearranged
+from planner.change_plan.planning import change_plan
+from planner.core.baseline import devices, renamed_baseline
+from planner.core.caching import once_per_plan
+from planner.core.device_ids import DevicePath, device_ids
+from planner.core.plan import Plan
+from planner.schema import OwnWork
+
+
+class DeviceOutline(NamedTuple):
+    """A device's ID in task keys, and its names before and after the change renames it."""
+
+    id: str
+    name_today: str
+    name: str
+
+
+class TaskOutline(NamedTuple):
+    """A calculated task.
+
+    ``scope`` names what it changes, which tells it from other tasks of its kind on its device.
+    ``new_nodes`` are the names of the new servers that have joined the cluster by its end.
+    """
+
+    key: str
+    recorded_name: str
+    scope: frozenset[str]
+    new_nodes: frozenset[str]
+
+
+@dataclass(frozen=True)
+class Outline:
+    """Own tasks and waves are not among the ``tasks``, because their keys never change."""
+
+    devices: Mapping[DevicePath, DeviceOutline]
+    tasks: tuple[TaskOutline, ...]
+    volumes: frozenset[str]
+
+
+def outline(plan: Plan) -> Outline:
+    work = without_annotations(plan.work)
+    if work != plan.work:
+        plan = replace(plan, work=work)
+    return Outline(
+        devices=dict(_devices(plan)),
+        tasks=tuple(_tasks(plan)) if plan.is_change else (),
+        volumes=frozenset(volume.name for volume in plan.storage.volumes),
+    )
+
+
+def without_annotations(work: OwnWork) -> OwnWork:
+    """Return only those of the consultant's decisions that can affect an outline."""
+    return replace(work, order=(), edits=(), additions=(), step_notes=(), steps=())
+
+
+@once_per_plan
+def recorded_names(plan: Plan) -> dict[str, str]:
+    """Map each task's key to the name that ends the keys of its steps, such as ``add_node HV03``.
+
+    Progress is stored under these names, so the consultant's order must not change them.
+    """
+    change = change_plan(plan)
+    names = {}
+    counts: Counter[str] = Counter()
+    for task in rearranged({task.key: task for task in change.tasks}, change.suggested_order):
+        if task.is_own or task.kind == "move_vms":
+            names[task.key] = task.key
+            continue
+        # Stored progress calls all work by hand "manual", whether or not it has a procedure.
+        kind = kinds.Manual.kind if isinstance(task.work, kinds.Manual) else task.kind
+        name = f"{kind} {task.subject}"
+        counts[name] += 1
+        names[task.key] = name if counts[name] == 1 else f"{name} {counts[name]}"
+    return names
+
+
+def _devices(plan: Plan) -> Iterator[tuple[DevicePath, DeviceOutline]]:
+    ids = device_ids(plan)
+    for device in devices(plan):
+        path = DevicePath.of(device, is_new=True)
+        if path in ids:
+            yield path, DeviceOutline(ids[path], device.name, device.name)
+    if plan.baseline:
+        pairs = zip(devices(plan.baseline), devices(renamed_baseline(plan)), strict=True)
+        for device, renamed in pairs:
+            path = DevicePath.of(device, is_new=False)
+            yield path, DeviceOutline(ids[path], device.name, renamed.name)
+
+
+def _tasks(plan: Plan) -> Iterator[TaskOutline]:
+    new_nodes: frozenset[str] = frozenset()
+    for task in change_plan(plan).tasks:
+        if task.kind == "add_node":
+            new_nodes |= {task.subject}
+        if task.kind != "move_vms":
+            scope = frozenset(_scope(task.work))
+            yield TaskOutline(task.key, recorded_names(plan)[task.key], scope, new_nodes)
+
+
+def _scope(work: kinds.Work) -> list[str]:
+    match work:
+        case kinds.VisitNode():
+            return [change.field for change in (*differences(work.old, work.new), *work.settings)]
+        case kinds.ChangeSettings() | kinds.Manual():
+            return [change.field for change in work.differences]
+        case kinds.CableArray():
+            return [port.name for port in work.ports]
+        case kinds.SetWitness():
+            return [work.new.type or ""]
+        case kinds.AddVolumes():
+            return [volume.name for volume in work.volumes]
+        case kinds.ExtendVolumes():
+            return [change.new.name for change in work.volumes]
+        case kinds.MoveStorage():
+            return [volume.name for volume in work.targets]
+    return []
