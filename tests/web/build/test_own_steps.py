@@ -11,6 +11,7 @@ from planner.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.services.plans.saving import create_plan
 from planner.web.teams.library_forms import TemplateForm
 from tests.support.builders import example
+from tests.support.progress import open_progress
 from tests.support.stored import now
 
 pytestmark = pytest.mark.django_db
@@ -52,7 +53,7 @@ def test_note_is_saved_and_shown_as_text(web, store):
 def test_own_step_keeps_its_progress_when_it_is_reworded_and_moved(web, store):
     row = store(steps=(AGENT,))
     number = next(task.number for task in all_tasks(now(row)) if task.title == AGENT.title)
-    post(web, row, "tick", done=f"{number} *")
+    open_progress(web, row).tick(number)
 
     post(web, row, "step", name="agent", title="Add monitoring", step=all_tasks(PLAN)[0].key)
 

@@ -17,6 +17,7 @@ from planner.services.releases import release_plan
 from tests.importers.test_build_record import as_csv
 from tests.support.builders import example
 from tests.support.previews import confirm
+from tests.support.progress import open_progress
 from tests.support.projects import a_running_project, with_node
 
 pytestmark = pytest.mark.django_db
@@ -181,25 +182,24 @@ def test_manual_steps_can_be_marked_complete_and_unmarked(sign_in, alice, row):
     web, step = sign_in(alice), a_step(script=False)
     address = reverse("plan-documents-tick", args=[row.code])
 
-    page = web.post(address, {"done": [f"{step.number} {OTHER}", "99.9 *", "x"]}, follow=True)
+    web.post(address, {"version": 1, "done": ["99.9:unknown *", "x"]})
+    page = open_progress(web, row).tick(step.number, node=OTHER).response
 
     tick = row.step_records.get()
     assert (tick.node, tick.account, tick.result) == (OTHER, "Alice", "done")
     assert f": {OTHER} Pending on {NODE}" in row_of(page, step)
 
-    page = web.post(address, {"done": f"{step.number} *"}, follow=True)
+    page = open_progress(web, row).tick(step.number).response
 
     assert f"1 of {len(STEPS)} build steps completed" in page.text
 
-    web.post(address, {"remove": step.number})
+    open_progress(web, row).untick(step.number)
 
     assert not row.step_records.exists()
 
 
 def test_acceptance_test_can_be_marked_complete(sign_in, alice, row):
-    address = reverse("plan-documents-tick", args=[row.code])
-
-    page = sign_in(alice).post(address, {"done": "A1 *"}, follow=True)
+    page = open_progress(sign_in(alice), row).tick("A1").response
 
     assert re.search(r"1 of \d+ acceptance tests completed", page.text)
 
@@ -259,8 +259,7 @@ def test_step_of_a_change_is_marked_as_done_and_printed_that_way(sign_in, alice,
     _, option = a_running_project(team, alice, with_node("HD-HV2", memory_gib=384))
     web = sign_in(alice)
 
-    address = reverse("plan-documents-tick", args=[option.code])
-    page = web.post(address, {"done": "2.1 *"}, follow=True)
+    page = open_progress(web, option).tick("2.1").response
     printed = web.get(reverse("plan-documents-print", args=[option.code]))
     documents = web.get(reverse("plan-documents", args=[option.code]))
 

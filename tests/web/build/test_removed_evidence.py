@@ -9,6 +9,7 @@ from planner.services.api_tokens import create_token
 from planner.services.plans.saving import create_plan
 from tests.services.test_validation_files import REPORT
 from tests.support.cluster_reports import report_bytes
+from tests.support.progress import open_progress
 from tests.web.build.test_progress import NODE, PLAN, a_line, a_record, a_step, upload
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_here")]
@@ -36,10 +37,9 @@ def test_removing_same_build_log_twice_creates_one_activity_event(web, alice, ro
 
 
 def test_removed_completion_mark_is_logged(web, alice, row):
-    address, step = reverse("plan-documents-tick", args=[row.code]), a_step()
-    web.post(address, {"done": f"{step.number} *"})
+    step = a_step()
 
-    web.post(address, {"remove": step.number})
+    open_progress(web, row).tick(step.number).untick(step.number)
 
     event = removals(row).get()
     assert event.by == alice

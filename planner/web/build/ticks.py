@@ -1,0 +1,160 @@
+"""Marks steps as done or not done, as a progress page that may be outdated has asked."""
+
+from typing import NamedTuple
+from urllib.parse import quote, unquote
+
+from django.contrib import messages
+
+from planner.change_plan.work_map import is_regrouped
+from planner.core.formatting import join_names, pluralize
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.documents.build_progress import (
+    DONE,
+    Task,
+    TaskGroup,
+    acceptance_progress,
+    step_progress,
+)
+from planner.documents.content.document_info import Attempt
+from planner.models import Plan as PlanRow
+from planner.services import build_records
+from planner.services.move_overview import migration_waves
+from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.work_history import work_map_since
+from planner.web.http import PageRequest
+from planner.web.plan_access import OpenedPlan
+
+ALL = "*"  # in place of a node name: every node where the step is open
+IS_GONE = "That work is no longer in the plan."
+IS_REGROUPED = "That wave now has other VMs. Check its VMs, and then try again."
+
+
+class StepChangedError(Exception):
+    """The page showed a step that the plan no longer has in that form."""
+
+    def __init__(self, step: str, group_title: str = "", reason: str = IS_GONE) -> None:
+        self.step, self.group_title, self.reason = step, group_title, reason
+        super().__init__(reason)
+
+
+class PostedStep(NamedTuple):
+    """The value of a checkbox or button. A number alone can change with the plan or an upgrade."""
+
+    number: str
+    key: str
+    place: str = ALL
+
+    def __str__(self) -> str:
+        return f"{self.number}:{quote(self.key)} {self.place}"
+
+    @classmethod
+    def parse(cls, value: str) -> "PostedStep":
+        step, _, place = value.partition(" ")
+        number, _, key = step.partition(":")
+        return cls(number, unquote(key), place)
+
+
+class SeenSteps:
+    """Finds the steps that a page showed for the revision ``version`` in the current plan."""
+
+    def __init__(self, opened: OpenedPlan, version: int) -> None:
+        self.row, self._plan = opened.row, opened.plan
+        self._seen_plan = plan_as_of(self.row, version, self._plan)
+        self._work_map = work_map_since(self.row, version)
+        groups = _groups(self.row, self._plan, build_records.attempts(self.row))
+        self.current_tasks = [task for group in groups for task in group.tasks]
+        if version != self.row.version:
+            groups = _groups(self.row, self._seen_plan, [])
+        self._seen_tasks = [task for group in groups for task in group.tasks]
+        self._group_titles = {task.number: group.title for group in groups for task in group.tasks}
+
+    def find(self, posted: PostedStep) -> tuple[Task, list[str]]:
+        """Return the current step and the selected places, or raise ``StepChangedError``."""
+        seen = _with_key(self._seen_tasks, posted.key, posted.number)
+        if seen is None:
+            raise StepChangedError(posted.number)
+        group_title = self._group_titles[seen.number]
+        if is_regrouped(seen.key, self._seen_plan, self._plan):
+            raise StepChangedError(seen.number, group_title, IS_REGROUPED)
+        task = _with_key(self.current_tasks, self._work_map.step_key(seen.key), seen.number)
+        if task is None:
+            raise StepChangedError(seen.number, group_title)
+        if task.is_done_once:
+            return task, list(task.places)
+        seen_nodes = seen.nodes if posted.place == ALL else (posted.place,)
+        nodes = {self._work_map.node(node, seen.key) for node in seen_nodes}
+        places = [node for node in task.nodes if node in nodes]
+        if not places:
+            step = seen.number if posted.place == ALL else f"{seen.number} on {posted.place}"
+            raise StepChangedError(step, group_title)
+        return task, places
+
+
+def _groups(row: PlanRow, plan: Plan, attempts: list[Attempt]) -> tuple[TaskGroup, ...]:
+    stages = step_progress(plan, attempts, moves=migration_waves(row, plan))
+    return (*stages, *acceptance_progress(plan, attempts))
+
+
+def _with_key(tasks: list[Task], key: str | None, number: str) -> Task | None:
+    matches = [task for task in tasks if key is not None and task.key.casefold() == key.casefold()]
+    return min(matches, key=lambda task: task.number != number, default=None)
+
+
+def open_places(task: Task) -> list[str]:
+    """Return the names of the nodes on which a build step or test is not yet complete.
+
+    For a task that runs once rather than on each node, the marker ``ONCE`` takes the place of a
+    node name.
+    """
+    return [
+        place for place in task.places if place not in task.last or task.last[place].result != DONE
+    ]
+
+
+def mark_done(request: PageRequest, steps: SeenSteps, values: list[str]) -> str | None:
+    """Record the selected checkboxes, and return the element ID at which to open the page."""
+    completions = {}
+    errors = []
+    for value in values:
+        try:
+            task, places = steps.find(PostedStep.parse(value))
+        except StepChangedError as error:
+            errors.append(error)
+            continue
+        for place in open_places(task):
+            if place in places:
+                completions[task.number, place] = (task, place)
+    _report(request, errors, "done")
+    if not completions:
+        return None
+    build_records.mark_tasks_complete(row=steps.row, done=completions.values(), by=request.user)
+    numbers = {number for number, _ in completions}
+    messages.success(request, f"{pluralize(len(numbers), 'step')} marked as done.")
+    last_task, _ = list(completions.values())[-1]
+    return None if errors else last_task.anchor  # Warnings are at the top of the page.
+
+
+def mark_not_done(request: PageRequest, steps: SeenSteps, value: str) -> None:
+    try:
+        task, _ = steps.find(PostedStep.parse(value))
+    except StepChangedError as error:
+        _report(request, [error], "not done")
+        return
+    if keys := build_records.ticks_of(steps.row, steps.current_tasks).get(task.number):
+        build_records.remove_ticks(row=steps.row, task=task, keys=keys, by=request.user)
+        messages.success(request, "Step marked as not done.")
+
+
+def _report(request: PageRequest, errors: list[StepChangedError], state: str) -> None:
+    """Name the steps that were left as they are, with the numbers that the page showed."""
+    steps_by_cause = by_key(((error.group_title, error.reason), error.step) for error in errors)
+    for (group_title, reason), steps in steps_by_cause.items():
+        names = list(dict.fromkeys(steps))
+        noun, verb = ("step", "was") if len(names) == 1 else ("steps", "were")
+        group = f" of “{group_title}”" if group_title else ""
+        messages.warning(
+            request,
+            f"The plan changed after you opened the page, so {noun} {join_names(names)}{group} "
+            f"{verb} not marked as {state}. {reason}",
+        )
