@@ -130,7 +130,7 @@ function New-Volume([string] $StoragePoolFriendlyName, [string] $FriendlyName, [
 function Get-InitiatorPort([string] $ConnectionType) {
     [pscustomobject] @{ InstanceName = 'ROOT\ISCSIPRT\0000_0'; ConnectionType = 'iSCSI'; NodeAddress = $Here.Iqn; PortAddress = 'ISCSI ANY PORT' }
     if ($ConnectionType -eq 'iSCSI') { return }
-    for ($at = 0; $at -lt $Here.Wwpns.Count; $at++) { [pscustomobject] @{ InstanceName = "PCI\HBA\${at}_0"; ConnectionType = 'Fibre Channel'; NodeAddress = $Here.Wwnns[$at]; PortAddress = $Here.Wwpns[$at] } }
+    for ($at = 0; $at -lt $Here.Wwpns.Count; $at++) { [pscustomobject] @{ InstanceName = "PCI\HBA\${at}_0"; ConnectionType = 'Fibre Channel'; OperationalStatus = 'Operational'; NodeAddress = $Here.Wwnns[$at]; PortAddress = $Here.Wwpns[$at] } }
 }
 function Set-InitiatorPort([string] $NodeAddress, [string] $NewNodeAddress) { $Here.Iqn = $NewNodeAddress }
 function Set-IscsiChapSecret([string] $ChapSecret) { }
