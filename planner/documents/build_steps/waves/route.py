@@ -67,7 +67,7 @@ class Route:
 
 
 def _on_first_node(step: Step, cluster: Plan) -> Step:
-    return replace(step, where=EVERY_NODE, nodes=(str(cluster.nodes[0].name),))
+    return replace(step, where=EVERY_NODE, nodes=(str(cluster.nodes[0].name),), is_done_once=True)
 
 
 def for_each_record(*lines: str) -> Iterator[str]:
