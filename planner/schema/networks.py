@@ -136,6 +136,15 @@ class Switch:
         added=True,
         work="never",
     )
+    ordered_speed_gbps: Number | None = optional(
+        "Port speed to order",
+        "For a new switch, enter a speed only if its ports must be slower than the adapters, for "
+        "example to match the client's switch.",
+        unit="Gbit/s",
+        client_data=True,
+        added=True,
+        work="never",
+    )
 
 
 @plan_model
