@@ -12,7 +12,7 @@ from planner.core.amounts import (
     AmountReader,
     unambiguous_text,
 )
-from planner.core.formatting import and_list, number
+from planner.core.formatting import GIB_PER_TIB, and_list, number
 from planner.core.limits import MAX_VMS
 
 GIB_PER_TB = 1e12 / 2**30
@@ -369,11 +369,15 @@ CAPACITY = Quantity(
     "use?able|net|capacity",
     "the usable capacity",
 )
-VOLUME_SIZE = in_terabytes(
-    Quantity(CAPACITY.amounts, (0.01 * GIB_PER_TB, 500 * GIB_PER_TB), 4, "size|total", "the size")
-)
 FREE_SPACE = in_terabytes(
     Quantity(CAPACITY.amounts, (0, CAPACITY.limits[1]), 1.5, "free|available", "the free space")
+)
+# A volume's figures are copied from Windows, which writes GB and TB for GiB and TiB.
+VOLUME_SIZE = Quantity(
+    AmountReader("GiB", header_unit="TiB"), (9, 500 * GIB_PER_TIB), 4, "size|total", "the size"
+)
+VOLUME_FREE_SPACE = replace(
+    FREE_SPACE, amounts=VOLUME_SIZE.amounts, limits=(0, VOLUME_SIZE.limits[1])
 )
 FREE_PERCENT = Quantity(AmountReader("%"), (0, 100), 8, "free|available", "the free space")
 DRIVES = Quantity(

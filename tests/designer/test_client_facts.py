@@ -34,11 +34,12 @@ def rule_ids(plan):
 @pytest.mark.parametrize(
     ("text", "size_gib", "used_gib"),
     [
-        ("4 TB, 8% free", 3725, 3427),
+        ("4 TB, 8% free", 4096, 3768),
+        ("2048 GB, 512 GB free", 2048, 1536),
         ("4 TiB; 512 GiB free", 4096, 3584),
         ("free 0.5%, 4,000 GiB", 4000, 3980),
-        ("3,5 TB, 0 free", 3260, 3260),
-        (4, 3725, None),
+        ("3,5 TB, 0 free", 3584, 3584),
+        (4, 4096, None),
     ],
 )
 def test_only_volume_holds_all_disks(text, size_gib, used_gib):
@@ -76,7 +77,7 @@ def test_volumes_can_swap_names():
 
     plan = answered(plan, volumes=(replace(large, name="Tiny"), replace(tiny, name="Large")))
 
-    assert volumes(plan) == [("Tiny", 8382, 4191), ("Large", 47, None)]
+    assert volumes(plan) == [("Tiny", 9216, 4608), ("Large", 51, None)]
     assert {volumes_of(vm) for vm in plan.vms} == {("Tiny",)}
 
 

@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from planner.core.quantities import FREE_PERCENT, FREE_SPACE, VOLUME_SIZE, Quantity
+from planner.core.quantities import FREE_PERCENT, VOLUME_FREE_SPACE, VOLUME_SIZE, Quantity
 from planner.designer.questions.answer_texts import SEPARATOR
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.question import AnswersError
@@ -42,7 +42,7 @@ def _read_volume(reader: ValueReader, name: str, text: str) -> VolumeRow:
 
 
 def free_space_quantity(text: str) -> Quantity:
-    return FREE_PERCENT if "%" in text else FREE_SPACE
+    return FREE_PERCENT if "%" in text else VOLUME_FREE_SPACE
 
 
 def free_space_gib(amount: float, quantity: Quantity, size_gib: float) -> float:

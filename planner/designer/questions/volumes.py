@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from planner.core.accepted_findings import move_accepted, remove_accepted
 from planner.core.assumptions import follow_assumed, is_assumed, without_stale_assumptions
-from planner.core.formatting import storage_size
+from planner.core.formatting import windows_size
 from planner.core.limits import MAX_VOLUMES
 from planner.core.name_series import next_name
 from planner.core.paths import Names, path, with_value
@@ -157,7 +157,7 @@ def _used_gib(row: VolumeRow, name: str, index: int) -> int | None:
     used_gib = round(row.size_gib) - round(row.free_gib)
     if used_gib < 0:
         message = (
-            f"The free space on {name} exceeds its size of {storage_size(row.size_gib)}. Enter a "
+            f"The free space on {name} exceeds its size of {windows_size(row.size_gib)}. Enter a "
             "smaller amount, or a percentage such as 8%."
         )
         raise AnswersError("volumes", message, (index, "free"))

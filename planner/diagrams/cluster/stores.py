@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from planner.analysis.failures import Component
 from planner.analysis.failures.components import with_kind
-from planner.core.formatting import pluralize, storage_size
+from planner.core.formatting import pluralize, storage_size, windows_size
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_volumes
 from planner.core.hosted_arrays import is_hosted
@@ -218,7 +218,7 @@ class StorageReader:
 
     def _box(self, part_id: str, title: str, volumes: Sequence[Volume]) -> Part:
         state = self._volume_state(volumes[0])
-        size = "" if self.options.anonymous else _size(volumes)
+        size = "" if self.options.anonymous else _size(self.plan, volumes)
         if any(volume.name in guessed_volumes(self.plan) for volume in volumes):
             size = "Assumed"
         return Part(part_id, title, "Offline" if state else size, state)
@@ -259,7 +259,8 @@ def _is_for_validation(volume: Volume) -> bool:
     return volume.purpose == "disk" and volume.size_gib == 1
 
 
-def _size(volumes: Sequence[Volume]) -> str:
+def _size(plan: Plan, volumes: Sequence[Volume]) -> str:
     if any(volume.size_gib is None for volume in volumes):
         return "Not sized"
-    return storage_size(sum(volume.size_gib or 0 for volume in volumes))
+    size_gib = sum(volume.size_gib or 0 for volume in volumes)
+    return windows_size(size_gib) if plan.is_existing else storage_size(size_gib)

@@ -1,4 +1,4 @@
-"""Translates the wizard's fields of version 1.1.0 to the fields that replaced them.
+"""Translates the wizard's fields of earlier versions to the fields that replaced them.
 
 The helpers change ``fields`` in place, and remove each former field that they translate. Any that
 remain are shown to the user as left over.
@@ -9,9 +9,11 @@ from collections.abc import Mapping
 from planner.core.formatting import plain_text
 from planner.core.known_hardware.tables import VENDOR_NAMES
 from planner.core.plan import Plan
+from planner.designer.questions.volumes import volume_rows
 from planner.web.wizard.addresses import AddressesForm
 from planner.web.wizard.networking import NetworkingForm
 from planner.web.wizard.nodes import NodesForm
+from planner.web.wizard.volume_table import in_tb, volume_cells
 
 SERVER_COLUMNS = {
     "server": "product",
@@ -56,7 +58,18 @@ def translate_former_fields(sent: Mapping[str, str], plan: Plan) -> dict[str, st
         _translate_ports(fields, plan)
     if "subnet" in fields and "cluster_name" not in fields:
         _drop_suggested_addresses(fields, plan)
+    if fields.get("app_version") == "1.4.0":
+        _drop_untouched_volumes(fields, plan)
     return fields
+
+
+def _drop_untouched_volumes(fields: dict[str, str], plan: Plan) -> None:
+    """Drop the sizes that the page showed in decimal TB, which would now be read as TiB."""
+    for key, volume in enumerate(volume_rows(plan), 1):
+        for column, shown in volume_cells(volume, in_tb).items():
+            name = f"volume_{key}_{column}"
+            if fields.get(name) == plain_text(shown):
+                del fields[name]
 
 
 def _translate_servers(fields: dict[str, str], form: NodesForm) -> None:

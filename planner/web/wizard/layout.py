@@ -69,9 +69,16 @@ def live_objects(layout: Any) -> Iterator[Live]:
             yield from live_objects(part)
 
 
-def rows(table: RowTable, title: str, add: str) -> Include:
+def rows(table: RowTable, title: str, add: str, help_text: str = "") -> Include:
     """Lay out a table under a title, with a button labeled ``add``."""
-    return Include("wizard/_row_table.html", *table.names, table=table, title=title, add=add)
+    return Include(
+        "wizard/_row_table.html",
+        *table.names,
+        table=table,
+        title=title,
+        add=add,
+        help_text=help_text,
+    )
 
 
 def note(text: str, page: str, link: str) -> Include:

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from planner.core.formatting import pluralize, storage_size
+from planner.core.formatting import pluralize, windows_size
 from planner.core.guessed_hardware import has_guessed_volumes
 from planner.core.plan import Plan
 from planner.core.quantities import FREE_SPACE
@@ -15,6 +15,7 @@ from planner.web.wizard.row_table import Values
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.volume_table import MAX_ROWS, NOT_KNOWN, VolumeTable, in_tb
 
+VOLUMES_HELP = "Enter sizes as Windows shows them. Its GB and TB count as GiB and TiB."
 MPIO = (Option("yes", "Yes"), Option("no", "No"), Option("open", NOT_KNOWN))
 
 
@@ -45,7 +46,7 @@ class StorageFacts:
 
     def volumes_layout(self) -> Include | None:
         if self.table:
-            return rows(self.table, "Volumes", "Add a volume")
+            return rows(self.table, "Volumes", "Add a volume", VOLUMES_HELP)
         if not is_description(self.form.plan):
             return None
         return note(_summarize_volumes(self.form.plan), "storage/", "Edit the volumes")
@@ -75,8 +76,8 @@ def _summarize_volumes(plan: Plan) -> str:
     text = f"The cluster has {pluralize(len(volumes), 'volume')} for VMs"
     if all(volume.size_gib for volume in volumes):
         size_gib = sum(volume.size_gib or 0 for volume in volumes)
-        text += f" with a total of {storage_size(size_gib)}"
+        text += f" with a total of {windows_size(size_gib)}"
         if all(volume.used_gib is not None for volume in volumes):
             used_gib = sum(volume.used_gib or 0 for volume in volumes)
-            text += f", of which {storage_size(max(0, size_gib - used_gib))} is free"
+            text += f", of which {windows_size(max(0, size_gib - used_gib))} is free"
     return f"{text}."

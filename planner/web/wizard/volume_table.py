@@ -1,8 +1,9 @@
 """The table of a running cluster's volumes on the wizard's Storage step."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
+from planner.core.formatting import GIB_PER_TIB
 from planner.core.plan import Plan
 from planner.core.quantities import FREE_PERCENT, GIB_PER_TB, VOLUME_SIZE
 from planner.designer.questions.volume_texts import free_space_gib, free_space_quantity
@@ -21,13 +22,13 @@ class VolumeTable(RowTable):
 
     def __init__(self, form: StepForm) -> None:
         self.stored_volumes = dict(enumerate(volume_rows(form.plan), 1))
-        free = TextField("Free (TB or %)", read=_read_free_space, placeholder=NOT_KNOWN)
+        free = TextField("Free (TiB or %)", read=_read_free_space, placeholder=NOT_KNOWN)
         columns = (
             Column("name", TextField("Name")),
-            Column("size", AmountField("Size (TB)", VOLUME_SIZE), "m", plain_label="Size"),
+            Column("size", AmountField("Size (TiB)", VOLUME_SIZE), "m", plain_label="Size"),
             Column("free", free, "m", plain_label="Free space"),
         )
-        stored_rows = [_cells(volume) for volume in self.stored_volumes.values()]
+        stored_rows = [volume_cells(volume) for volume in self.stored_volumes.values()]
         super().__init__(form, "volume", columns, stored_rows, max_rows=MAX_ROWS)
 
     @property
@@ -52,27 +53,34 @@ class VolumeTable(RowTable):
         for key, volume in zip(keys, volumes, strict=False):
             if key in self.keys:
                 yield self.field(key, "name"), volume.name
-                yield self.field(key, "size"), in_tb(volume.size_gib, 1)
+                yield self.field(key, "size"), _in_tib(volume.size_gib)
 
 
 def in_tb(size_gib: float | None, decimals: int = 2) -> float | None:
     return size_gib and round(size_gib / GIB_PER_TB, decimals)
 
 
+def _in_tib(size_gib: float | None) -> float | None:
+    """Round to two decimals, or to four if that would show a few GiB as nothing."""
+    return size_gib and (round(size_gib / GIB_PER_TIB, 2) or round(size_gib / GIB_PER_TIB, 4))
+
+
 def _read_free_space(text: str) -> float | None:
     return AmountField("Free space", free_space_quantity(text)).clean(text)
 
 
-def _cells(volume: VolumeRow) -> Values:
-    return {"name": volume.name, "size": in_tb(volume.size_gib), "free": _free_cell(volume)}
+def volume_cells(
+    volume: VolumeRow, in_unit: Callable[[float | None], float | None] = _in_tib
+) -> Values:
+    free = _free_cell(volume, in_unit(volume.free_gib))
+    return {"name": volume.name, "size": in_unit(volume.size_gib), "free": free}
 
 
-def _free_cell(volume: VolumeRow) -> str | float | None:
+def _free_cell(volume: VolumeRow, free_amount: float | None) -> str | float | None:
     """Return the free space as it was probably typed, since the plan stores only whole GiB."""
-    free_tb = in_tb(volume.free_gib)
-    if not (volume.size_gib and volume.free_gib and free_tb):
-        return free_tb
+    if not (volume.size_gib and volume.free_gib and free_amount):
+        return free_amount
     percent = round(100 * volume.free_gib / volume.size_gib)
     is_whole_percent = abs(volume.size_gib * percent / 100 - volume.free_gib) < 1
-    is_round_size = free_tb % 0.5 == 0
-    return f"{percent}%" if is_whole_percent and not is_round_size else free_tb
+    is_round_size = free_amount % 0.5 == 0
+    return f"{percent}%" if is_whole_percent and not is_round_size else free_amount

@@ -8,6 +8,7 @@ from planner.core.guessed_hardware import GUESSED_VOLUMES
 from planner.core.vms import disks_by_volume
 from planner.designer.planned_changes import replace_array
 from planner.services.plans.today import create_project
+from planner.web.wizard.former_fields import translate_former_fields
 from planner.web.wizard.networking import NetworkingForm
 from planner.web.wizard.storage import StorageForm
 from tests.designer.test_client_facts import volumes
@@ -99,13 +100,32 @@ def test_untouched_cells_keep_their_exact_values(web, store):
     assert volumes(now(row)) == [("Data1", 4096, 2985), ("Data2", 1024, None)]
 
 
+def test_volumes_use_the_units_of_windows_and_the_array_those_of_its_vendor():
+    typed = {"volume_1_size": "2048 GB", "volume_1_free": "0.5", "array_free": "1"}
+    form = StorageForm(running_cluster(volumes={"Data": "3 TiB"}), typed)
+
+    assert form.is_valid()
+    changes = form.facts.changes()
+    assert [(row.size_gib, row.free_gib) for row in changes["volumes"]] == [(2048, 512)]
+    assert round(changes["array_free_gib"]) == 931
+
+
+def test_page_that_showed_decimal_sizes_changes_only_the_edited_ones():
+    plan = running_cluster(volumes={"A": "3725 GiB, 931 GiB free", "B": "3725 GiB"})
+    sent = {"volume_1_size": "4", "volume_1_free": "1", "volume_2_size": "5"}
+
+    form = StorageForm(plan, translate_former_fields({**sent, "app_version": "1.4.0"}, plan))
+
+    assert form.changed_names == ["volume_2_size"]
+
+
 def test_long_list_of_volumes_is_summarized(web, store):
     sizes = {f"Data{number}": "1 TB, 50% free" for number in range(10)}
 
     page = open_step(web, store(running_cluster(volumes=sizes)), "storage")
 
     assert "volume_1_size" not in page.values
-    assert "10 volumes for VMs with a total of 10 TB, of which 5 TB is free" in page.text
+    assert "10 volumes for VMs with a total of 10 TiB, of which 5 TiB is free" in page.text
     assert page.follow("Edit the volumes").path.endswith("/storage/")
 
 
