@@ -7,6 +7,7 @@ from functools import partial
 from planner.analysis.resiliency import resiliency_to_build
 from planner.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
 from planner.change_plan.work import AddDrives, AddVolumes, ExtendVolumes
+from planner.core.added_parts import increase
 from planner.core.formatting import and_list, gib
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import Code, argument, block, command, literal
@@ -40,6 +41,10 @@ TEST_DISK = (
     "$disk | Start-ClusterResource",
 )
 RESCAN = "Update-HostStorageCache"
+NEVER_SHRINK = (
+    "Identify each volume and read its real size before you extend it. A smaller size destroys "
+    "data."
+)
 
 
 def known_volume(plan: Plan, volume: Volume) -> Volume:
@@ -296,12 +301,11 @@ def _removal_commands(plan: Plan, volume: Volume, var: Variable) -> Iterator[str
 def extend_volumes(change: Transition, work: ExtendVolumes) -> Iterator[Step]:
     plan = change.after
     growth = (
-        replace(new, size_gib=(new.size_gib or 0) - (old.size_gib or 0))
-        for old, new in work.volumes
+        replace(new, size_gib=increase(old.size_gib, new.size_gib)) for old, new in work.volumes
     )
     yield from check_pool_space(change, growth)
     rows = tuple(
-        (new.name, gib(old.size_gib), gib(new.size_gib))
+        (new.name, gib(old.size_gib), gib(increase(old.size_gib, new.size_gib)), gib(new.size_gib))
         for old, new in work.volumes
         if plan.storage_of(new) != POOL
     )
@@ -311,12 +315,14 @@ def extend_volumes(change: Transition, work: ExtendVolumes) -> Iterator[Step]:
             STORAGE_TEAM,
             key="grow-lun",
             how=(
-                Caution(
-                    "Identify each volume and read its real size first. A smaller size destroys "
-                    "data."
-                ),
+                Caution(NEVER_SHRINK),
                 Checklist(
-                    ("Assumed volume" if work.are_guessed else "Volume", "Before", "Afterward"),
+                    (
+                        "Assumed volume" if work.are_guessed else "Volume",
+                        "Before",
+                        "Add",
+                        "Afterward",
+                    ),
                     rows,
                 ),
             ),

@@ -1,0 +1,24 @@
+"""Tests that the instructions for extending a volume cannot be mistaken for shrinking it."""
+
+from planner.change_plan import change_plan
+from planner.core.baseline import start_change
+from planner.core.formatting import gib
+from planner.core.paths import change_part
+from planner.documents.change_steps import task_steps
+from planner.documents.content.steps import Checklist
+from tests.support.running import running_cluster
+
+
+def extension():
+    today = running_cluster(volumes={"Data": "5 TB"})
+    return change_part(start_change(today), "storage/volumes/Data", size_gib=5888)
+
+
+def test_step_gives_the_amount_to_add():
+    plan = extension()
+    (task,) = (task for task in change_plan(plan).tasks if task.kind == "extend_volumes")
+
+    parts = (part for step in task_steps(plan, task) for part in step.body)
+
+    (table,) = (part for part in parts if isinstance(part, Checklist))
+    assert table.rows == (("Data", gib(5120), gib(768), gib(5888)),)
