@@ -9,15 +9,19 @@ from typing import TYPE_CHECKING, Any
 from planner.core.accepted_findings import move_accepted, remove_accepted
 from planner.core.assumptions import follow_assumed, is_assumed, without_stale_assumptions
 from planner.core.formatting import windows_size
+from planner.core.guessed_hardware import guessed_volumes
 from planner.core.limits import MAX_VOLUMES
 from planner.core.name_series import next_name
 from planner.core.paths import Names, path, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references, without_broken_references
+from planner.core.vms import disks_by_volume
 from planner.designer.assumptions import assume_changes, with_entered
+from planner.designer.edit import Edit
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import shared_volumes, volume_format
 from planner.schema import Volume
+from planner.sizing.vm_volumes import stored_gib
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers
@@ -62,13 +66,17 @@ def with_volumes(plan: Plan, answers: Answers) -> Plan:
     old_rows = {row.stored_name: row for row in volume_rows(plan)}
     rows = _match_rows(plan, answers.volumes)
     names = _choose_names(plan, rows)
-    plan = _keep_volumes(
-        plan, {row.stored_name: name for row, name in zip(rows, names, strict=True)}
-    )
-    plan = _add_volumes(plan, names)
+    dropped_names = superseded_guesses(plan, rows)
+    kept = [
+        (index, row, name)
+        for index, (row, name) in enumerate(zip(rows, names, strict=True))
+        if row.stored_name not in dropped_names
+    ]
+    plan = _keep_volumes(plan, {row.stored_name: name for _, row, name in kept})
+    plan = _add_volumes(plan, [name for _, _, name in kept])
 
     values: dict[Names, Any] = {}
-    for index, (row, name) in enumerate(zip(rows, names, strict=True)):
+    for index, row, name in kept:
         old_row = old_rows.get(row.stored_name, VolumeRow())
         is_left_over = len(rows) < len(old_rows) and not row.size_gib
         if row.name or is_left_over:
@@ -79,6 +87,26 @@ def with_volumes(plan: Plan, answers: Answers) -> Plan:
             values[*VOLUMES, name, "size_gib"] = row.size_gib and round(row.size_gib)
             values[*VOLUMES, name, "used_gib"] = _used_gib(row, name, index)
     return with_entered(plan, values)
+
+
+def superseded_guesses(plan: Plan, rows: Sequence[VolumeRow]) -> set[str]:
+    """Return the guessed volumes that nobody touched, if the entered ones can hold all VMs.
+
+    Until they can, more volumes must exist, and the guesses stand in for them.
+    """
+    entered_gib = sum(row.size_gib or 0 for row in rows)
+    if not entered_gib or entered_gib < sum(vm.count * stored_gib(vm) for vm in plan.vms):
+        return set()
+    empty_names = {row.stored_name for row in rows if row == VolumeRow()}
+    return {name for name in empty_names & guessed_volumes(plan) if _is_untouched(plan, name)}
+
+
+def _is_untouched(plan: Plan, name: str) -> bool:
+    """Return whether nobody has entered a value for a volume, or put a virtual disk on it."""
+    for vm, disk in disks_by_volume(plan).get(name.casefold(), ()):
+        if not is_assumed(plan, "vms", vm.name, "disks", disk.name, "volume"):
+            return False
+    return Edit(plan, plan).may_replace(*VOLUMES, name)
 
 
 def _match_rows(plan: Plan, rows: Sequence[VolumeRow]) -> list[VolumeRow]:

@@ -324,6 +324,8 @@ class StorageForm(StepForm):
     def show_result(self, result: Plan) -> None:
         super().show_result(result)
         self.origin.show_result(result)
+        if self.facts.table:
+            self.facts.table.note_superseded_rows(result)
         self.need = describe_need(result)
         self.witness.suggest(result.quorum.witness.type)
         has_single_subnet = any(uses_single_subnet(array) for array in result.storage.arrays)

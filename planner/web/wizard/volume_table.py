@@ -7,7 +7,7 @@ from planner.core.formatting import GIB_PER_TIB
 from planner.core.plan import Plan
 from planner.core.quantities import FREE_PERCENT, GIB_PER_TB, VOLUME_SIZE
 from planner.designer.questions.volume_texts import free_space_gib, free_space_quantity
-from planner.designer.questions.volumes import VolumeRow, volume_rows
+from planner.designer.questions.volumes import VolumeRow, superseded_guesses, volume_rows
 from planner.designer.stages.storage import shared_volumes
 from planner.web.wizard.fields import AmountField, TextField
 from planner.web.wizard.row_table import Column, RowTable, Values
@@ -15,6 +15,10 @@ from planner.web.wizard.step_form import StepForm
 
 MAX_ROWS = 8
 NOT_KNOWN = "Not known"
+SUPERSEDED = (
+    "This guessed volume will be removed, because the others can hold the VMs. If it exists, enter "
+    "its name or size."
+)
 
 
 class VolumeTable(RowTable):
@@ -46,11 +50,26 @@ class VolumeTable(RowTable):
             free_gib = cells["free"] and free_space_gib(cells["free"], quantity, size_gib or 0)
         return VolumeRow(cells["name"] or "", size_gib, free_gib, stored.stored_name)
 
+    def _superseded_keys(self, result: Plan) -> list[int]:
+        if result is self.form.plan or not self.is_changed:
+            return []
+        names = superseded_guesses(self.form.plan, self.volumes)
+        return [key for key, volume in self.stored_volumes.items() if volume.stored_name in names]
+
+    def note_superseded_rows(self, result: Plan) -> None:
+        superseded_keys = self._superseded_keys(result)
+        self.notes = {key: SUPERSEDED if key in superseded_keys else "" for key in self.keys}
+
     def suggestions(self, result: Plan) -> Iterator[tuple[str, Any]]:
         volumes = shared_volumes(result)
         # While the input is invalid, the result still has the stored rows.
         keys = self.stored_volumes if result is self.form.plan else self.keys
-        for key, volume in zip(keys, volumes, strict=False):
+        superseded_keys = self._superseded_keys(result)
+        for key in superseded_keys:
+            yield self.field(key, "name"), None
+            yield self.field(key, "size"), None
+        kept_keys = [key for key in keys if key not in superseded_keys]
+        for key, volume in zip(kept_keys, volumes, strict=False):
             if key in self.keys:
                 yield self.field(key, "name"), volume.name
                 yield self.field(key, "size"), _in_tib(volume.size_gib)
