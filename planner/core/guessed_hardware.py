@@ -7,6 +7,7 @@ A list has no value that could be marked as assumed, so one field stands for eac
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Literal, NamedTuple
 
 from planner.core.assumptions import is_assumed
@@ -111,6 +112,27 @@ def has_guessed_volumes(plan: Plan) -> bool:
     """Return whether any volume for VMs is a guess. Nobody is asked about the small disks."""
     names = guessed_volumes(plan)
     return any(volume.purpose == "csv" and volume.name in names for volume in plan.storage.volumes)
+
+
+@once_per_plan
+def leftover_volumes(plan: Plan) -> frozenset[str]:
+    """Return the names of the guessed volumes that stand beside real ones, and may not exist."""
+    today = plan.baseline or plan
+    names = {volume.name for volume in today.storage.volumes if volume.purpose == "csv"}
+    has_real_volumes = bool(names - guessed_volumes(today))
+    return guessed_volumes(plan) & names if has_real_volumes else frozenset()
+
+
+def without_leftover_volumes(plan: Plan) -> Plan:
+    """Return a plan for adding up the space that is certainly taken. Its VMs are not moved."""
+    names = leftover_volumes(plan)
+    return _without_volumes(plan, names) if names else plan
+
+
+def _without_volumes(plan: Plan, names: frozenset[str]) -> Plan:
+    volumes = tuple(volume for volume in plan.storage.volumes if volume.name not in names)
+    baseline = _without_volumes(plan.baseline, names) if plan.baseline else None
+    return replace(plan, storage=replace(plan.storage, volumes=volumes), baseline=baseline)
 
 
 def owns_servers(plan: Plan) -> bool:

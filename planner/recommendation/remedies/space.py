@@ -5,12 +5,17 @@ from dataclasses import replace
 from functools import partial
 from math import ceil
 
-from planner.analysis.capacity.array_space import array_spaces
+from planner.analysis.capacity.array_space import array_spaces, may_be_rated_in_tib
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.core.added_parts import upgraded_server
 from planner.core.formatting import and_list, choice, gib, gib_to_tb, join_names, pluralize, tb
 from planner.core.grouping import by_key
-from planner.core.guessed_hardware import guessed_topics, guessed_volumes
+from planner.core.guessed_hardware import (
+    guessed_topics,
+    guessed_volumes,
+    leftover_volumes,
+    without_leftover_volumes,
+)
 from planner.core.labels import lower_first
 from planner.core.paths import names_in
 from planner.core.plan import Plan
@@ -59,7 +64,7 @@ def _options(
     guesses = guessed_topics(plan)
     if "drives" in guesses or ("capacity" in guesses and not is_free_space_known):
         return
-    faulty_names = {names_in(fault.subject)[-1] for fault in faults}
+    faulty_names = {names_in(fault.subject)[-1] for fault in faults} - leftover_volumes(plan)
     if not plan.has_storage("storage_spaces_direct"):
         expand = partial(_add_space, faulty_names, _add_array_capacity)
         yield [expand]
@@ -144,8 +149,10 @@ def _add_array_capacity(plan: Plan) -> Outcome | None:
     """Add whole terabytes to each array that is too small for its volumes."""
     new_plan = plan
     added_tb_by_array = {}
-    for space in array_spaces(plan):
+    for space in array_spaces(without_leftover_volumes(plan)):
         array = space.array
+        if may_be_rated_in_tib(plan, array):
+            continue
         needed_gib = space.assigned_gib + space.others_gib
         if array.usable_gib and needed_gib > array.usable_gib:
             added_tb = ceil(gib_to_tb(needed_gib - array.usable_gib))

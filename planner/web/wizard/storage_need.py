@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.array_space import ArraySpace, array_spaces
+from planner.analysis.capacity.array_space import ArraySpace, array_spaces, may_be_rated_in_tib
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.resiliency import RESILIENCY_WORDS
-from planner.core.formatting import join_names, percent, storage_size
+from planner.core.formatting import gib_to_tb, join_names, percent, storage_size
 from planner.core.grouping import by_key, common
 from planner.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
 from planner.core.plan import Plan
@@ -27,7 +27,17 @@ def describe_need(plan: Plan) -> str:
         sentences += [GUESSED_VOLUMES, f"Enter the real ones {place}."]
     else:
         sentences += [_describe_resiliency(plan), *_describe_spare(plan)]
-    return " ".join(filter(None, sentences))
+    return " ".join(filter(None, (*sentences, *_question_units(plan))))
+
+
+def _question_units(plan: Plan) -> Iterator[str]:
+    for array in plan.storage.arrays:
+        if may_be_rated_in_tib(plan, array):
+            figure = round(gib_to_tb(array.usable_gib or 0), 2)
+            yield (
+                f"The volumes exceed the capacity of {array.name}. If the array counts as Windows "
+                f"does, enter its capacity as {figure:g} TiB."
+            )
 
 
 def _describe_spare(plan: Plan) -> Iterator[str]:
