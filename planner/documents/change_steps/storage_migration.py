@@ -19,7 +19,8 @@ from planner.documents.change_steps.volumes import (
     CSV_PATH,
     as_retired,
     create_volumes,
-    find_csv,
+    find_existing_csv,
+    find_new_csv,
     known_volume,
     retire_volumes,
     second_folder,
@@ -70,7 +71,10 @@ def _find_folder(change: Transition, work: MoveStorage, target: Volume) -> Itera
     if not _is_csv(plan, target):
         yield f"$folder = {_path_blank(target)}"
         return
-    yield find_csv(plan, target if target in work.new_volumes else known_volume(plan, target))
+    if target in work.new_volumes:
+        yield find_new_csv(plan, target)
+    else:
+        yield from find_existing_csv(plan, known_volume(plan, target))
     yield f"$folder = {CSV_PATH} + '\\VMs'"
 
 
@@ -150,7 +154,7 @@ def _move_by_path(change: Transition, work: MoveStorage) -> Iterator[Instruction
     for old, new in pairs:
         find_old = [f"$old = {_path_blank(old)}"]
         if _is_csv(plan, old):
-            find_old = [find_csv(plan, old), f"$old = {CSV_PATH}"]
+            find_old = [*find_existing_csv(plan, old), f"$old = {CSV_PATH}"]
         yield as_unit(
             *find_old,
             *_find_folder(change, work, new),

@@ -10,7 +10,14 @@ from planner.change_plan.work import AddDrives, AddVolumes, ExtendVolumes
 from planner.core.added_parts import increase
 from planner.core.formatting import and_list, gib
 from planner.core.plan import Plan
-from planner.documents.build_steps.command_line import Code, argument, block, command, literal
+from planner.documents.build_steps.command_line import (
+    Code,
+    Value,
+    argument,
+    block,
+    command,
+    literal,
+)
 from planner.documents.build_steps.data_values import Entry, entries, gigabytes
 from planner.documents.build_steps.leaving import health_check
 from planner.documents.build_steps.model import Step, as_unit, once, run
@@ -32,6 +39,9 @@ from planner.documents.content.steps import Caution, Checklist, Commands, Instru
 from planner.schema import Node, Volume
 
 CSV_PATH = "$csv.SharedVolumeInfo[0].FriendlyVolumeName"
+# A pool's CSV is named like "Cluster Virtual Disk (Data)", in the language of Windows.
+TO_VIRTUAL_DISK = r"-replace '^.*?\(|\)$'"
+VIRTUAL_DISK = Code(f"($csv.Name {TO_VIRTUAL_DISK})")
 REQUIRE_UNUSED_DISK = (
     "if ($disk.OwnerGroup.GroupType -ne 'AvailableStorage') { throw 'Disk in use.' }"
 )
@@ -52,8 +62,29 @@ def known_volume(plan: Plan, volume: Volume) -> Volume:
     return plan.volume_by_name.get(volume.name.casefold(), volume)
 
 
-def find_csv(plan: Plan, volume: Volume) -> str:
-    """Return the command that puts a Cluster Shared Volume into ``$csv``."""
+def find_csv(name: Value, *, is_pooled: bool = False) -> Iterator[str]:
+    """Yield the commands that set ``$csv`` to the CSV with this resource name or folder.
+
+    Windows names the two independently, as in "Cluster Disk 2" and "Volume1". A pool's volume is
+    also known by its virtual disk.
+    """
+    names = f"$_.Name, $leaf, ($_.Name {TO_VIRTUAL_DISK})" if is_pooled else "$_.Name, $leaf"
+    yield from block(
+        "$csv = Get-ClusterSharedVolume | Where-Object",
+        (
+            r"$leaf = $_.SharedVolumeInfo.FriendlyVolumeName -replace '.*\\'",
+            f"{names} -contains {literal(name, 'Name')}",
+        ),
+    )
+    yield "if (@($csv).Count -ne 1) { throw 'The name must match exactly one CSV or folder.' }"
+
+
+def find_existing_csv(plan: Plan, volume: Volume) -> Iterator[str]:
+    return find_csv(disk_name(plan, volume), is_pooled=plan.storage_of(volume) == POOL)
+
+
+def find_new_csv(plan: Plan, volume: Volume) -> str:
+    """Return the command that sets ``$csv`` to a new CSV, whose name an old folder may have."""
     name = disk_name(plan, volume)
     if plan.storage_of(volume) != POOL:
         return command("$csv = Get-ClusterSharedVolume", Name=name)
@@ -108,14 +139,16 @@ def _free_names(change: Transition, volumes: tuple[Volume, ...]) -> Iterator[Ste
             continue
         name, new_name = disk_name(plan, old), disk_name(plan, as_retired(change, old))
         if plan.storage_of(old) == POOL:
-            lines.append(command("Set-VirtualDisk", FriendlyName=name, NewFriendlyName=new_name))
             lines += [
-                find_csv(plan, old),
+                *find_existing_csv(plan, old),
+                command("Set-VirtualDisk", FriendlyName=VIRTUAL_DISK, NewFriendlyName=new_name),
                 f"$csv.Name = {literal(f'Cluster Virtual Disk ({new_name})', 'Name')}",
             ]
+        elif old.purpose == "csv":
+            lines += [*find_existing_csv(plan, old), f"$csv.Name = {literal(new_name, 'Name')}"]
         else:
-            cmdlet = "Get-ClusterSharedVolume" if old.purpose == "csv" else "Get-ClusterResource"
-            lines.append(f"({command(cmdlet, Name=name)}).Name = {literal(new_name, 'Name')}")
+            resource = command("Get-ClusterResource", Name=name)
+            lines.append(f"({resource}).Name = {literal(new_name, 'Name')}")
     if lines:
         yield on(
             change.peer,
@@ -257,6 +290,7 @@ def _delete_from_pool(change: Transition, volumes: Sequence[Volume]) -> Step:
                 "Get-VirtualDisk | Where-Object { $_.FriendlyName -eq $name } | Remove-VirtualDisk",
             )
         ),
+        "If a volume's virtual disk has another name than its folder, use that name instead.",
         key="delete-volumes",
         expected=f"Get-VirtualDisk no longer lists {and_list(names)}.",
     )
@@ -277,10 +311,7 @@ def _removal_commands(plan: Plan, volume: Volume, var: Variable) -> Iterator[str
         yield REQUIRE_UNUSED_DISK
         yield "$disk | Remove-ClusterResource -Force"
         return
-    if plan.storage_of(volume) == POOL:
-        yield find_csv(plan, volume)
-    else:
-        yield command("$csv = Get-ClusterSharedVolume", Name=var("name", name))
+    yield from find_csv(var("name", name), is_pooled=plan.storage_of(volume) == POOL)
     yield f"$path = {CSV_PATH}"
     yield f"$vms = {ALL_VMS}"
     yield from list_vm_paths("$vms")
@@ -351,7 +382,7 @@ def _extension(plan: Plan, volume: Volume) -> Iterator[Instruction]:
     if plan.storage_of(volume) == POOL and resiliency_to_build(plan, volume) in RESILIENCY:
         resize = command(
             "Resize-VirtualDisk",
-            FriendlyName=disk_name(plan, volume),
+            FriendlyName=VIRTUAL_DISK,
             Size=gigabytes(volume.size_gib),
         )
     elif plan.storage_of(volume) == POOL:
@@ -360,7 +391,7 @@ def _extension(plan: Plan, volume: Volume) -> Iterator[Instruction]:
             f"{gib(volume.size_gib)}, in their current proportions."
         )
     yield as_unit(
-        find_csv(plan, volume),
+        *find_existing_csv(plan, volume),
         *block(
             "if ($csv.OwnerNode.Name -ne $env:COMPUTERNAME)",
             ["Move-ClusterSharedVolume -Name $csv.Name -Node $env:COMPUTERNAME"],
