@@ -15,6 +15,7 @@ from planner.core.known_hardware.processors import processor_vendor
 from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.core.plan_edit import PlanEdit, ValuePair
+from planner.core.volume_names import plain_volume_name
 from planner.schema import Node
 from planner.schema.fields import same_name
 
@@ -49,9 +50,10 @@ def default_vm_path(plan: Plan) -> str | None:
     volume = next((volume for volume in plan.storage.volumes if volume.purpose == "csv"), None)
     if volume is None:
         return None
+    name = plain_volume_name(volume.name)
     if plan.storage.type == "smb":
-        return rf"\\{volume.array}\{volume.name}\VMs" if volume.array else None
-    return rf"{plan.host.system_drive or 'C:'}\ClusterStorage\{volume.name}\VMs"
+        return rf"\\{volume.array}\{name}\VMs" if volume.array else None
+    return rf"{plan.host.system_drive or 'C:'}\ClusterStorage\{name}\VMs"
 
 
 def total_growth_percent(percent_per_year: float) -> int:

@@ -12,9 +12,12 @@ from planner.core.faults import ArgumentError
 from planner.core.guessed_hardware import guessed_volumes
 from planner.core.vms import disks_by_volume, volumes_of
 from planner.designer.answering import answers_of
+from planner.designer.planned_changes import replace_array
 from planner.designer.questions.volumes import VolumeRow
 from planner.designer.stages.storage import shared_volumes
 from planner.designer.stages.vms import vm_row
+from planner.documents.build_steps.plan_terms import disk_name
+from planner.plan_json import dumps, loads
 from planner.recommendation import recommend
 from planner.rules import check
 from tests.support.purchases import answered
@@ -49,6 +52,36 @@ def test_only_volume_holds_all_disks(text, size_gib, used_gib):
     assert list(disks_by_volume(plan)) == ["data"]
     assert plan.host.vm_path == r"C:\ClusterStorage\Data\VMs"
     assert "Data" not in guessed_volumes(plan)
+
+
+@pytest.mark.parametrize(
+    ("typed", "name"),
+    [
+        (r"C:\ClusterStorage\Volume3", "Volume3"),
+        (r'"d:\clusterstorage\SQL data\VMs\"', "SQL data"),
+        ("C:/ClusterStorage/Volume3/", "Volume3"),
+        (r"\\HV1\c$\ClusterStorage\Volume3", "Volume3"),
+        (r"\\files\Store1\VMs", "Store1"),
+        (r"E:\Hyper-V\Store1", "Store1"),
+        ("Cluster Virtual Disk (Fast)", "Fast"),
+        ("Test/Dev (old)", "Test/Dev (old)"),
+    ],
+)
+def test_path_gives_the_name_of_its_volume(typed, name):
+    assert volumes(running_cluster(volumes={typed: "5 TB"})) == [(name, 5120, None)]
+
+
+def test_stored_path_keeps_its_spelling_but_gives_a_valid_folder():
+    path = r"C:\ClusterStorage\Volume3"
+    stored = dumps(running_cluster(volumes={"Unique": "5 TB"}))
+    plan = loads(stored.replace("Unique", path.replace("\\", "\\\\")))
+
+    plan = answered(plan, volumes=(replace(answers_of(plan).volumes[0], size_gib=6000),))
+    change = replace_array(plan)
+
+    assert volumes(plan) == [(path, 6000, None)]
+    assert disk_name(plan, shared_volumes(plan)[0]) == "Volume3"
+    assert change.host.vm_path == r"C:\ClusterStorage\Volume4\VMs"
 
 
 def test_advice_extends_the_only_volume():

@@ -16,6 +16,7 @@ from planner.core.paths import Names, path, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references, without_broken_references
 from planner.core.vms import disks_by_volume
+from planner.core.volume_names import plain_volume_name
 from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.edit import Edit
 from planner.designer.questions.question import AnswersError
@@ -64,7 +65,7 @@ def with_volumes(plan: Plan, answers: Answers) -> Plan:
     if len(answers.volumes) > MAX_VOLUMES:
         raise AnswersError("volumes", f"Enter no more than {MAX_VOLUMES} volumes.")
     old_rows = {row.stored_name: row for row in volume_rows(plan)}
-    rows = _match_rows(plan, answers.volumes)
+    rows = _match_rows(plan, [_with_plain_name(plan, row) for row in answers.volumes])
     names = _choose_names(plan, rows)
     dropped_names = superseded_guesses(plan, rows)
     kept = [
@@ -107,6 +108,11 @@ def _is_untouched(plan: Plan, name: str) -> bool:
         if not is_assumed(plan, "vms", vm.name, "disks", disk.name, "volume"):
             return False
     return Edit(plan, plan).may_replace(*VOLUMES, name)
+
+
+def _with_plain_name(plan: Plan, row: VolumeRow) -> VolumeRow:
+    is_stored = row.name.casefold() in plan.volume_by_name
+    return row if is_stored else replace(row, name=plain_volume_name(row.name))
 
 
 def _match_rows(plan: Plan, rows: Sequence[VolumeRow]) -> list[VolumeRow]:

@@ -15,7 +15,10 @@ from planner.web.wizard.row_table import Values
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.volume_table import MAX_ROWS, NOT_KNOWN, VolumeTable, in_tb
 
-VOLUMES_HELP = "Enter sizes as Windows shows them. Its GB and TB count as GiB and TiB."
+VOLUMES_HELP = (
+    "Enter each volume's folder or cluster disk name, such as Volume1. Copy the sizes from "
+    "Windows, whose GB and TB count as GiB and TiB."
+)
 MPIO = (Option("yes", "Yes"), Option("no", "No"), Option("open", NOT_KNOWN))
 
 
