@@ -26,7 +26,8 @@ SIZE_OR_COUNT = re.compile(
     r"(?<!-)\d\d? ?[x*](?: ?\d[\w.]*)?|(?<![/-])(?-i:x) ?\d\d?(?!-)|(?<=\()\d\d?(?=\))"
     r"|(?!\d{4} (?:cpu|processor)\b)"  # unlike "Gold 6248 CPU"
     rf"(?:{COUNT})[ -]?(?:core|socket|cpu|processor|port|nic|controller|drive|disk|hba|fabric)s?"
-    rf"){WORD_END}",
+    rf"){WORD_END}"
+    r"|[\u00d7*] ?\d|\d ?\u00d7",  # These signs give a count even within a word.
     re.IGNORECASE,
 )
 # Words that say something about the design, and that no model name has

@@ -75,6 +75,9 @@ HARMLESS = re.compile(
     rf"|cpus?|processors?|fio|kit|oem|box|for hpe|customer install|{MEMORY_TRAITS})\b\)?){{1,9}}",
     re.IGNORECASE,
 )
+TRAILING_COUNT = re.compile(  # "Xeon 6430 *1", "Xeon 6430 x 2" or "Xeon 6430 (2x)"
+    r"(?: ?[\u00d7*]| x) ?([1-8])$| ?\((?:[x\u00d7*] ?([1-8])|([1-8]) ?[x\u00d7*])\)$"
+)
 IN_TOTAL = re.compile(r"\b(?:total|in all|together)\b", re.IGNORECASE)
 FEATURE = re.compile(
     r"(?P<no>no\s+)?(?P<name>64-bit|(?:hardware\s+)?virtualization|dep)", re.IGNORECASE
@@ -132,8 +135,24 @@ class _Description:
         elif feature := FEATURE.fullmatch(part):
             last_word = feature["name"].lower().split()[-1]
             self._add(part, **{FEATURES[last_word]: not feature["no"]})
+        elif (count := TRAILING_COUNT.search(part)) and self._is_one_processor(
+            part[: count.start()]
+        ):
+            self._add(part, sockets=int("".join(count.groups(""))))
+            self.read(part[: count.start()])
         else:
             self._read_phrases(part, split_phrases(part, DETAILS))
+
+    def _is_one_processor(self, text: str) -> bool:
+        """Return whether a count after a text is of processors, and not of servers or modules."""
+        phrases = split_phrases(text, DETAILS)
+        if any(phrase.kind not in (NAME, "cores") for phrase in phrases):
+            return False
+        names = [name for kind, words in phrases if kind == NAME for name in _split_names(words)]
+        names = [name for name in names if not HARMLESS.fullmatch(name)]
+        if len(names) != 1 or not is_model_name(names[0]):
+            return False
+        return self.is_processor or bool(PROCESSOR.search(names[0]))
 
     def _read_phrases(self, part: str, phrases: Sequence[Phrase]) -> None:
         if re.search(r"(?i)\b\d+[ -]*cores?\b", part) and IN_TOTAL.search(part):
