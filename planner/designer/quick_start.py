@@ -3,6 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from planner.core.hardware import model_name
+from planner.core.known_hardware.nodes import needs_socket_count
 from planner.core.plan import Plan
 from planner.designer.answering import derive
 from planner.designer.questions.addresses import wrapped_series
@@ -25,6 +27,11 @@ def derive_with_warnings(answers: Answers) -> tuple[Plan, list[str]]:
             f"{'servers' if answers.servers else 'server'}: “{model}” is not a known processor, "
             f"so its cores were left open. Add them as in “2 x {model} (16 cores)”."
         )
+    for server, processor in _servers_without_sockets(plan):
+        warnings.append(
+            f"{'servers' if answers.servers else 'server'}: “{server}” is not a known server, so "
+            f"its sockets were left open. Add the number of processors as in “1 x {processor}”."
+        )
     if fault := limit_fault(None, plan):
         warnings.append(f"vms: {fault}")
     return plan, warnings
@@ -35,6 +42,17 @@ def _processors_without_cores(plan: Plan) -> list[str]:
         node.processor.model for node in plan.nodes if node.processor.cores_per_socket is None
     }
     return sorted(model for model in models if model)
+
+
+def _servers_without_sockets(plan: Plan) -> list[tuple[str, str]]:
+    nodes = (node for node in plan.nodes if node.processor.sockets is None)
+    return sorted(
+        {
+            (model_name(node), node.processor.model or "")
+            for node in nodes
+            if needs_socket_count(node)
+        }
+    )
 
 
 def _derive_or_fall_back(answers: Answers) -> tuple[Plan, Answers]:

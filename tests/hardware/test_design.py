@@ -93,6 +93,70 @@ def test_unknown_processor_leaves_only_its_cores_open():
     assert "processor/cores_per_socket" in {finding.missing for finding in check(plan).findings}
 
 
+def asks_for_sockets(plan):
+    return "processor/sockets" in {finding.missing for finding in check(plan).findings}
+
+
+def test_unknown_server_leaves_the_number_of_its_named_processors_open():
+    plan, warnings = designed(server="Fabrikam F100, EPYC 9254")
+    grown = edited(plan, "vms/*/vcpus", 8)
+    answered = edited(plan, "nodes/*/processor/sockets", 1)
+
+    assert size(plan) == size(grown) == (None, 24)
+    assert len(warnings) == 1
+    assert asks_for_sockets(plan)
+    assert plan.edition == quick_start({}).edition
+    assert plan.nodes[0].memory_gib == quick_start({}).nodes[0].memory_gib
+    assert sum(single_licenses(answered).values()) == 72
+    assert not [finding for finding in check(answered).findings if finding.missing == "numa_nodes"]
+
+
+def test_sockets_follow_each_change_of_the_server():
+    plan = quick_start({"server": "EPYC 9254"})
+    sockets = []
+    for model in ("F100", "PowerEdge R7625", "F100", "PowerEdge R6615", "F100", None):
+        plan = edited(plan, "nodes/*/model", model)
+        sockets.append((size(plan)[0], plan.nodes[0].numa_nodes))
+
+    assert sockets == [(count, count) for count in (None, 2, None, 1, None, 2)]
+
+
+def test_stored_plan_keeps_its_assumed_sockets_but_asks_about_them():
+    stored = with_value(quick_start({"server": "EPYC 9254"}), "nodes/*/model", "F100")
+
+    plan = edited(stored, "vms/*/vcpus", 8)
+
+    assert size(plan) == (2, 24)
+    assert asks_for_sockets(plan)
+
+
+@pytest.mark.parametrize(
+    ("processor", "sockets"),
+    [
+        ("EPYC 9254 *1", 1),
+        ("EPYC 9254*1", 1),
+        ("EPYC 9254 \u00d7 2", 2),
+        ("EPYC 9254 x1", 1),
+        ("EPYC 9254 (2x)", 2),
+        ("EPYC 9254 24C (x1)", 1),
+        ("EPYC 9354P", 1),
+    ],
+)
+def test_processor_text_can_settle_the_sockets(processor, sockets):
+    plan, warnings = designed(server=f"Fabrikam F100, {processor}, 256 GB")
+
+    assert (size(plan)[0], warnings) == (sockets, [])
+    assert plan.nodes[0].processor.model in ("EPYC 9254", "EPYC 9354P")
+    assert not asks_for_sockets(plan)
+
+
+@pytest.mark.parametrize("server", ["Dell R660 *3", "Dell R660 Xeon Gold 6430 \u00d73"])
+def test_count_that_may_be_of_servers_is_questioned(server):
+    plan, warnings = designed(server=server)
+
+    assert (size(plan)[0], len(warnings)) == (2, 1)
+
+
 def test_known_server_limits_the_suggested_size_and_is_not_certified():
     plan = quick_start({"server": "Dell PowerEdge R350", "vms": "60 x 4/8/100"})
 

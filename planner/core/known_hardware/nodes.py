@@ -8,7 +8,12 @@ from typing import NamedTuple
 
 from planner.core.hardware import model_name
 from planner.core.known_hardware import tables, unknown_models
-from planner.core.known_hardware.processors import find_processor, generation_of, processor_vendor
+from planner.core.known_hardware.processors import (
+    find_processor,
+    generation_of,
+    is_processor_model,
+    processor_vendor,
+)
 from planner.core.known_hardware.servers import find_server
 from planner.core.known_hardware.tables import Generation, KnownServer, Vendor
 from planner.schema import Node
@@ -56,6 +61,17 @@ def socket_limit(node: Node) -> Limit | None:
     if processor and processor.max_sockets:
         limits.append(Limit(processor.max_sockets, processor.model))
     return min(limits, key=lambda limit: limit.value, default=None)
+
+
+def needs_socket_count(node: Node) -> bool:
+    """Return whether a node names its processor, and a server that may take one or more of them.
+
+    Without a processor, the cores are sized for the VMs, however many sockets they are spread over.
+    """
+    if not node.model or server_of(node) or not is_processor_model(node.processor.model):
+        return False
+    limit = socket_limit(node)
+    return limit is None or limit.value > 1
 
 
 def fitting_sockets(node: Node, wanted: int) -> int:

@@ -165,9 +165,10 @@ def _best_edition(plan: Plan) -> str | None:
 
 
 def _with_any_cores(processor: Processor) -> Processor:
-    if processor.cores_per_socket is None and is_processor_model(processor.model):
-        return replace(processor, cores_per_socket=CORES_PER_SOCKET[-1])
-    return processor
+    if not is_processor_model(processor.model):
+        return processor
+    cores = processor.cores_per_socket or CORES_PER_SOCKET[-1]
+    return replace(processor, sockets=processor.sockets or 1, cores_per_socket=cores)
 
 
 STAGES = (size_nodes, choose_edition)

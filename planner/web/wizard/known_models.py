@@ -9,7 +9,7 @@ from django.template.loader import render_to_string
 from planner.core.formatting import pluralize
 from planner.core.known_hardware import tables
 from planner.core.known_hardware.adapters import find_adapter
-from planner.core.known_hardware.nodes import server_of
+from planner.core.known_hardware.nodes import needs_socket_count, server_of
 from planner.core.known_hardware.processors import find_processor, is_processor_model
 from planner.core.traffic_classes import ROCE
 from planner.schema import Node
@@ -46,11 +46,13 @@ def _render_list(kind: str) -> str:
 
 
 def describe_models(node: Node) -> str:
-    """Say what is known about a node's server and processor, or ask for the cores."""
+    """Say what is known about a node's server and processor, or ask for what is not."""
     sentences = []
     if server := server_of(node):
         sockets = pluralize(server.sockets, "socket")
         sentences.append(f"The {server.model} has {sockets} and {server.memory_slots} DIMM slots.")
+    elif needs_socket_count(node) and node.processor.sockets is None:
+        sentences.append("This server is not in our list, so enter its number of sockets in use.")
     if processor := find_processor(node.processor.model):
         leaves_socket_empty = processor.max_sockets == 1 and not (server and server.sockets == 1)
         limit = " and supports only one socket" if leaves_socket_empty else ""

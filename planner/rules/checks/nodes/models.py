@@ -11,6 +11,7 @@ from planner.core.known_hardware.adapters import find_adapter, lacks_rdma
 from planner.core.known_hardware.nodes import (
     fitting_sockets,
     memory_limit,
+    needs_socket_count,
     server_of,
     socket_limit,
 )
@@ -77,23 +78,31 @@ def other_cores(plan: Plan) -> Iterator[Problem | Unknown]:
     source=source("X-DMI"),
     more_sources=(source("X-CPUSPECS"),),
     facts=("CPU-27",),
-    applies=lambda plan: any(map(socket_limit, plan.nodes)),
+    applies=lambda plan: any(socket_limit(node) or needs_socket_count(node) for node in plan.nodes),
 )
 def too_many_sockets(plan: Plan) -> Iterator[Problem | Unknown]:
     for node in plan.nodes:
         subject = path("nodes", node.name)
         sockets = node.processor.sockets
         limit = socket_limit(node)
-        if limit is None:
+        if limit is None and not needs_socket_count(node):
             continue
         if sockets is None:
             yield Unknown(subject, "processor/sockets")
-        elif sockets > limit.value:
+        elif _has_guessed_sockets(plan, node):
+            yield Unknown(subject, "processor/sockets", is_assumed=True)
+        elif limit and sockets > limit.value:
             message = (
                 f"{node.name} has {sockets} processors, but the {limit.model} supports only "
                 f"{pluralize(limit.value, 'socket')}."
             )
             yield Problem(subject, message)
+
+
+def _has_guessed_sockets(plan: Plan, node: Node) -> bool:
+    """Leave out the client's servers, since another rule asks about all of their guesses."""
+    is_guess = is_assumed(plan, "nodes", node.name, "processor", "sockets")
+    return is_guess and not node.owned and needs_socket_count(node)
 
 
 @rule(
