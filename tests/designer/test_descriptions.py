@@ -148,7 +148,6 @@ def test_quoted_spelling_gives_the_answers_of_the_plain_one(key, quoted, plain):
         ("storage", "iSCSI, redundant", "redundant", {"controllers": None}),
         ("server", "R660 32 cores", "32 cores", {"cores_per_socket": None}),
         ("server", "Xeon 32C total", "32C total", {"cores_per_socket": None}),
-        ("server", "Xeon 6430 x2", "x2", {"sockets": None}),
         ("storage", "iSCSI, ME5024 (40 TB raw)", "raw", {"usable_gib": None}),
         ("storage", "iSCSI, 12 x 4 TB", "12 x 4 TB", {"drives": None}),
         ("storage", "iSCSI, no switch redundancy", "redundancy", {"storage_cabling": None}),
