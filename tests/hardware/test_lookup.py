@@ -92,7 +92,8 @@ def test_series_is_no_model(name):
         ("HP DL380G9", "ProLiant DL380 Gen9"),
         ("HPE DL360 Gen10+", "ProLiant DL360 Gen10 Plus"),
         ("HPE DL380 Gen10 Plus", None),
-        ("Lenovo SR650 V3", None),
+        ("Lenovo SR650 V9", None),
+        ("HPE ProLiant Compute DL380 Gen12", "ProLiant DL380 Gen12"),
         ("UCSC-C240-M4SX", "UCS C240 M4"),
     ],
 )
