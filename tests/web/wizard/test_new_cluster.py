@@ -24,7 +24,7 @@ def texts(response, path):
 def test_wave_shows_the_vms_of_both_clusters(web, option):
     page = web.get(reverse("plan-wizard-result", args=[option.code]), {"task": 5})
 
-    assert texts(page, "//h1") == ["A new cluster, and no VM has to stop"]
+    assert texts(page, "//h1") == ["A new cluster, and VMs may need a restart"]
     assert texts(page, "//*[@id='task-drawing']//h3") == [
         "HD-CLUSTER runs 13 VMs",
         f"{with_new_array().cluster.name} runs 14 VMs",
