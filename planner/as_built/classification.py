@@ -32,6 +32,7 @@ HINTS = {
 }
 
 USED_SPACE = "Volume.used_gib"  # a measurement, which differs in every report
+VM_VERSION = "Vm.configuration_version"  # rises whenever a VM is updated
 ENFORCED = "ClusterProperties.enforced_anti_affinity"
 # Fields where an empty value in the plan is a decision, so any other value is a deviation.
 DECIDED_BY_DEFAULT = {
@@ -74,7 +75,7 @@ def is_deviation(change: Change) -> bool:
     """Return whether a change contradicts the plan rather than filling in an unset value."""
     if change.field == ORDER or change.field in UPGRADE_ROOM:
         return False
-    if qualified_field(change) == USED_SPACE:
+    if qualified_field(change) in (USED_SPACE, VM_VERSION):
         return False
     if change.is_addition or change.is_removal:
         return True

@@ -17,11 +17,18 @@ from planner.change_plan.unset_values import (
     size_assumptions,
 )
 from planner.change_plan.upgrade_summary import is_in_place
+from planner.change_plan.vm_versions import (
+    MIN_VM_VERSION,
+    drops_old_versions,
+    knows_all_versions,
+    outdated_vms,
+)
 from planner.change_plan.work import (
     AddDrives,
     AddNode,
     MoveStorage,
     Reconnect,
+    UpdateVmVersions,
     UpgradeWindows,
     Validate,
     VisitNode,
@@ -234,18 +241,23 @@ def routine_assumptions(tasks: Sequence[Task]) -> list[Confirmation]:
     return list(by_statement.values())
 
 
-def vm_versions(old: Version, new: Version) -> Iterator[Confirmation]:
-    """Ask about the VMs that the ``old`` Windows version can run, but the ``new`` one cannot."""
-    if at_least(new, "2022") and not at_least(old, "2022"):
+def vm_versions(today: Plan, new: Version) -> Iterator[Confirmation]:
+    """Ask about the VMs that may be too old for the ``new`` Windows version."""
+    if drops_old_versions(today.oldest_version, new) and not knows_all_versions(today):
+        vms = "Every VM that no task updates" if outdated_vms(today) else "Every VM"
         statement = (
-            "Every VM has configuration version 8.0 or later. Updating one takes a shutdown."
+            f"{vms} has configuration version {MIN_VM_VERSION} or later. Updating one takes a "
+            "shutdown."
         )
         yield _command("vm-versions", statement, f"{ALL_VMS} | Format-Table Name, Version")
 
 
 def _vm_features(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
-    if not any(task.kind == "update_vm_versions" for task in tasks):
-        yield from vm_versions(today.oldest_version, tasks[-1].after.node_versions[-1])
+    updates_all = any(
+        isinstance(task.work, UpdateVmVersions) and not task.work.vms for task in tasks
+    )
+    if not updates_all:
+        yield from vm_versions(today, tasks[-1].after.node_versions[-1])
     if any(isinstance(task.work, MoveStorage | UpgradeWindows) for task in tasks):
         command = f"{ALL_VMS} | Get-VMHardDiskDrive | Where-Object SupportPersistentReservations"
         sharing = join_names(vm.name for vm in today.vms if has_shared_disk(vm))

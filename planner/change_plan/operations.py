@@ -11,7 +11,7 @@ from planner.change_plan.reconnection import reconnect
 from planner.change_plan.routines import DOMAIN_FIELDS, LIVE_SETTINGS, MoveDomain
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.states import NODE_SETUP, States, edited, edits_of
-from planner.change_plan.vm_versions import SOURCE_VERSIONS
+from planner.change_plan.vm_versions import SOURCE_VERSIONS, version_update
 from planner.change_plan.work import (
     AddDomainController,
     AddSwitch,
@@ -54,6 +54,8 @@ def list_operations(
         nodes.visit_nodes(backlog)
         _change_storage(backlog)
     versions = nodes.upgrade_path(start.cluster, target)
+    if len(versions) > 1:  # VMs cannot be updated once a node with the next version has joined.
+        _update_old_vms(backlog, versions[0], versions[1])
     if len(versions) <= 2:
         _add_nodes(backlog)
     elif approach == "nodes_first":
@@ -181,12 +183,19 @@ def _add_nodes(backlog: Backlog, interim_version: Version | None = None) -> None
         nodes.remove_nodes(backlog, interim_version)
 
 
+def _update_old_vms(backlog: Backlog, old: Version, new: Version) -> None:
+    if update := version_update(backlog.current, old, new):
+        backlog.add(update, {})
+
+
 def _upgrade_windows(backlog: Backlog, versions: tuple[Version, ...]) -> None:
     vm_origin = versions[0]
     for old, new in pairwise(versions):
         if vm_origin != old and vm_origin not in SOURCE_VERSIONS[new]:
             backlog.add(UpdateVmVersions(vm_origin, new), {})
             vm_origin = old
+        elif old != versions[0]:
+            _update_old_vms(backlog, old, new)
         if new == versions[-1]:
             _add_nodes(backlog)
         nodes.upgrade_nodes(backlog, new)

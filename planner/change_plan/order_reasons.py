@@ -12,7 +12,7 @@ from planner.change_plan.work import (
 )
 
 UNCHECKED = "The effect of a manual task is unknown, so no other order around it can be checked."
-VM_VERSIONS = "The VMs must be updated after one round of the upgrade, and before the next."
+VM_VERSIONS = "The VMs are updated just before newer nodes need it, since the update is final."
 ONE_AT_A_TIME = (
     "Nested volumes need exactly two servers, so the servers are replaced one at a time."
 )

@@ -107,11 +107,15 @@ class Simulation:
                 return move_effect(cluster, work)
             case ChangeSettings(needs_shutdown=True) as work:
                 return _shutdown_effect(cluster, work)
-            case UpdateVmVersions():
-                return stopping(cluster, vm_instances(cluster), SHORT_SHUTDOWNS)
+            case UpdateVmVersions() as work:
+                return update_effect(cluster, work)
             case Manual() as work:
                 return manual_effect(cluster, work)
         return Effect()
+
+
+def update_effect(cluster: Plan, work: UpdateVmVersions) -> Effect:
+    return stopping(cluster, work.vms or vm_instances(cluster), SHORT_SHUTDOWNS)
 
 
 def manual_effect(cluster: Plan, work: Manual) -> Effect:

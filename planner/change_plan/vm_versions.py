@@ -1,6 +1,12 @@
 """Which hosts can take over the VMs of which others (fact VM-05)."""
 
-from planner.core.plan import Plan
+from planner.analysis.placement.model import instance_names
+from planner.change_plan.work import UpdateVmVersions
+from planner.core.plan import Plan, at_least
+from planner.core.unread_nodes import unread_nodes
+from planner.schema.fields import Version
+
+MIN_VM_VERSION = 8.0  # on Windows Server 2022 or later (fact VM-06)
 
 # The versions whose VMs a host can take over with their configuration.
 SOURCE_VERSIONS = {
@@ -20,3 +26,29 @@ def can_import(plan: Plan) -> bool:
     if plan.baseline is None:
         return bool(accepted)
     return all(version in accepted for version in plan.baseline.node_versions)
+
+
+def drops_old_versions(old: Version, new: Version) -> bool:
+    """Return whether only the ``old`` Windows version runs VMs below ``MIN_VM_VERSION``."""
+    return at_least(new, "2022") and not at_least(old, "2022")
+
+
+def outdated_vms(today: Plan) -> tuple[str, ...]:
+    """Return the VMs that are known to be below ``MIN_VM_VERSION``."""
+    names: list[str] = []
+    for vm in today.vms:
+        if vm.configuration_version and vm.configuration_version < MIN_VM_VERSION:
+            names += instance_names(vm)
+    return tuple(names)
+
+
+def knows_all_versions(today: Plan) -> bool:
+    lists_all_vms = bool(today.vms) and not unread_nodes(today)
+    return lists_all_vms and all(vm.configuration_version for vm in today.vms)
+
+
+def version_update(today: Plan, origin: Version, new: Version) -> UpdateVmVersions | None:
+    """Return the update that VMs from hosts with ``origin`` need for ``new`` ones, if any."""
+    if drops_old_versions(origin, new) and (vms := outdated_vms(today)):
+        return UpdateVmVersions(origin, new, vms)
+    return None

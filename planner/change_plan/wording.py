@@ -12,6 +12,7 @@ from planner.change_plan.backlog import device_name
 from planner.change_plan.differences import Difference
 from planner.change_plan.operations import COMPATIBILITY_MODE
 from planner.change_plan.routines import Routine
+from planner.change_plan.vm_versions import MIN_VM_VERSION
 from planner.core.formatting import and_list, gib, join_names, pluralize, rough_size, storage_size
 from planner.core.health import summarize_faults
 from planner.core.labels import label, lower_first, version_name
@@ -267,10 +268,15 @@ def _raise_functional_level(work: kinds.RaiseFunctionalLevel, _after: Plan) -> W
 
 @describe.register
 def _update_vm_versions(work: kinds.UpdateVmVersions, _after: Plan) -> Wording:
+    if work.vms:
+        vms = pluralize(len(work.vms), "VM")
+        too_old = f"configuration versions below {MIN_VM_VERSION}"
+    else:
+        vms = "each VM"
+        too_old = f"the VMs of {version_name(work.origin)}"
     return Wording(
         "Update the VM configuration versions",
-        f"Shut down and update each VM, because {version_name(work.new)} cannot run the VMs of "
-        f"{version_name(work.origin)}.",
+        f"Shut down and update {vms}, because {version_name(work.new)} cannot run {too_old}.",
         "This is final, because a configuration version cannot be lowered.",
         is_reversible=False,
     )

@@ -356,6 +356,7 @@ class UpdateVmVersions(Work):
     kind = "update_vm_versions"
     origin: Version
     new: Version
+    vms: tuple[str, ...] = ()  # empty if every VM from ``origin`` is too old
 
 
 @dataclass(frozen=True)

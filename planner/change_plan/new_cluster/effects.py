@@ -69,7 +69,7 @@ def move_confirmations(
             )
             yield Confirmation("processors", statement, "Compare the models before you order.")
     if not waves[0].recreates:
-        yield from vm_versions(old.oldest_version, new.oldest_version)
+        yield from vm_versions(old, new.oldest_version)
     if volumes := [volume.name for wave in waves for volume, _ in wave.volumes]:
         yield Confirmation(
             "handed-over-volumes",

@@ -34,11 +34,12 @@ from planner.change_plan.operations import add_domain_controllers
 from planner.change_plan.routines import ExpandArray, Routine, SplitStack
 from planner.change_plan.shared_cabling import recabled, recabling_effect, shared_cabling
 from planner.change_plan.shared_space import shortfalls
-from planner.change_plan.simulation import manual_effect
+from planner.change_plan.simulation import manual_effect, update_effect
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.states import edited
 from planner.change_plan.task_list import TaskList, tpm_vms
 from planner.change_plan.temporary_vlans import temporary_vlans
+from planner.change_plan.vm_versions import version_update
 from planner.change_plan.work import (
     AddTemporaryController,
     BuildCluster,
@@ -74,6 +75,9 @@ def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: st
     wave_tasks = _wave_tasks(schedule.cluster, new, in_own_order(waves, new.work.order))
     if any_wave_stops_domain(wave_tasks):
         schedule.add(AddTemporaryController(), schedule.cluster, UNDISTURBED, cluster_name(new))
+    update = version_update(old, old.oldest_version, new.oldest_version)
+    if update and not waves[0].recreates:
+        schedule.add(update, schedule.cluster, update_effect(old, update))
     schedule.extend(wave_tasks)
     schedule.add(retirement, new, EMPTIED, cluster_name(old))
 

@@ -125,7 +125,7 @@ def _wave_rollback(wave: MoveVms) -> str:
         return "Shut down the new VM, and start the old one, which lacks any newer data."
     if wave.recreates:
         return way_back
-    return f"{way_back} Do not update any VM's version until the old cluster is retired."
+    return f"{way_back} Do not update a moved VM's version until the old cluster is retired."
 
 
 @describe.register

@@ -5,6 +5,7 @@ from dataclasses import replace
 from itertools import pairwise
 
 from planner.analysis.network_atc import uses_network_atc
+from planner.change_plan.vm_versions import MIN_VM_VERSION
 from planner.change_plan.waits import removals_after_trial
 from planner.change_plan.work import (
     AddNode,
@@ -239,20 +240,25 @@ def raise_functional_level(change: Transition, work: RaiseFunctionalLevel) -> It
 
 
 def update_vm_versions(change: Transition, _work: UpdateVmVersions) -> Iterator[Step]:
+    commands = [
+        f"$vms = {ALL_VMS} | Where-Object {{ $_.State -eq 'Off' }}",
+        f"$vms = @($vms | Where-Object {{ [version] $_.Version -lt '{MIN_VM_VERSION}' }})",
+        "$vms | Update-VMVersion -Force",
+    ]
+    if at_least(change.before.oldest_version, "2019"):  # 2016 cannot inherit the host's setting.
+        commands.append("$vms | Set-VMProcessor -HwThreadCountPerCore 0")
     yield on(
         change.peer,
         "Update the VMs",
         Caution("The update cannot be undone. Check that every VM has a current backup."),
         run(
-            f"$vms = {ALL_VMS} | Where-Object {{ $_.State -eq 'Off' }}",
-            "$vms | Update-VMVersion -Force",
-            "$vms | Set-VMProcessor -HwThreadCountPerCore 0",
-            lead="Delete any checkpoints and saved states, and update the VMs that are off.",
+            *commands,
+            lead="Delete these VMs' checkpoints and saved states, and update those that are off.",
         ),
         "To let the VMs take turns, shut down, update and start only a few at a time.",
         key="update-vm-versions",
         verify=f"{ALL_VMS} | Format-Table Name, Version",
-        expected="shows 8.0 or later for every VM.",
+        expected=f"shows {MIN_VM_VERSION} or later for every VM.",
     )
 
 
