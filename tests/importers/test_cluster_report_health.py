@@ -5,6 +5,7 @@ from functools import cache
 
 import pytest
 
+from planner.analysis.failures.current_faults import already_down
 from planner.as_built import compare_with_cluster
 from planner.as_built.history import with_history
 from planner.core.baseline import start_change
@@ -19,6 +20,7 @@ CSV = "cluster/Get-ClusterSharedVolume/CSV01"
 VM = "0/Get-VM/APP"
 CHECKPOINTS = f"{VM}/Get-VMHardDiskDrive/*/Checkpoints"
 PATHS = "1/MPIO_DISK_INFO/*/NumberPaths"
+SECOND_PORTS = "*/Get-InitiatorPort/2/OperationalStatus"
 PAUSED = {"cluster/Get-ClusterNode/1/State": "Paused"}
 VENDOR_DSM = {"*/MPIO_DISK_INFO/*/DsmName": "Vendor DSM"}
 # The storage, the state and its faulty value, the kind of fault and the part that is named.
@@ -45,6 +47,7 @@ FAULTY_STATES = [
     ("pool", "cluster/Get-StoragePool/0/HealthStatus", "Unknown", "pool_unhealthy", "pool"),
     ("pool", "cluster/Get-VirtualDisk/0/HealthStatus", "Warning", "pool_unhealthy", "Volume01"),
     ("pool", "1/Get-PhysicalDisk/3/HealthStatus", "Unhealthy", "drive_unhealthy", "EHV-S02"),
+    ("fc", "1/Get-InitiatorPort/2/OperationalStatus", [7], "link_down", "HBA2 on FHV-A02"),
     ("fc", PATHS, 2, "path_lost", "FHV-A02"),
     ("fc", PATHS, 0, "storage_disconnected", "FHV-A02"),
 ]
@@ -249,6 +252,55 @@ def test_single_fibre_channel_path_on_every_node_is_no_pass():
     plan = new_plan(read({"*/MPIO_DISK_INFO/*/NumberPaths": 1}, "fc"))
 
     assert plan.health_source == "partial_report"
+
+
+def with_dark_port(report):
+    for number, node in enumerate(report["nodes"], 1):
+        port = {"ConnectionType": 1, "PortAddress": f"{number:016}", "OperationalStatus": 6}
+        node["Get-InitiatorPort"].insert(0, port)
+    return report
+
+
+def test_ports_of_a_failed_fabric_count_as_down_on_every_node():
+    plan = new_plan(read({SECOND_PORTS: "Link Down", "*/MPIO_DISK_INFO/*/NumberPaths": 2}, "fc"))
+
+    assert {part.names for part in already_down(plan)} == {
+        (node.name, "HBA2") for node in plan.nodes
+    }
+
+
+def test_report_without_port_states_is_no_pass():
+    report = healthy_report("fc")
+    del report["nodes"][0]["Get-InitiatorPort"][1]["OperationalStatus"]
+
+    plan = new_plan(parsed(report))
+
+    assert (plan.nodes, plan.health_source) == (healthy_plan("fc").nodes, "partial_report")
+
+
+def test_unplanned_port_beside_two_links_is_a_question_and_no_path():
+    report = parsed(with_dark_port(healthy_report("fc")))
+
+    plan = new_plan(report)
+
+    assert plan.nodes == healthy_plan("fc").nodes
+    assert (plan.observed, plan.health_source) == ((), "partial_report")
+    assert "no link" in plan.notes
+    assert not compare_with_cluster(plan, report).deviations
+
+
+def test_third_port_is_faulty_if_it_has_a_link_on_another_node():
+    report = with_dark_port(healthy_report("fc"))
+
+    plan = new_plan(parsed(edited(report, {"0/Get-InitiatorPort/0/OperationalStatus": 2})))
+
+    assert len(already_down(plan)) == len(plan.nodes) - 1
+
+
+def test_idle_fibre_channel_port_in_an_iscsi_cluster_is_healthy():
+    plan = new_plan(parsed(with_dark_port(healthy_report())))
+
+    assert (plan.observed, plan.health_source) == ((), "report")
 
 
 def test_report_of_an_earlier_script_is_a_complete_check():

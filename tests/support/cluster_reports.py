@@ -582,6 +582,7 @@ def _disks(plan, node, s2d):
             *(
                 {
                     "ConnectionType": "Fibre Channel",
+                    "OperationalStatus": "Operational",
                     "PortAddress": (
                         normalize_wwn(hba.wwpn) if hba.wwpn else guid(node.name + hba.name)[:16]
                     )

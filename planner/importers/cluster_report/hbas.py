@@ -1,6 +1,7 @@
 """Reads the nodes' HBAs and iSCSI initiator names from a cluster report into the plan."""
 
 from planner.core.paths import path
+from planner.importers.cluster_report.health import hba_links
 from planner.importers.cluster_report.reading import (
     Part,
     Reading,
@@ -24,6 +25,7 @@ PORTS: dict[str | int, str] = {
 def read_hbas(reading: Reading) -> None:
     """Read each node's iSCSI initiator name and Fibre Channel ports, matching ports by WWPN."""
     reading.section = "adapters"
+    peers = [_fibre_channel_ports(answers) for _, answers in reading.nodes]
     for node, answers in reading.nodes:
         rows = answers.rows("Get-InitiatorPort")
         if rows is None:
@@ -38,11 +40,17 @@ def read_hbas(reading: Reading) -> None:
             reading.section = "storage"
             reading.put(node, "iscsi_initiator", next(iter(initiator_names)))
             reading.section = "adapters"
-        ports = [port for port in rows if port.choice("ConnectionType", PORTS) == "fibre_channel"]
-        _read_ports(reading, node, answers, ports)
+        _read_ports(reading, node, answers, peers)
 
 
-def _read_ports(reading: Reading, node: Part, answers: Answers, ports: list[Values]) -> None:
+def _fibre_channel_ports(answers: Answers) -> list[Values]:
+    rows = answers.rows("Get-InitiatorPort") or ()
+    return [port for port in rows if port.choice("ConnectionType", PORTS) == "fibre_channel"]
+
+
+def _read_ports(reading: Reading, node: Part, answers: Answers, peers: list[list[Values]]) -> None:
+    ports = _fibre_channel_ports(answers)
+    has_enough_links = hba_links.has_enough_links(node, ports, peers)
     planned = [hba for hba in node["hbas"] if hba.get("kind") in (None, "fibre_channel", "fcoe")]
     port_by_wwpn = {normalize_wwn(port.text("PortAddress") or ""): port for port in ports}
     hba_by_wwpn = {normalize_wwn(hba["wwpn"]): hba for hba in planned if hba.get("wwpn")}
@@ -56,6 +64,9 @@ def _read_ports(reading: Reading, node: Part, answers: Answers, ports: list[Valu
     for wwpn, port in port_by_wwpn.items():
         if wwpn in hba_by_wwpn:
             hba = hba_by_wwpn[wwpn]
+        elif has_enough_links and hba_links.is_down(port):
+            hba_links.ask_about_spare(reading, node, wwpn)
+            continue
         elif hbas_without_wwpn:
             hba = hbas_without_wwpn.pop(0)
         elif missing_hbas:  # the card was probably replaced
@@ -64,7 +75,7 @@ def _read_ports(reading: Reading, node: Part, answers: Answers, ports: list[Valu
             name = free_name(f"HBA{len(node['hbas']) + 1}", node["hbas"])
             hba = {"name": name, "kind": "fibre_channel"}
             node["hbas"].append(hba)
-        reading.health.record("link_down", path("nodes", node["name"], "hbas", hba["name"]), False)
+        hba_links.check_link(reading, node, hba, port)
         reading.put(hba, "wwpn", wwpn)
         reading.put(hba, "wwnn", normalize_wwn(port.text("NodeAddress") or "") or None)
         san = san_by_wwpn.get(wwpn)

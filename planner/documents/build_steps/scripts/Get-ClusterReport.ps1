@@ -274,7 +274,7 @@ $read = {
                 foreach ($disk in $new) { $listed["$($disk.UniqueId) $($disk.SerialNumber)"] = $true; $disk }
             }
         } -Keep FriendlyName, Manufacturer, Model, SerialNumber, MediaType, BusType, Size, Usage, FirmwareVersion, HealthStatus, OperationalStatus
-        Add-Section 'Get-InitiatorPort' { Get-InitiatorPort } -Keep InstanceName, ConnectionType, NodeAddress, PortAddress
+        Add-Section 'Get-InitiatorPort' { Get-InitiatorPort } -Keep InstanceName, ConnectionType, NodeAddress, PortAddress, OperationalStatus
         Add-Section 'MSFC_FCAdapterHBAAttributes' { Get-CimInstance -Namespace root/wmi -ClassName MSFC_FCAdapterHBAAttributes } -Keep InstanceName, Manufacturer, Model, DriverVersion, FirmwareVersion
         Add-Section 'Get-IscsiSession' {
             foreach ($session in Get-IscsiSession) {

@@ -20,6 +20,10 @@ NODE_DOWN = _states(healthy=("up", 0, "paused", 2), faulty=("down", 1))
 NODE_PAUSED = _states(healthy=("up", 0, "down", 1), faulty=("paused", 2))
 NETWORK_DOWN = _states(healthy=("up", 3), faulty=("down", 1, "partitioned", 2))
 INTERFACE_DOWN = _states(healthy=("up", 3), faulty=("failed", 1, "unreachable", 2))
+# A port's status is a list, whose numbers are read as text.
+PORT_DOWN = _states(
+    healthy=("operational", "2"), faulty=("useroffline", "3", "linkdown", "6", "porterror", "7")
+)
 ROLE_FAILED = _states(healthy=("online", 0, "offline", 1, "partialonline", 3), faulty=("failed", 2))
 STORAGE_UNHEALTHY = _states(healthy=("healthy", 0), faulty=("warning", 1, "unhealthy", 2))
 REPLICA_UNHEALTHY = _states(
