@@ -60,8 +60,8 @@ TEXTS: dict[FaultKind, FaultText] = {
     ),
     "drive_unhealthy": FaultText(
         "A drive in {part} was not healthy",
-        "Check the drive's operational status with Get-PhysicalDisk, and replace it if it is "
-        "failing.",
+        "Check the drive's status and usage with Get-PhysicalDisk, and replace it if it is "
+        "failing or retired.",
     ),
     "cluster_name_offline": FaultText(
         "The cluster name was offline",

@@ -303,6 +303,29 @@ def test_idle_fibre_channel_port_in_an_iscsi_cluster_is_healthy():
     assert (plan.observed, plan.health_source) == ((), "report")
 
 
+@pytest.mark.parametrize(("usage", "other_edits"), [("Retired", {}), (4, PAUSED)])
+def test_retired_drive_is_a_fault_and_adds_no_capacity(usage, other_edits):
+    healthy = healthy_plan("pool")
+    report = read({"1/Get-PhysicalDisk/3/Usage": usage} | other_edits, "pool")
+
+    plan = new_plan(report)
+
+    counts = [sum(drive.count for drive in node.drives) for node in plan.nodes]
+    assert counts[1] == counts[0] - 1
+    assert any("retired" in risk for risk in risks(plan))
+    assert any("retired" in item.text for item in compare_with_cluster(healthy, report).deviations)
+    repaired = lay_over(read({}, "pool", LATER), plan).plan
+    assert (repaired.observed, repaired.nodes) == ((), healthy.nodes)
+
+
+def test_node_whose_drives_are_all_retired_has_no_capacity():
+    report = read({"1/Get-PhysicalDisk/*/Usage": "Retired"}, "pool")
+
+    node = lay_over(report, healthy_plan("pool")).plan.nodes[1]
+
+    assert sum(drive.count for drive in node.drives) == 0
+
+
 def test_report_of_an_earlier_script_is_a_complete_check():
     report = edited(healthy_report(), {"*/Get-HotFix": [{"HotFixID": "KB1"}]})
     del report["nodes"][0]["Get-VM"][0]["ReplicationHealth"]

@@ -6,7 +6,7 @@ from typing import NamedTuple
 from planner.analysis.capacity.storage_pool import pool_drives
 from planner.core.formatting import choice
 from planner.core.paths import path
-from planner.importers.cluster_report.health.pool import check_drives
+from planner.importers.cluster_report.health.pool import check_drives, is_retired
 from planner.importers.cluster_report.model_names import (
     firmware_text,
     plain_model,
@@ -240,10 +240,11 @@ def read_drives(reading: Reading) -> None:
         for disk in disks:
             kind = _drive_kind(disk)
             if kind is not None and disk.text("SerialNumber") not in boot_serials:
-                kinds[kind] += 1
                 drives.append(disk)
+                if not is_retired(disk):
+                    kinds[kind] += 1
         check_drives(reading, node["name"], drives)
-        if kinds:
+        if drives:
             _update_drives(reading, node, kinds)
         elif node["drives"] or reading.is_new:
             # An empty list is more likely to come from the query than from the loss of every drive.

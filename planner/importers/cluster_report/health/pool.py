@@ -1,6 +1,6 @@
 """Checks the storage pool, its virtual disks and its drives."""
 
-from planner.core.formatting import join_names
+from planner.core.formatting import join_names, pluralize
 from planner.core.paths import path
 from planner.importers.cluster_report.health.states import (
     NODE_PAUSED,
@@ -50,19 +50,30 @@ def _check_health(reading: Reading, row: Values, states: States, subject: str, p
     )
 
 
+def is_retired(drive: Values) -> bool:
+    """Return whether the pool has stopped using a drive, which may still report good health."""
+    return drive.folded("Usage") in ("retired", "4")
+
+
 def check_drives(reading: Reading, node: str, drives: list[Values]) -> None:
     """Check a node's pool drives. They report a warning while they are in maintenance mode."""
     subject = path("nodes", node)
     is_paused = node.casefold() in nodes_in_state(reading, NODE_PAUSED)
     faulty_names = []
+    retired_count = sum(map(is_retired, drives))
     for drive in drives:
+        name = drive.text("SerialNumber") or drive.text("FriendlyName") or "without a name"
         state = drive.folded("HealthStatus")
         is_faulty = drive.choice("HealthStatus", UNHEALTHY_OR_UNKNOWN)
         statuses = {status.casefold() for status in drive.texts("OperationalStatus")}
-        if state in WARNING and (is_paused or statuses & IN_MAINTENANCE):
+        if is_retired(drive):
+            faulty_names.append(name)
+            text = f"Drive {name} in {node} is retired, so it adds no capacity."
+            advice = "Replace the drive, or return it to use if it was retired by mistake."
+            reading.remark(RemarkKind.FAULT, subject, f"drive {name}", text, advice=advice)
+        elif state in WARNING and (is_paused or statuses & IN_MAINTENANCE):
             reading.health.record("drive_unhealthy", subject, None)
         elif is_faulty:
-            name = drive.text("SerialNumber") or drive.text("FriendlyName") or "without a name"
             faulty_names.append(name)
             text = f"Drive {name} in {node} is not healthy (status: {state})."
             advice = "Replace the drive."
@@ -75,6 +86,8 @@ def check_drives(reading: Reading, node: str, drives: list[Values]) -> None:
     if faulty_names:
         noun = "drive" if len(faulty_names) == 1 else "drives"
         detail = f"This affected {noun} {join_names(faulty_names)}."
+        if retired_count:
+            detail += f" The capacity excludes {pluralize(retired_count, 'retired drive')}."
         reading.health.record("drive_unhealthy", subject, True, detail)
     elif not drives:
         reading.health.record("drive_unhealthy", subject, None)
