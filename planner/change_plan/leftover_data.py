@@ -6,7 +6,7 @@ from planner.analysis.capacity.array_space import array_spaces, is_calculated_mi
 from planner.analysis.capacity.saved_state import saved_state_gib
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.model import ChangePlan, Confirmation
-from planner.change_plan.new_cluster.moves import has_guessed_volumes
+from planner.change_plan.new_cluster.moves import has_guessed_placement
 from planner.change_plan.work import RetireCluster
 from planner.core.formatting import gib, join_names
 from planner.core.plan import Plan
@@ -67,7 +67,7 @@ def _retired_volumes(change: ChangePlan) -> list[Volume]:
 def _unlisted_gib(old: Plan, volumes: Collection[Volume]) -> int:
     """Return the used space that the VMs would not fill even at their full size."""
     keys = {volume.name.casefold() for volume in volumes}
-    may_be_anywhere = has_guessed_volumes(old)
+    may_be_anywhere = has_guessed_placement(old)
     listed_gib = 0.0
     for instance in vm_instances(old).values():
         vm = instance.vm

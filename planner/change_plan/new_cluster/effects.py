@@ -93,8 +93,8 @@ def _dropped_vms(old: Plan, new: Plan) -> Iterator[Confirmation]:
     if vms and new.work.retire_dropped_vms:
         yield Confirmation(
             "retired-vms",
-            f"Nobody needs {vms} any longer, which will be deleted instead of moved.",
-            "Have the client name and release each VM in writing.",
+            f"The client no longer needs {vms}, which will be deleted instead of moved.",
+            "Have the client confirm each VM by name, in writing.",
         )
     elif vms:
         yield Confirmation(

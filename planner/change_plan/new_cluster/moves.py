@@ -77,7 +77,7 @@ def vm_moves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> Iterator[Vm
         )
 
 
-def has_guessed_volumes(cluster: Plan) -> bool:
+def has_guessed_placement(cluster: Plan) -> bool:
     """Return whether any VM could be on another volume than the plan says."""
     return bool(unlocated_vms(cluster)) or any(
         is_assumed(cluster, "vms", vm.name, "disks", disk.name, "volume")

@@ -23,7 +23,7 @@ from planner.analysis.waves import (
 from planner.change_plan.durations import MINUTES, ROUNDED_TO, minutes_per_vm
 from planner.change_plan.new_cluster.copying import estimated_rate
 from planner.change_plan.new_cluster.methods import cause_for_all
-from planner.change_plan.new_cluster.moves import VmMove, has_guessed_volumes, vm_moves
+from planner.change_plan.new_cluster.moves import VmMove, has_guessed_placement, vm_moves
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.own_order import rearranged
 from planner.change_plan.timetable import USABLE_SHARE
@@ -196,7 +196,7 @@ def _handovers(
     order = sorted(members, key=lambda luns: (luns in with_controllers, len(members[luns])))
     if empty := frozenset(keys).difference(*members):
         order.append(empty)
-    is_guessed = has_guessed_volumes(old)
+    is_guessed = has_guessed_placement(old)
     holders = {volume.name.casefold() for volume in vm_volumes(old)}
     for luns in order:
         changes = tuple(
