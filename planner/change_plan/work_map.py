@@ -37,8 +37,8 @@ class WorkMap:
             self._tasks.update(self._pair_tasks(similar_tasks, new_tasks.get(stem, ())))
 
     def task_key(self, key: str) -> str | None:
-        if key not in self._tasks:
-            return key
+        if key not in self._tasks:  # A stray edit's key may belong to another task by now.
+            return None if any(task.key == key for task in self._new.tasks) else key
         task = self._tasks[key]
         return task.key if task else None
 

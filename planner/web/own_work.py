@@ -2,11 +2,11 @@
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Any
+from functools import partial
+from typing import Any, ClassVar
 
 from django import forms
 from django.contrib import messages
-from django.core.exceptions import NON_FIELD_ERRORS
 from django.http import HttpResponse
 from django.shortcuts import render
 
@@ -19,25 +19,38 @@ from planner.services.plans.saving import save_with_others
 from planner.web.forms.fields import ParsedField
 from planner.web.grid.undo import message_with_undo
 from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, read_version, version_seen
+from planner.web.plan_access import OpenedPlan, read_version
 
 MAX_TITLE_LENGTH = 200
 LIMIT = f"Up to {MAX_TEXT_LENGTH:,} characters."
-CONFLICT = "conflict"  # After an error with this code, a form must carry the latest revision.
+SAVE_AGAIN = "Save again to apply your changes."
 
 
 class WorkForm(forms.Form):
     """Edits a part of the plan's ``work``.
 
-    ``delete_label`` is empty while there is nothing to delete.
+    ``delete_label`` is empty while there is nothing to delete. ``key_fields`` hold the keys of
+    tasks or steps, which can differ between revisions.
+
+    A form that is sent twice has the same ``submission_id`` and the same ``seen_work``, which is
+    that of the revision for which it was filled in.
     """
 
+    key_fields: ClassVar[tuple[str, ...]] = ()
     heading: str
     introduction = ""
     save_label: str
     delete_label = ""
     saved_message: str
     deleted_message: str
+    submission_id: str
+    seen_work: OwnWork
+    is_held_back = False
+
+    def hold_back(self, message: str) -> None:
+        """Neither save nor delete anything until the user has read a message."""
+        self.is_held_back = True
+        self.add_error(None, message)
 
     def save_in(self, work: OwnWork) -> OwnWork:
         raise NotImplementedError
@@ -79,14 +92,11 @@ def _limited(normalize: Callable[[str], str], max_length: int) -> Callable[[str]
 def render_form(
     request: PageRequest, opened: OpenedPlan, form: WorkForm, back_url: str
 ) -> HttpResponse:
-    version = opened.row.version
-    if form.data and not form.has_error(NON_FIELD_ERRORS, CONFLICT):
-        version = version_seen(request, opened.row, form.data.get("version", ""))
     is_restored = bool(form.data) and request.method != "POST"
     context = {
         "row": opened.row,
         "form": form,
-        "version": version,
+        "version": opened.row.version,
         "restored": is_restored,
         "back_url": back_url,
     }
@@ -94,9 +104,11 @@ def render_form(
 
 
 def save_form(request: PageRequest, opened: OpenedPlan, form: WorkForm) -> bool:
+    """Save a form that ``current_form`` has brought up to date."""
+    save = partial(save_work, request, opened, form, version=opened.row.version)
     if "delete" in request.POST:
-        return save_work(request, opened, form, form.delete_from, form.deleted_message)
-    return form.is_valid() and save_work(request, opened, form, form.save_in, form.saved_message)
+        return not form.is_held_back and save(form.delete_from, form.deleted_message)
+    return form.is_valid() and save(form.save_in, form.saved_message)
 
 
 def save_work(
@@ -106,12 +118,14 @@ def save_work(
     edit: Callable[[OwnWork], OwnWork],
     message: str,
     level: int = messages.SUCCESS,
+    *,
+    version: int | None = None,
 ) -> bool:
-    """Apply ``edit`` to the revision that the user saw, and merge it with any later ones.
+    """Apply ``edit`` to a revision, by default the posted one, and merge it with any later ones.
 
     Return False if nothing was saved, in which case ``form`` has an error that says why.
     """
-    version = read_version(request, opened.row)
+    version = version or read_version(request, opened.row)
     seen = plan_as_of(opened.row, version, opened.plan)
     edited = replace(seen, work=edit(seen.work))
     try:
@@ -119,7 +133,7 @@ def save_work(
             row=opened.row, plan=edited, version=version, by=request.user, is_derived=True
         )
     except StaleSaveError as error:
-        form.add_error(None, forms.ValidationError(_conflict_message(error), code=CONFLICT))
+        form.add_error(None, _conflict_message(error))
         return False
     except FaultyPlanError as error:
         form.add_error(None, f"This entry {error.references[0].message}.")
@@ -134,4 +148,4 @@ def _conflict_message(error: StaleSaveError) -> str:
     for conflict in error.open:
         if isinstance(conflict.theirs, str | int | float):
             sentences.append(f"{conflict.label} is now “{conflict.theirs}”.")
-    return " ".join((*sentences, "Save again to keep your version."))
+    return " ".join((*sentences, SAVE_AGAIN))

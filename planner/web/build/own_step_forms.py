@@ -1,6 +1,5 @@
 """The forms for a note on a step and for a step of the consultant's own."""
 
-import secrets
 from collections.abc import Sequence
 from dataclasses import asdict, replace
 from typing import Any, ClassVar
@@ -88,6 +87,7 @@ class StepNoteForm(StepEntryForm):
     noun = "note"
     list_name = "step_notes"
     step_label = "Step"
+    key_fields = ("name", "step")
 
     note = text_field("Note", help_text=f"It is printed above the instructions. {LIMIT}")
 
@@ -109,6 +109,7 @@ class OwnStepForm(StepEntryForm):
     noun = "step"
     list_name = "steps"
     step_label = "After"
+    key_fields = ("step",)
 
     name = forms.CharField(
         required=False, strip=False, max_length=MAX_STEP_NAME_LENGTH, widget=forms.HiddenInput
@@ -126,11 +127,15 @@ class OwnStepForm(StepEntryForm):
     )
     on_each_node = forms.BooleanField(label="Do this on each node", required=False)
 
+    def save_in(self, work: OwnWork) -> OwnWork:
+        is_sent_again = not self.entry_name and self.submission_id in self.entries
+        return work if is_sent_again else super().save_in(work)
+
     def edited_entry(self) -> OwnStep:
         values = self.cleaned_data
         return OwnStep(
-            # A random name keeps two people's new steps apart, and never inherits old progress.
-            name=self.entry_name or secrets.token_hex(4),
+            # This ID depends on the revision, so a new step never inherits old progress.
+            name=self.entry_name or self.submission_id,
             title=values["title"],
             after=values["step"],
             text=values["text"],

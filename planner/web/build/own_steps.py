@@ -4,23 +4,24 @@ from collections.abc import Iterator
 from typing import NamedTuple
 from uuid import UUID
 
-from django.http import Http404, HttpResponse
+from django.http import Http404, HttpResponse, QueryDict
 from django.shortcuts import redirect
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
+from planner.core.plan import Plan
 from planner.documents.build_progress import element_id
 from planner.documents.build_steps import BuildStage
 from planner.documents.build_steps.own_steps import misplaced
 from planner.documents.work import work_stages
-from planner.models import Action
+from planner.models import Action, Plan as PlanRow
 from planner.schema import StepNote
 from planner.services.move_overview import migration_waves
 from planner.web.build.own_step_forms import StepEntryForm
 from planner.web.http import PageRequest
 from planner.web.own_work import render_form, save_form
 from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page
-from planner.web.recovered_input import take_input
+from planner.web.stale_work import current_form
 
 
 class MisplacedEntry(NamedTuple):
@@ -36,8 +37,13 @@ def page(request: PageRequest, code: UUID, form_class: type[StepEntryForm]) -> H
     is_post = request.method == "POST"
     if not is_post and not opened.editable:
         raise Http404
-    data = request.POST if is_post else take_input(request)
-    form = form_class(data, query=request.GET, work=opened.plan.work, stages=_stages(opened))
+
+    def build_form(data: QueryDict | None, *, query: QueryDict, plan: Plan) -> StepEntryForm:
+        return form_class(data, query=query, work=plan.work, stages=_stages(opened.row, plan))
+
+    form = current_form(request, opened, build_form)
+    if form is None:
+        return redirect(progress_url(code, ""))
     if is_post and save_form(request, opened, form):
         step = form.steps.get(form["step"].value())
         return redirect(progress_url(code, step.number if step else ""))
@@ -55,7 +61,7 @@ def misplaced_entries(opened: OpenedPlan) -> Iterator[MisplacedEntry]:
     work = opened.plan.work
     if not work.step_notes and not work.steps:
         return
-    steps = [step for stage in _stages(opened) for step in stage.steps]
+    steps = [step for stage in _stages(opened.row, opened.plan) for step in stage.steps]
     for entry in misplaced(opened.plan, steps):
         title = entry.title or entry.name
         if isinstance(entry, StepNote):
@@ -66,5 +72,5 @@ def misplaced_entries(opened: OpenedPlan) -> Iterator[MisplacedEntry]:
         yield MisplacedEntry(title, text or "", url)
 
 
-def _stages(opened: OpenedPlan) -> tuple[BuildStage, ...]:
-    return work_stages(opened.plan, moves=migration_waves(opened.row, opened.plan))
+def _stages(row: PlanRow, plan: Plan) -> tuple[BuildStage, ...]:
+    return work_stages(plan, moves=migration_waves(row, plan))

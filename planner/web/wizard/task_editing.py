@@ -1,6 +1,7 @@
 """The requests with which a consultant moves, edits and adds the tasks of a change plan."""
 
 from dataclasses import replace
+from itertools import pairwise
 from uuid import UUID
 
 from django import forms
@@ -13,10 +14,8 @@ from django.views.decorators.http import require_http_methods, require_POST
 from planner.change_plan import ChangePlan, Task, change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task, with_suggestions
 from planner.core.caching import copy_cached
-from planner.core.plan import Plan
 from planner.models import Action
 from planner.schema import OwnWork
-from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import snapshot
 from planner.web.http import PageRequest
 from planner.web.own_work import render_form, save_form, save_work
@@ -27,8 +26,13 @@ from planner.web.plan_access import (
     read_version,
     recoverable_form_page,
 )
-from planner.web.recovered_input import take_input
+from planner.web.stale_work import SeenRevision, current_form
 from planner.web.wizard.task_forms import TaskForm
+
+NEIGHBOR_CHANGED = (
+    "The task was not moved, because the tasks changed after you opened the page. Check their "
+    "order, and try again."
+)
 
 
 def _tasks_url(code: UUID, **query: str) -> str:
@@ -45,11 +49,12 @@ def page(request: PageRequest, code: UUID, form_class: type[TaskForm]) -> HttpRe
         raise Http404
     if not opened.plan.is_change:
         return redirect(_tasks_url(code))
-    data = request.POST if is_post else take_input(request)
-    form = form_class(data, query=request.GET, plan=opened.plan)
+    form = current_form(request, opened, form_class)
+    if form is None:
+        return redirect(_tasks_url(code))
     if is_post and save_form(request, opened, form):
         return redirect(_tasks_url(code, task=form.task_key))
-    back_url = _tasks_url(code, task=form.task_key or request.GET.get("after", ""))
+    back_url = _tasks_url(code, task=form.task_key or form.initial["after"] or "")
     return render_form(request, opened, form, back_url)
 
 
@@ -58,38 +63,53 @@ def page(request: PageRequest, code: UUID, form_class: type[TaskForm]) -> HttpRe
 def order(request: PageRequest, code: UUID) -> HttpResponse:
     """Move a task by one place, or bring back the suggested order or all suggestions."""
     opened = open_plan(request, code)
-    seen = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
+    seen = SeenRevision(opened, read_version(request, opened.row))
     if request.POST.get("reset") == "order":
-        _save(request, opened, replace(seen.work, order=()), "The suggested order is back.")
+        _save(request, opened, replace(seen.plan.work, order=()), "The suggested order is back.")
     elif request.POST.get("reset") == "all":
         message = "The suggested order, values and tests are back. Your notes and tasks were kept."
-        _save(request, opened, with_suggestions(seen.work), message)
+        _save(request, opened, with_suggestions(seen.plan.work), message)
     elif (direction := request.POST.get("move", "")) in ("earlier", "later"):
         return _move(request, opened, seen, direction)
     return redirect(_tasks_url(code))
 
 
-def _move(request: PageRequest, opened: OpenedPlan, seen: Plan, direction: str) -> HttpResponse:
+def _move(
+    request: PageRequest, opened: OpenedPlan, seen: SeenRevision, direction: str
+) -> HttpResponse:
     """Show the task that now stops more VMs, or else keep the focus for the next move."""
-    code, task = opened.row.code, change_plan(seen).find(request.POST.get("key", ""))
+    code, change = opened.row.code, change_plan(opened.plan)
+    seen_key = request.POST.get("key", "")
+    task = change.find(seen.follow(seen_key) or "")
     if task is None:
-        messages.error(request, "Nothing was moved, because that task is no longer in the plan.")
+        messages.error(request, f"Nothing was moved. {seen.loss(seen_key)}")
         return redirect(_tasks_url(code))
+    seen_neighbor = _neighbor_key(change_plan(seen.plan), seen_key, direction)
+    if seen.follow(seen_neighbor) != _neighbor_key(change, task.key, direction):
+        messages.error(request, NEIGHBOR_CHANGED)
+        return redirect(_tasks_url(code, task=task.key))
     try:
-        moved = move_task(seen, task, is_earlier=direction == "earlier")
+        moved = move_task(opened.plan, task, is_earlier=direction == "earlier")
     except ForbiddenMoveError as error:
         messages.error(request, f"The task was not moved. {error}")
         return redirect(_tasks_url(code, task=task.key))
     message, level = f"“{task.title}” was moved {direction}.", messages.SUCCESS
-    if worse := _with_more_downtime(change_plan(seen), change_plan(moved)):
+    if worse := _with_more_downtime(change, change_plan(moved)):
         message += f" {ChangePlan(tasks=worse).downtime_statement}"
         level = messages.WARNING
-    is_saved = _save(request, opened, moved.work, message, level)
+    is_saved = _save(request, opened, moved.work, message, level, opened.row.version)
     if (stored := snapshot(opened.row)) == moved:  # The next page needs the same simulation.
         copy_cached(change_plan, moved, stored)
     if worse:
         return redirect(_tasks_url(code, task=worse[0].key))
     return redirect(_tasks_url(code, task=task.key, moved=direction if is_saved else ""))
+
+
+def _neighbor_key(change: ChangePlan, key: str, direction: str) -> str:
+    """Return the key of the task with which another would change places, or "" at either end."""
+    keys = [task.key for task in change.tasks]
+    neighbors = dict(pairwise(reversed(keys) if direction == "earlier" else keys))
+    return neighbors.get(key, "")
 
 
 def _with_more_downtime(before: ChangePlan, after: ChangePlan) -> tuple[Task, ...]:
@@ -109,8 +129,11 @@ def _save(
     work: OwnWork,
     message: str,
     level: int = messages.SUCCESS,
+    version: int | None = None,
 ) -> bool:
-    is_saved = save_work(request, opened, forms.Form({}), lambda _: work, message, level)
+    is_saved = save_work(
+        request, opened, forms.Form({}), lambda _: work, message, level, version=version
+    )
     if not is_saved:
         messages.error(request, "Someone else has just changed these tasks. Please try again.")
     return is_saved

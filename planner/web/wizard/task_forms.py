@@ -1,6 +1,6 @@
 """The forms for a task's values, an own task, a test to leave out, and the maintenance window."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import asdict, replace
 from itertools import count
 
@@ -9,7 +9,7 @@ from django.http import QueryDict
 
 from planner.change_plan import Task, change_plan, editing
 from planner.change_plan.keys import own_key
-from planner.change_plan.model import DOWNTIME_LABELS
+from planner.change_plan.model import DOWNTIME_LABELS, Downtime
 from planner.change_plan.own_edits import STATED_DOWNTIMES, statable_downtimes
 from planner.core.maintenance_window import WEEKDAYS, window_faults
 from planner.core.plan import Plan
@@ -64,6 +64,7 @@ def _done_by_field() -> ParsedField:
 
 
 class TaskEditForm(TaskForm):
+    key_fields = ("key", "target")
     save_label = "Save task"
     saved_message = "Task saved."
 
@@ -87,6 +88,10 @@ class TaskEditForm(TaskForm):
             self.initial["note"] = "\n".join(filter(None, (edit.note, edit.omitted_because)))
             self.fields["target"] = _task_field("Move to", self.change.calculated_tasks)
             self.order_fields(["target"])
+            if not self.task_key:  # Its task changed or disappeared while the form was open.
+                self.heading, self.introduction = "Move your edit to another task", ""
+            if self.data.get("downtime"):
+                self._offer_downtimes(STATED_DOWNTIMES, "As calculated")
         if edit not in self.work.edits:
             self.delete_label = ""
 
@@ -94,11 +99,15 @@ class TaskEditForm(TaskForm):
         if calculated.is_duration_known:
             suggestion = f"Leave this empty to use the suggested {calculated.minutes:,} minutes."
             self.fields["minutes"].help_text = suggestion
-        choices = [(each, DOWNTIME_LABELS[each]) for each in statable_downtimes(calculated)]
+        default_label = f"{DOWNTIME_LABELS[calculated.downtime]} (calculated)"
+        self._offer_downtimes(statable_downtimes(calculated), default_label)
+
+    def _offer_downtimes(self, downtimes: Iterable[Downtime], default_label: str) -> None:
+        choices = [(downtime, DOWNTIME_LABELS[downtime]) for downtime in downtimes]
         self.fields["downtime"] = forms.ChoiceField(
             label="Downtime",
             required=False,
-            choices=[("", f"{DOWNTIME_LABELS[calculated.downtime]} (calculated)"), *choices],
+            choices=[("", default_label), *choices],
             help_text="Any other choice is printed as your estimate. You cannot state less "
             "downtime than the calculation shows.",
             error_messages={
@@ -137,6 +146,7 @@ class TaskEditForm(TaskForm):
 
 
 class OwnTaskForm(TaskForm):
+    key_fields = ("after",)
     heading = "Add a task"
     save_label = "Save task"
     saved_message = "Task saved."
@@ -177,10 +187,21 @@ class OwnTaskForm(TaskForm):
             downtime=values["downtime"],
             done_by=values["done_by"],
         )
+        if old is None:
+            task = self._already_added(work, task) or task
         self.task_key = own_key(task)
         if old and "after" in self.changed_data:
             work = editing.without_own_task(work, old)
         return editing.with_own_task(work, task)
+
+    def _already_added(self, work: OwnWork, task: OwnTask) -> OwnTask | None:
+        """Return the task that this form has added if it was sent before."""
+        for own in work.additions:
+            is_new = editing.find_own_task(self.seen_work, own_key(own)) is None
+            has_same_title = (own.title or own.name) == (task.title or task.name)
+            if is_new and has_same_title and own == replace(task, name=own.name, title=own.title):
+                return own
+        return None
 
     def delete_from(self, work: OwnWork) -> OwnWork:
         own = editing.find_own_task(work, self.task_key)
