@@ -61,7 +61,7 @@ def page(request: PageRequest, code: UUID, form_class: type[TaskForm]) -> HttpRe
 @plan_page
 @require_POST
 def order(request: PageRequest, code: UUID) -> HttpResponse:
-    """Move a task by one place, or bring back the suggested order or all suggestions."""
+    """Move a task by one place, or bring back the suggested order, waves or values."""
     opened = open_plan(request, code)
     seen = SeenRevision(opened, read_version(request, opened.row))
     if request.POST.get("reset") == "order":
@@ -69,9 +69,21 @@ def order(request: PageRequest, code: UUID) -> HttpResponse:
     elif request.POST.get("reset") == "all":
         message = "The suggested order, values and tests are back. Your notes and tasks were kept."
         _save(request, opened, with_suggestions(seen.plan.work), message)
+    elif request.POST.get("reset") == "waves":
+        _regroup(request, opened, seen.plan.work)
     elif (direction := request.POST.get("move", "")) in ("earlier", "later"):
         return _move(request, opened, seen, direction)
     return redirect(_tasks_url(code))
+
+
+def _regroup(request: PageRequest, opened: OpenedPlan, work: OwnWork) -> None:
+    """Free all waves. Saving fixes those with progress or edits again."""
+    message = "The waves without progress or edits are no longer fixed."
+    is_saved = _save(request, opened, replace(work, waves=()), message)
+    if is_saved and snapshot(opened.row) == opened.plan:
+        messages.info(
+            request, "Nothing was regrouped, because every fixed wave has progress or edits."
+        )
 
 
 def _move(
