@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import SiteLink, StorageArray, Switch
+from planner.schema import SiteLink, StorageArray, Switch, Witness
 
 ROOM_COUNT = 2
 
@@ -104,6 +104,14 @@ def internet_site(plan: Plan) -> str | None:
         return None
     names = node_sites(plan)
     return (witness.site or names[0]) if len(names) > 1 else None
+
+
+def cloud_witness(plan: Plan) -> Witness:
+    """Return a new cloud witness that keeps what is known about the sites' internet lines."""
+    has_own_lines = plan.quorum.witness.internet_at_each_site
+    if has_own_lines is None and plan.baseline:
+        has_own_lines = plan.baseline.quorum.witness.internet_at_each_site
+    return Witness(type="cloud", internet_at_each_site=has_own_lines)
 
 
 def witness_location(plan: Plan) -> str:

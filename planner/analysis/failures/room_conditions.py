@@ -39,11 +39,17 @@ def network_conditions(plan: Plan) -> Iterator[str]:
     witness, place = plan.quorum.witness, site_noun(plan)
     if internet_site(plan) and not witness.site:
         yield f"the only internet line is in {internet_site(plan)}"
-    elif witness.type == "cloud" and witness.internet_at_each_site is None:
+    elif assumes_internet_lines(plan):
         yield f"each {place} has its own internet connection"
     elif witness.type == "file_share" and (witness.site or "").casefold() not in _node_sites(plan):
         yield f"each {place} has its own connection to a witness in a separate location"
     yield services_condition(plan, place)
+
+
+def assumes_internet_lines(plan: Plan) -> bool:
+    """Return whether nobody has said if each site can reach the cloud witness on its own."""
+    witness = plan.quorum.witness
+    return spans_sites(plan) and witness.type == "cloud" and witness.internet_at_each_site is None
 
 
 def services_condition(plan: Plan, place: str) -> str:

@@ -16,6 +16,7 @@ from planner.core.copies import copy_as
 from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
+from planner.core.rooms import cloud_witness
 from planner.core.standby import dormant_ports, standby_ports
 from planner.core.vms import disks_by_volume
 from planner.designer.assumptions import assume_changes, assume_fields
@@ -258,7 +259,7 @@ def with_witness(plan: Plan, answers: Answers) -> Plan:
         return plan
     if kind not in (None, "disk", "disk_only"):
         plan = _without_planned_witness_disk(plan)
-    witness = Witness(type=kind)
+    witness = cloud_witness(plan) if kind == "cloud" else Witness(type=kind)
     if kind == "file_share":
         witness = replace(witness, on_cluster=False, uses_dfs=False)
     return assume_changes(plan, with_value(plan, "quorum/witness", witness))

@@ -5,11 +5,12 @@ from dataclasses import replace
 from functools import partial
 
 from planner.analysis.connections.multipath import has_paths_without_mpio
+from planner.analysis.failures.room_conditions import assumes_internet_lines
 from planner.core.formatting import join_names
 from planner.core.name_series import next_name
 from planner.core.paths import names_in, with_value
 from planner.core.plan import Plan
-from planner.core.rooms import rooms_of
+from planner.core.rooms import rooms_of, site_noun
 from planner.core.subject_labels import subject_label
 from planner.designer.stages.rooms import with_witness_outside
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
@@ -109,7 +110,14 @@ def _use_usual_witness(plan: Plan) -> Outcome | None:
         "It needs an Azure storage account, and HTTPS access from every node. Without those, use a "
         "file share outside the cluster."
     )
-    return new, RecommendedChange("witness", "Use a cloud witness", (action,))
+    change = RecommendedChange("witness", "Use a cloud witness", (action,))
+    if assumes_internet_lines(new):
+        condition = (
+            f"Each {site_noun(plan)} needs its own internet line. With only one line, use a file "
+            "share in a third location instead."
+        )
+        change = replace(change, actions=(action, condition))
+    return new, change
 
 
 def _use_share_witness(plan: Plan) -> Outcome | None:
@@ -122,6 +130,8 @@ def _use_share_witness(plan: Plan) -> Outcome | None:
         change = replace(change, actions=(action, reason))
     plan = with_value(plan, "quorum/witness", witness)
     if rooms_of(plan):
+        condition = "Each room needs its own connection to that server."
+        change = replace(change, actions=(*change.actions, condition))
         return with_witness_outside(plan), replace(change, title=f"{change.title} at a third site")
     return plan, change
 
