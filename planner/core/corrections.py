@@ -31,7 +31,7 @@ from planner.core.rename_detection import LISTS, apply_renames, moved_paths
 from planner.core.renaming import rename_all_references, rename_nics, without_broken_references
 from planner.core.stored_baseline import cluster_description, with_shareable_baseline
 from planner.core.subject_labels import position_text
-from planner.schema import Node
+from planner.schema import Node, Witness
 
 DEVICE_PATHS = {device_list.names for device_list in DEVICE_LISTS.values()}
 
@@ -96,7 +96,7 @@ def apply_corrections(
     states = states._replace(planned=with_added_vms_moved(states.baseline, states.today, planned))
     states = _align_vm_volumes(_align_interfaces(_align_nic_names(states)))
 
-    merged = merge_edits(*states, choices, protects_theirs=True)
+    merged = merge_edits(*_align_witness(states), choices, protects_theirs=True)
     plan = _follow_in_additions(states, merged.plan)
     warnings += [
         f"{position_text(plan, fault.place)} {fault.message}. The update clears this value."
@@ -267,6 +267,20 @@ def _align_vm_volumes(states: _States) -> _States:
         return replace(plan, vms=rename_all_references(plan, "volumes", successors).vms)
 
     return states._replace(baseline=move_vms(states.baseline), today=move_vms(states.today))
+
+
+def _align_witness(states: _States) -> _States:
+    """Keep what is corrected about today's witness share from the witness that replaces it."""
+    before, corrected, planned = (plan.quorum.witness for plan in states)
+    if _witness_host(planned) in (_witness_host(before), _witness_host(corrected)):
+        return states
+    corrected = replace(corrected, on_cluster=before.on_cluster, uses_dfs=before.uses_dfs)
+    return states._replace(today=replace_at(states.today, ("quorum", "witness"), corrected))
+
+
+def _witness_host(witness: Witness) -> tuple[str | None, ...]:
+    parent_path, _, _ = (witness.path or "").casefold().rpartition("\\")
+    return witness.type, witness.site, parent_path
 
 
 def _follow_in_additions(states: _States, plan: Plan) -> Plan:

@@ -53,6 +53,7 @@ VALUES = {
     "array_free_gib": (0, 900),
     "volumes": ((VolumeRow("CSV01", 6000, 3000), VolumeRow("CSV02", 6000)),),
     "mpio": YES_OR_NO,
+    "witness_on_cluster": YES_OR_NO,
     "internet_lines": (1, 2),
     "switch_model": ("Northwind 48",),
     "switch_speed": (10, 100),

@@ -32,6 +32,9 @@ EXCEPTIONS = {
         "nodes/*/processor/x64", "nodes/*/processor/hardware_virtualization",
         "nodes/*/processor/slat", "nodes/*/processor/dep",
     ),
+    "No running cluster stores its VMs on cache drives or witness disks alone.": (
+        "nodes/*/drives/*/role", "storage/volumes/*/purpose",
+    ),
     "The client owns the hardware of a running cluster.": (
         "nodes/*/owned", "switches/*/owned", "storage/arrays/*/owned",
     ),
@@ -127,7 +130,10 @@ CASES = {
     "faster cards": (SMALL, faster_cards, ["switch-speed"]),
     "larger volume": (SMALL, extend_volume, ["array-free"]),
     "spread team": (SMALL | {"ports": ONE_CARD_EACH}, advice, ["card-models"]),
+    "witness share": (SMALL | {"witness": "file share"}, upgrade_windows, ["witness-host"]),
 }
+# The first four are searched for unlisted guesses in every full run.
+SEARCHED = list(dict.fromkeys(("assessment", "upgrade", "servers", "array cable", *CASES)))
 CASE_BY_KEY = {key: name for name, (_, _, keys) in CASES.items() for key in keys}
 
 
@@ -166,7 +172,8 @@ def test_table_names_real_fields_and_steps():
     for pattern in (*EXCEPTED, *(path for fact in FACTS for path in fact.paths)):
         check_pattern(Plan, pattern)
     assert {fact.step for fact in FACTS} <= {"", *(step.slug for step in STEPS)}
-    assert CASE_BY_KEY.keys() == FACT_BY_KEY.keys()
+    # The internet lines decide which witness the client has to provide (test_witness_guesses.py).
+    assert {*CASE_BY_KEY, "internet-lines"} == FACT_BY_KEY.keys()
 
 
 @pytest.mark.sampled(2)
@@ -181,7 +188,7 @@ def test_removing_a_row_leaves_a_guess_unprinted(key, monkeypatch):
 
 
 @pytest.mark.very_slow
-@pytest.mark.parametrize("name", list(CASES)[: max(3, count_cases(len(CASES)))])
+@pytest.mark.parametrize("name", SEARCHED[: max(4, count_cases(len(CASES)))])
 def test_every_guess_that_matters_is_printed(name):
     assert missing_guesses(*case(name)) == []
 

@@ -2,6 +2,7 @@
 
 from planner.analysis.capacity.array_space import volumes_by_array
 from planner.analysis.connections.storage_paths import paths_to
+from planner.analysis.failures.room_conditions import assumes_internet_lines
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.placement.processors import Mismatch, processor_mismatches
 from planner.change_plan.guesses.situation import Situation
@@ -29,7 +30,9 @@ from planner.core.guessed_hardware import (
 )
 from planner.core.labels import version_name
 from planner.core.plan import Plan
+from planner.core.rooms import site_noun
 from planner.core.vms import disks_by_volume, total_load
+from planner.rules.fixes.edits import faulty_subjects
 from planner.schema import StorageArray
 from planner.sizing.pool import NESTED
 
@@ -109,6 +112,20 @@ def compatibility_mode(situation: Situation) -> str:
 def witness(situation: Situation) -> str:
     kind = situation.today.quorum.witness.type or "none"
     return "" if kind == "none" else f"The cluster has a {kind.replace('_', ' ')} witness."
+
+
+def witness_host(situation: Situation) -> str:
+    today = situation.today
+    is_share = today.quorum.witness.type == "file_share"
+    if not is_share or faulty_subjects(today, "witness.share-on-the-cluster"):
+        return ""
+    return "Today's witness share is on a server outside the cluster."
+
+
+def internet_lines(situation: Situation) -> str:
+    if not assumes_internet_lines(situation.target):
+        return ""
+    return f"Each {site_noun(situation.target)} has its own internet line to the cloud witness."
 
 
 def storage_type(situation: Situation) -> str:

@@ -36,6 +36,7 @@ from planner.designer.questions import (
     storage_texts,
     switches as switching,
     volume_texts,
+    witness_share,
 )
 from planner.designer.questions.answer_values import Fallback
 from planner.designer.questions.cards import (
@@ -381,6 +382,14 @@ class Answers:
     )
     witness_path: str | None = question(
         "quorum/witness/path", turn=Turn.AFTER_DESIGN, key="witness"
+    )
+    witness_on_cluster: bool | None = question(
+        read=witness_share.on_cluster,
+        write=witness_share.with_on_cluster,
+        turn=Turn.AFTER_DESIGN,
+        key="witness_on_cluster",
+        parse=witness_share.parse_on_cluster,
+        only_for="a running cluster with a file share witness",
     )
     witness_room: int | None = question(
         "quorum/witness/site",

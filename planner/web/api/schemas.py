@@ -331,6 +331,11 @@ class QuickStartAnswers(Schema):
     volumes: dict[str, Answer] | None = Field(
         None, description="Only for a running cluster.", examples=[{"CSV01": "4 TB, 8% free"}]
     )
+    witness_on_cluster: str | None = Field(
+        None,
+        description="Only for a running cluster with a file share witness.",
+        examples=["no", "yes"],
+    )
     mpio: str | None = Field(
         None, description="Only for a running cluster.", examples=["yes", "no"]
     )

@@ -119,6 +119,8 @@ def of_storage(report: Report) -> Iterator[str]:
     failures = plan.capacity.node_failures_to_tolerate
     keeps_quorum = _passed(report, "quorum", "voters", "witness", "witness_place")
     is_known = not _is_guessed(plan, "quorum/witness/type")
+    if witness == "file_share" and _is_guessed(plan, "quorum/witness/on_cluster"):
+        is_known = False
     if witness and is_known and 0 < failures < len(plan.nodes) and keeps_quorum:
         kind = "no" if witness == "none" else f"a {choice(witness, 'Witness.type').lower()}"
         yield f"With {kind} witness, the cluster keeps quorum when {_nodes_are(failures)} down."
