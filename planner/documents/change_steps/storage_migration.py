@@ -28,7 +28,11 @@ from planner.documents.change_steps.volumes import (
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.schema import Vm, Volume
 
-MOVE_VM = 'Move-VMStorage -VM $vm -DestinationStoragePath "$folder\\$($vm.Name)"'
+# A VM's name may contain characters that a folder's name cannot.
+MOVE_VM = (
+    "$leaf = if ($vm.Name -match '^[\\w .-]*\\w$') { $vm.Name } else { $vm.Id }",
+    'Move-VMStorage -VM $vm -DestinationStoragePath "$folder\\$leaf"',
+)
 
 
 def move_storage(change: Transition, work: MoveStorage) -> Iterator[Step]:
@@ -111,7 +115,7 @@ def _move_vms(change: Transition, work: MoveStorage) -> Step:
                 f"$names = {literal(vm_list(names, f'VMs for {target.name}'), 'VMs')}",
                 f"$vms = {ALL_VMS} | Where-Object {{ $_.Name -in $names }}",
                 "if (@($vms).Count -ne @($names).Count) { throw 'Check the VM names.' }",
-                *for_each("vm", Code("$vms"), MOVE_VM),
+                *for_each("vm", Code("$vms"), *MOVE_VM),
                 lead=f"Migrate {change.overview.describe_vms(names)} to {target.name}.",
             )
         )
@@ -148,7 +152,7 @@ def _move_by_path(change: Transition, work: MoveStorage) -> Iterator[Instruction
         "$paths = @($vm.Path + '\\') + $vm.HardDrives.Path",
         'if (-not ($paths -like "$old\\*")) { continue }',
         'if ($paths -notlike "$old\\*") { "Skipped $($vm.Name)"; continue }',
-        MOVE_VM,
+        *MOVE_VM,
     )
     yield run(*block("function MoveVMs($old, $folder)", loop), lead="Define this function.")
     for old, new in pairs:
