@@ -193,8 +193,11 @@ class StorageForm(StepForm):
             hbas if owns_servers else None,
             self.witness.layout(),
             side_by_side(
-                "witness_path", choice("witness_room") if self.rooms else None, only="if-file-share"
+                "witness_path",
+                choice("witness_on_cluster") if "witness_on_cluster" in self.fields else None,
+                only="if-file-share",
             ),
+            side_by_side(choice("witness_room"), only="if-file-share") if self.rooms else None,
             side_by_side(choice("internet_lines"), only="if-cloud") if self.rooms else None,
             self._row("owns_storage"),
             None if self.plan.is_existing else self._row("array_free"),
@@ -246,7 +249,7 @@ class StorageForm(StepForm):
             return False
         if name == "internet_lines":
             return self.data["witness"] in ("", "cloud")
-        if name in ("witness_path", "witness_room"):
+        if name in ("witness_path", "witness_on_cluster", "witness_room"):
             return self.data["witness"] in ("", "file_share")
         if name in ("fabrics", "subnets") and self.data.get("storage_cabling") == "direct":
             return False

@@ -1,4 +1,4 @@
-"""The Storage step's questions about what the client has: volumes, free space and MPIO."""
+"""The Storage step's questions about what the client has: volumes, space, MPIO and witness."""
 
 from typing import Any
 
@@ -19,11 +19,12 @@ VOLUMES_HELP = (
     "Enter each volume's folder or cluster disk name, such as Volume1. Copy the sizes from "
     "Windows, whose GB and TB count as GiB and TiB."
 )
-MPIO = (Option("yes", "Yes"), Option("no", "No"), Option("open", NOT_KNOWN))
+YES_NO_OR_OPEN = (Option("yes", "Yes"), Option("no", "No"), Option("open", NOT_KNOWN))
+SELECTIONS = {True: "yes", False: "no", None: "open"}
 
 
 class StorageFacts:
-    """The volumes and MPIO describe Today, so a change asks only for the array's free space."""
+    """Most of these describe Today, so a change asks only for the array's free space."""
 
     def __init__(self, form: StepForm) -> None:
         self.form = form
@@ -32,8 +33,14 @@ class StorageFacts:
         if is_description(plan):
             if has_simple_storage(plan) and len(shared_volumes(plan)) <= MAX_ROWS:
                 self.table = VolumeTable(form)
-            selection = {True: "yes", False: "no", None: "open"}[form.answers.mpio]
-            form.ask("mpio", Choice("MPIO is set up", MPIO), selection, plain_label="MPIO")
+            mpio = Choice("MPIO is set up", YES_NO_OR_OPEN)
+            form.ask("mpio", mpio, SELECTIONS[form.answers.mpio], plain_label="MPIO")
+            form.ask(
+                "witness_on_cluster",
+                Choice("The share is on this cluster or its VMs", YES_NO_OR_OPEN),
+                SELECTIONS[form.answers.witness_on_cluster],
+                plain_label="Witness share on this cluster",
+            )
         self._ask_for_free_space()
 
     def _ask_for_free_space(self) -> None:
@@ -61,8 +68,9 @@ class StorageFacts:
             changes["volumes"] = self.table.volumes
         if form.is_changed("array_free"):
             changes["array_free_gib"] = form.value("array_free")
-        if form.is_changed("mpio"):
-            changes["mpio"] = YES_OR_NO.get(form.value("mpio"))
+        for name in ("mpio", "witness_on_cluster"):
+            if form.is_changed(name):
+                changes[name] = YES_OR_NO.get(form.value(name))
         return changes
 
     def cell(self, index: int, column: str) -> str | None:
