@@ -58,7 +58,8 @@ def _faulty_paths(faults: Sequence[Finding]) -> set[Names]:
 def _server_options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     """Yield ways to do without the odd servers or to replace them, the fewest new ones first.
 
-    If processor vendors are mixed, either vendor can stay.
+    If processor vendors are mixed, either vendor can stay. Servers that are not bought yet are
+    simply ordered like the others, even if a different cluster would be cheaper.
     """
     faulty_paths = _faulty_paths(faults)
     sound_nodes = [
@@ -68,15 +69,20 @@ def _server_options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
     ]
     groups = [sound_nodes]
     if any(fault.rule.id == MIXED_VENDORS for fault in faults):
+        vendors = dict.fromkeys(vendor_of(node.processor) for node in plan.nodes)
         groups = [
             [node for node in sound_nodes if vendor_of(node.processor) in (vendor, None)]
-            for vendor in ("intel", "amd")
+            for vendor in vendors
+            if vendor
         ]
     has_one_site = len({node.site for node in plan.nodes}) == 1
     options: list[tuple[int, Option]] = []
     for kept in sorted(groups, key=lambda nodes: (len(nodes), _size(*nodes)), reverse=True):
         odd_names = [node.name for node in plan.nodes if node not in kept]
         template = max(kept, key=_size, default=None)
+        if _can_order_instead(plan, odd_names):
+            yield [partial(_replace_servers, odd_names, template, "certified")]
+            return
         for count in range(len(odd_names) + 1):
             replaced, removed = odd_names[:count], odd_names[count:]
             may_shrink = has_one_site and kept and count <= len(kept)
@@ -84,6 +90,13 @@ def _server_options(plan: Plan, faults: Sequence[Finding]) -> Iterator[Option]:
                 for renew in server_replacements(plan, replaced, template, "certified"):
                     options.append((count, [renew, partial(remove_nodes, removed)]))
     yield from (option for _, option in sorted(options, key=itemgetter(0)))
+
+
+def _can_order_instead(plan: Plan, names: Collection[str]) -> bool:
+    """Return whether these servers are still to be bought, and other ones may take their place."""
+    if plan.environment == "lab" or "replace-servers" in plan.declined_changes:
+        return False
+    return owned_names(plan).isdisjoint(names)
 
 
 def _size(*nodes: Node) -> tuple[float, int]:
@@ -181,7 +194,7 @@ def _replace_servers(
     article, noun = ("a ", "server") if len(old_nodes) == 1 else ("", "servers")
     new_plan = plan
     actions = [LOOK_UP, *_vendor_cautions(plan)]
-    if template and not _is_outclassed(template, largest):
+    if template and not (template.name in owned_names(plan) and _is_outclassed(template, largest)):
         values = {field: getattr(template, field) for field in SERVER_MODEL_FIELDS}
         servers = f"{article}{noun} like {template.name}"
     else:

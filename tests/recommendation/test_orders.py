@@ -1,0 +1,44 @@
+"""Hardware that has not been ordered yet gets the smallest correction."""
+
+import pytest
+
+from planner.recommendation import recommend
+from planner.sizing import quick_start
+from tests.recommendation.designs import keys
+
+XEON = "2 x Xeon Gold 6330, 512 GB"
+EPYC = "2 x EPYC 7313, 512 GB"
+
+
+def order(*servers, **answers):
+    return quick_start({"vms": "30 x 4/16/100", "servers": list(servers)} | answers)
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    ("servers", "vms", "odd_name"),
+    [
+        ((XEON, XEON, EPYC), "30 x 4/16/100", "HV03"),
+        ((XEON, EPYC, EPYC, EPYC), "8 x 2/8/100", "HV01"),
+        ((XEON, "2 x EPYC 7313, 384 GB"), "20 x 2/16/100", "HV02"),
+    ],
+    ids=["cheaper vendor is odd", "fewer nodes would do", "one of a pair is too small"],
+)
+def test_odd_server_is_ordered_like_the_others(servers, vms, odd_name):
+    plan = order(*servers, vms=vms)
+
+    advice = recommend(plan)
+
+    assert (keys(advice), advice.remaining) == (["replace-servers"], ())
+    assert [node.name for node in advice.plan.nodes if node not in plan.nodes] == [odd_name]
+    assert len(advice.plan.nodes) == len(servers)
+    assert len({(node.processor, node.memory_gib) for node in advice.plan.nodes}) == 1
+
+
+def test_odd_server_is_left_out_if_no_other_is_possible():
+    plan = order(XEON, XEON, EPYC, vms="8 x 2/8/100")
+
+    advice = recommend(plan, declined=["replace-servers"])
+
+    assert [change.key for change in advice.declined] == ["replace-servers"]
+    assert [node.name for node in advice.plan.nodes] == ["HV01", "HV02"]
