@@ -11,6 +11,7 @@ from planner.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
 from planner.core.baseline import start_change
 from planner.core.paths import check_pattern, with_value
 from planner.core.plan import Plan
+from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import (
     ChangeError,
     add_node,
@@ -52,6 +53,7 @@ EXCEPTIONS = {
         "nodes/*/nics/*/rdma", "nodes/*/nics/*/sr_iov", "nodes/*/drives/*/bus",
         "nodes/*/drives/*/media", "nodes/*/hbas/*/speed_gbps",
     ),
+    "The question about the volumes of a group's disks settles this too.": ("vms/*/more_volumes",),
     "The vendor is read from the entered model.": ("nodes/*/processor/vendor",),
     "A site without nodes can only hold the witness.": ("sites/*/witness_only",),
     "Before any port is set up, the checks on site list the VMs' VLANs.": ("vms/*/nics/*/vlan",),
@@ -69,6 +71,13 @@ SMALL = {
     "storage": "iSCSI, 5 TB",
     "switches": 2,
     "cards": {"Onboard": "2 x 10", "Riser": "2 x 10"},
+}
+FULL_ARRAY = SMALL | {
+    "windows_server": "2016",
+    "vms": "Ledger: 1 x 4/32/700; Archive: 1 x 2/8/900; Desk: 3 x 2/8/100",
+    "storage": "iSCSI, 20 TB",
+    "volumes": {"Fast": "3 TiB, 60% free", "Slow": "3 TiB, 40% free"},
+    "array_free": "0.5 TB",
 }
 ONE_CARD_EACH = {"NIC1, NIC2": "management, VMs, heartbeat, live migration", "NIC3, NIC4": "iSCSI"}
 
@@ -90,6 +99,10 @@ def faster_cards(today):
 def older_servers(today):
     plan = replace(replace_servers(today), live_migration=today.live_migration)
     return with_value(plan, "nodes/*/processor/model", "Xeon E5-2680 v4")
+
+
+def new_cluster(today):
+    return apply_request(today, ChangeRequest(frozenset({"servers"}), "2025"))
 
 
 def extend_volume(today):
@@ -131,6 +144,7 @@ CASES = {
     "larger volume": (SMALL, extend_volume, ["array-free"]),
     "spread team": (SMALL | {"ports": ONE_CARD_EACH}, advice, ["card-models"]),
     "witness share": (SMALL | {"witness": "file share"}, upgrade_windows, ["witness-host"]),
+    "handover": (FULL_ARRAY, new_cluster, ["vm-volumes"]),
 }
 # The first four are searched for unlisted guesses in every full run.
 SEARCHED = list(dict.fromkeys(("assessment", "upgrade", "servers", "array cable", *CASES)))
@@ -152,7 +166,9 @@ def outcome(today, work):
     change = change_plan(plan).without_full_validation
     # A card's model only changes the wording of an order for the same card.
     unnamed = with_value(plan, "nodes/*/nics/*/model", None)
-    return purchases(unnamed), change.downtime, change.is_blocked
+    waves = [task.work for task in change.tasks if task.kind == "move_vms"]
+    stopped_together = {frozenset(wave.vms) for wave in waves if wave.volumes}
+    return purchases(unnamed), change.downtime, change.is_blocked, stopped_together
 
 
 def missing_guesses(today, work, only=None):

@@ -9,6 +9,7 @@ from planner.change_plan.model import Confirmation
 from planner.core.assumptions import is_assumed
 from planner.core.paths import Names, parts_at
 from planner.core.plan import Plan
+from planner.core.structure import UNSET
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -41,7 +42,7 @@ class Fact:
         places = []
         for pattern in self.paths:
             for names, value in parts_at(today, pattern):
-                is_open = self.is_open_if_unset if value is None else is_assumed(today, *names)
+                is_open = self.is_open_if_unset if value in UNSET else is_assumed(today, *names)
                 if is_open:
                     places.append(names)
         return places

@@ -9,7 +9,8 @@ from planner.change_plan.guesses.situation import Situation
 from planner.change_plan.live_paths import reached_ports
 from planner.change_plan.shared_space import space_assumptions
 from planner.change_plan.starting_point import starting_point
-from planner.change_plan.work import BuildCluster, CableArray
+from planner.change_plan.vm_files import unlocated_vms
+from planner.change_plan.work import BuildCluster, CableArray, MoveVms
 from planner.core.assumptions import has_assumed_growth
 from planner.core.formatting import (
     and_list,
@@ -165,6 +166,18 @@ def volumes(situation: Situation) -> str:
         return ""
     size = rough_size(sum(volume.size_gib or 0 for volume in vm_volumes))
     return f"Today's volumes total {size}, as estimated from the VMs' disks."
+
+
+def vm_placement(situation: Situation) -> str:
+    waves = [task.work for task in situation.tasks if isinstance(task.work, MoveVms)]
+    if any(wave.has_guessed_vms for wave in waves):
+        return (
+            "The VMs are spread across the volumes as estimated. Their actual placement decides "
+            "which of them stop together."
+        )
+    if any(len(wave.volumes) > 1 for wave in waves) and unlocated_vms(situation.today):
+        return "Some VMs could be on any volume, so the volumes are handed over together."
+    return ""
 
 
 def array_free(situation: Situation) -> str:

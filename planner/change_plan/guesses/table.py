@@ -162,6 +162,16 @@ FACTS = (
         step="storage",
     ),
     Fact(
+        key="vm-volumes",
+        question="Which volume is each VM on?",
+        paths=("vms/*/disks/*/volume", "vms/*/disks"),
+        decides=("move_vms",),
+        statement=statements.vm_placement,
+        how=f"{ALL_VMS} | Get-VMHardDiskDrive",
+        is_command=True,
+        is_open_if_unset=True,
+    ),
+    Fact(
         key="array-free",
         question="How much of the storage is free today?",
         paths=("storage/arrays/*/free_gib",),

@@ -41,7 +41,7 @@ def guesses_context(
         return {}
     row = _row_for_answers(request, opened)
     asked = [
-        AskedGuess(fact, statement, _answer_url(row, fact) if row else "")
+        AskedGuess(fact, statement, _answer_url(opened, row, fact) if row else "")
         for fact, statement in guesses
     ]
     shown = MAX_SHOWN if len(asked) <= MAX_SHOWN else MAX_SHOWN - 1
@@ -64,13 +64,15 @@ def _row_for_answers(request: PageRequest, opened: OpenedPlan) -> PlanRow | None
     return today_of(opened.row, request.user, Action.EDIT) if opened.plan.is_change else opened.row
 
 
-def _answer_url(row: PlanRow, fact: Fact) -> str:
+def _answer_url(opened: OpenedPlan, row: PlanRow, fact: Fact) -> str:
     if fact.step:
         return reverse("plan-wizard", args=[row.code, fact.step])
     today = snapshot(row)
     places = fact.open_places(today)
     if not places:  # Today has the answer, but this option has not been updated.
         return ""
+    if fact.key == "vm-volumes":
+        return reverse("plan-vm-volumes", args=[opened.row.code])
     *subject, field = places[0]
     return PlanLinks(today, row.code).url_of(path(*subject), field)
 

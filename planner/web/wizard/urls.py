@@ -2,7 +2,15 @@
 
 from django.urls import path
 
-from planner.web.wizard import new_cluster, result, task_editing, task_forms, upgrade_method, views
+from planner.web.wizard import (
+    new_cluster,
+    result,
+    task_editing,
+    task_forms,
+    upgrade_method,
+    views,
+    vm_volumes,
+)
 
 urlpatterns = [
     path("wizard/", views.all_steps, name="plan-wizard-all"),
@@ -10,6 +18,7 @@ urlpatterns = [
     path("changes/", result.changes, name="plan-changes"),
     path("health/", result.health, name="plan-health"),
     path("upgrade-method/", upgrade_method.page, name="plan-upgrade-method"),
+    path("vm-volumes/", vm_volumes.page, name="plan-vm-volumes"),
     path("tasks/order/", task_editing.order, name="plan-tasks-order"),
     path(
         "tasks/edit/",

@@ -17,6 +17,7 @@ ROUTES = {
     "plan-tasks-window": plan(EDIT, EDIT, shown=302),
     "plan-tasks-rate": plan(EDIT, EDIT, shown=302),
     "plan-upgrade-method": plan(READ, EDIT, shown=302),
+    "plan-vm-volumes": plan(EDIT, EDIT, shown=302),
     "plan-health": plan(READ, EDIT, shown=302),
     "plan-changes": plan(READ, EDIT, shown=302),
 }
