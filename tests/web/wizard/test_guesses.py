@@ -8,7 +8,7 @@ from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
 from tests.change_plan.test_guesses import cluster
-from tests.web.wizard.pages import Page, browser_of
+from tests.web.wizard.pages import Page, browser_of, open_step
 from tests.web.wizard.test_running_cluster import last_step, post_changes
 
 QUESTION = "Does a domain controller run outside the cluster?"
@@ -104,3 +104,14 @@ def test_review_and_send_lists_the_guesses(web, alice, today, option):
 
     listed = page.texts("//*[@id='conditions']/following-sibling::ul[1]/li")
     assert len(listed) == len(asked(page.follow("answer the questions"))) > 0
+
+
+@pytest.mark.slow
+def test_host_of_the_witness_share_is_open_until_the_storage_step_answers_it(web, today):
+    for selection in ("no", "yes", "open"):
+        open_step(web, today, "storage").apply(witness="file_share", witness_on_cluster=selection)
+
+        page = last_step(web, today)
+
+        assert ("witness-host" in asked(page)) is (selection == "open")
+        assert snapshot(page.row).quorum.witness.on_cluster is (selection == "yes")
