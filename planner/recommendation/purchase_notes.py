@@ -4,13 +4,16 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from planner.core.baseline import retired_devices
+from planner.core.formatting import and_list
+from planner.core.grouping import by_key
 from planner.core.plan import VERSIONS, Plan
 from planner.offers.licenses import MAX_STANDARD_SETS, is_pack, license_pieces
+from planner.offers.pieces import hardware, priced_ports
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.remedies.capacity import MEMORY_RULES, PROCESSOR_RULES
 from planner.recommendation.remedies.new_parts import NO_SLOT
 from planner.rules import Finding
-from planner.schema import Node
+from planner.schema import Node, Switch
 
 
 def purchase_notes(
@@ -29,7 +32,28 @@ def purchase_notes(
         )
     if rules.intersection(MEMORY_RULES):
         yield "This is based on the VMs' assigned memory, so first check whether any is oversized."
+    yield from _switch_notes(before, after)
     yield from _license_notes(before, after)
+
+
+def _switch_notes(before: Plan, after: Plan) -> Iterator[str]:
+    """Name the switches on order that need more ports, since they are not an added purchase."""
+    old_sizes = _ordered_switch_sizes(before)
+    names_by_sizes = by_key(
+        ((old_sizes[name], size), name)
+        for name, size in _ordered_switch_sizes(after).items()
+        if 0 < old_sizes.get(name, 0) < size
+    )
+    for (old_size, size), names in names_by_sizes.items():
+        yield f"Order {and_list(names)} with {size} ports instead of {old_size}."
+
+
+def _ordered_switch_sizes(plan: Plan) -> dict[str, int]:
+    return {
+        part.device.name: priced_ports(part.piece)
+        for part in hardware(plan)
+        if isinstance(part.device, Switch) and not part.piece.owned
+    }
 
 
 def _license_notes(before: Plan, after: Plan) -> Iterator[str]:

@@ -42,3 +42,11 @@ def test_odd_server_is_left_out_if_no_other_is_possible():
 
     assert [change.key for change in advice.declined] == ["replace-servers"]
     assert [node.name for node in advice.plan.nodes] == ["HV01", "HV02"]
+
+
+def test_change_says_that_the_switches_on_order_must_grow():
+    plan = quick_start({"nodes": 2, "cards": {"Card 1": "2 x 10", "Card 2": "1 x 10"}})
+
+    notes = [note for change in recommend(plan).changes for note in change.purchase_notes]
+
+    assert sum("with 24 ports instead of 8" in note for note in notes) == 1
