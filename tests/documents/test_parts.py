@@ -60,12 +60,13 @@ def test_summary_compares_a_risky_design_with_the_recommended_one():
     assert len(tables["Recommended changes"].rows) == len(recommend(RISKY).changes)
     assert drawings[0].body != drawings[1].body
     assert [cell.tone for cell in switch[1:]] == ["bad", "good"]
-    assert "switch" in tables["What to buy"].rows[0][1].text
-    assert not any(each.startswith("Server") for each in texts_of(tables["What to buy"]))
+    to_buy = tables["What to buy with the recommended changes"]
+    assert [number.text for _, item, number in to_buy.rows if "switch" in item.text] == ["1"]
+    assert not any(each.startswith("Server") for each in texts_of(to_buy))
 
 
 def test_summary_gives_the_size_of_the_servers_to_buy():
-    servers = tables_in(blocks_of(DEFAULT, "summary"))["What to buy"].rows[0]
+    servers = tables_in(blocks_of(DEFAULT, "summary"))["What to buy for this design"].rows[0]
 
     assert (
         servers[1].text
@@ -241,6 +242,6 @@ def test_only_an_owned_switch_must_be_checked_for_ports_in_use():
 def test_purchases_name_the_server_that_gets_more_memory():
     plan = recommend(drawn_design()).plan
 
-    (memory,) = (item.text for _, item in purchase_table(plan, ())[0].rows if "memory" in item.text)
+    (memory,) = (item.text for _, item in purchase_table(plan)[0].rows if "memory" in item.text)
 
     assert [node.name in memory for node in plan.nodes] == [True, False]

@@ -24,6 +24,7 @@ from tests.documents.proposal.reading import no_pictures
 from tests.support.running import running_cluster
 
 FAILURES = "What happens when a part fails"
+TO_BUY = "What to buy with the recommended changes"
 SOUND = quick_start({})
 
 
@@ -107,7 +108,7 @@ def test_crowded_summary_keeps_its_drawings_and_purchases_on_us_letter():
     text = " ".join(texts_of(crowded_summary()))
 
     assert len(blocks(crowded_summary(), Panels)) == 1
-    for quantity, item, _ in rows(crowded_summary("a4"), "What to buy"):
+    for quantity, item, _ in rows(crowded_summary("a4"), TO_BUY):
         assert f"{quantity} \u00d7 {item}" in text
 
 
@@ -153,11 +154,12 @@ def test_assessment_with_many_changes_names_every_change_and_purchase(setter):
         domain_controllers="inside",
     )
     info = replace(INFO, paper="letter")
-    changes = advise(plan, info).changes
+    advice = advise(plan, info)
     summary = build_plan_document(plan, info, "summary")
 
     text = " ".join(" ".join(texts_of(summary)).split())
-    (purchases,) = purchase_table(plan, changes)
-    for name in (*(change.title for change in changes), *(row[1].text for row in purchases.rows)):
+    (purchases,) = purchase_table(plan, advice)
+    titles = [change.title for change in advice.changes]
+    for name in (*titles, *(row[1].text for row in purchases.rows)):
         assert " ".join(name.split()) in text
     assert len(pypdf.PdfReader(io.BytesIO(setter.document(summary))).pages) == 1

@@ -270,7 +270,7 @@ def test_kept_plus_bought_equals_planned(web, team, alice, is_running, seed):
         keeps_licenses = is_running and plan.windows_server == start.windows_server
         cores_to_license = (bought if keeps_licenses else installed)(plan)["cores"]
         assert order["Licenses"] == math.ceil(cores_to_license / 16)
-        summary = [cells for table in purchase_table(plan, ()) for cells in table.rows]
+        summary = [cells for table in purchase_table(plan) for cells in table.rows]
         assert sum(int(cells[0].text) for cells in summary) == order.total()
         assert plan.baseline == start.baseline
         if is_running:

@@ -22,6 +22,9 @@ from planner.offers.materials import FILL_IN, OWNED, has_blanks
 
 CHECK_OWNED = "Check the client's own hardware against this list, as details may be assumed. "
 CAPACITY_ONLY = "Storage is sized for capacity only. Have the vendor confirm its performance."
+WITHOUT_ADVICE = (
+    "This list is for the design without the recommended changes. Decide on those before you order."
+)
 HEADINGS = (
     Heading("Qty", 6, "number"),
     Heading("Item", 20, "text"),
@@ -31,10 +34,11 @@ HEADINGS = (
 WITHOUT_CERTIFICATION = (*HEADINGS[:2], Heading("Specification", 74, "text"))
 
 
-def materials(plan: Plan) -> tuple[Block, ...]:
+def materials(plan: Plan, *, has_advice: bool = False) -> tuple[Block, ...]:
     lines = bill_of_materials(plan)
     has_owned = any(line.group == OWNED for line in lines)
     return (
+        *((Text(WITHOUT_ADVICE),) if has_advice else ()),
         material_table(plan, lines),
         Text(CHECK_OWNED + CAPACITY_ONLY if has_owned else CAPACITY_ONLY),
         Text((Strong("Not included: "), "; ".join(map(lower_first, not_included(plan))) + ".")),

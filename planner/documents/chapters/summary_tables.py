@@ -12,8 +12,9 @@ from planner.documents.chapters.summary_failures import kinds_causing, name_kind
 from planner.documents.chapters.verdict_reason import NOT_CERTIFIED, describe_uncertified
 from planner.documents.content.blocks import Heading, Strong, Table, TableCell, Text
 from planner.documents.content.one_page import height_mm
-from planner.offers.purchases import CablePurchase, purchases, with_cables_combined
+from planner.offers.purchases import Purchase, purchases, with_cables_combined
 from planner.recommendation import Recommendation, RecommendedChange
+from planner.recommendation.goals import is_order
 from planner.rules import Report
 from planner.rules.problems import Problem, as_problems
 
@@ -78,28 +79,37 @@ def _main_reason(change: RecommendedChange) -> str:
     return change.explanation
 
 
-def purchase_table(plan: Plan, changes: Sequence[RecommendedChange]) -> tuple[Table, ...]:
-    """Return what to buy for the changes and for the design."""
-    lines = [
-        (line, str(number))
-        for number, change in enumerate(changes, start=1)
-        for line in change.purchases
-    ]
-    headings = [Heading("Qty", 5, "text"), Heading("Item", 87 if lines else 95, "text")]
-    if lines:
+def purchase_table(plan: Plan, advice: Recommendation | None = None) -> tuple[Table, ...]:
+    """Return the order list of the design with the recommended changes, if there are any."""
+    changes = advice.changes if advice else ()
+    needs_order = (plan.is_change or not plan.is_existing) and plan.environment != "lab"
+    if not needs_order and not any(change.purchases for change in changes):
+        return ()
+    lines = with_cables_combined(purchases(advice.plan if advice else plan))
+    # In an order, a change alters the lines instead of adding its own.
+    numbers = ["" if is_order(plan) else _change_numbers(line, changes) for line in lines]
+    headings = [Heading("Qty", 5, "text"), Heading("Item", 87 if any(numbers) else 95, "text")]
+    if any(numbers):
         headings.append(Heading("Change", 8, "number"))
-    if (plan.is_change or not plan.is_existing) and plan.environment != "lab":
-        lines += [(line, "") for line in purchases(plan)]
-
-    cables = [line for line, _ in lines if isinstance(line, CablePurchase)]
-    lines = [(line, number) for line, number in lines if not isinstance(line, CablePurchase)]
-    lines += [(line, "") for line in with_cables_combined(cables)]
     rows = []
-    for line, number in lines:
+    for line, number in zip(lines, numbers, strict=True):
         cells = (TableCell(str(line.quantity)), TableCell(line.item), TableCell(number, "number"))
         rows.append(cells[: len(headings)])
-    table = Table("What to buy", tuple(headings), tuple(rows), dense=True)
+    design = "with the recommended changes" if advice else "for this design"
+    table = Table(f"What to buy {design}", tuple(headings), tuple(rows), dense=True)
     return (table,) if rows else ()
+
+
+def _change_numbers(line: Purchase, changes: Sequence[RecommendedChange]) -> str:
+    """Return the numbers of the changes that call for a line, if they account for all of it."""
+    quantity_by_number = {
+        str(number): purchase.quantity
+        for number, change in enumerate(changes, start=1)
+        for purchase in change.purchases
+        if purchase.item == line.item
+    }
+    is_whole_line = sum(quantity_by_number.values()) == line.quantity
+    return ", ".join(quantity_by_number) if is_whole_line else ""
 
 
 def purchase_paragraph(table: Table) -> Text:
