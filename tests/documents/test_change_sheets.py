@@ -8,8 +8,11 @@ from planner.core.baseline import start_change
 from planner.designer.planned_changes import add_node
 from planner.documents.change_chapters.approval_page import change_title
 from planner.documents.change_chapters.team_sheets import team_sheets
+from planner.recommendation import recommend
+from planner.schema import OwnTask, OwnWork
 from tests.change_plan.test_connections import answered
 from tests.change_plan.test_tasks import sound
+from tests.recommendation.designs import client_cluster
 
 
 def sheets(plan):
@@ -51,3 +54,10 @@ def test_title_names_the_cluster_only_if_its_name_was_entered():
 
     assert assumed.cluster.name not in change_title(assumed)
     assert entered.cluster.name in change_title(entered)
+
+
+def test_own_task_after_the_validation_adds_no_rows():
+    plan = recommend(client_cluster(nodes=2, switches=1)).plan
+    own = OwnTask(name="Update the rack diagram", after="validate")
+
+    assert sheets(replace(plan, work=OwnWork(additions=(own,)))) == sheets(plan)

@@ -134,8 +134,9 @@ def _sheet(plan: Plan, topics: Sequence[Topic]) -> tuple[Block, ...]:
 
 def _work(plan: Plan) -> list[Task]:
     # The final state also has the differences that take no work, such as a value now being known.
+    # An own task changes nothing, but has that state if it follows a validation.
     tasks = change_plan(plan).tasks
-    return [task for task in tasks if task.kind not in ("validate", "full_validation")]
+    return [task for task in tasks if task.kind not in ("validate", "full_validation", "own")]
 
 
 @once_per_plan
