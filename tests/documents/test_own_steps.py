@@ -9,8 +9,10 @@ from django.utils.html import escape
 from openpyxl import load_workbook
 
 from planner.documents.build_progress import TaskIndex, all_tasks
+from planner.documents.build_steps.command_line import wrapped
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.build_steps.step_list import step_data
+from planner.documents.content.steps import Caution, Commands
 from planner.documents.printing import build_plan_document
 from planner.documents.registers import register_workbook
 from planner.documents.word.writer import write_word
@@ -104,3 +106,31 @@ def test_every_step_of_a_change_prints_its_note_and_own_step_once(name):
 
     assert {html.count(f"Remark{index}.") for index in anchors} == {1}
     assert {html.count(f"Action{index}.") for index in anchors} == {1}
+
+
+@pytest.mark.parametrize(
+    ("line", "label", "warnings"),
+    [
+        ("x" * 86, "", 0),
+        ("x" * 89, "", 1),
+        ("x" * 75, "Only in task 3", 1),
+        ("\t\t" + "x" * 75, "", 1),
+        ("\N{KATAKANA LETTER A}" * 60, "", 1),
+    ],
+    ids=["fits", "long", "labeled", "tabs", "wide"],
+)
+def test_own_command_gets_a_warning_if_the_page_would_wrap_it(line, label, warnings):
+    box = Commands(("hostname", line), label, is_verbatim=True)
+
+    *before, printed = wrapped([box])
+
+    assert printed == box
+    assert [type(part) for part in before] == [Caution] * warnings
+
+
+def test_warning_quotes_both_ends_of_each_long_line():
+    lines = (COMMAND, "hostname", f"robocopy {'folder ' * 15}/MIR /L")
+
+    warning, _ = wrapped([Commands(lines, is_verbatim=True)])
+
+    assert "“agentctl install … -Option19 on” and “robocopy folder … /MIR /L”" in warning.text

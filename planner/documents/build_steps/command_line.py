@@ -5,10 +5,12 @@ import textwrap
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
+from unicodedata import east_asian_width
 
+from planner.core.formatting import and_list
 from planner.documents.build_steps.guesses import blank_label, guess
 from planner.documents.build_steps.psd1 import Data, Shown, is_unprintable, write
-from planner.documents.content.steps import Commands, Instruction
+from planner.documents.content.steps import Caution, Commands, Instruction
 
 # A name or an IPv4 address, which PowerShell reads as text even without quotes.
 BARE = re.compile(r"[A-Za-z][A-Za-z0-9_.=-]*|\d+(?:\.\d+){3}")
@@ -21,6 +23,7 @@ LINE_LENGTH = 88  # characters that fit across the page
 LABELED_LENGTH = 70  # characters that fit beside a label
 MARGIN = 10  # characters reserved on a line for the indent, the backtick and any punctuation
 MAX_NAME_IN_BLANK = 36  # characters, because a line cannot break inside a blank
+MAX_EXCERPT = 24  # characters that a warning quotes from each end of a line
 CONTINUED = " `"
 INDENT = "    "
 NO_PROMPT = "-Confirm:$false"  # a prompt would take the next pasted line as its answer
@@ -190,14 +193,36 @@ def wrap_command(text: str, width: int = LINE_LENGTH) -> str:
 
 def wrapped(body: Iterable[Instruction]) -> tuple[Instruction, ...]:
     """Return instructions with their commands broken into lines that fit the page."""
-    return tuple(map(_wrap_instruction, body))
+    return tuple(part for instruction in body for part in _wrap_instruction(instruction))
 
 
-def _wrap_instruction(instruction: Instruction) -> Instruction:
-    if not isinstance(instruction, Commands) or instruction.is_verbatim:
-        return instruction
+def _wrap_instruction(instruction: Instruction) -> tuple[Instruction, ...]:
+    if not isinstance(instruction, Commands):
+        return (instruction,)
     width = LABELED_LENGTH if instruction.label else LINE_LENGTH
+    if instruction.is_verbatim:
+        long_lines = [line for line in instruction.lines if _printed_width(line) >= width]
+        return (_wrapping_warning(long_lines), instruction) if long_lines else (instruction,)
     lines: list[str] = []
     for line in instruction.lines:
         lines += wrap_command(line, width).split("\n")
-    return replace(instruction, lines=tuple(lines))
+    return (replace(instruction, lines=tuple(lines)),)
+
+
+def _printed_width(line: str) -> int:
+    characters = line.rstrip().expandtabs()
+    return sum(2 if east_asian_width(character) in ("W", "F") else 1 for character in characters)
+
+
+def _wrapping_warning(lines: Sequence[str]) -> Caution:
+    """Warn about a user's long lines. They need not be PowerShell, so a backtick will not do."""
+    excerpts = []
+    for line in lines:
+        words = line.split()
+        start, end = " ".join(words[:2]), " ".join(words[-2:])
+        excerpts.append(f"“{start[:MAX_EXCERPT]} … {end[-MAX_EXCERPT:]}”")
+    subject = excerpts[0] if len(lines) == 1 else f"Each of {and_list(excerpts)}"
+    return Caution(
+        f"{subject} is one line, even if the page wraps it. Paste the box into an editor first and "
+        "remove any added line breaks, or the first part will run without the rest."
+    )
