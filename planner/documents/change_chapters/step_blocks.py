@@ -83,7 +83,7 @@ def _tags(step: SharedStep, procedure: Procedure) -> Iterator[str]:
 
 def _instructions(part: Part, step: SharedStep) -> Iterator[Instruction]:
     """Yield an instruction, and say which tasks it is for unless all of the step's follow it."""
-    instruction, turns = part
+    instruction, turns = part.instruction, part.turns
     if len(turns) == len(step.originals):
         yield instruction
     elif isinstance(instruction, str):

@@ -5,6 +5,7 @@ from itertools import groupby
 
 from planner.change_plan import change_plan
 from planner.change_plan.model import task_numbers
+from planner.core.grouping import by_key
 from planner.core.plan import Plan, at_least
 from planner.documents.build_progress import step_progress
 from planner.documents.build_steps.command_line import wrapped
@@ -12,6 +13,7 @@ from planner.documents.change_chapters.approval_page import UNTESTED
 from planner.documents.change_chapters.folding.procedures import Procedure, fold_tasks
 from planner.documents.change_chapters.folding.turns import Turn, scope
 from planner.documents.change_chapters.folding.values_file import LOAD, PATH
+from planner.documents.change_chapters.folding.variables import value_check
 from planner.documents.change_chapters.new_cluster import build_sections
 from planner.documents.change_chapters.step_blocks import StepWriter
 from planner.documents.change_chapters.task_openings import heading, opening
@@ -126,6 +128,8 @@ def _work(procedure: Procedure, turns: Sequence[Turn], writer: StepWriter) -> It
     has_own_values = any(line != LOAD for line in procedure.lines.values())
     if lines:
         yield _load_values(lines if has_own_values else {turns[0]: LOAD})
+    if any(line.startswith(LOAD) for line in lines.values()):
+        yield from _check_values(procedure, turns)
     if turns[0] is first:
         yield from writer.steps(procedure)
         if len(procedure.turns) > 1:
@@ -156,6 +160,24 @@ def _load_values(lines: dict[Turn, str]) -> StepBlock:
     elif line.startswith(LOAD) and turn.task.kind == "move_vms":
         lead += f" The new nodes need a copy of {PATH} too."
     return StepBlock("", "Load the values", wrapped((lead, *boxes)))
+
+
+def _check_values(procedure: Procedure, turns: Sequence[Turn]) -> Iterator[StepBlock]:
+    """Yield a check of all values, because a step's own guard may refuse halfway through."""
+    turns_by_values = by_key((procedure.required_values(turn), turn) for turn in turns)
+    boxes = []
+    for values, group in turns_by_values.items():
+        label = capitalize(scope(group)) if len(turns_by_values) > 1 else ""
+        if values:
+            boxes.append(Commands(value_check(values), label))
+    if not boxes:
+        return
+    lead = (
+        "Before the first step, run this on each running node that the task uses. Enter any value "
+        f"that it reports in {PATH}, and load the values again. Also have an answer ready for each "
+        "blank in the steps and the rollback that asks for a current setting."
+    )
+    yield StepBlock("", "Check the values", wrapped((lead, *boxes)))
 
 
 def _rollback(procedure: Procedure, writer: StepWriter) -> Section:

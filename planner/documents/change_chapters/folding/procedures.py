@@ -34,6 +34,15 @@ class Procedure:
     undo_steps: tuple[SharedStep, ...]
     lines: Mapping[Turn, str]
 
+    def required_values(self, turn: Turn) -> tuple[str, ...]:
+        """Return the loaded values without which a task cannot be finished or rolled back."""
+        values: list[str] = []
+        for step in (*self.steps, *self.undo_steps):
+            for part in step.parts:
+                if turn in part.turns and not step.originals[turn].optional:
+                    values += part.values
+        return tuple(dict.fromkeys(values))
+
 
 class FoldedTasks(NamedTuple):
     """The procedures in the order of their first tasks, and the lines of the values file."""

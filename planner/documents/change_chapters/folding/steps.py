@@ -18,10 +18,11 @@ ONLY_VARIABLES = re.compile(r"(?:\$[\w.]+|[ =,;])+")
 
 
 class Part(NamedTuple):
-    """An instruction, and the turns that follow it."""
+    """An instruction, the turns that follow it, and the loaded values that it reads."""
 
     instruction: Instruction
     turns: tuple[Turn, ...]
+    values: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -159,7 +160,8 @@ def _with_guards(parts: Sequence[Part], variables: TaskVariables) -> Iterator[Pa
         only_copies = may_be_unset and all(map(_only_assigns, box.lines))
         if only_copies:
             copies |= assigned
-        yield part if only_copies and box.label else Part(replace(box, lines=guarded), part.turns)
+        printed = box if only_copies and box.label else replace(box, lines=guarded)
+        yield Part(printed, part.turns, variables.used_in(box.lines))
 
 
 def _only_assigns(line: str) -> bool:

@@ -41,7 +41,7 @@ class ValuesFile:
 
     def __init__(self, commands: Iterable[str], scopes: BlankScopes) -> None:
         self.scopes = scopes
-        self.reserved = {*AUTOMATIC, THIS_NODE.lower(), PARTNER_NODE.lower()}
+        self.reserved = {*AUTOMATIC, THIS_NODE.lower(), PARTNER_NODE.lower(), "unset"}
         self.names: set[str] = set()
         self.task_names: set[str] = set()  # the variables that the tasks set, in lowercase
         self._uses: Counter[str] = Counter()

@@ -56,17 +56,22 @@ class TaskVariables:
         self._needs_file |= not self.file.names.isdisjoint(VARIABLE.findall(merged))
         return merged + ending
 
+    def used_in(self, lines: Sequence[str], also: Collection[str] = ()) -> tuple[str, ...]:
+        """Return the loaded values that commands read, such as ``$thisNode.name``."""
+        names = {*self.file.names, *self.values, *also}
+        matches = VARIABLE.finditer("\n".join(lines))
+        return tuple(dict.fromkeys(match[0] for match in matches if match[1] in names))
+
     def guarded(self, lines: Sequence[str], also: Collection[str] = ()) -> tuple[str, ...]:
         """Return commands of which none runs unless all of their variables are set.
 
         ``also`` names the variables that an earlier box has copied from those.
         """
-        names = {*self.file.names, *self.values, *also}
-        used = [match[0] for match in VARIABLE.finditer("\n".join(lines)) if match[1] in names]
+        used = self.used_in(lines, also)
         if not used:
             return tuple(lines)
         # Unlike commas, semicolons also expose a missing value inside a list.
-        values = "; ".join(dict.fromkeys(used))
+        values = "; ".join(used)
         body = [f"  {line}" for line in lines]
         if (lines[0], lines[-1]) == (UNIT_START, UNIT_END):  # The condition makes it a unit.
             body = ["  $ErrorActionPreference = 'Stop'", *lines[1:-1]]
@@ -155,6 +160,16 @@ class TaskVariables:
             for line in step.commands:
                 for argument in split_command(line).arguments:
                     yield from filter(None, (self._fact(turn, value) for value in argument))
+
+
+def value_check(values: Sequence[str]) -> tuple[str, ...]:
+    """Return commands that fail with the names of the values that are not set."""
+    # A script block returns the value when it is called, and its name when it is printed.
+    blocks = ", ".join(f"{{{value}}}" for value in values)
+    return (
+        f"$unset = {blocks} | Where-Object {{ @(& $_) -contains $null }}",
+        """if ($unset) { throw "These values are missing: $($unset -join ', ')" }""",
+    )
 
 
 def _is_constant(values: Mapping[Turn, str]) -> bool:
