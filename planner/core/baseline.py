@@ -67,7 +67,7 @@ def _without_inherited_facts(change: Plan, device: Device) -> Device:
     if isinstance(device, Node) or existing_device(change, device):
         return device
     if isinstance(device, Switch):
-        return replace(device, port_speed_gbps=None)
+        return replace(device, port_speed_gbps=device.ordered_speed_gbps, ordered_speed_gbps=None)
     return replace(device, free_gib=None)
 
 

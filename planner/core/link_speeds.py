@@ -1,22 +1,52 @@
-"""The speed of a link to one of the client's switches, which is that of its slower end."""
+"""The speed of a link to a switch, which is that of its slower end."""
 
 from dataclasses import replace
 
 from planner.core.baseline import is_client_hardware
 from planner.core.caching import once_per_plan
+from planner.core.host_ports import ports
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic
+from planner.schema import Hba, Nic, Switch
 
 
 @once_per_plan
 def switch_port_speeds(plan: Plan) -> dict[str, float]:
-    """Return the known speeds by case-folded name. A new switch is ordered to suit its links."""
-    return {
-        switch.name.casefold(): switch.port_speed_gbps
-        for switch in plan.switches
-        if switch.port_speed_gbps and is_client_hardware(plan, switch)
-    }
+    """Return the known speeds by case-folded name. A new switch without one suits its links."""
+    speeds = {}
+    for switch in plan.switches:
+        speed_gbps = switch.ordered_speed_gbps
+        if switch.port_speed_gbps and is_client_hardware(plan, switch):
+            speed_gbps = switch.port_speed_gbps
+        if speed_gbps:
+            speeds[switch.name.casefold()] = speed_gbps
+    return speeds
+
+
+def ports_on(plan: Plan, switch: Switch) -> list[Nic | Hba]:
+    name = switch.name.casefold()
+    adapters = (port for node in plan.nodes for port in ports(node))
+    return [port for port in adapters if (port.switch or "").casefold() == name]
+
+
+def limiting_speed(plan: Plan, switch: Switch) -> float | None:
+    """Return a switch's speed if it slows down any adapter. A partner switch must then match it."""
+    if any(link_gbps(plan, port) != port.speed_gbps for port in ports_on(plan, switch)):
+        return switch_port_speeds(plan)[switch.name.casefold()]
+    return None
+
+
+def suitable_model(plan: Plan, switch: Switch) -> str | None:
+    """Return a switch's model, unless it is new and the client's own shows that it is too slow."""
+    if not switch.model or is_client_hardware(plan, switch):
+        return switch.model
+    needed_gbps = max((link_gbps(plan, port) or 0 for port in ports_on(plan, switch)), default=0)
+    today = plan.baseline or plan
+    for other in today.switches:
+        is_too_slow = other.port_speed_gbps and other.port_speed_gbps < needed_gbps
+        if is_too_slow and other.model == switch.model and is_client_hardware(today, other):
+            return None
+    return switch.model
 
 
 def limit_to_switch(plan: Plan, speed_gbps: float | None, switch: str | None) -> float | None:

@@ -17,6 +17,8 @@ def with_new_switches(plan: Plan, names: Collection[str]) -> Plan:
     """Return a change in which the named switches are replaced."""
 
     def renew(_: Names, switch: Switch) -> Switch:
+        if switch.name in names or not set(switch.connected_to).isdisjoint(names):
+            switch = replace(switch, ordered_speed_gbps=None)  # It only matched the old switch.
         if switch.name not in names:
             return switch
         return replace(switch, replacement=True, former_name=None, model=None, port_speed_gbps=None)

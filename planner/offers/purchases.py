@@ -171,7 +171,11 @@ def _as_change(before: Plan, after: Plan) -> Plan:
         )
         return replace(device, replacement=is_replaced)
 
-    return update_devices(change, mark_replacement)
+    switches = tuple(
+        replace(delivered, ordered_speed_gbps=planned.ordered_speed_gbps)
+        for delivered, planned in zip(change.switches, after.switches, strict=True)
+    )
+    return update_devices(replace(change, switches=switches), mark_replacement)
 
 
 def _gets_certified(old: Device, new: Device) -> bool:

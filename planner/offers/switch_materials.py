@@ -21,6 +21,7 @@ from planner.analysis.connections.switch_networks import (
 )
 from planner.core.formatting import NARROW, and_list, gbps, number, pluralize
 from planner.core.hosted_arrays import physical_arrays
+from planner.core.link_speeds import suitable_model
 from planner.core.plan import Plan
 from planner.core.rooms import site_noun
 from planner.offers.connectors import RJ45, connector, port_type
@@ -51,7 +52,9 @@ def switch_line(plan: Plan, piece: Piece, switch: Switch | None) -> Material:
     if switch is None:
         remark = "The switches have not been chosen yet."
         return Material("Switches", item, None, remark=remark, piece=piece)
-    specification = join_details(switch.model, *_switch_details(plan, piece, switch))
+    specification = join_details(
+        suitable_model(plan, switch), *_switch_details(plan, piece, switch)
+    )
     uncounted_uses = []
     if switch.name in switches_without_uplink(plan):
         uncounted_uses.append("uplinks")
@@ -101,7 +104,7 @@ def _switch_connectors(plan: Plan, switch: Switch, kinds: Iterable[CableKind]) -
     speeds = sorted({kind.speed_gbps for kind in kinds if kind.speed_gbps})
     if switch.kind == "fibre_channel":
         yield f"{port_type(plan, switch.kind, None)} and licenses for the ports in use"
-    elif speeds and not switch.model:
+    elif speeds and not suitable_model(plan, switch):
         yield port_type(plan, switch.kind, speeds[-1])
         slowest, fastest = (connector(plan, switch.kind, speeds[end]) for end in (0, -1))
         if slowest == RJ45 != fastest:

@@ -10,6 +10,7 @@ from planner.analysis.network_layout.cables import TO_CLIENTS, port_groups
 from planner.analysis.network_layout.networks import free_name
 from planner.analysis.network_layout.requirements import storage_kind
 from planner.core.assumptions import is_assumed
+from planner.core.link_speeds import limiting_speed
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
@@ -92,7 +93,14 @@ def _with_switch_count(
     ethernet_first = switches + other_switches if kind == "ethernet" else other_switches + switches
     new_plan = with_twin_switches(plan, replace(plan, switches=tuple(ethernet_first)), others)
     new_plan = _unplug_from(new_plan, with_twins(plan, switch_names(plan, kind)))
-    return assume_changes(plan, without_broken_references(new_plan, plan))
+    new_plan = assume_changes(plan, without_broken_references(new_plan, plan))
+    buys_partner = plan.is_change and len(old_switches) == 1 and not is_owned
+    if buys_partner and (speed_gbps := limiting_speed(plan, old_switches[0])):
+        names = with_twins(new_plan, [switches[1].name])
+        return with_entered(
+            new_plan, {("switches", name, "ordered_speed_gbps"): speed_gbps for name in names}
+        )
+    return new_plan
 
 
 def _switches_to_keep(plan: Plan, switches: list[Switch], count: int) -> list[Switch]:

@@ -29,6 +29,7 @@ CHANGE_KEYS = (
     "port-layout",
     "switch",
     "switch-cables",
+    "switch-speed",
     "unstack",
     "live-migration",
     "hba",

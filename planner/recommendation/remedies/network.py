@@ -6,7 +6,8 @@ from itertools import chain, takewhile
 
 from planner.analysis.placement.live_migration import migration_networks
 from planner.core.formatting import and_list
-from planner.core.link_speeds import switch_port_speeds
+from planner.core.guessed_hardware import guessed_topics
+from planner.core.link_speeds import at_link_speeds, switch_port_speeds
 from planner.core.paths import with_value
 from planner.core.plan import Plan
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy, apply_steps
@@ -19,7 +20,7 @@ from planner.recommendation.remedies.fast_order import (
 )
 from planner.recommendation.remedies.layout import with_live_migration_on
 from planner.recommendation.remedies.rewiring import Rewiring, rewirings, shared_port_rewirings
-from planner.recommendation.remedies.switch_speeds import replace_slow_switches
+from planner.recommendation.remedies.switch_speeds import match_new_switches, replace_slow_switches
 from planner.recommendation.remedies.switches import (
     add_partner_switches,
     spread_cables,
@@ -59,6 +60,7 @@ PORT_RULES = (
     "rdma.mixed-kinds",
     "standby.single-active-path",
 )
+TEAM_RULES = ("teams.unlike-set-members", "teams.unlike-lbfo-members")
 SPEED_RULES = ("s2d.slow-network", "adapters.slow-")
 
 
@@ -75,6 +77,10 @@ def _options(
             yield [*cabling, rewiring]
         return
     yield cabling
+    if switch_port_speeds(plan) and any(fault.rule.id in TEAM_RULES for fault in faults):
+        if "cards" not in guessed_topics(plan):
+            yield [replace_slow_switches, *cabling]
+        yield [match_new_switches, *cabling]
     if switch_port_speeds(plan) and any(fault.rule.id.startswith(SPEED_RULES) for fault in faults):
         cabling = [replace_slow_switches, *cabling]
         yield cabling
@@ -120,7 +126,7 @@ def _move_live_migration(plan: Plan) -> Outcome | None:
     """Move live migration to the fastest private networks that reach all nodes."""
     names_by_speed: dict[float, list[str]] = {}
     for network in plan.networks_for("smb", "cluster"):
-        connections = plan.connections_by_network[network.name.casefold()]
+        connections = at_link_speeds(plan).connections_by_network[network.name.casefold()]
         if network.cluster_use == "cluster_only" and len(connections) >= len(plan.nodes):
             speeds = [nic.speed_gbps or 0 for connection in connections for nic in connection.nics]
             names_by_speed.setdefault(min(speeds, default=0), []).append(network.name)

@@ -11,10 +11,12 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import combinations_with_replacement, islice
+from math import inf
 from typing import NamedTuple
 
 from planner.analysis.network_layout.cables import port_groups
 from planner.core.grouping import by_key
+from planner.core.link_speeds import switch_port_speeds
 from planner.core.plan import Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
 from planner.schema import Nic, Node
@@ -58,10 +60,12 @@ class Need(NamedTuple):
     has_rdma: bool | None  # None if it makes no difference
     is_team: bool
     min_cards: int
+    max_gbps: float = inf
 
     def accepts(self, port: Port) -> bool:
         port_has_rdma = port.rdma != "none"
-        return port.speed_gbps >= self.speed_gbps and self.has_rdma in (None, port_has_rdma)
+        has_right_speed = self.speed_gbps <= port.speed_gbps <= self.max_gbps
+        return has_right_speed and self.has_rdma in (None, port_has_rdma)
 
     def port_count(self, speed_gbps: float) -> int:
         """Return the number of ports needed at a speed.
@@ -106,7 +110,19 @@ def _need(plan: Plan, nics: Sequence[Nic], min_cards: int, *, is_smb: bool) -> N
         has_rdma = True
     elif not had_rdma and is_team and not at_least(plan.oldest_version, "2016"):
         has_rdma = False  # Only a SET team can use RDMA, so those ports would be wasted.
-    return Need(ports, speed_gbps, has_rdma, is_team, min(min_cards, len(ports)))
+    max_gbps = min(max_useful_gbps(plan, nic) for nic in nics)
+    if speed_gbps > max_gbps:  # The ports are already faster, or the draft needs faster switches.
+        max_gbps = inf
+    return Need(ports, speed_gbps, has_rdma, is_team, min(min_cards, len(ports)), max_gbps)
+
+
+def max_useful_gbps(plan: Plan, nic: Nic) -> float:
+    """Return the speed of a NIC's switch if it is in use and known to be slow, or else infinity.
+
+    A fast port gains nothing on such a switch, and often does not even take the same cable.
+    """
+    speed_gbps = switch_port_speeds(plan).get((nic.switch or "").casefold(), inf)
+    return speed_gbps if plan.is_existing and speed_gbps < FAST_GBPS else inf
 
 
 @lru_cache(maxsize=256)

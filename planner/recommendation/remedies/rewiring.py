@@ -42,6 +42,7 @@ from planner.recommendation.remedies.port_assignment import (
     Port,
     Spread,
     assign,
+    max_useful_gbps,
     needs_of,
 )
 from planner.recommendation.remedies.port_cautions import cautions
@@ -64,6 +65,7 @@ SPREADS = (  # from the most robust to the least
 )
 MAX_FOUR_PORT_GBPS = 25
 CARD_SIZES = {1: "single-port", 2: "two-port", 4: "four-port"}
+FAST_NIC = Nic(name="NIC", speed_gbps=FAST_GBPS, rdma="none", sr_iov=False)
 # What the rules recommend for Storage Spaces Direct. iWARP needs no switch configuration.
 POOL_NIC = Nic(name="NIC", speed_gbps=25, rdma="iwarp", sr_iov=False)
 SHARED_ISCSI = (
@@ -182,7 +184,7 @@ class Rewiring:
             nics = node.nics
             assignment = assign(needs, free_ports(nics))
             if assignment is None:
-                nics = _nics_with_cards(node, self.cards)
+                nics = nics_with_cards(node, self.cards)
                 assignment = assign(needs, free_ports(nics))
             if assignment is None:
                 return None
@@ -313,19 +315,20 @@ def _port_counts_of_model(node: Node, model: str | None) -> set[int]:
 
 
 def _nic_types_to_buy(plan: Plan, node: Node) -> list[Nic]:
-    """Return the node's fast types of NIC. If it has none, return its slow ones and a fast one."""
+    """Return fast types of NIC, and slow ones if the node or one of its switches has no others."""
     no_wiring: dict[str, Any] = dict.fromkeys((*WIRING_FIELDS, "port", "slot"))
     # One NIC of each kind serves as the template for a new card.
     nic_by_kind = {Port.from_nic(nic).kind: nic for nic in node.nics if nic.speed_gbps}
     nics = [replace(to_buy(nic), **no_wiring) for nic in nic_by_kind.values()]
     if fast_nics := [nic for nic in nics if (nic.speed_gbps or 0) >= FAST_GBPS]:
-        return fast_nics
+        has_slow_switch = any(max_useful_gbps(plan, nic) < FAST_GBPS for nic in node.nics)
+        return nics if has_slow_switch else fast_nics
     if plan.has_storage("storage_spaces_direct"):
         return [*nics, POOL_NIC]
-    return [*nics, Nic(name="NIC", speed_gbps=FAST_GBPS, rdma="none", sr_iov=False)]
+    return [*nics, FAST_NIC]
 
 
-def _nics_with_cards(node: Node, cards: Sequence[NewCard]) -> tuple[Nic, ...]:
+def nics_with_cards(node: Node, cards: Sequence[NewCard]) -> tuple[Nic, ...]:
     nics = list(node.nics)
     hba_cards = {hba.card or "" for hba in node.hbas}
     for card in cards:

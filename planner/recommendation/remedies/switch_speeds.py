@@ -1,10 +1,11 @@
 """Keeps the advice from assuming that the client's switches are faster than their links."""
 
 from planner.analysis.network_layout.cables import TO_CLIENTS
+from planner.core.baseline import is_client_hardware
 from planner.core.formatting import and_list, gbps
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics
-from planner.core.link_speeds import link_gbps, switch_port_speeds
+from planner.core.link_speeds import limiting_speed, link_gbps, switch_port_speeds
 from planner.core.ownership import with_ownership
 from planner.core.plan import Connection, Plan
 from planner.designer.port_layout import FAST_GBPS
@@ -69,13 +70,18 @@ def with_fast_switches(before: Plan, after: Plan) -> tuple[Plan, tuple[str, ...]
     new_plan = change_items(
         after, "switches/*", speeds, owned=False, model=None, replacement=after.is_change or None
     )
-    return new_plan, (note,)
+    partners = [switch.name for switch in after.switches if speeds.keys() & switch.connected_to]
+    return change_items(new_plan, "switches/*", [*speeds, *partners], ordered_speed_gbps=None), (
+        note,
+    )
 
 
 def replace_slow_switches(plan: Plan) -> Outcome | None:
     """Replace the client's switches that are known to hold back fast NICs."""
     new_plan, notes = with_fast_switches(plan, plan)
-    names = [switch.name for switch in new_plan.switches if switch not in plan.switches]
+    slow_names = slow_switches(plan)
+    changed = (switch for switch in new_plan.switches if switch not in plan.switches)
+    names = [switch.name for switch in changed if switch.name in slow_names]
     if not names:
         return None
     successors = "a faster switch" if len(names) == 1 else "faster switches"
@@ -84,6 +90,28 @@ def replace_slow_switches(plan: Plan) -> Outcome | None:
         title=f"Replace {and_list(names)} with {successors}",
         actions=notes,
         parts=tuple(("switches", name) for name in names),
+    )
+
+
+def match_new_switches(plan: Plan) -> Outcome | None:
+    """Order each new switch at the speed of the slower one that it is linked to."""
+    speeds = {}
+    for old in plan.switches:
+        speed_gbps = limiting_speed(plan, old) if is_client_hardware(plan, old) else None
+        for new in plan.switches:
+            is_linked = old.name in new.connected_to or new.name in old.connected_to
+            if speed_gbps and is_linked and not is_client_hardware(plan, new):
+                speeds[new.name] = speed_gbps
+    if not speeds:
+        return None
+    speed_gbps = min(speeds.values())
+    new_plan = change_items(plan, "switches/*", speeds, ordered_speed_gbps=speed_gbps)
+    return new_plan, RecommendedChange(
+        key="switch-speed",
+        title=f"Order {and_list(speeds)} with {gbps(speed_gbps)} ports",
+        actions=("A faster model also works if you set its server ports to that speed.",),
+        parts=tuple(("switches", name) for name in speeds),
+        alternative="To use the adapters' full speed, replace the client's switch too.",
     )
 
 

@@ -16,6 +16,7 @@ from planner.core.baseline import is_client_hardware
 from planner.core.copies import copy_as
 from planner.core.formatting import and_list, join_names, pluralize
 from planner.core.grouping import by_key
+from planner.core.link_speeds import limiting_speed
 from planner.core.name_series import next_name
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
@@ -128,6 +129,7 @@ def add_partner_switches(kind: str, others: Sequence[Plan], plan: Plan) -> Outco
         local_names = [other.name for other in switches]
         name = free_name(second_name(switch.name, local_names), local_names + names_elsewhere)
         partner = _new_partner(switch, name, switches, is_linked=is_linked)
+        partner = replace(partner, ordered_speed_gbps=limiting_speed(plan, switch))
         if is_linked:
             links = (*switch.connected_to, partner.name)
             switches[switches.index(switch)] = replace(
