@@ -43,9 +43,17 @@ class AdapterSetting(NamedTuple):
 
 
 def address_commands(
-    plan: Plan, connections: Sequence[Connection], node: Node, var: Variable
+    plan: Plan,
+    connections: Sequence[Connection],
+    node: Node,
+    var: Variable,
+    *,
+    may_be_down: Sequence[Connection] = (),
 ) -> Iterator[str]:
-    """Yield the commands that configure a node's adapters among ``connections``."""
+    """Yield the commands that configure a node's adapters among ``connections``.
+
+    Those that ``may_be_down`` use netsh, because New-NetIPAddress needs a link to turn off DHCP.
+    """
     node_connections = [connection for connection in connections if connection.node is node]
     if is_2008r2(plan):
         yield from _netsh_commands(plan, node_connections, var)
@@ -57,7 +65,9 @@ def address_commands(
         if is_moved_by_atc(plan, connection):
             yield from _set_dns(plan, connection.network, adapter)
         else:
-            yield from _assign_address(plan, connection, address_data(plan, connection), var)
+            adapter_data = address_data(plan, connection)
+            has_link = connection not in may_be_down
+            yield from _assign_address(plan, connection, adapter_data, var, has_link=has_link)
         for setting in _settings(plan, connection):
             adapters_by_setting.setdefault(setting, []).append(adapter)
     for setting, adapters in adapters_by_setting.items():
@@ -128,7 +138,12 @@ def frame_size_command(adapters: Data, mtu: int) -> str:
 
 
 def _assign_address(
-    plan: Plan, connection: Connection, adapter_data: dict[str, Data], var: Variable
+    plan: Plan,
+    connection: Connection,
+    adapter_data: dict[str, Data],
+    var: Variable,
+    *,
+    has_link: bool = True,
 ) -> Iterator[str]:
     nic = adapter_data["Adapter"]
     network = connection.network
@@ -137,6 +152,8 @@ def _assign_address(
         yield "Start-Sleep -Seconds 30"  # the NIC restarts
     if network.dhcp:
         yield command("Set-NetIPInterface", InterfaceAlias=nic, Dhcp="Enabled")
+    elif not has_link and ":" not in (network.subnet or ""):
+        yield _netsh_ipv4_address(plan, connection, nic, var, is_first=True)
     else:
         yield command(
             "New-NetIPAddress",
@@ -234,15 +251,21 @@ def _netsh_address(
                 "interface ipv6 add route", prefix="::/0", interface=nic, nexthop=network.gateway
             )
     else:
-        yield netsh(
-            f"interface ipv4 {'set' if is_first else 'add'} address",
-            name=nic,
-            **omit_empty(source="static" if is_first else None),
-            address=address_variable(plan, connection, var),
-            mask=subnet_mask(network),
-            **omit_empty(gateway=network.gateway),
-        )
+        yield _netsh_ipv4_address(plan, connection, nic, var, is_first=is_first)
     yield from _netsh_dns(plan, network, nic)
+
+
+def _netsh_ipv4_address(
+    plan: Plan, connection: Connection, nic: Data, var: Variable, *, is_first: bool
+) -> str:
+    return netsh(
+        f"interface ipv4 {'set' if is_first else 'add'} address",
+        name=nic,
+        **omit_empty(source="static" if is_first else None),
+        address=address_variable(plan, connection, var),
+        mask=subnet_mask(connection.network),
+        **omit_empty(gateway=connection.network.gateway),
+    )
 
 
 def _netsh_dns(plan: Plan, network: Network, nic: str) -> Iterator[str]:

@@ -20,6 +20,9 @@ from planner.documents.build_steps.switch_ports import (
     carried_networks,
     with_guest_vlans,
 )
+from planner.documents.change_steps.node_links import (
+    with_link_exception,
+)
 from planner.documents.change_steps.transition import Transition, only_node
 from planner.documents.content.steps import Checklist, Instruction
 from planner.schema import Nic, Node, StorageArray
@@ -193,7 +196,7 @@ def recable_node(change: Transition) -> Iterator[Step]:
         NETWORK_TEAM,
         key="recable",
         how=(*how, *channels, reconnection),
-        expected="Every cabled port has a link.",
+        expected=with_link_exception(change, "Every cabled port has a link."),
     )
 
 

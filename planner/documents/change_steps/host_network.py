@@ -39,6 +39,11 @@ from planner.documents.build_steps.switch_commands import (
 from planner.documents.build_steps.switch_steps import AT_CONSOLE
 from planner.documents.change_steps.blanks import existing_virtual_nic, shown
 from planner.documents.change_steps.cabling import cable_changes
+from planner.documents.change_steps.node_links import (
+    awaits_partner,
+    is_node_link,
+    with_link_exception,
+)
 from planner.documents.change_steps.transition import Transition, on, when_drained
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.schema import NicTeam, Node, VirtualSwitch
@@ -220,7 +225,8 @@ def _creation_commands(old: HostNetwork, new: HostNetwork) -> Iterator[str]:
     connections = changed_connections(new, old)
     for adapter in host_adapter_data(plan, connections):
         yield from virtual_nic_commands(adapter | {"Weight": None})
-    yield from address_commands(plan, connections, node, plain)
+    node_links = [connection for connection in connections if is_node_link(plan, connection)]
+    yield from address_commands(plan, connections, node, plain, may_be_down=node_links)
     # The weights come last, so that one that Windows refuses cannot leave the node unreachable.
     for switch in filter(uses_weights, new.switches()):
         if weights := list(_weight_commands(old, new, switch)):
@@ -370,7 +376,9 @@ def apply_new_settings(change: Transition) -> Iterator[Step]:
             *how,
             key="configure-network",
             verify="ipconfig",
-            expected="shows each address on its adapter, and the node reaches its DNS servers.",
+            expected=with_link_exception(
+                change, "shows each address on its adapter, and the node reaches its DNS servers."
+            ),
         )
 
 
@@ -397,11 +405,15 @@ def peer_pings(change: Transition, connections: Iterable[Connection]) -> list[st
 
 def new_cluster_networks(change: Transition) -> Iterator[Step]:
     """Yield the step that names the networks that the cluster sees for the first time."""
-    known = {connection.network.subnet for connection in change.before.connections}
+    known = {
+        connection.network.subnet
+        for connection in change.before.connections
+        if not awaits_partner(change.before, connection)
+    }
     added = {
         connection.network.name: connection.network
         for connection in change.after.connections
-        if connection.network.subnet not in known
+        if connection.network.subnet not in known and not awaits_partner(change.after, connection)
     }
     if added:
         yield on(

@@ -24,6 +24,9 @@ from planner.documents.change_steps.host_network import (
     remove_old_settings,
     sides,
 )
+from planner.documents.change_steps.node_links import (
+    with_link_exception,
+)
 from planner.documents.change_steps.parts import fit_parts
 from planner.documents.change_steps.settings import host_setting_steps
 from planner.documents.change_steps.storage_paths import (
@@ -158,7 +161,7 @@ def start_cluster_service(change: Transition) -> Step:
 
 def check_node(change: Transition, *, restarts: bool) -> Step:
     plan, node = change.after, change.new_node
-    expected = "shows every interface as Up."
+    expected = with_link_exception(change, "shows every interface as Up.")
     jumbo_links = [link for link in plan.connections if jumbo_mtu(link.network)]
     pings = peer_pings(change, jumbo_links)
     if pings:
