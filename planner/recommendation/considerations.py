@@ -25,6 +25,7 @@ from planner.recommendation.remedies.switches import critical_stacks, is_running
 from planner.recommendation.remedies.windows_version import END_OF_SUPPORT_RULES
 from planner.recommendation.server_age import age_text, is_past_upgrading, old_servers
 from planner.rules import Finding, Level, Report
+from planner.rules.checks.operations.transfer import is_running_pair
 
 LATEST = version_name(VERSIONS[-1])
 RENEWAL_KEYS = frozenset({"replace-cluster", "replace-servers", "windows-version"})
@@ -206,6 +207,8 @@ def _network_speed(plan: Plan) -> Iterator[Consideration]:
     elif speed := slow_speed(plan, "live_migration"):
         memory_gib = max(node.memory_gib or 0 for node in plan.nodes)
         text = f"Give it ports of at least {fast}, with switch ports to match."
+        if is_running_pair(plan):
+            text = f"Connect the two nodes with direct cables of at least {fast}."
         if memory_gib and "memory" not in guessed_topics(plan):
             minutes = pluralize(round(memory_gib * SECONDS_PER_GIB / speed / 60), "minute")
             text = f"Draining a full node over one link can take {minutes}. {text}"

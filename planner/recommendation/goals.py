@@ -3,13 +3,16 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from planner.analysis.network_atc import uses_network_atc
 from planner.core.baseline import devices
 from planner.core.plan import Plan
+from planner.recommendation.server_age import is_past_upgrading
 from planner.recommendation.urgency import needs_change
 from planner.rules import Finding, Report
 
 EXTENDED_SUPPORT = "lifecycle.in-extended-support"
 NO_RDMA = "backbone.no-rdma"
+SLOW_PAIR = "transfer.slow-pair"
 SPANS_NUMA_NODES = "hosting.vm-spans-numa-nodes"
 # These recommendations cost little to follow before the hardware is bought, and much afterward.
 ORDER_RULES = (
@@ -57,6 +60,8 @@ def goals_for(report: Report, declined: Collection[str] = ()) -> Goals:
     added = []
     if faults and is_production_order(plan):
         added += [finding for finding in findings if finding.rule.id in ORDER_RULES]
+    if "direct-migration" not in declined and suits_direct_migration(plan):
+        added += [finding for finding in findings if finding.rule.id == SLOW_PAIR]
     ignored_rules: tuple[str, ...] = ROOM_RULES if "mirror-array" in declined else ()
     has_one_path = any(fault.rule.id == "paths.single-path" for fault in faults)
     if "ports" in declined and has_one_path and has_two_ports_with_iscsi(plan):
@@ -68,6 +73,11 @@ def goals_for(report: Report, declined: Collection[str] = ()) -> Goals:
     ignored_rules += tuple(dict.fromkeys(fault.rule.id for fault in contradictions))
     added += contradictions
     return Goals(frozenset((finding.rule.id, finding.subject) for finding in added), ignored_rules)
+
+
+def suits_direct_migration(plan: Plan) -> bool:
+    """Return False if the servers are obsolete, or if Network ATC chooses their networks."""
+    return not is_past_upgrading(plan) and not uses_network_atc(plan)
 
 
 def is_order(plan: Plan) -> bool:

@@ -24,6 +24,7 @@ TRAFFIC_RULES = frozenset(
         "teams.unlike-set-members",
         "traffic.iscsi-with-heartbeat",
         "traffic.iscsi-with-other-traffic",
+        "transfer.slow-pair",
     }
 )
 

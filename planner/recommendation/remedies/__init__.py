@@ -32,6 +32,7 @@ CHANGE_KEYS = (
     "switch-speed",
     "unstack",
     "live-migration",
+    "direct-migration",
     "hba",
     "controller",
     "fabric",
@@ -70,4 +71,5 @@ def all_remedies(others: Sequence[Plan], declined: Collection[str]) -> tuple[Rem
         capacity.remedy(others, declined),
         capacity.NUMA_REMEDY,
         space.remedy(others, declined),
+        network.slow_pair_remedy(others),
     )

@@ -11,7 +11,11 @@ from planner.core.link_speeds import at_link_speeds, switch_port_speeds
 from planner.core.paths import with_value
 from planner.core.plan import Plan
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy, apply_steps
-from planner.recommendation.goals import NO_RDMA
+from planner.recommendation.goals import NO_RDMA, SLOW_PAIR
+from planner.recommendation.remedies.direct_migration import (
+    cable_migration_ports_directly,
+    cable_nodes_directly,
+)
 from planner.recommendation.remedies.fast_order import (
     is_slow_order,
     order_fast_ports,
@@ -79,6 +83,7 @@ def _options(
     yield cabling
     if switch_port_speeds(plan) and any(fault.rule.id in TEAM_RULES for fault in faults):
         if "cards" not in guessed_topics(plan):
+            yield [partial(cable_migration_ports_directly, others), *cabling]
             yield [replace_slow_switches, *cabling]
         yield [match_new_switches, *cabling]
     if switch_port_speeds(plan) and any(fault.rule.id.startswith(SPEED_RULES) for fault in faults):
@@ -159,3 +164,9 @@ def remedies(others: Sequence[Plan], declined: Collection[str]) -> tuple[Remedy,
         Remedy((NO_RDMA,), lambda *_: [[order_rdma]]),
         Remedy(("roles.live-migration-beside-vms",), _live_migration_options),
     )
+
+
+def slow_pair_remedy(others: Sequence[Plan]) -> Remedy:
+    """Return the remedy that comes last, because direct cables do not suit an added node."""
+    options: list[Option] = [[_move_live_migration], [partial(cable_nodes_directly, others)]]
+    return Remedy((SLOW_PAIR,), lambda *_: options)
