@@ -19,11 +19,18 @@ def awaits_partner(plan: Plan, connection: Connection) -> bool:
 
 
 def with_link_exception(change: Transition, expected: str) -> str:
-    """Exempt those of the node's ports from a check that lead nowhere yet."""
+    """Exempt new direct ports from a check, in words that suit the tasks of both nodes."""
+    unfinished_networks = set()
+    for state in (change.before, change.after):
+        for connection in state.connections:
+            if awaits_partner(state, connection):
+                unfinished_networks.add(connection.network.name)
     names = []
     for connection in change.after.connections_by_node[change.subject.casefold()]:
-        if awaits_partner(change.after, connection):
+        if connection.network.name in unfinished_networks and is_node_link(
+            change.after, connection
+        ):
             names += [nic.name for nic in connection.nics]
     if not names:
         return expected
-    return f"{expected} Ignore {and_list(names)} until the other node is cabled too."
+    return f"{expected} Ignore {and_list(names)} until both nodes are cabled."

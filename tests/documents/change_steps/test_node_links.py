@@ -18,4 +18,4 @@ def test_steps_of_the_first_node_need_no_link_on_its_direct_ports():
     assert second.keys() - first.keys() == {"configure-cluster-networks"}
     for action in ("recable", "configure-network", "check-node"):
         assert "NIC5 and NIC6" in first[action].result
-        assert "NIC5" not in second[action].result
+        assert first[action].result == second[action].result
