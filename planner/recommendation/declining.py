@@ -8,6 +8,7 @@ from planner.core.formatting import and_list
 from planner.core.labels import lower_first
 from planner.core.plan import Plan
 from planner.recommendation.change import RecommendedChange
+from planner.recommendation.goals import SLOW_PAIR
 from planner.recommendation.trial import Trial, fault_key
 
 WITHOUT_MIRROR = (
@@ -43,6 +44,10 @@ def describe_declined(
     """Say what became of a change's faults. ``first_choices`` are the original advice's titles."""
     if declined.key == "mirror-array":
         return DeclinedChange(declined.key, declined.title, WITHOUT_MIRROR)
+    if declined.key == "direct-migration":  # Its finding is no longer a goal, but may remain.
+        for finding in final.report.findings:
+            if finding.rule.id == SLOW_PAIR:
+                return DeclinedChange(declined.key, declined.title, finding.message)
     faults = [fault_key(fault) for fault in declined.resolves]
     substitutes = [
         lower_first(change.title)

@@ -164,7 +164,6 @@ WITHOUT_DIRECT_CABLES = {
     "three nodes": lambda: pair(nodes=3),
     "lab": lambda: replace(pair(), environment="lab"),
     "guessed cards": lambda: pair(cards=None, ports=None),
-    "declined": lambda: replace(pair(), declined_changes=("direct-migration",)),
     "no slot": lambda: replace(pair(), declined_changes=("ports",)),
     "two rooms": lambda: pair(rooms=2, storage="FC, 30 TB"),
     "agreed drain time": lambda: with_value(
@@ -184,3 +183,10 @@ def test_request_for_a_third_node_drops_the_direct_cables():
     plan = plan_request(pair(), ChangeRequest(add_nodes=1), recommend).plan
 
     assert not any(nic.direct_cable for node in plan.nodes for nic in node.nics)
+
+
+def test_declined_direct_cables_leave_the_finding():
+    advice = recommend(pair(), declined=["direct-migration"])
+
+    assert keys(advice) == []
+    assert advice.declined[0].outcome in [finding.message for finding in advice.report.findings]
