@@ -4,7 +4,10 @@ from planner.change_plan import change_plan
 from planner.core.baseline import start_change
 from planner.core.formatting import gib
 from planner.core.paths import change_part
+from planner.documents.change_chapters.team_sheets import team_sheets
 from planner.documents.change_steps import task_steps
+from planner.documents.change_steps.volumes import NEVER_SHRINK
+from planner.documents.content.blocks import Text
 from planner.documents.content.steps import Checklist
 from tests.support.running import running_cluster
 
@@ -22,3 +25,9 @@ def test_step_gives_the_amount_to_add():
 
     (table,) = (part for part in parts if isinstance(part, Checklist))
     assert table.rows == (("Data", gib(5120), gib(768), gib(5888)),)
+
+
+def test_storage_sheet_gives_the_amount_to_add_and_warns_of_shrinking():
+    (sheet,) = team_sheets(extension(), own_pages=False)
+
+    assert Text(f"Add {gib(768)} to Data. {NEVER_SHRINK}") in sheet.body

@@ -9,14 +9,18 @@ from planner.analysis.network_atc import uses_network_atc
 from planner.change_plan import ChangePlan, Task, change_plan
 from planner.change_plan.states import with_changed_nodes
 from planner.change_plan.upgrade_summary import is_in_place
+from planner.change_plan.work import ExtendVolumes
+from planner.core.added_parts import increase
 from planner.core.baseline import devices, is_client_hardware
 from planner.core.caching import once_per_plan
+from planner.core.formatting import and_list, gib
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.documents.build_steps.guesses import ASSUMED_MARK, ASSUMED_NOTE
 from planner.documents.build_steps.hosts import setup_sees_luns
 from planner.documents.change_chapters import team_values as values
 from planner.documents.change_chapters.team_values import Cables, Subject, Value, Values
+from planner.documents.change_steps.volumes import NEVER_SHRINK
 from planner.documents.chapters.bill_of_materials import material_table
 from planner.documents.confirmed_values import confirmed_values
 from planner.documents.content.blocks import (
@@ -102,6 +106,8 @@ class Row(NamedTuple):
 def team_sheets(plan: Plan, *, own_pages: bool) -> Iterator[Section]:
     """Yield the sheets, each kept whole. With ``own_pages``, they can be handed out separately."""
     bodies = {team: _sheet(plan, topics) for team, topics in TOPICS_BY_TEAM.items()}
+    if bodies["storage"]:
+        bodies["storage"] += _extension_note(plan)
     if parts := [line for line in bill_of_materials(plan) if line.group != OWNED]:
         lead = "Have these purchases ready before task 1:"
         if not all(is_client_hardware(plan, device) for device in devices(plan)):
@@ -130,6 +136,18 @@ def _sheet(plan: Plan, topics: Sequence[Topic]) -> tuple[Block, ...]:
     if has_assumptions:
         tables[-1] = replace(tables[-1], note=ASSUMED_NOTE)
     return (TIMING, *tables) if tables else ()
+
+
+def _extension_note(plan: Plan) -> tuple[Block, ...]:
+    """Say how much to add to each volume, which is safe even if its size today is wrong."""
+    additions = [
+        f"{gib(increase(old.size_gib, new.size_gib))} to {new.name}"
+        for task in _work(plan)
+        if isinstance(task.work, ExtendVolumes)
+        for old, new in task.work.volumes
+        if task.after.storage_of(new) != "storage_spaces_direct"
+    ]
+    return (Text(f"Add {and_list(additions)}. {NEVER_SHRINK}"),) if additions else ()
 
 
 def _work(plan: Plan) -> list[Task]:
