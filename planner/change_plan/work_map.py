@@ -100,7 +100,8 @@ class WorkMap:
         pairs = list(product(old_tasks, new_tasks))
         if len(new_tasks) < len(old_tasks):  # The first tasks are the first to be finished.
             pairs.reverse()
-        paired_old, paired_new = set(), set()
+        paired_old: set[TaskOutline] = set()
+        paired_new: set[TaskOutline] = set()
         for old, new in sorted(pairs, key=lambda pair: len(pair[0].scope ^ pair[1].scope)):
             if old not in paired_old and new not in paired_new and self._is_same_work(old, new):
                 paired_old.add(old)
