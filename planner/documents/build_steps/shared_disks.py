@@ -70,6 +70,7 @@ def format_disks(plan: Plan, nodes: list[str]) -> Step:
         "Initialize and format the disks",
         key="format-disks",
         nodes=nodes,
+        is_done_once=len(nodes) == 1,
         script="Format-disks.ps1",
         automatic=True,
         how=(

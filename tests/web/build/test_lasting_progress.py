@@ -7,14 +7,17 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.core.baseline import with_baseline
+from planner.core.corrections import apply_corrections
 from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import add_node, upgrade_windows
 from planner.documents.build_progress import build_state, step_progress
 from planner.services.documents.metadata import draft_info
+from planner.services.plans.merging import ConflictChoices
 from planner.services.plans.saving import create_plan
-from planner.services.plans.today import create_project, is_outdated
+from planner.services.plans.today import create_project, update_option
 from planner.services.plans.undo import restore_revision
 from tests.change_plan.own_work import improved
+from tests.change_plan.test_new_cluster import with_new_array
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.support.builders import example
 from tests.support.edits import edited
@@ -42,11 +45,18 @@ def without_first_node(plan):
     return replace(plan, nodes=plan.nodes[1:])
 
 
-def correct_today(option, by, edit):
-    """Edit Today, and let its values win wherever the option does not follow by itself."""
-    today = save(reloaded(option).project.first_plan, by, edit)
-    if is_outdated(reloaded(option), today):
-        save(option, by, lambda plan: with_baseline(edit(plan), edit(plan.baseline)))
+def correct_today(option, by, edit, side="mine"):
+    """Edit Today and update the option. In a conflict, Today's value wins by default."""
+    today = reloaded(save(reloaded(option).project.first_plan, by, edit))
+    option = reloaded(option)
+    choices = ConflictChoices(
+        seen=today.version,
+        sides={
+            conflict.key: side
+            for conflict in apply_corrections(option.document, today.document).conflicts
+        },
+    )
+    update_option(row=option, version=option.version, today=today, by=by, choices=choices)
 
 
 def finished(web, row):
@@ -65,10 +75,7 @@ def test_first_upgrade_round_does_not_count_for_the_second(web, alice, project):
     option = project(upgrade_windows(sound(windows_server="2016"), "2022"))
     open_progress(web, option).finish_tasks(2, 3, 4, 5)
 
-    def with_work_done(plan):
-        return with_baseline(plan, replace(plan.baseline, windows_server="2019"))
-
-    save(option, alice, with_work_done)
+    correct_today(option, alice, lambda plan: replace(plan, windows_server="2019"), side="theirs")
 
     assert list(open_progress(web, option).started_tasks) == [2]
     assert open_progress(web, option).response.context["earlier"]
@@ -132,6 +139,20 @@ def test_finished_visit_does_not_count_for_other_work_on_the_node(web, alice, pr
 
     assert change_plan(reloaded(option).document).find("visit_node.node-1")
     assert finished(web, option) == []
+
+
+def test_replacement_stays_done_when_both_clusters_are_renamed_and_sorted(web, alice, project):
+    option = project(with_new_array())
+    tasks = change_plan(option.document).tasks
+    open_progress(web, option).finish_tasks(*(task.number for task in tasks))
+
+    correct_today(option, alice, renamed("HD-HV1", "ZULU"))
+    correct_today(option, alice, reversed_nodes)
+    save(option, alice, renamed(option.document.nodes[0].name, "YANKEE"))
+    save(option, alice, reversed_nodes)
+
+    steps = open_progress(web, option).steps
+    assert [step.key for step in steps if step.step and not step.is_done] == []
 
 
 def test_documents_of_each_revision_show_the_progress_of_a_renamed_node(web, alice, team):
