@@ -269,7 +269,8 @@ def test_volume_that_takes_over_a_name_gets_its_own_folder():
 
     assert_in_order(
         text_of(task_steps(plan, first_task(plan, "move_storage"))),
-        "-Name <name of CSV01>).Name = 'Old CSV01'",
+        "-contains <name of CSV01>",
+        "$csv.Name = 'Old CSV01'",
         "AddDisk <index> CSV01",
         "CSV01-2",
         "Move-VMStorage",
