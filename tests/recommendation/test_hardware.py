@@ -122,7 +122,7 @@ def test_new_pool_servers_join_first_and_match_the_order_list():
     ("drives", "disk_gib", "expected"),
     [
         ("6 x 4 TB HDD", 80, ["cache"]),
-        ("4 x 4 TB HDD, 1 x 1.6 TB NVMe cache", 900, ["space", "cache"]),
+        ("4 x 4 TB HDD, 1 x 1.6 TB NVMe cache", 900, ["cache", "space"]),
         ("8 x 480 GB SSD", 300, ["larger-drives"]),
         ("8 x 480 GB SSD", 900, ["larger-drives"]),
     ],
