@@ -12,8 +12,12 @@ from planner.change_plan.backlog import device_name
 from planner.change_plan.differences import Difference
 from planner.change_plan.operations import COMPATIBILITY_MODE
 from planner.change_plan.routines import Routine
+<<<<<<< ours
 from planner.change_plan.vm_versions import MIN_VM_VERSION
 from planner.core.formatting import and_list, gib, join_names, pluralize, rough_size, storage_size
+=======
+from planner.core.formatting import and_list, gib, join_names, pluralize, rough_size
+>>>>>>> theirs
 from planner.core.health import summarize_faults
 from planner.core.labels import label, lower_first, version_name
 from planner.core.plan import Plan
@@ -304,7 +308,10 @@ def _add_volumes(work: kinds.AddVolumes, _after: Plan) -> Wording:
 
 @describe.register
 def _extend_volumes(work: kinds.ExtendVolumes, _after: Plan) -> Wording:
-    sizes = [f"{new.name} to {storage_size(new.size_gib or 0)}" for _, new in work.volumes]
+    sizes = [
+        f"{new.name} by {gib((new.size_gib or 0) - (old.size_gib or 0))}"
+        for old, new in work.volumes
+    ]
     title = f"Extend {_count(len(sizes), 'a', 'volume')}"
     summary = f"Extend {join_names(sizes)}."
     if work.are_guessed:
