@@ -12,12 +12,8 @@ from planner.change_plan.backlog import device_name
 from planner.change_plan.differences import Difference
 from planner.change_plan.operations import COMPATIBILITY_MODE
 from planner.change_plan.routines import Routine
-<<<<<<< ours
 from planner.change_plan.vm_versions import MIN_VM_VERSION
-from planner.core.formatting import and_list, gib, join_names, pluralize, rough_size, storage_size
-=======
 from planner.core.formatting import and_list, gib, join_names, pluralize, rough_size
->>>>>>> theirs
 from planner.core.health import summarize_faults
 from planner.core.labels import label, lower_first, version_name
 from planner.core.plan import Plan
