@@ -1,0 +1,78 @@
+"""Reads the tasks and their progress in an engineer's terms, without any of the product's keys.
+
+A task's *work* is the set of VMs that it moves, or else its title, such as "Upgrade HD-HV1 to
+Windows Server 2019". Renamed nodes and VMs count under their first names.
+"""
+
+import re
+from typing import NamedTuple
+
+from lxml import html
+
+from tests.web.wizard.pages import text_of
+
+
+class Tick(NamedTuple):
+    work: str
+    step: str
+    node: str
+
+
+class Step(NamedTuple):
+    number: str
+    work: frozenset[str]
+    title: str
+    row: html.HtmlElement
+    done: set[Tick]
+    boxes: dict[str, set[Tick]]  # what each open checkbox stands for, by its value
+
+
+class Task(NamedTuple):
+    number: int
+    work: frozenset[str]
+    steps: list[Step]
+    text: str  # everything that is shown for the task and its steps
+
+
+class Board:
+    """The progress page, with the notes and VMs of the ``planned`` tasks in the same order."""
+
+    def __init__(self, page, shown_stages, planned, first_names):
+        self.first_names = first_names
+        self.tasks = []
+        sections = page.find_class("build-phase")[: len(planned)]
+        for task, section, stage in zip(planned, sections, shown_stages, strict=True):
+            subjects = task.work.vms if task.kind == "move_vms" else [task.title]
+            work = frozenset(map(self._with_first_names, subjects))
+            steps = []
+            for row, shown in zip(section.xpath(".//tbody/tr"), stage.tasks, strict=True):
+                steps.append(self._read_step(work, row, shown.task, earlier=steps))
+            text = " ".join((task.note, task.done_by, text_of(section)))
+            self.tasks.append(Task(task.number, work, steps, text))
+        self.steps = [step for task in self.tasks for step in task.steps]
+        self.done, self.open = set(), set()
+        for step in self.steps:
+            self.done.update(step.done)
+            self.open.update(*step.boxes.values())
+
+    def _read_step(self, work, row, shown, earlier):
+        title = self._with_first_names(shown.title)
+        while any(step.title == title for step in earlier):
+            title += " again"
+
+        def ticks_on(node):
+            # A step that runs once only names the node on which to type its commands.
+            place = self._with_first_names(node) if len(shown.places) > 1 else ""
+            return {Tick(subject, title, place) for subject in work}
+
+        boxes = {}
+        open_nodes = [node for node in shown.places if node not in shown.last]
+        for node, box in zip(open_nodes, row.xpath(".//input[@name='done']"), strict=True):
+            boxes[box.get("value")] = ticks_on(node)
+        done = set()
+        for node in set(shown.places) - set(open_nodes):
+            done |= ticks_on(node)
+        return Step(shown.number, work, title, row, done, boxes)
+
+    def _with_first_names(self, text):
+        return re.sub(r"RENAMED\d+", lambda name: self.first_names[name[0]], text)
