@@ -10,10 +10,8 @@ from itertools import product
 
 from planner.change_plan import work as kinds
 from planner.change_plan.outline import Outline, TaskOutline
-from planner.change_plan.planning import change_plan
 from planner.core.device_ids import DevicePath, with_ids
 from planner.core.grouping import by_key
-from planner.core.plan import Plan
 
 
 class WorkMap:
@@ -122,16 +120,3 @@ def _stem(key: str) -> str:
 
 _NOTHING = Outline(devices={}, tasks=(), volumes=frozenset())
 SAME_WORK = WorkMap(_NOTHING, _NOTHING, {})
-
-
-def is_regrouped(key: str, old: Plan, new: Plan) -> bool:
-    """Return whether a task's or a step's key belongs to a wave that has other VMs in ``new``."""
-    if not old.is_change:
-        return False
-    for task in change_plan(old).tasks:
-        is_for_task = key == task.key or key.endswith(f":{task.key}")
-        if is_for_task and isinstance(task.work, kinds.MoveVms):
-            successor = change_plan(new).find(task.key)
-            if successor and isinstance(successor.work, kinds.MoveVms):
-                return set(successor.work.vms) != set(task.work.vms)
-    return False

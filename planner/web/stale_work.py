@@ -13,7 +13,7 @@ from django.contrib import messages
 from django.http import QueryDict
 from django.utils.choices import flatten_choices
 
-from planner.change_plan.work_map import is_regrouped
+from planner.change_plan.new_cluster.fixed_waves import is_regrouped
 from planner.core.plan import Plan
 from planner.services.plans.revisions import last_change, plan_as_of
 from planner.services.plans.work_history import WORK_SECTION, work_map_since

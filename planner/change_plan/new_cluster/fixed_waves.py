@@ -68,6 +68,16 @@ def with_waves_kept(before: Plan, after: Plan, names: Collection[str]) -> Plan:
     return _with_waves(after, waves.values())
 
 
+def is_regrouped(key: str, before: Plan, after: Plan) -> bool:
+    """Return whether a task's or a step's key belongs to a wave that now moves something else."""
+    for name in waves_in_keys([key]):
+        old, new = wave_contents(before).get(name), wave_contents(after).get(name)
+        if old and new and old != new:
+            renames = _Renames(_running_cluster(before), _running_cluster(after))
+            return not _moves_same(renames.follow(old), new)
+    return False
+
+
 def _moves_same(wave: FixedWave, other: FixedWave) -> bool:
     return set(wave.vms) == set(other.vms) and set(wave.volumes) == set(other.volumes)
 

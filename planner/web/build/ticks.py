@@ -5,7 +5,7 @@ from urllib.parse import quote, unquote
 
 from django.contrib import messages
 
-from planner.change_plan.work_map import is_regrouped
+from planner.change_plan.new_cluster.fixed_waves import is_regrouped
 from planner.core.formatting import join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
