@@ -32,10 +32,11 @@ def leftover_confirmations(change: ChangePlan) -> Iterator[Confirmation]:
     volumes = _retired_volumes(change)
     amount_gib = _unlisted_gib(old, volumes)
     if amount_gib and not change.duration_caveat:  # Disks of unknown size could explain it.
+        names = join_names(volume.name for volume in volumes)
         yield Confirmation(
             "unlisted-data",
-            f"About {gib(amount_gib)} on {join_names(volume.name for volume in volumes)} belongs "
-            "to none of the listed VMs, and can be deleted. The work does not include copying it.",
+            f"The listed VMs leave about {gib(amount_gib)} of the used space on {names} "
+            "unexplained. The client moves or gives up that data, because no task copies it.",
             "Compare the folders with the VM list, and add any missing VMs or disks to Today.",
         )
 
