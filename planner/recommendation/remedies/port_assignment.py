@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from planner.analysis.network_layout.cables import port_groups
 from planner.core.grouping import by_key
+from planner.core.known_hardware.adapters import ONBOARD
 from planner.core.link_speeds import switch_port_speeds
 from planner.core.plan import Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
@@ -127,7 +128,39 @@ def max_useful_gbps(plan: Plan, nic: Nic) -> float:
 
 @lru_cache(maxsize=256)
 def assign(needs: tuple[Need, ...], ports: tuple[Port, ...]) -> Assignment | None:
-    """Map the draft's ports to real ones with few moves, or return None if there are too few."""
+    """Map the draft's ports to real ones with few moves, or return None if there are too few.
+
+    If the ports of one model are not enough, a card whose model is not set may join them.
+    """
+    assignment = _best_assignment(needs, ports)
+    if assignment is not None:
+        return assignment
+    presumed = _presumed_models(ports)
+    if not presumed:
+        return None
+
+    def with_models(group: Sequence[Port]) -> tuple[Port, ...]:
+        return tuple(port._replace(model=presumed.get(port, port.model)) for port in group)
+
+    needs = tuple(need._replace(ports=with_models(need.ports)) for need in needs)
+    return _best_assignment(needs, with_models(ports))
+
+
+def _presumed_models(ports: Sequence[Port]) -> dict[Port, str]:
+    """Map the ports without a model to the model of another add-in card with the same ports."""
+    card_ports = [port for port in ports if not ONBOARD.search(port.card)]
+    card_sizes = Counter(port.card for port in card_ports)
+    ports_by_type = by_key(
+        ((card_sizes[port.card], port.speed_gbps, port.rdma), port) for port in card_ports
+    )
+    presumed: dict[Port, str] = {}
+    for like_ports in ports_by_type.values():
+        if model := next((port.model for port in like_ports if port.model), None):
+            presumed |= {port: model for port in like_ports if not port.model}
+    return presumed
+
+
+def _best_assignment(needs: Sequence[Need], ports: Sequence[Port]) -> Assignment | None:
     attempts = islice(_attempts(needs, ports), MAX_ATTEMPTS)
     assignments = [attempt for attempt in attempts if attempt is not None]
     if not assignments:

@@ -345,7 +345,7 @@ def _without_onboard_model(node: Node, nic: Nic) -> Nic:
     cards = [other.card or "" for other in node.nics if other.model == nic.model]
     if nic in node.nics or not all(map(ONBOARD.search, cards)):
         return nic
-    return replace(nic, model=None)
+    return replace(nic, model=None, certification=None)
 
 
 def _apply_assignment(
