@@ -2,7 +2,9 @@
 
 from collections.abc import Collection, Iterator
 
-from planner.core.formatting import date
+from planner.analysis.placement.live_migration import preferred_link
+from planner.core.formatting import date, gbps
+from planner.core.host_ports import is_direct
 from planner.core.rooms import site_noun
 from planner.documents.content.blocks import Heading, Table, TableCell, Tone
 from planner.documents.proposal.change_effects import (
@@ -82,6 +84,8 @@ def effects_table(proposal: Proposal) -> Table:
             unchanged.append((label, _impact(today), nothing, TableCell("The same as today")))
     if names_full_volume(proposal):
         changed.append(_full_volume_row(facts))
+    if not proposal.lacks_published_texts:
+        changed += _direct_migration_row(facts)
     widths = {"Situation": 26, "Today": 24, "What we propose": 27, "Afterward": 23}
     headings = tuple(Heading(label, width, "text") for label, width in widths.items())
     rows = (*changed, *_updates_row(facts), *_load_rows(facts), *_storage_row(facts), *unchanged)
@@ -108,6 +112,25 @@ def _full_volume_row(facts: Facts) -> Row:
         _work(facts, (Measure.CHANGE_VOLUMES,)),
         TableCell("There is enough space.", tone="good"),
     )
+
+
+def _direct_migration_row(facts: Facts) -> Iterator[Row]:
+    """Yield the benefit of direct cables for live migration, which no failure shows."""
+    today, plan = facts.before.plan, facts.plan
+    if not (today.nodes and plan.nodes) or "cards" in facts.before.guessed:
+        return
+    _, old_gbps = preferred_link(today, today.nodes[0]) or (None, None)
+    network, new_gbps = preferred_link(plan, plan.nodes[0]) or (None, None)
+    if not (network and old_gbps and new_gbps) or new_gbps <= old_gbps:
+        return
+    connections = plan.connections_by_network[network.name.casefold()]
+    if all(is_direct(nic) for connection in connections for nic in connection.nics):
+        yield (
+            TableCell("Moving VMs for updates", "strong"),
+            TableCell(gbps(old_gbps)),
+            TableCell("Direct cables"),
+            TableCell(gbps(new_gbps), tone="good"),
+        )
 
 
 def _updates_row(facts: Facts) -> Iterator[Row]:
