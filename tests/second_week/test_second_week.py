@@ -70,14 +70,14 @@ def begin(week, person, weights):
     """Return a random action that waits with its page open."""
     while True:
         (action,) = week.random.choices(list(weights), weights.values())
-        print(f"{person.user} begins {action.__name__}")
+        week.log(f"{person.user} begins {action.__name__}")
         waiting = action(week, person)
         for _ in waiting:
             return waiting
 
 
 def finish(week, person, waiting):
-    print(f"{person.user} finishes {waiting.__name__}")
+    week.log(f"{person.user} finishes {waiting.__name__}")
     next(waiting, None)
     week.look()
     for invariant in INVARIANTS:
@@ -90,7 +90,7 @@ def finish(week, person, waiting):
 def test_texts_progress_and_approvals_stay_true(seed, team, alice, bob, monkeypatch):
     team.memberships.update(role="owner")  # Each can approve, and needs an approval to publish.
     project = list(BY_PROJECT)[seed % len(BY_PROJECT)]
-    week = Week(project(), team, [alice, bob], Random(seed), monkeypatch)
+    week = Week(project(), team, [alice, bob], Random(seed), monkeypatch)  # noqa: S311
     quick, slow = week.people
     weights = Counter(ANY_WEEK) + Counter(BY_PROJECT[project])
     if seed % 4 == 0:

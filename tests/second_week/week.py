@@ -49,9 +49,12 @@ class Week:
     def url(self, name, *arguments, **query):
         return reverse(name, args=[self.option.code, *arguments], query=query)
 
+    def log(self, line):
+        print(line)  # noqa: T201 - pytest shows the story of a week that fails
+
     def choose(self, values):
         value = self.random.choice(values)
-        print(f"    {value}")
+        self.log(f"    {value}")
         return value
 
     def choose_task(self):
@@ -59,7 +62,7 @@ class Week:
         if not tasks or self.random.random() > FOCUS:
             tasks = self.board.tasks
         task = self.random.choice(tasks)
-        print(f"    task {task.number}: {', '.join(sorted(task.work))}")
+        self.log(f"    task {task.number}: {', '.join(sorted(task.work))}")
         return task
 
     def new_text(self):

@@ -103,7 +103,7 @@ def _follow(person, element, label):
 
 def _write(week, person, page, work, texts, step="", **other_values):
     """Enter ``texts``, by field. If the form comes back, read it and save once more."""
-    print(f"    {texts}")
+    week.log(f"    {texts}")
     seen = str(main_form(page).form_values())
     returned = person.submit(main_form(page), texts | other_values).page
     if returned is not None:
@@ -111,7 +111,7 @@ def _write(week, person, page, work, texts, step="", **other_values):
         for field, text in texts.items():
             assert form.fields[field].strip() == text, f"{text} is lost from its form"
         errors = text_of(returned.find_class("error-summary")[0])
-        print(f"    {errors}")
+        week.log(f"    {errors}")
         seen += errors
         if person.submit(form, {}).page is not None:
             return
