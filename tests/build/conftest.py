@@ -2,12 +2,12 @@ import shutil
 
 import pytest
 
-from tests.build.simulated_cluster import Cluster, Simulation
+from tests.build.simulated_cluster import PWSH, Cluster, Simulation
 
 
 @pytest.fixture(scope="package")
 def simulation():
-    if not shutil.which("pwsh"):
+    if not PWSH:
         pytest.skip("there is no PowerShell (pwsh)")
     running = Simulation()
     yield running

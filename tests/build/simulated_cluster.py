@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 from planner.documents.build_steps import steps
@@ -19,6 +20,8 @@ from tests.build.hardware import server
 from tests.documents.build_steps.commands import commands_of
 
 HERE = Path(__file__).parent
+# bin/test installs PowerShell in the virtual environment if it is not on the PATH.
+PWSH = shutil.which("pwsh") or shutil.which("pwsh", path=Path(sys.prefix, "powershell", "bin"))
 BUSES = {"iscsi": "iSCSI", "fibre_channel": "Fibre Channel", "sas": "SAS"}
 DOMAIN_CONTROLLER = "DC"
 # The target that the array offers if the plan has no target name.
@@ -37,7 +40,7 @@ def powershell():
     """Return the command line that starts PowerShell, without network access where possible."""
     apart = ["unshare", "--map-root-user", "--net"]
     can = shutil.which("unshare") and not subprocess.run([*apart, "true"], check=False).returncode
-    return [*(apart if can else ()), "pwsh", "-NoProfile", "-NoLogo"]
+    return [*(apart if can else ()), PWSH, "-NoProfile", "-NoLogo"]
 
 
 def lun(plan, volume):

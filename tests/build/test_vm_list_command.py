@@ -1,7 +1,6 @@
 """Runs the import page's command for Hyper-V hosts in PowerShell, and imports its files."""
 
 import os
-import shutil
 import subprocess
 
 import pytest
@@ -10,11 +9,11 @@ from lxml import html
 
 from planner.importers.vms.files import read_inventory
 from planner.sizing.vms import running_vms
-from tests.build.simulated_cluster import SETTINGS, powershell
+from tests.build.simulated_cluster import PWSH, SETTINGS, powershell
 
 pytestmark = [
     pytest.mark.slow,
-    pytest.mark.skipif(not shutil.which("pwsh"), reason="there is no PowerShell (pwsh)"),
+    pytest.mark.skipif(not PWSH, reason="there is no PowerShell (pwsh)"),
 ]
 
 HOSTS = """
