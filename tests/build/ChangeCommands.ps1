@@ -153,13 +153,6 @@ function Stop-VM([Parameter(ValueFromPipeline)] $InputObject) {
 
 function Move-VMStorage([string] $Name, [string] $DestinationStoragePath, $VM) {
     $VM ??= Select-Named $Here.VMs $Name 'VM'
-    $VM.Path = $DestinationStoragePath
-    foreach ($drive in $VM.HardDrives) {
-        $file = $World.Files[$drive.Path]
-        $World.Files.Remove($drive.Path)
-        $file.Path = "$DestinationStoragePath\Virtual Hard Disks\$(Split-Path $drive.Path -Leaf)"
-        $drive.Path = $file.Path
-        $World.Files[$file.Path] = $file
-    }
+    Move-VMFile $VM $DestinationStoragePath $VM.ComputerName
 }
 #endregion

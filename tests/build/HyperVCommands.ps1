@@ -3,7 +3,7 @@
 function Get-VMHost { $Here.Host }
 function Enable-VMMigration { }
 function Set-VMHost([string] $VirtualMachinePath, [string] $VirtualHardDiskPath, [int] $MaximumVirtualMachineMigrations, [ValidateSet('CredSSP', 'Kerberos')] [string] $VirtualMachineMigrationAuthenticationType, [ValidateSet('TCPIP', 'Compression', 'SMB')] [string] $VirtualMachineMigrationPerformanceOption, [string[]] $ComputerName = $Here.Name) {
-    if ($PSBoundParameters.ContainsKey('VirtualMachinePath') -and -not $World.Files.Contains($VirtualMachinePath)) { throw "There is no folder $VirtualMachinePath." }
+    if ($PSBoundParameters.ContainsKey('VirtualMachinePath')) { Assert-Path $VirtualMachinePath }
     foreach ($server in Select-Named $World.Nodes.Values $ComputerName 'server') {
         foreach ($name in $PSBoundParameters.Keys -ne 'ComputerName') { $server.Host.$name = $PSBoundParameters[$name] }
     }
@@ -74,7 +74,7 @@ function Get-VM([string] $Name = '*', [string[]] $ComputerName) { Select-Named $
 function New-VM([string] $Name, [string] $Path, [int64] $MemoryStartupBytes, [int] $Generation = 1, [string] $VHDPath, [switch] $NoVHD) {
     $servers = @($World.Nodes.Values).Where({ $_.Name -notin $World.Beside.Cluster.Nodes.Name })
     if ($servers.VMs.Name -contains $Name) { throw "A node has a VM $Name already." }
-    if ($VHDPath -and -not $World.Files.Contains($VHDPath)) { throw "There is no file $VHDPath." }
+    if ($VHDPath) { Assert-Path $VHDPath }
     $Here.VMs += [pscustomobject] @{
         Name = $Name; Id = New-Id "VM $Name"; Path = $Path; State = 'Off'; ComputerName = $Here.Name; Version = $Builds[$World.Version].VmVersion; IsClustered = $false; Generation = $Generation; ProcessorCount = 1; MemoryStartup = $MemoryStartupBytes; DynamicMemoryEnabled = $false; MemoryMinimum = 0; MemoryMaximum = 0; CompatibilityForMigrationEnabled = $false
         NetworkAdapters = @(New-VMNic (Get-LocalName 'Network Adapter') '' $Name); HardDrives = @(if ($VHDPath) { New-HardDrive $VHDPath }); Dvds = @(if ($Generation -eq 1) { [pscustomobject] @{ VMName = $Name; Path = $null } }); FibreChannelHostBusAdapters = @(); Guardian = @(); TpmEnabled = $false
@@ -84,13 +84,14 @@ function New-VM([string] $Name, [string] $Path, [int64] $MemoryStartupBytes, [in
 }
 function Remove-VM([string] $Name, [switch] $Force) { $Here.VMs = @($Here.VMs | Where-Object { $_.Name -ne $Name }) }
 function New-VHD([string] $Path, [uint64] $SizeBytes, [switch] $Fixed, [switch] $Dynamic, [switch] $Differencing, [string] $ParentPath) { 
-    if ($World.Files.Contains($Path)) { throw "$Path exists." }
-    $World.Files[$Path] = [pscustomobject] @{ Path = $Path; ParentPath = $ParentPath; VhdFormat = $Path.Split('.')[-1].ToUpper(); VhdType = $(if ($Fixed) { 'Fixed' } elseif ($Differencing) { 'Differencing' } else { 'Dynamic' }); Size = $SizeBytes; FileSize = 4MB }
+    if (Test-Path -LiteralPath $Path) { throw "$Path exists." }
+    $header = [ordered] @{ ParentPath = $ParentPath; VhdFormat = $Path.Split('.')[-1].ToUpper(); VhdType = $(if ($Fixed) { 'Fixed' } elseif ($Differencing) { 'Differencing' } else { 'Dynamic' }); Size = $SizeBytes; FileSize = 4MB }
+    [IO.File]::WriteAllText((New-ParentFolder $Path), "$(ConvertTo-Json $header -Compress)`n")
 }
 function New-HardDrive([string] $Path) { [pscustomobject] @{ Path = $Path; ControllerType = 'SCSI'; ControllerNumber = 0; ControllerLocation = 0; SupportPersistentReservations = $false; DiskNumber = $null } }
 function Get-VMHardDiskDrive([string] $VMName) { (Select-Named $Here.VMs $VMName 'VM').HardDrives }
 function Add-VMHardDiskDrive([string] $VMName, [Parameter(ValueFromPipeline)] $InputObject, [string] $Path, [string] $ControllerType, [int] $ControllerNumber, [int] $ControllerLocation, [switch] $SupportPersistentReservations) {
-    if (-not $World.Files.Contains($Path)) { throw "There is no file $Path." }
+    Assert-Path $Path
     $drive = New-HardDrive $Path
     $drive.SupportPersistentReservations = [bool] $SupportPersistentReservations
     ($InputObject ?? (Select-Named $Here.VMs $VMName 'VM')).HardDrives += $drive

@@ -1,31 +1,5 @@
 # What the commands that move VMs between two clusters do. SimulatedCluster.psm1 reads this file.
 
-function Export-Clixml([Parameter(ValueFromPipeline)] $InputObject, [string] $Path, [int] $Depth = 2) {
-    $World.Files[$Path] = [Management.Automation.PSSerializer]::Serialize($InputObject, $Depth)
-}
-
-function Import-Clixml([string] $Path) {
-    foreach ($file in Resolve-File $Path) {
-        [Management.Automation.PSSerializer]::Deserialize($World.Files[$file])
-    }
-}
-
-function Resolve-File([string] $Pattern) {
-    $files = @($World.Files.Keys) -like $Pattern
-    if (-not $files) { throw "There is no file $Pattern." }
-    $files
-}
-
-function Copy-Item([string] $Path, [string] $Destination) {
-    if (-not $World.Files.Contains($Destination)) { throw "There is no folder $Destination." }
-    $folder = $Destination -replace '^\\\\[^\\]+\\(.)\$', '$1:'
-    $openFiles = $World.Nodes.Values.VMs.Where({ $_.State -eq 'Running' }).HardDrives.Path
-    foreach ($file in Resolve-File $Path) {
-        if ($file -in $openFiles) { throw "$file is in use." }
-        $World.Files["$folder\$(Split-Path $file -Leaf)"] = $World.Files[$file]
-    }
-}
-
 function Test-VMVersion($VM, [string] $Windows) { $VM.Version -ne '5.0' -or $Windows -lt '2022' }
 
 function Find-Incompatibility($VM, $Source, $Target) {
@@ -61,23 +35,18 @@ function Move-VM($CompatibilityReport) {
     $vm, $target = $CompatibilityReport.VM, $CompatibilityReport.Target
     if ($CompatibilityReport.Incompatibilities) { throw "$($vm.Name) is not compatible." }
     if ($vm.IsClustered) { throw "$($vm.Name) is still a clustered role." }
+    if ($CompatibilityReport.Folder) { Move-VMFile $vm $CompatibilityReport.Folder $target.Name }
     $source = $World.Nodes[$vm.ComputerName]
     $source.VMs = @($source.VMs.Where({ $_ -ne $vm }))
     $target.VMs += $vm
     $vm.ComputerName = $target.Name
-    if (-not $CompatibilityReport.Folder) { return }
-    $World.Files.Remove((Get-ConfigurationPath $vm))
-    Move-VMStorage -VM $vm -DestinationStoragePath $CompatibilityReport.Folder
-    Switch-Cluster
     Save-Configuration $vm
-    Switch-Cluster
 }
 
 function Import-VM([string] $Path, [switch] $Register) {
-    $file = $World.Files[$Path]
-    if (-not $file -or $file.Lun -ne (Find-Lun $Path)) { throw "There is no file $Path." }
-    if (-not (Test-VMVersion $file.Machine $World.Version)) { throw 'The version is not supported.' }
-    $vm = $file.Machine.PSObject.Copy()
+    $vm = [IO.File]::ReadAllText((Get-RealPath $Path)) | ConvertFrom-Json
+    if (-not (Test-VMVersion $vm $World.Version)) { throw 'The version is not supported.' }
+    $vm.State, $vm.IsClustered = 'Off', $false
     $vm.ComputerName = $Here.Name
     $Here.VMs += $vm
 }

@@ -122,7 +122,7 @@ function Remove-NetQosTrafficClass([Parameter(ValueFromPipeline)] $InputObject) 
 function Enable-NetQosFlowControl([int[]] $Priority) { $Here.Lossless = @($Here.Lossless + $Priority | Sort-Object -Unique) }
 function Disable-NetQosFlowControl([int[]] $Priority) { $Here.Lossless = @($Here.Lossless | Where-Object { $Priority -notcontains $_ }) }
 function Set-NetQosDcbxSetting([bool] $Willing) { $Here.Willing = $Willing }
-function New-SmbShare([string] $Name, [string] $Path, [string[]] $FullAccess) { if (-not $World.Files.Contains($Path)) { throw "There is no folder $Path." } }
+function New-SmbShare([string] $Name, [string] $Path, [string[]] $FullAccess) { Assert-Path $Path }
 function Set-SmbPathAcl([string] $ShareName) { }
 function Get-SmbClientNetworkInterface { }
 function Get-SmbMultichannelConnection {

@@ -55,27 +55,7 @@ function Invoke-Command([string[]] $ComputerName, [scriptblock] $ScriptBlock, [o
 }
 #endregion
 
-#region Files and registry
-# Paths that begin with / are real: the folder of the kit, with what a script leaves beside itself.
-function Join-Path([string] $Path, [string] $ChildPath) { "$($Path.TrimEnd('/\'))$(if ($Path[0] -eq '/') { '/' } else { '\' })$ChildPath" }
-function Split-Path([string] $Path, [switch] $Leaf) { $at = $Path.LastIndexOfAny('/\'); if ($Leaf) { $Path.Substring($at + 1) } else { $Path.Substring(0, $at) } }
-function Test-Path([string] $Path) {
-    if ($Path[0] -eq '/') { return Microsoft.PowerShell.Management\Test-Path -Path $Path }
-    if ($Path -like '*\RebootPending') { return $Here.Pending }
-    if ($Path -like 'Cert:*') { return $Here.HasCertificateStore }
-    if ($Path -like 'HKLM:*') { return [bool] (@($Here.Registry.Keys) -like "$Path\*") }
-    $World.Files.Contains($Path)
-}
-function Get-Content([string] $Path) { if ($Path[0] -eq '/') { Microsoft.PowerShell.Management\Get-Content -Path $Path } else { $World.Files[$Path] } }
-function New-Item([string] $ItemType, [switch] $Force, [string] $Path) { if ($Path -like 'Cert:*') { $Here.HasCertificateStore = $true } else { $World.Files[$Path] = '' } }
-function Set-Content([string] $Path, $Value) { if ($Path[0] -eq '/') { Microsoft.PowerShell.Management\Set-Content -Path $Path -Value $Value } else { $World.Files[$Path] = $Value } }
-function Remove-Item([string] $Path) { if ($Path[0] -eq '/') { Microsoft.PowerShell.Management\Remove-Item -Path $Path } else { $World.Files.Remove($Path) } }
-function Rename-Item([string] $Path, [string] $NewName) {
-    # Windows may or may not let other nodes rename the folder of a volume. microsoft/MSLab always uses the owner.
-    if ($World.Cluster.Resources | Where-Object { $_.SharedVolumeInfo.FriendlyVolumeName -eq $Path -and $_.OwnerNode -ne $Here.Name }) { throw 'Access is denied.' }
-    $World.Cluster.Resources.SharedVolumeInfo | Where-Object { $_.FriendlyVolumeName -eq $Path } | ForEach-Object { $_.FriendlyVolumeName = "$(Split-Path $Path)\$NewName" }
-}
-function Get-Item([string] $Path) { [pscustomobject] @{ Value = $Here.Registry[$Path] } }
+#region Registry and certificates
 function Set-Item([string] $Path, $Value, [switch] $Force) { $Here.Registry[$Path] = $Value }
 function Get-ItemProperty([string] $Path) {
     $found = @{}
@@ -86,19 +66,14 @@ function Get-ItemProperty([string] $Path) {
             DefaultGateway = @($Here.Routes | Where-Object { $_.InterfaceAlias -eq $nic.Name } | ForEach-Object { $_.NextHop })
         }
     }
-    foreach ($key in @($Here.Registry.Keys)) { if ($key.StartsWith("$Path\")) { $found[(Split-Path $key -Leaf)] = $Here.Registry[$key] } }
+    foreach ($key in @($Here.Registry.Keys)) { if ($key.StartsWith("$Path\")) { $found[$key.Split('\')[-1]] = $Here.Registry[$key] } }
     [pscustomobject] $found
 }
 function Set-ItemProperty([string] $Path, [string] $Name, $Value) { $Here.Registry["$Path\$Name"] = $Value }
 function New-ItemProperty([string] $Path, [string] $Name, [string] $PropertyType, $Value, [switch] $Force) { $Here.Registry["$Path\$Name"] = $Value }
 function Remove-ItemProperty([string] $Path, [string] $Name) { $Here.Registry.Remove("$Path\$Name") }
-function Get-ChildItem([string] $Path, [string] $Filter, [switch] $Recurse) {
-    if ($Path[0] -eq '/') { return Microsoft.PowerShell.Management\Get-ChildItem -Path $Path -Filter $Filter }
-    if ($Path -like 'Cert:*') { Assert-CertificateStore; return $Here.Certificates }
-    @($World.Files.Keys) -like "$Path\$Filter" | ForEach-Object { [pscustomobject] @{ FullName = $_; BaseName = [IO.Path]::GetFileNameWithoutExtension((Split-Path $_ -Leaf)) } }
-}
 function Assert-CertificateStore { if (-not $Here.HasCertificateStore) { throw 'The certificate store does not exist.' } }
-function Export-PfxCertificate($Cert, [string] $FilePath, [securestring] $Password) { $World.Files[$FilePath] = '' }
+function Export-PfxCertificate($Cert, [string] $FilePath, [securestring] $Password) { Set-Content -LiteralPath $FilePath -Value '' }
 function Import-PfxCertificate([string] $FilePath, [string] $CertStoreLocation, [securestring] $Password, [switch] $Exportable) {
     Assert-CertificateStore
     $thumbprint = [IO.Path]::GetFileNameWithoutExtension((Split-Path $FilePath -Leaf))
@@ -164,7 +139,7 @@ function Invoke-Netsh([string[]] $Words) {
     }
 }
 function Invoke-Diskpart([string[]] $Words) {
-    $lines = @($World.Files[$Words[1]])
+    $lines = @(Get-Content -LiteralPath (Get-RealPath $Words[1]))
     $disk = (Get-Disk | Where-Object { $lines[0] -eq "select disk $($_.Number)" }).Source
     switch -Regex ($lines) {
         '^online' { $disk.Online[$Here.Name] = $true }

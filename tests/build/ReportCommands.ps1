@@ -74,5 +74,9 @@ function Get-VMHostSupportedVersion { [pscustomobject] @{ Version = [version] '8
 function Get-VMSwitchTeam([Parameter(ValueFromPipeline)] $InputObject) { [pscustomobject] @{ Name = $InputObject.Name; TeamingMode = 'SwitchIndependent'; LoadBalancingAlgorithm = $InputObject.LoadBalancingAlgorithm } }
 function Get-VMProcessor([Parameter(ValueFromPipeline)] $InputObject) { $InputObject }
 function Get-VMSnapshot([Parameter(ValueFromPipeline)] $InputObject) { $InputObject.Snapshots }
-function Get-VHD([string] $Path) { if ($World.Files.Contains($Path)) { $World.Files[$Path] } else { throw "'$Path' was not found." } }
+function Get-VHD([string] $Path) {
+    Assert-Path $Path
+    $header = Get-Content -LiteralPath (Get-RealPath $Path) -TotalCount 1 | ConvertFrom-Json
+    $header | Add-Member -NotePropertyName Path -NotePropertyValue $Path -PassThru
+}
 #endregion

@@ -4,7 +4,7 @@ while ($null -ne ($line = [Console]::In.ReadLine())) {
     $request = ConvertFrom-Json -InputObject $line -AsHashtable
     $answer = switch ($request.do) {
         'new' {
-            $world = New-World $request.version $request.commands $request.language
+            $world = New-World $request.version $request.commands $request.language $request.root
             foreach ($server in $request.servers) { Add-Server $server }
             foreach ($lun in $request.luns) { Add-Lun $lun }
             $world.Alive = $request.alive
@@ -22,6 +22,7 @@ while ($null -ne ($line = [Console]::In.ReadLine())) {
         'calls' { , @(Get-CallFault $request.script) }
         'parts' { Get-ScriptPart $request.script }
         'log' { , @($world.Log) }
+        'built-ins' { (Microsoft.PowerShell.Core\Get-Command -CommandType Cmdlet).Name }
         'stand-ins' { , @(Get-StandIn) }
     }
     [Console]::Out.WriteLine("answer: $(ConvertTo-Json -InputObject $answer -Depth 8 -Compress -WarningAction SilentlyContinue)")

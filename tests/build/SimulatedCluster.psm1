@@ -16,7 +16,7 @@ $Feature = [ordered] @{
 # PowerShell generates these from CDXML. Their errors do not obey the $ErrorActionPreference of a script (PowerShell issue 24389).
 $Generated = '^(Net|DnsClient|Disk$|Partition|Volume|Storage|PhysicalDisk|VirtualDisk|HostStorage|Iscsi|InitiatorPort|Smb)'
 # These change nothing.
-$Reading = '^(Get|Test|Read|Out|Join|Split|Invoke|Confirm)-|^(Add-Type|Import-Module|Import-Clixml|Start-Sleep|New-PSSessionOption|Update-(HostStorage|StorageProvider)Cache)$'
+$Reading = '^(Get|Test|Read|Out|Join|Invoke|Confirm)-|^(Add-Type|Import-Module|Start-Sleep|New-PSSessionOption|Update-(HostStorage|StorageProvider)Cache)$'
 # These act on other nodes or in Active Directory, so a member of a domain runs them with a domain account:
 # https://learn.microsoft.com/windows-server/failover-clustering/create-failover-cluster
 $AcrossNodes = 'Invoke-Command', 'Test-Cluster', 'New-Cluster', 'Add-ClusterNode', 'Add-CauClusterRole'
@@ -31,12 +31,13 @@ $Builds = @{
 }
 
 #region The model
-function New-World([string] $Version, [hashtable] $Commands, [string] $Language) {
+function New-World([string] $Version, [hashtable] $Commands, [string] $Language, [string] $Root) {
     $script:World = [pscustomobject] @{
         Version = $Version; Language = $Language; Commands = $Commands; Nodes = [ordered] @{}; Luns = @(); Cluster = $null; Directory = [ordered] @{}; Alive = @{}; Secret = 'right'; OtherTarget = ''; Records = @{}; ByHand = @{}; Answers = @{}
         Site = $null; Beside = $null; Outages = @(); LunCount = 0
-        Files = [ordered] @{}; Changes = 0; Log = [Collections.Generic.List[string]]::new(); Script = ''; Session = 'Console'; IsElevated = $true; Lease = ''; ReachedAt = ''; UsesRdma = $true; Unplugged = ''; Slow = 0; Slept = 0; IsRebalancing = $false; Stuck = ''; Interrupt = 0; Interrupted = [Collections.Generic.HashSet[string]]::new()
+        Root = $Root; Changes = 0; Log = [Collections.Generic.List[string]]::new(); Script = ''; Session = 'Console'; IsElevated = $true; Lease = ''; ReachedAt = ''; UsesRdma = $true; Unplugged = ''; Slow = 0; Slept = 0; IsRebalancing = $false; Stuck = ''; Interrupt = 0; Interrupted = [Collections.Generic.HashSet[string]]::new()
     }
+    Initialize-FileSystem
     Publish-StandIn $Commands
     $World
 }
@@ -132,7 +133,7 @@ function Update-Link($Server) {
 }
 
 function New-SimulatedDisk([string] $Id, [double] $SizeGB, [string] $Bus, [int] $Paths = 1) {
-    [pscustomobject] @{ Id = $Id; Size = [int64] ($SizeGB * 1GB); Bus = $Bus; Paths = $Paths; Array = ''; Volume = ''; Hosts = $null; Media = 'SSD'; Usage = 'Auto-Select'; Style = 'RAW'; Partitions = @(); Online = [ordered] @{}; Writable = [ordered] @{}; Pool = '' }
+    [pscustomobject] @{ Id = $Id; Folder = New-Id "$($World.Changes) $Id"; Size = [int64] ($SizeGB * 1GB); Bus = $Bus; Paths = $Paths; Array = ''; Volume = ''; Hosts = $null; Media = 'SSD'; Usage = 'Auto-Select'; Style = 'RAW'; Partitions = @(); Online = [ordered] @{}; Writable = [ordered] @{}; Pool = '' }
 }
 
 function New-SimulatedPartition([string] $Type) { [pscustomobject] @{ Type = $Type; FileSystem = ''; Label = ''; UnitBytes = 4096; AccessPaths = @(); DiskNumber = 0 } }
@@ -366,7 +367,7 @@ function Invoke-ByHand([hashtable] $Act) {
         }
         'delete vm' {
             $vm = $World.Nodes.Values.VMs | Where-Object { $_.Name -eq $Act.name }
-            foreach ($drive in $vm.HardDrives) { $World.Files.Remove($drive.Path) }
+            foreach ($drive in $vm.HardDrives) { [IO.File]::Delete((Get-RealPath $drive.Path $vm.ComputerName)) }
             $World.Cluster.Groups = @($World.Cluster.Groups | Where-Object { $_.Name -ne $Act.name })
             $World.Cluster.Resources = @($World.Cluster.Resources | Where-Object { $_.OwnerGroup -ne $Act.name })
             foreach ($server in $World.Nodes.Values) { $server.VMs = @($server.VMs | Where-Object { $_.Name -ne $Act.name }) }
@@ -430,7 +431,7 @@ $Reports = @{}
 
 function Get-State {
     # A short sum of everything that a script could have changed. Tables in it are ordered: others change their order by themselves.
-    $text = [PSSerializer]::Serialize(@($World.Nodes, $World.Luns, $World.Cluster, $World.Directory, $World.Files), 6) -replace '(?s)<TN RefId.*?</TN>|<TNRef[^>]*>| RefId="\d+"'
+    $text = [PSSerializer]::Serialize(@($World.Nodes, $World.Luns, $World.Cluster, $World.Directory, @(Get-FileState)), 6) -replace '(?s)<TN RefId.*?</TN>|<TNRef[^>]*>| RefId="\d+"'
     [Convert]::ToHexString([Security.Cryptography.SHA256]::HashData([Text.Encoding]::UTF8.GetBytes($text)))
 }
 
@@ -476,6 +477,7 @@ function Get-Built {
 #endregion
 
 . "$PSScriptRoot/Connectivity.ps1"
+. "$PSScriptRoot/Files.ps1"
 . "$PSScriptRoot/Outages.ps1"
 . "$PSScriptRoot/ManualWork.ps1"
 . "$PSScriptRoot/TwoClusters.ps1"
@@ -484,7 +486,7 @@ function Get-Built {
 . "$PSScriptRoot/Signatures.ps1"
 $StandIns = [ordered] @{}
 $Programs = 'netsh', 'diskpart', 'iscsicli', 'mpclaim', 'tzutil', 'powercfg', 'mountvol', 'w32tm', 'ping', 'nslookup', 'netstat', 'slmgr', 'ipconfig', 'route'
-foreach ($file in 'NodeCommands.ps1', 'NetworkCommands.ps1', 'StorageCommands.ps1', 'ClusterCommands.ps1', 'HyperVCommands.ps1', 'ReportCommands.ps1', 'ChangeCommands.ps1', 'MigrationCommands.ps1') {
+foreach ($file in 'NodeCommands.ps1', 'FileCommands.ps1', 'NetworkCommands.ps1', 'StorageCommands.ps1', 'ClusterCommands.ps1', 'HyperVCommands.ps1', 'ReportCommands.ps1', 'ChangeCommands.ps1', 'MigrationCommands.ps1') {
     . "$PSScriptRoot/$file"
     foreach ($command in [Language.Parser]::ParseFile("$PSScriptRoot/$file", [ref] $null, [ref] $null).FindAll({ $args[0] -is [Language.FunctionDefinitionAst] }, $false)) {
         $parameters = @($command.Parameters | Where-Object { $_ } | ForEach-Object { Read-Parameter $command.Name $_ })

@@ -13,18 +13,6 @@ function Start-SecondCluster([string] $Version) {
     $World.Beside = @{ Cluster = $null; Version = $Version }
 }
 
-function Get-ConfigurationPath($VM) { "$($VM.Path)\Virtual Machines\$($VM.Id).vmcx" }
-
-function Save-Configuration($VM) {
-    $World.Files[(Get-ConfigurationPath $VM)] = @{ Machine = $VM; Lun = Find-Lun $VM.Path }
-}
-
-function Find-Lun([string] $Path) {
-    foreach ($volume in $World.Cluster.Resources.Where({ $_.SharedVolumeInfo })) {
-        if ($Path -like "$($volume.SharedVolumeInfo[0].FriendlyVolumeName)\*") { $volume.Disk }
-    }
-}
-
 function Set-LunHost([string] $Volume, [string[]] $Hosts) {
     $World.Luns.Where({ $_.Volume -eq $Volume })[0].Hosts = $Hosts
     Watch-VM
@@ -42,9 +30,10 @@ function Find-SharedLun {
 
 function Watch-Erasure($Partitions) {
     # Windows does not refuse to erase a disk with VMs, so this is an outage instead of an error.
-    foreach ($file in $World.Files.Values) {
-        if ($file.Lun.Partitions.Where({ $_ -in $Partitions })) {
-            $World.Outages += "$($file.Machine.Name) was erased with $($file.Lun.Volume)."
+    foreach ($lun in $World.Luns.Where({ $_.Partitions.Where({ $_ -in $Partitions }) })) {
+        $folder = [IO.Directory]::CreateDirectory((Get-DiskFolder $lun))
+        foreach ($file in $folder.GetFiles('*.vmcx', 'AllDirectories')) {
+            $World.Outages += "The VM $($file.BaseName) was erased with $($lun.Volume)."
         }
     }
 }

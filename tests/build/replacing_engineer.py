@@ -27,7 +27,7 @@ class ReplacingEngineer(EngineerOnSite):
 
     def _save_values(self):
         self.answers |= {
-            "<migration share>": r"'\\backup01\Migration'",
+            "<migration share>": r"'M:\Migration'",
             "<names of the existing hosts>": write(self.old_nodes),
             "<new folder for shared disks>": write(rf"{self.plan.host.vm_path}\Shared"),
         }

@@ -104,6 +104,7 @@ class Cluster:
             "new",
             version=plan.oldest_version,
             language=language,
+            root=str(folder.with_name("simulated-files")),
             commands=self.commands,
             servers=servers,
             luns=[lun(plan, volume) for volume in plan.volumes_on(*BLOCK)],

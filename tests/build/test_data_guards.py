@@ -17,12 +17,12 @@ def test_old_volume_stays_while_any_kind_of_vm_file_is_on_it(delivered):
     move = engineer.task("move_storage")
     engineer.carry_out(until=move)
     parent = rf"{OLD_FOLDER}\Parent.vhdx"
-    engineer.cluster.alter(f"$World.Files['{parent}'] = @{{}}")
+    engineer.cluster.alter(f"New-VHD -Path '{parent}'", "HD-HV1")
     engineer.cluster.alter("Set-DiskGroup (Get-ClusterResource Validation) Cluster", "HD-HV1")
 
     with pytest.raises(CommandError, match="Virtual disks remain"):
         engineer.do(move)
-    engineer.cluster.alter(f"$World.Files.Remove('{parent}')")
+    engineer.cluster.alter(f"Remove-Item -Path '{parent}'", "HD-HV1")
 
     for setting, value in {
         "Path": f"'{OLD_FOLDER}'",

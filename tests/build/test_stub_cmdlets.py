@@ -18,6 +18,37 @@ WITHOUT_SIGNATURE = {
     ("Remove-WindowsFeature", "Restart"),
     ("Set-VMProcessor", "CompatibilityForMigrationMode"),
 }
+# Why each of PowerShell's own cmdlets has a stand-in. These call the real cmdlet for every file.
+FORWARDED = {
+    "Copy-Item": "It reaches other computers, and Windows locks the disks of running VMs.",
+    "Get-ChildItem": "It also lists certificates, and the volumes of each cluster.",
+    "Get-Item": "It also reads WinRM settings, and the volumes of each cluster.",
+    "Join-Path": "On Linux, it rejects UNC paths and drive letters, and writes forward slashes.",
+    "New-Item": "It also creates a certificate store, and folders on other computers.",
+    "Remove-Item": "Each computer has its own drive C:.",
+    "Rename-Item": "Renaming the folder of a CSV changes the cluster.",
+    "Set-Content": "Each computer has its own drive C:.",
+    "Test-Path": "It also looks in the registry, the certificate store and other computers.",
+}
+REPLACED = {
+    "Add-Type": "The scripts use it to call the Windows API.",
+    "Get-Command": "The available commands depend on the installed Windows features.",
+    "Get-Credential": "It prompts.",
+    "Get-ItemProperty": "It reads the registry.",
+    "Get-UICulture": "It returns the language of Windows.",
+    "Import-Module": "The modules exist only on Windows.",
+    "Invoke-Command": "It runs on other computers.",
+    "New-ItemProperty": "It writes to the registry.",
+    "New-PSSessionOption": "Its timeout for other computers exists only on Windows.",
+    "Out-Host": "It shows the lists for prompts on the console, which carries our responses.",
+    "Read-Host": "It prompts.",
+    "Remove-ItemProperty": "It writes to the registry.",
+    "Restart-Computer": "It would restart the computer that runs the tests.",
+    "Set-Item": "It changes WinRM settings.",
+    "Set-ItemProperty": "It writes to the registry.",
+    "Start-Sleep": "It waits.",
+    "Test-Connection": "It pings other computers.",
+}
 
 
 def real_type(cmdlet, parameter):
@@ -31,6 +62,28 @@ def kind(name):
     if "|" in name:
         return "number" if name[0].isdigit() else "string"
     return "number" if name == "byte" or name.startswith(("int", "uint")) else name
+
+
+def test_every_built_in_cmdlet_with_a_stand_in_has_a_reason(simulation):
+    stand_ins = {stand_in["name"] for stand_in in simulation.ask("stand-ins")}
+
+    assert stand_ins & set(simulation.ask("built-ins")) == {*FORWARDED, *REPLACED}
+
+
+@pytest.mark.slow
+def test_file_commands_are_as_strict_as_powershell(delivered):
+    cluster = delivered(KITS["iscsi"]())
+    errors_by_command = {
+        r"1, 2 | ForEach-Object { $_ | Export-Clixml M:\$_.xml }; Import-Clixml M:\*.xml": (
+            "more than one file"
+        ),
+        r"Set-Content -Path C:\Missing\a.txt -Value 1": "Could not find a part of the path",
+        r"Copy-Item -Path C:\a.txt -Destination \\backup01\Share": "does not exist",
+    }
+
+    for command, error in errors_by_command.items():
+        (cluster.folder / "Try.ps1").write_text(command, "utf-8")
+        assert error in " ".join(cluster.start("Try.ps1", "HV01")["errors"])
 
 
 def test_every_used_parameter_has_a_signature():

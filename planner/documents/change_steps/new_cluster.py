@@ -53,7 +53,7 @@ def install_array(change: Transition, work: InstallArray) -> Iterator[Step]:
 def _route(change: Transition, wave: MoveVms) -> Route:
     is_exported = wave.cause == "domain"
     keeps_files = bool(wave.volumes) or (wave.keeps_files and not is_exported)
-    return Route(change.before, change.after, wave.name, keeps_files)
+    return Route(change.before, change.after, wave.name, keeps_files, bool(wave.volumes))
 
 
 def move_vms(change: Transition, wave: MoveVms) -> Iterator[Step]:

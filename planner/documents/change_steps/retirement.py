@@ -17,8 +17,15 @@ from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.temporary_vlans import remove_temporary_vlans
 from planner.documents.build_steps.waves.access import remove_delegation
 from planner.documents.build_steps.waves.methods import uses_move_vm
+from planner.documents.build_steps.waves.route import RECORD_FILES
 from planner.documents.change_steps.transition import ALL_VMS, RACK, Transition, on
 from planner.documents.content.steps import Caution
+
+READ_ALL_RECORDS = (
+    "$waves = Get-ChildItem -LiteralPath <migration share> | Where-Object { $_.PSIsContainer }",
+    *block("$records = foreach ($wave in $waves.FullName)", [f"{RECORD_FILES} | Import-Clixml"]),
+    "if (-not $records) { throw 'The migration share has no records.' }",
+)
 
 
 def retire_cluster(change: Transition, work: RetireCluster) -> Iterator[Step]:
@@ -62,8 +69,7 @@ def _confirm_empty(old: Plan, new: Plan, *, has_originals: bool) -> Step:
 def _require_migrated(*, has_originals: bool) -> Iterator[str]:
     """Stop at a VM that no wave took. A wave leaves any originals off and without a role."""
     if has_originals:
-        yield "$files = Join-Path -Path <migration share> -ChildPath '*\\*.xml'"
-        yield "$records = Import-Clixml -Path $files"
+        yield from READ_ALL_RECORDS
         yield from block(
             f"$missed = {ALL_VMS} | Where-Object",
             [

@@ -1,6 +1,7 @@
 """Steps that hand LUNs over to a new cluster with their VMs, without copying or formatting them."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from planner.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
 from planner.change_plan.work import MoveVms
@@ -10,14 +11,13 @@ from planner.documents.build_steps.model import Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import disk_name
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves import arrival, records, transfer
-from planner.documents.build_steps.waves.route import Route, for_each_record
+from planner.documents.build_steps.waves.route import VOLUME_FILE, Route
 from planner.documents.change_steps.storage_paths import path_check
 from planner.documents.change_steps.transition import ALL_VMS, STORAGE_TEAM, on
 from planner.documents.change_steps.volumes import CSV_PATH, RESCAN, known_volume, list_vm_paths
 from planner.documents.content.steps import Caution
 
-VOLUME_FILE = '"$wave\\volumes.clixml"'
-READ_VOLUMES = f"$volumes = Import-Clixml -Path {VOLUME_FILE}"
+READ_VOLUMES = f"$volumes = Import-Clixml -LiteralPath {VOLUME_FILE}"
 FIND_DISK = "$disk = Get-Disk | Where-Object { $_.UniqueId -eq $volume.UniqueId }"
 # These set $inside to one entry for each file or folder that a $vm has on the $volumes.
 FIND_FILES = (
@@ -40,14 +40,14 @@ def hand_over_volumes(route: Route, old: Plan, wave: MoveVms) -> Iterator[Step]:
 
 def hand_back_volumes(route: Route, old: Plan) -> Iterator[Step]:
     """Yield the handover in reverse. The old nodes still have the VMs registered."""
-    back = Route(route.new, old, route.name, keeps_files=True)
+    back = replace(route, old=route.new, new=old)
     yield back.on_old(
         "Stop the VMs on the new cluster",
         "If the handover stopped partway, start at the step that undoes the last one you did.",
         transfer.KEEP_CONFIGURATION,
         as_unit(
             *route.select_wave,
-            *for_each_record(
+            *route.for_each_record(
                 arrival.FIND_VM,
                 "if ($vm.State -eq 'Running') { $vm | Stop-VM }",
                 *back.remove_role,
@@ -160,7 +160,7 @@ def _record(route: Route, old: Plan, wave: MoveVms) -> Step:
             f"$csvNames = {literal(names, 'volume')}",
             *block("$volumes = foreach ($name in $csvNames)", describe_volume),
             *record_vms,
-            f"Export-Clixml -InputObject $volumes -Path {VOLUME_FILE}",
+            f"Export-Clixml -InputObject $volumes -LiteralPath {VOLUME_FILE}",
             "$volumes | Format-List",
             lead="Record the volumes, and every VM that has files on them.",
         ),

@@ -7,11 +7,7 @@ from planner.core.plan import at_least
 from planner.documents.build_steps.command_line import Code, block
 from planner.documents.build_steps.model import DESK, Step, as_unit, once
 from planner.documents.build_steps.repetition import for_each
-from planner.documents.build_steps.waves.route import (
-    CHOOSE_NODE,
-    Route,
-    for_each_record,
-)
+from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
 from planner.documents.build_steps.waves.transfer import ONE_COPY, VM_FOLDER
 
 FIND_VM = f"$vm = {ALL_VMS} | Where-Object {{ $_.Name -eq $record.Name }}"
@@ -28,11 +24,14 @@ def register(route: Route) -> Step:
         "Register the VMs",
         as_unit(
             *route.select_wave,
-            *for_each_record(
+            *route.for_each_record(
                 *SKIP_EXISTING,
                 f"$folder = {folder}",
-                '$file = "$folder\\Virtual Machines\\$($record.Id)"',
-                '$path = if (Test-Path -Path "$file.vmcx") { "$file.vmcx" } else { "$file.xml" }',
+                '$path = "$folder\\Virtual Machines\\$($record.Id).vmcx"',
+                *block(
+                    "if (-not (Test-Path -LiteralPath $path))",
+                    ["$path = $path -replace 'vmcx$', 'xml'"],
+                ),
                 "Import-VM -Path $path -Register",
             ),
             lead="Register each VM where its files are. It keeps its ID and its settings.",
@@ -48,7 +47,9 @@ def recreate(route: Route) -> Step:
         "Create the VMs from their disks",
         as_unit(
             *route.select_wave,
-            *for_each_record(*SKIP_EXISTING, *_create_vm(route), *_add_disks(route), *_add_nics()),
+            *route.for_each_record(
+                *SKIP_EXISTING, *_create_vm(route), *_add_disks(route), *_add_nics()
+            ),
             lead="Create each VM with its recorded hardware. After an error, delete the unfinished "
             "new VM, which leaves its disks, and run the commands again.",
         ),
@@ -162,7 +163,7 @@ def add_roles(route: Route) -> Step:
         as_unit(
             *route.select_wave,
             "$nodes = (Get-ClusterNode).Name",
-            *for_each_record(
+            *route.for_each_record(
                 FIND_VM,
                 'if (-not $vm) { "$($record.Name) has not arrived."; continue }',
                 *block(

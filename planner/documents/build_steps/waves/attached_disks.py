@@ -4,7 +4,7 @@ from planner.documents.build_steps.command_line import Code
 from planner.documents.build_steps.model import Step, as_unit
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.arrival import ADD_DISK, FIND_VM
-from planner.documents.build_steps.waves.route import RECORDS, Route, for_each_record
+from planner.documents.build_steps.waves.route import Route
 from planner.documents.build_steps.waves.transfer import REQUIRE_OFF, reach_target
 from planner.documents.content.steps import Caution
 
@@ -14,7 +14,7 @@ FOLDER = "<new folder for shared disks>"
 def detach(route: Route) -> Step:
     copy = (
         *reach_target(route, FOLDER),
-        f"$paths = @(({RECORDS}).Shared.Path)",
+        "$paths = @(($files | Import-Clixml).Shared.Path)",
         # A VHD Set keeps its data in a second file.
         "$paths += $paths -like '*.vhds' -replace '\\.vhds$', '_*.avhdx'",
         *for_each(
@@ -61,7 +61,7 @@ def attach(route: Route) -> Step:
         "Attach any shared disks, LUNs and devices",
         as_unit(
             *route.select_wave,
-            *for_each_record(FIND_VM, *add),
+            *route.for_each_record(FIND_VM, *add),
             lead="If VMs share virtual disks, attach those in their former positions.",
         ),
         Caution(

@@ -84,7 +84,7 @@ def _record_vm(route: Route, *, with_hardware: bool) -> Iterator[str]:
         fields += HARDWARE
     yield "@{"
     yield from (f"    {field}" for field in fields)
-    yield '} | Export-Clixml -Path "$wave\\$name.xml" -Depth 3'
+    yield '} | Export-Clixml -LiteralPath "$wave\\$name.xml" -Depth 3'
 
 
 def record_wave(

@@ -12,7 +12,9 @@ from planner.documents.build_steps.repetition import for_each
 from planner.documents.content.steps import Instruction
 
 EXISTING_HOSTS = "each existing host"
-RECORDS = 'Import-Clixml -Path "$wave\\*.xml"'
+# Import-Clixml refuses a wildcard that matches several files, so the files are piped into it.
+RECORD_FILES = "Get-ChildItem -LiteralPath $wave -Filter '*.xml'"
+VOLUME_FILE = '"$wave\\volumes.clixml"'
 # These set $node to the one of $nodes that has the most free memory.
 CHOOSE_NODE = (
     "$systems = Get-CimInstance -ClassName Win32_OperatingSystem -ComputerName $nodes",
@@ -28,6 +30,7 @@ class Route:
     new: Plan
     name: Value
     keeps_files: bool = False
+    hands_over: bool = False
 
     @property
     def has_cmdlets(self) -> bool:
@@ -52,10 +55,20 @@ class Route:
         remove = "Remove-ClusterGroup -VMId $vm.Id -RemoveResources -Force"
         return tuple(block("if ($vm.IsClustered)", [remove])) if self.old else ()
 
+    def for_each_record(self, *lines: str) -> Iterator[str]:
+        """Yield a loop over each ``$record`` of the wave, and the ``$file`` that holds it."""
+        is_empty = "-not $files"
+        if self.hands_over:  # A volume may have no VMs.
+            is_empty += f" -and -not (Test-Path -LiteralPath {VOLUME_FILE})"
+        yield f"$files = {RECORD_FILES}"
+        yield f'if ({is_empty}) {{ throw "$wave has no records." }}'
+        read = "$record = $file | Import-Clixml"
+        yield from for_each("file", Code("$files"), read, *filter(None, lines))
+
     def for_each_old_vm(self, *lines: str) -> Iterator[str]:
         """Yield a loop over each ``$vm`` of the wave that has not left yet."""
         find = f"$vm = {self.old_vms} | Where-Object {{ $_.Id -eq $record.Id }}"
-        return for_each_record(find, "if (-not $vm) { continue }", *lines)
+        return self.for_each_record(find, "if (-not $vm) { continue }", *lines)
 
     def on_old(self, title: str, *how: Instruction, key: str, expected: str) -> Step:
         step = once(title, EXISTING_HOSTS, key=key, how=how, expected=expected)
@@ -68,7 +81,3 @@ class Route:
 
 def _on_first_node(step: Step, cluster: Plan) -> Step:
     return replace(step, where=EVERY_NODE, nodes=(str(cluster.nodes[0].name),), is_done_once=True)
-
-
-def for_each_record(*lines: str) -> Iterator[str]:
-    return for_each("record", Code(RECORDS), *filter(None, lines))

@@ -124,9 +124,9 @@ def export(route: Route) -> Step:
 
 def copy_disks(route: Route) -> Step:
     require_own_names = (
-        "$files = @($record.Disks | ForEach-Object { Split-Path -Path $_.Path -Leaf })",
+        "$leaves = @($record.Disks | ForEach-Object { Split-Path -Path $_.Path -Leaf })",
         *block(
-            "if (@($files | Sort-Object -Unique).Count -lt $files.Count)",
+            "if (@($leaves | Sort-Object -Unique).Count -lt $leaves.Count)",
             ['throw "Two disks of $($vm.Name) have the same file name. Rename one."'],
         ),
     )
