@@ -48,7 +48,11 @@ def recreate(route: Route) -> Step:
         as_unit(
             *route.select_wave,
             *route.for_each_record(
-                *SKIP_EXISTING, *_create_vm(route), *_add_disks(route), *_add_nics()
+                *SKIP_EXISTING,
+                *_create_vm(route),
+                *_add_disks(route),
+                *_add_nics(),
+                "$vm | Set-VM -NewVMName $record.Name",
             ),
             lead="Create each VM with its recorded hardware. After an error, delete the unfinished "
             "new VM, which leaves its disks, and run the commands again.",
@@ -61,14 +65,17 @@ def recreate(route: Route) -> Step:
 
 
 def _create_vm(route: Route) -> Iterator[str]:
+    """Yield commands that create ``$vm`` under a name that is safe as a folder and a pattern."""
+    yield "$name = $file.BaseName"
+    yield 'if ((Get-VM).Name -contains $name) { throw "Delete the unfinished VM $name." }'
     folder = "$record.Source" if route.keeps_files else "$record.Folder"
-    create = f"New-VM -Name $record.Name -Path {folder} -MemoryStartupBytes $record.Memory"
+    create = f"New-VM -Name $name -Path {folder} -MemoryStartupBytes $record.Memory"
     if at_least(route.new.oldest_version, "2012r2"):
         yield "$generation = if ($record.Generation -eq 2) { 2 } else { 1 }"
         yield f"{create} -Generation $generation"
     else:
         yield create
-    yield "$vm = Get-VM -Name $record.Name"
+    yield "$vm = Get-VM -Name $name"
     yield "Set-VMProcessor -VMName $vm.Name -Count $record.Processors"
     yield from block(
         "if ($record.IsDynamic)",
@@ -143,9 +150,7 @@ def recreate_by_hand(vms: str = "", *, hands_over: bool = False) -> Step:
 def add_roles(route: Route) -> Step:
     condition = "-not $vm.IsClustered"
     add = ["Add-ClusterVirtualMachineRole -VMId $vm.Id", "$role = Get-ClusterGroup -VMId $vm.Id"]
-    place = block(
-        "if ($node -ne $vm.ComputerName)", ["Move-ClusterGroup -Name $role.Name -Node $node"]
-    )
+    place = block("if ($node -ne $vm.ComputerName)", ["$role | Move-ClusterGroup -Node $node"])
     settings = "Set each role's startup priority and any possible owners."
     if route.old:
         condition = f"$record.HadRole -and {condition}"

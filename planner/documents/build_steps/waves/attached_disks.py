@@ -1,6 +1,6 @@
 """Steps for shared virtual disks, LUNs and host devices, which do not move with their VMs."""
 
-from planner.documents.build_steps.command_line import Code
+from planner.documents.build_steps.command_line import Code, block
 from planner.documents.build_steps.model import Step, as_unit
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.arrival import ADD_DISK, FIND_VM
@@ -20,9 +20,13 @@ def detach(route: Route) -> Step:
         *for_each(
             "path",
             Code("$paths | Sort-Object -Unique"),
-            '$copy = "$target\\$(Split-Path -Path $path -Leaf)"',
-            'if (Test-Path -Path $copy) { throw "$copy already exists." }',
-            "Copy-Item -Path $path -Destination $target",
+            "$leaf = Split-Path -Path $path -Leaf",
+            *block(
+                "if (Get-ChildItem -LiteralPath $target -Filter $leaf)",
+                ['throw "$target already has a file named $leaf."'],
+            ),
+            "$parts = Get-ChildItem -LiteralPath (Split-Path -Path $path) -Filter $leaf",
+            "Copy-Item -LiteralPath $parts.FullName -Destination $target",
         ),
     )
     return route.on_old(

@@ -11,7 +11,7 @@ from planner.core.vms import volumes_of
 from planner.documents.build_steps.command_line import Code, block
 from planner.documents.build_steps.model import Step, as_unit, run
 from planner.documents.build_steps.repetition import for_each
-from planner.documents.build_steps.waves.route import Route
+from planner.documents.build_steps.waves.route import RECORD_FILES, Route
 from planner.documents.content.steps import Commands, Instruction
 
 KEY = "record-wave"
@@ -55,7 +55,10 @@ def spanning_note(new: Plan, vms: Iterable[str]) -> str:
 
 def define_recorder(route: Route, *, with_hardware: bool) -> Commands:
     """Return the function RecordVMs. It keeps a record, since the VM's role may be gone by then."""
-    body = for_each("name", Code("$names"), *_record_vm(route, with_hardware=with_hardware))
+    body = (
+        f"$records = {RECORD_FILES} | Import-Clixml",
+        *for_each("name", Code("$names"), *_record_vm(route, with_hardware=with_hardware)),
+    )
     return run(
         *route.select_wave,
         "New-Item -ItemType Directory -Force -Path $wave",
@@ -65,9 +68,10 @@ def define_recorder(route: Route, *, with_hardware: bool) -> Commands:
 
 
 def _record_vm(route: Route, *, with_hardware: bool) -> Iterator[str]:
-    yield 'if (Test-Path -Path "$wave\\$name.xml") { continue }'
     yield f"$vm = {route.old_vms} | Where-Object {{ $_.Name -eq $name }}"
-    yield 'if (@($vm).Count -ne 1) { throw "No single VM is named $name." }'
+    yield "$known = $records | Where-Object { $_.Name -eq $name }"
+    yield "if ($known -and (-not $vm -or $vm.Id -eq $known.Id)) { continue }"
+    yield 'if ($known -or @($vm).Count -ne 1) { throw "No single VM is named $name." }'
     yield 'if ($vm | Get-VMSnapshot) { throw "Delete the checkpoints of $name." }'
     yield "if ($vm.State -notin 'Running', 'Off') { throw \"Resume $name.\" }"
     yield "$shared = @($vm.HardDrives | Where-Object { $_.SupportPersistentReservations })"
@@ -82,9 +86,10 @@ def _record_vm(route: Route, *, with_hardware: bool) -> Iterator[str]:
         fields.append("Classes = @($role.AntiAffinityClassNames | Where-Object { $_ })")
     if with_hardware:
         fields += HARDWARE
+    yield "$leaf = ($name -replace '[^\\w-]', '_') + '-' + \"$($vm.Id)\".Split('-')[-1]"
     yield "@{"
     yield from (f"    {field}" for field in fields)
-    yield '} | Export-Clixml -LiteralPath "$wave\\$name.xml" -Depth 3'
+    yield '} | Export-Clixml -LiteralPath "$wave\\$leaf.xml" -Depth 3'
 
 
 def record_wave(

@@ -9,7 +9,8 @@ from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
 from planner.documents.content.steps import Caution
 
-VM_FOLDER = '"$($record.Folder)\\$($record.Name)"'
+VM_FOLDER = '"$($record.Folder)\\$($file.BaseName)"'
+SELECT_MARKER = '$marker = "$wave\\$($file.BaseName).copied"'
 REQUIRE_OFF = "if ($vm.State -ne 'Off') { throw \"$($vm.Name) is not off.\" }"
 KEEP_OFF = "$vm | Set-VM -AutomaticStartAction Nothing"
 ONE_COPY = Caution("The source VMs remain for a rollback. Never run a VM on both sides at once.")
@@ -90,13 +91,13 @@ def reach_target(route: Route, folder: str) -> Iterator[str]:
 def _copy_once(route: Route, *lines: str) -> Iterator[str]:
     """Yield a loop that never repeats a finished copy, which would overwrite the new VM's data."""
     return route.for_each_old_vm(
-        '$marker = "$wave\\$($record.Name).copied"',
-        "if (Test-Path -Path $marker) { continue }",
+        SELECT_MARKER,
+        "if (Test-Path -LiteralPath $marker) { continue }",
         REQUIRE_OFF,
         *route.remove_role,
         KEEP_OFF,
         *lines,
-        "Set-Content -Path $marker -Value (Get-Date)",
+        "Set-Content -LiteralPath $marker -Value (Get-Date)",
     )
 
 
@@ -111,9 +112,18 @@ def export(route: Route) -> Step:
             "$exports = <export folder>",
             *_copy_once(
                 route,
-                "$vm | Export-VM -Path $exports",
-                *reach_target(route, "$record.Folder"),
-                'Copy-Item -Path "$exports\\$($vm.Name)" -Destination $target -Recurse',
+                '$export = "$exports\\export-$($vm.Id)"',
+                # Export-VM refuses to overwrite what an earlier attempt left behind.
+                *block(
+                    "if (Test-Path -LiteralPath $export)",
+                    ["Remove-Item -LiteralPath $export -Recurse"],
+                ),
+                "$vm | Export-VM -Path $export",
+                # Hyper-V derives the name of the folder in between from the VM's name.
+                "$found = Get-ChildItem -LiteralPath $export -Recurse -Filter 'Virtual Machines'",
+                "$parts = Get-ChildItem -LiteralPath $found.Parent.FullName",
+                *reach_target(route, VM_FOLDER),
+                "Copy-Item -LiteralPath $parts.FullName -Destination $target -Recurse -Force",
             ),
             lead="Export each VM, and copy it to the new cluster.",
         ),
@@ -134,7 +144,7 @@ def copy_disks(route: Route) -> Step:
         "disk",
         Code("$record.Disks"),
         'if ((Get-VHD -Path $disk.Path).ParentPath) { throw "Merge $($disk.Path)." }',
-        "Copy-Item -Path $disk.Path -Destination $target",
+        "Copy-Item -LiteralPath $disk.Path -Destination $target",
     )
     return route.on_old(
         "Copy the virtual disks",
