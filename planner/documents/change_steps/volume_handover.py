@@ -189,8 +189,14 @@ def _remove_volumes(route: Route, giver: str) -> Step:
             *for_each(
                 "name",
                 Code("$volumes.Name"),
-                "Remove-ClusterSharedVolume -Name $name",
-                "Remove-ClusterResource -Name $name -Force",
+                *block(
+                    "if ($name -in (Get-ClusterSharedVolume).Name)",
+                    ["Remove-ClusterSharedVolume -Name $name"],
+                ),
+                *block(
+                    "if ($name -in (Get-ClusterResource).Name)",
+                    ["Remove-ClusterResource -Name $name -Force"],
+                ),
             ),
             lead="Remove them. The commands erase nothing, and stop if a VM still uses one.",
         ),
@@ -208,7 +214,6 @@ def _add_volumes(route: Route, taker: str) -> Step:
     add = (
         "$resource = $disk | Add-ClusterDisk",
         "$resource.Name = $volume.Name",
-        "Add-ClusterSharedVolume -Name $volume.Name",
     )
     return route.on_new(
         f"Add the volumes to the {taker} cluster",
@@ -219,6 +224,10 @@ def _add_volumes(route: Route, taker: str) -> Step:
                 FIND_DISK,
                 'if (@($disk).Count -ne 1) { throw "Check the paths to $($volume.Name)." }',
                 *block("if (-not $disk.IsClustered)", add),
+                *block(
+                    "if ($volume.Name -notin (Get-ClusterSharedVolume).Name)",
+                    ["Add-ClusterSharedVolume -Name $volume.Name"],
+                ),
                 "$csv = Get-ClusterSharedVolume -Name $volume.Name",
                 f"$path = {CSV_PATH}",
                 "$leaf = Split-Path -Path $volume.Folder -Leaf",
