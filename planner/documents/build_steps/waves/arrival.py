@@ -149,17 +149,11 @@ def recreate_by_hand(vms: str = "", *, hands_over: bool = False) -> Step:
 
 def add_roles(route: Route) -> Step:
     condition = "-not $vm.IsClustered"
-    add = ["Add-ClusterVirtualMachineRole -VMId $vm.Id", "$role = Get-ClusterGroup -VMId $vm.Id"]
+    add = route.add_role("-VMId $vm.Id")
     place = block("if ($node -ne $vm.ComputerName)", ["$role | Move-ClusterGroup -Node $node"])
     settings = "Set each role's startup priority and any possible owners."
     if route.old:
         condition = f"$record.HadRole -and {condition}"
-        add += [
-            "$role.Priority = $record.Priority",
-            "$classes = New-Object -TypeName Collections.Specialized.StringCollection",
-            "$classes.AddRange([string[]] $record.Classes)",
-            "$role.AntiAffinityClassNames = $classes",
-        ]
         settings = "Set any preferred or possible owners again."
     elif not all(vm.highly_available for vm in route.new.vms):
         settings += " Remove the role of any VM that is planned without one."
@@ -178,7 +172,7 @@ def add_roles(route: Route) -> Step:
                 FIND_VM,
                 "if ($record.WasRunning -and $vm.State -eq 'Off') { $vm | Start-VM }",
             ),
-            lead="Add the roles, and start any VM that was shut down for the migration.",
+            lead="Add any missing roles, and start any VM that was shut down for the migration.",
         ),
         settings,
         key="cluster-migrated-vms",

@@ -75,9 +75,16 @@ def _record_vm(route: Route, *, with_hardware: bool) -> Iterator[str]:
     yield 'if ($vm | Get-VMSnapshot) { throw "Delete the checkpoints of $name." }'
     yield "if ($vm.State -notin 'Running', 'Off') { throw \"Resume $name.\" }"
     yield "$shared = @($vm.HardDrives | Where-Object { $_.SupportPersistentReservations })"
+    # The size only sets the order, so a disk that this node cannot reach is left out.
+    yield "$size = $vm.MemoryStartup"
+    yield from for_each(
+        "path",
+        Code("@($vm.HardDrives.Path) -like '*.vhd*'"),
+        "$size += (Get-Item -LiteralPath $path -ErrorAction Ignore).Length",
+    )
     fields = [
         "Name = $name; Id = $vm.Id; Source = $vm.Path; Folder = $folder",
-        "WasRunning = $vm.State -eq 'Running'",
+        "WasRunning = $vm.State -eq 'Running'; Size = $size",
         f"Shared = @($shared | Select-Object {DISK_FIELDS})",
     ]
     if route.old:

@@ -55,20 +55,34 @@ class Route:
         remove = "Remove-ClusterGroup -VMId $vm.Id -RemoveResources -Force"
         return tuple(block("if ($vm.IsClustered)", [remove])) if self.old else ()
 
-    def for_each_record(self, *lines: str) -> Iterator[str]:
+    def add_role(self, selection: str) -> Iterator[str]:
+        """Yield commands that add ``$role``. The parameters in ``selection`` identify its VM."""
+        yield f"Add-ClusterVirtualMachineRole {selection}"
+        yield f"$role = Get-ClusterGroup {selection}"
+        if self.old:
+            yield "$role.Priority = $record.Priority"
+            yield "$classes = New-Object -TypeName Collections.Specialized.StringCollection"
+            yield "$classes.AddRange([string[]] $record.Classes)"
+            yield "$role.AntiAffinityClassNames = $classes"
+
+    def for_each_record(self, *lines: str, smallest_first: bool = False) -> Iterator[str]:
         """Yield a loop over each ``$record`` of the wave, and the ``$file`` that holds it."""
         is_empty = "-not $files"
         if self.hands_over:  # A volume may have no VMs.
             is_empty += f" -and -not (Test-Path -LiteralPath {VOLUME_FILE})"
         yield f"$files = {RECORD_FILES}"
         yield f'if ({is_empty}) {{ throw "$wave has no records." }}'
+        if smallest_first:
+            yield "$files = $files | Sort-Object -Property { ($_ | Import-Clixml).Size }"
         read = "$record = $file | Import-Clixml"
         yield from for_each("file", Code("$files"), read, *filter(None, lines))
 
-    def for_each_old_vm(self, *lines: str) -> Iterator[str]:
+    def for_each_old_vm(self, *lines: str, smallest_first: bool = False) -> Iterator[str]:
         """Yield a loop over each ``$vm`` of the wave that has not left yet."""
         find = f"$vm = {self.old_vms} | Where-Object {{ $_.Id -eq $record.Id }}"
-        return self.for_each_record(find, "if (-not $vm) { continue }", *lines)
+        return self.for_each_record(
+            find, "if (-not $vm) { continue }", *lines, smallest_first=smallest_first
+        )
 
     def on_old(self, title: str, *how: Instruction, key: str, expected: str) -> Step:
         step = once(title, EXISTING_HOSTS, key=key, how=how, expected=expected)

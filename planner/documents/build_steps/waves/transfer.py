@@ -4,18 +4,23 @@ from collections.abc import Iterator
 
 from planner.documents.build_steps.command_line import Code, block, literal
 from planner.documents.build_steps.leaving import LOCKED_GUEST
-from planner.documents.build_steps.model import Step, as_unit
+from planner.documents.build_steps.model import Step, as_unit, run
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
 from planner.documents.content.steps import Caution
 
 VM_FOLDER = '"$($record.Folder)\\$($file.BaseName)"'
 SELECT_MARKER = '$marker = "$wave\\$($file.BaseName).copied"'
+MOVE = "Move-VM -CompatibilityReport $report"
 REQUIRE_OFF = "if ($vm.State -ne 'Off') { throw \"$($vm.Name) is not off.\" }"
 KEEP_OFF = "$vm | Set-VM -AutomaticStartAction Nothing"
 ONE_COPY = Caution("The source VMs remain for a rollback. Never run a VM on both sides at once.")
 KEEP_CONFIGURATION = Caution("Never run Remove-VM, which deletes a VM's configuration.")
 FULL_VOLUME = Caution("A full volume pauses all of its VMs. Check the free space first.")
+INSTALL_CLUSTER_MODULE = run(
+    "Install-WindowsFeature -Name RSAT-Clustering-PowerShell",
+    lead="Install the cmdlets that add each VM's role on the new cluster.",
+)
 
 
 def shut_down(route: Route, afterward: str = "") -> Step:
@@ -53,6 +58,7 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
     return route.on_old(
         "Live migrate the VMs" if is_live else "Move the VMs",
         "" if route.keeps_files else FULL_VOLUME,
+        INSTALL_CLUSTER_MODULE if is_live and not route.old else "",
         as_unit(
             *route.select_wave,
             f"$nodes = {literal(route.new_nodes, 'new nodes')}",
@@ -62,19 +68,37 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
                 compare,
                 "$problems = $report.Incompatibilities.Message",
                 'if ($problems) { throw "$($vm.Name): $problems" }',
-                "Move-VM -CompatibilityReport $report",
+                *(_move_with_role(route) if is_live else [MOVE]),
+                smallest_first=True,
             ),
-            lead="Move one VM after the other. Their files stay on the share."
+            lead="Move one VM at a time, starting with the smallest. Their files stay on the share."
             if route.keeps_files
-            else "Move one VM after the other, with its files. No copy stays behind.",
+            else "Move one VM at a time with its files, starting with the smallest. No copy stays "
+            "behind.",
         ),
-        "Repeat “Make the VMs highly available” as they arrive, unless you detached any disks."
+        after_error,
+        "If a running VM arrives without its role, do the step “Make the VMs highly available” "
+        "before you continue."
         if is_live
         else "",
-        after_error,
         key="live-migrate-source-vms" if is_live else "move-stopped-vms",
         expected="Hyper-V Manager lists each VM on its destination cluster.",
     )
+
+
+def _move_with_role(route: Route) -> Iterator[str]:
+    """Yield commands that give a running VM its failover back before the next one moves.
+
+    A VM that is off gets its role later, once any detached disks are attached again.
+    """
+    is_running = "$vm.State -eq 'Running'"
+    yield (
+        f"$needsRole = $record.HadRole -and {is_running}"
+        if route.old
+        else f"$needsRole = {is_running}"
+    )
+    yield MOVE
+    yield from block("if ($needsRole)", route.add_role("-Cluster $node -VMId $record.Id"))
 
 
 def reach_target(route: Route, folder: str) -> Iterator[str]:
