@@ -17,6 +17,11 @@ KEEP_OFF = "$vm | Set-VM -AutomaticStartAction Nothing"
 ONE_COPY = Caution("The source VMs remain for a rollback. Never run a VM on both sides at once.")
 KEEP_CONFIGURATION = Caution("Never run Remove-VM, which deletes a VM's configuration.")
 FULL_VOLUME = Caution("A full volume pauses all of its VMs. Check the free space first.")
+REFUSED_PROCESSOR = (
+    "If the destination refuses a VM's processor features, agree on a short restart. Shut the VM "
+    "down, run Set-VMProcessor for it with -CompatibilityForMigrationEnabled $true, and start it. "
+    "Then run the commands again. Move it while it is off only if it is still refused."
+)
 INSTALL_CLUSTER_MODULE = run(
     "Install-WindowsFeature -Name RSAT-Clustering-PowerShell",
     lead="Install the cmdlets that add each VM's role on the new cluster.",
@@ -50,11 +55,6 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
         after_error += (
             " If that must wait, give the VM its role back with Add-ClusterVirtualMachineRole."
         )
-    if is_live:
-        after_error += (
-            " If the processors are incompatible, agree on a time to shut the VM down, and move "
-            "it while it is off."
-        )
     return route.on_old(
         "Live migrate the VMs" if is_live else "Move the VMs",
         "" if route.keeps_files else FULL_VOLUME,
@@ -81,6 +81,7 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
         "before you continue."
         if is_live
         else "",
+        REFUSED_PROCESSOR if is_live else "",
         key="live-migrate-source-vms" if is_live else "move-stopped-vms",
         expected="Hyper-V Manager lists each VM on its destination cluster.",
     )
