@@ -13,7 +13,7 @@ from planner.documents.build_steps.plan_terms import volume_folder
 from planner.documents.build_steps.preparation import connect_switches
 from planner.documents.build_steps.recovery import other_site
 from planner.documents.build_steps.vms import place_vms
-from planner.documents.build_steps.waves import arrival, records, transfer
+from planner.documents.build_steps.waves import arrival, records, rollback, transfer
 from planner.documents.build_steps.waves.methods import transfer_steps, uses_move_vm
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.change_steps.blanks import individual_vms, vm_list, with_guesses
@@ -84,17 +84,18 @@ def move_vms(change: Transition, wave: MoveVms) -> Iterator[Step]:
 
 def move_back(change: Transition, wave: MoveVms) -> Iterator[Step]:
     route = _route(change, wave)
+    back = replace(route, old=change.after, new=change.before)
     if wave.volumes and route.has_cmdlets:
         yield from hand_back_volumes(route, change.before)
     elif uses_move_vm(wave):
-        back = Route(change.after, change.before, wave.name, route.keeps_files)
         steps = [transfer.migrate(back, is_live=not wave.needs_shutdown, folder="$record.Source")]
         if wave.needs_shutdown:
             steps.insert(0, transfer.shut_down(back))
-        only_some = "To move only some VMs back, take the other records out of the wave's folder."
-        yield replace(steps[0], body=(only_some, *steps[0].body))
+        yield replace(steps[0], body=(rollback.ONLY_SOME_VMS, *steps[0].body))
         yield from steps[1:]
         yield arrival.add_roles(back)
+    elif route.has_cmdlets:
+        yield from rollback.return_to_originals(back)
 
 
 def _record(change: Transition, route: Route, wave: MoveVms) -> Step:

@@ -10,7 +10,7 @@ from planner.documents.build_steps.command_line import Code, block, literal
 from planner.documents.build_steps.model import Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import disk_name
 from planner.documents.build_steps.repetition import for_each
-from planner.documents.build_steps.waves import arrival, records, transfer
+from planner.documents.build_steps.waves import arrival, records, rollback, transfer
 from planner.documents.build_steps.waves.route import VOLUME_FILE, Route
 from planner.documents.change_steps.storage_paths import path_check
 from planner.documents.change_steps.transition import ALL_VMS, STORAGE_TEAM, on
@@ -41,21 +41,10 @@ def hand_over_volumes(route: Route, old: Plan, wave: MoveVms) -> Iterator[Step]:
 def hand_back_volumes(route: Route, old: Plan) -> Iterator[Step]:
     """Yield the handover in reverse. The old nodes still have the VMs registered."""
     back = replace(route, old=route.new, new=old)
-    yield back.on_old(
-        "Stop the VMs on the new cluster",
+    yield rollback.stop_new_vms(
+        back,
         "If the handover stopped partway, start at the step that undoes the last one you did.",
         transfer.KEEP_CONFIGURATION,
-        as_unit(
-            *route.select_wave,
-            *route.for_each_record(
-                arrival.FIND_VM,
-                "if ($vm.State -eq 'Running') { $vm | Stop-VM }",
-                *back.remove_role,
-            ),
-            lead="Shut down the wave's VMs, and remove their roles.",
-        ),
-        key="stop-new-vms",
-        expected="The VMs are off, and have no roles.",
     )
     yield from _move_luns(back, route.new, "new", "old")
     yield arrival.add_roles(back)
