@@ -7,7 +7,7 @@ from planner.analysis.connections.port_numbers import with_port_numbers
 from planner.change_plan.work import ExtendVolumes, InstallArray, InstallSwitches, MoveVms
 from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.build_steps.command_line import OMIT, command
-from planner.documents.build_steps.guesses import blank_label, derived, guess
+from planner.documents.build_steps.guesses import blank_label, guess
 from planner.documents.build_steps.model import Step, as_unit, once
 from planner.documents.build_steps.plan_terms import volume_folder
 from planner.documents.build_steps.preparation import connect_switches
@@ -16,10 +16,12 @@ from planner.documents.build_steps.vms import place_vms
 from planner.documents.build_steps.waves import arrival, records, rollback, transfer
 from planner.documents.build_steps.waves.methods import transfer_steps, uses_move_vm
 from planner.documents.build_steps.waves.route import Route
-from planner.documents.change_steps.blanks import individual_vms, vm_list, with_guesses
+from planner.documents.change_steps.blanks import vm_list
 from planner.documents.change_steps.cabling import new_cables
+from planner.documents.change_steps.retired_vms import retire_vms
 from planner.documents.change_steps.settings import default_folder_commands
 from planner.documents.change_steps.transition import RACK, Transition, on, placed
+from planner.documents.change_steps.vm_names import mark_guessed_names
 from planner.documents.change_steps.volume_handover import hand_back_volumes, hand_over_volumes
 from planner.documents.change_steps.volumes import extend_volumes, retire_volumes
 
@@ -61,8 +63,9 @@ def move_vms(change: Transition, wave: MoveVms) -> Iterator[Step]:
     route = _route(change, wave)
     waves = change.overview.vm_moves
     copies = [other for other in waves if not other.volumes]
+    yield from retire_vms(change, wave.retired_vms)
     if not route.has_cmdlets:
-        vms = change.overview.describe_vms(wave.vms) or "every VM"
+        vms = change.overview.describe_wave(wave) or "every VM"
         yield arrival.recreate_by_hand(f"Move {vms}.", hands_over=bool(wave.volumes))
     else:
         if wave.volumes:
@@ -99,12 +102,11 @@ def move_back(change: Transition, wave: MoveVms) -> Iterator[Step]:
 
 
 def _record(change: Transition, route: Route, wave: MoveVms) -> Step:
-    # Later states have a row for each remaining VM, which no longer shows that its name is a guess.
-    rows = individual_vms(with_guesses(change.overview.tasks[0].after, change.after))
+    marked_by_name = dict(zip(wave.vms, mark_guessed_names(change, wave.vms), strict=True))
     number = next(task.number for task in change.overview.waves if task.key == wave.key)
     calls, unnamed = [], []
     for volume, names in records.vms_by_volume(route.new, wave).items():
-        marked = [derived(name, rows[name].name) if name in rows else name for name in names]
+        marked = [marked_by_name[name] for name in names]
         destination = f" for {volume}" if volume else ""
         label = f"VMs of task {number}{destination}"
         folder = OMIT if route.keeps_files else volume_folder(route.new, volume)
@@ -112,7 +114,11 @@ def _record(change: Transition, route: Route, wave: MoveVms) -> Step:
         if any(map(blank_label, marked)):
             unnamed.append(change.overview.describe_vms(names) + destination)
     choice = f"Choose {'; '.join(unnamed)}." if unnamed else ""
-    note = "" if route.keeps_files else records.spanning_note(route.new, wave.vms)
+    note = (
+        ""
+        if route.keeps_files
+        else records.spanning_note(route.new, map(wave.planned_name, wave.vms))
+    )
     return records.record_wave(route, calls, choice, note, with_hardware=wave.recreates)
 
 

@@ -18,6 +18,7 @@ from planner.documents.build_steps.temporary_vlans import remove_temporary_vlans
 from planner.documents.build_steps.waves.access import remove_delegation
 from planner.documents.build_steps.waves.methods import uses_move_vm
 from planner.documents.build_steps.waves.route import RECORD_FILES
+from planner.documents.change_steps.retired_vms import retire_vms
 from planner.documents.change_steps.transition import ALL_VMS, RACK, Transition, on
 from planner.documents.content.steps import Caution
 
@@ -32,6 +33,7 @@ def retire_cluster(change: Transition, work: RetireCluster) -> Iterator[Step]:
     old, new = change.before, change.after
     waves = change.overview.vm_moves
     has_originals = not all(map(uses_move_vm, waves))
+    yield from retire_vms(change, work.vms)
     yield _confirm_empty(old, new, has_originals=has_originals)
     if any(map(uses_move_vm, waves)):
         yield remove_delegation(new)

@@ -33,7 +33,9 @@ def vms_by_volume(new: Plan, wave: MoveVms) -> dict[str | None, list[str]]:
     """Group a wave's VMs by the planned volume of their first disk."""
     if wave.keeps_files or not wave.vms:
         return {None: list(wave.vms)}
-    return by_key((next(iter(_volumes(new, name)), None), name) for name in wave.vms)
+    return by_key(
+        (next(iter(_volumes(new, wave.planned_name(name))), None), name) for name in wave.vms
+    )
 
 
 def _volumes(new: Plan, name: str) -> tuple[str, ...]:
