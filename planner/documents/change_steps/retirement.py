@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from planner.analysis.failures.volume_state import array_of_volume
 from planner.change_plan.work import RetireCluster
-from planner.core.formatting import and_list, join_names
+from planner.core.formatting import and_list, gib, join_names
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import block, literal
 from planner.documents.build_steps.hyper_v_migration import (
@@ -19,7 +19,7 @@ from planner.documents.build_steps.waves.access import remove_delegation
 from planner.documents.build_steps.waves.methods import uses_move_vm
 from planner.documents.build_steps.waves.route import RECORD_FILES
 from planner.documents.change_steps.retired_vms import retire_vms
-from planner.documents.change_steps.transition import ALL_VMS, RACK, Transition, on
+from planner.documents.change_steps.transition import ALL_VMS, RACK, STORAGE_TEAM, Transition, on
 from planner.documents.content.steps import Caution
 
 READ_ALL_RECORDS = (
@@ -35,6 +35,8 @@ def retire_cluster(change: Transition, work: RetireCluster) -> Iterator[Step]:
     has_originals = not all(map(uses_move_vm, waves))
     yield from retire_vms(change, work.vms)
     yield _confirm_empty(old, new, has_originals=has_originals)
+    if work.arrays:
+        yield _list_array_data(work)
     if any(map(uses_move_vm, waves)):
         yield remove_delegation(new)
     yield _destroy(old, new, has_originals=has_originals)
@@ -65,6 +67,26 @@ def _confirm_empty(old: Plan, new: Plan, *, has_originals: bool) -> Step:
         "cluster. Do not delete it, because the two may share files."
         if has_originals
         else "Every VM has been moved or deleted.",
+    )
+
+
+def _list_array_data(work: RetireCluster) -> Step:
+    arrays = and_list(array.name for array in work.arrays)
+    cautions = [
+        Caution(f"{name} holds about {gib(amount_gib)} of other data, which no task copies.")
+        for name, amount_gib in work.other_data_gib
+    ]
+    return once(
+        "List what remains on the old storage",
+        STORAGE_TEAM,
+        key="list-array-data",
+        how=(
+            *cautions,
+            f"List all LUNs, shares and snapshots on {arrays}, including unmapped ones.",
+            "Have the client move everything that is not a volume of the old cluster, or confirm "
+            "in writing that it can be erased.",
+        ),
+        expected="The list accounts for all used space, and nothing on it is still needed.",
     )
 
 
@@ -172,7 +194,10 @@ def _erase(work: RetireCluster, *, keeps_versions: bool) -> Step:
             Caution("Erasing is final, and wipes any LUN that a server can still reach."),
             "Unplug the old nodes' network and storage cables. Then erase their drives, and reset "
             "their BMCs.",
-            f"Erase {arrays} as the vendor describes." if arrays else "",
+            f"Erase {arrays} as the vendor describes, once the client has released every listed "
+            "LUN and share."
+            if arrays
+            else "",
             f"Reset {switches} to the factory settings." if switches else "",
             "Record the serial numbers for the disposal.",
             "Tell the operations team that Update-VMVersion may now be run at each VM's next "
