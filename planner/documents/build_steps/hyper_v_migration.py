@@ -132,14 +132,20 @@ def check_vms(route: Route) -> Step:
         route.new.oldest_version, "2022"
     ):
         how.append(
-            "The new nodes need configuration version 8.0 or later. On Windows Server 2016 or "
-            "later, shut down any older VM and run Update-VMVersion, which cannot be undone."
+            "The new nodes need configuration version 8.0 or later. If the plan does not provide "
+            "for an older VM, agree on a window to shut it down and run Update-VMVersion. This "
+            "needs Windows Server 2016 or later, and cannot be undone."
         )
+    expected = "Every VM that is kept is in a wave."
+    if not route.old:
+        how.append("If VMs on different hosts have the same name, rename one in Hyper-V Manager.")
+        if route.new.directory.mode != "workgroup":
+            expected = "Every VM is in a wave, and a domain controller keeps running during each."
     return route.on_old(
         "Check the VMs for the migration",
         *how,
         key="check-vms",
-        expected="Every VM is in a wave, and no wave has all of the domain controllers.",
+        expected=expected,
     )
 
 
