@@ -14,7 +14,13 @@ from planner.documents.build_steps.waves import arrival, records, rollback, tran
 from planner.documents.build_steps.waves.route import VOLUME_FILE, Route
 from planner.documents.change_steps.storage_paths import path_check
 from planner.documents.change_steps.transition import ALL_VMS, STORAGE_TEAM, on
-from planner.documents.change_steps.volumes import CSV_PATH, RESCAN, known_volume, list_vm_paths
+from planner.documents.change_steps.volumes import (
+    CSV_PATH,
+    RESCAN,
+    find_csv,
+    known_volume,
+    list_vm_paths,
+)
 from planner.documents.content.steps import Caution
 
 READ_VOLUMES = f"$volumes = Import-Clixml -LiteralPath {VOLUME_FILE}"
@@ -98,6 +104,16 @@ def _for_each_volume(*lines: str) -> Iterator[str]:
     yield from for_each("volume", Code("$volumes"), *lines)
 
 
+def _select_resource(side: str) -> str:
+    """Return the command that sets ``$name`` to a volume's name in the old or the new cluster.
+
+    A name such as Cluster Disk 1 may be taken in the new one. Version 1.4.0 recorded only one name.
+    """
+    if side == "new":
+        return "$name = $volume.Name"
+    return "$name = if ($volume.Resource) { $volume.Resource } else { $volume.Name }"
+
+
 def _record(route: Route, old: Plan, wave: MoveVms) -> Step:
     names = [
         disk_name(old, known_volume(old, volume))
@@ -105,8 +121,8 @@ def _record(route: Route, old: Plan, wave: MoveVms) -> Step:
         if volume.purpose == "csv"
     ]
     describe_volume = (
-        "$csv = Get-ClusterSharedVolume -Name $name",
-        "$state = Get-ClusterSharedVolumeState | Where-Object { $_.Name -eq $name }",
+        *find_csv(Code("$name")),
+        "$state = Get-ClusterSharedVolumeState | Where-Object { $_.Name -eq $csv.Name }",
         "$isReFS = $state.FileSystemRedirectedIOReason -match 'ReFs'",
         'if ($isReFS) { throw "$name uses ReFS." }',
         "$id = ($csv | Get-ClusterParameter -Name DiskIdGuid).Value",
@@ -114,7 +130,9 @@ def _record(route: Route, old: Plan, wave: MoveVms) -> Step:
         # An MBR disk has no GUID.
         'if (-not $disk) { $disk = Get-Disk -Number (Read-Host "Disk number of $name") }',
         f"$folder = {CSV_PATH}",
-        "[pscustomobject] @{ Name = $name; Folder = $folder; UniqueId = $disk.UniqueId }",
+        "[pscustomobject] @{",
+        "    Name = $name; Resource = $csv.Name; Folder = $folder; UniqueId = $disk.UniqueId",
+        "}",
     )
     record_vms = for_each(
         "vm",
@@ -176,8 +194,9 @@ def _remove_volumes(route: Route, giver: str) -> Step:
             READ_VOLUMES,
             *require_unused,
             *for_each(
-                "name",
-                Code("$volumes.Name"),
+                "volume",
+                Code("$volumes"),
+                _select_resource(giver),
                 *block(
                     "if ($name -in (Get-ClusterSharedVolume).Name)",
                     ["Remove-ClusterSharedVolume -Name $name"],
@@ -202,7 +221,7 @@ def _add_volumes(route: Route, taker: str) -> Step:
     )
     add = (
         "$resource = $disk | Add-ClusterDisk",
-        "$resource.Name = $volume.Name",
+        "$resource.Name = $name",
     )
     return route.on_new(
         f"Add the volumes to the {taker} cluster",
@@ -210,19 +229,20 @@ def _add_volumes(route: Route, taker: str) -> Step:
         as_unit(
             *route.select_wave,
             *_for_each_volume(
+                _select_resource(taker),
                 FIND_DISK,
                 'if (@($disk).Count -ne 1) { throw "Check the paths to $($volume.Name)." }',
                 *block("if (-not $disk.IsClustered)", add),
                 *block(
-                    "if ($volume.Name -notin (Get-ClusterSharedVolume).Name)",
-                    ["Add-ClusterSharedVolume -Name $volume.Name"],
+                    "if ($name -notin (Get-ClusterSharedVolume).Name)",
+                    ["Add-ClusterSharedVolume -Name $name"],
                 ),
-                "$csv = Get-ClusterSharedVolume -Name $volume.Name",
+                "$csv = Get-ClusterSharedVolume -Name $name",
                 f"$path = {CSV_PATH}",
                 "$leaf = Split-Path -Path $volume.Folder -Leaf",
                 *block("if ($path -ne $volume.Folder)", [rename]),
             ),
-            lead="Add each volume under its former name and folder, which its VMs refer to.",
+            lead="Add each volume with its former folder, which its VMs refer to.",
         ),
         "If a disk is still reserved, run Clear-ClusterDiskReservation -Disk $disk.Number, and "
         "try again. Never do that while the other cluster can reach it.",
