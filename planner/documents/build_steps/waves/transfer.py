@@ -11,6 +11,7 @@ from planner.documents.content.steps import Caution
 
 VM_FOLDER = '"$($record.Folder)\\$($file.BaseName)"'
 SELECT_MARKER = '$marker = "$wave\\$($file.BaseName).copied"'
+SKIP_COPIED = (SELECT_MARKER, "if (Test-Path -LiteralPath $marker) { continue }")
 MOVE = "Move-VM -CompatibilityReport $report"
 REQUIRE_OFF = "if ($vm.State -ne 'Off') { throw \"$($vm.Name) is not off.\" }"
 KEEP_OFF = "$vm | Set-VM -AutomaticStartAction Nothing"
@@ -63,6 +64,8 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
             *route.select_wave,
             f"$nodes = {literal(route.new_nodes, 'new nodes')}",
             *route.for_each_old_vm(
+                # A wave from standalone hosts can mix methods, and a copy leaves its original.
+                *(() if route.old else SKIP_COPIED),
                 *CHOOSE_NODE,
                 *route.remove_role,
                 compare,
@@ -116,8 +119,7 @@ def reach_target(route: Route, folder: str) -> Iterator[str]:
 def _copy_once(route: Route, *lines: str) -> Iterator[str]:
     """Yield a loop that never repeats a finished copy, which would overwrite the new VM's data."""
     return route.for_each_old_vm(
-        SELECT_MARKER,
-        "if (Test-Path -LiteralPath $marker) { continue }",
+        *SKIP_COPIED,
         REQUIRE_OFF,
         *route.remove_role,
         KEEP_OFF,
