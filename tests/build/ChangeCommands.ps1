@@ -139,16 +139,20 @@ function Invoke-Route([string[]] $Words) { $Here.Routes }
 #endregion
 
 #region VMs
+function Set-RoleState($VM, [string] $State) {
+    if ($VM.IsClustered) { (Get-ClusterGroup -VMId $VM.Id).State = $State }
+}
+
 function Start-VM([Parameter(ValueFromPipeline)] $InputObject) {
     if ($InputObject.State -eq 'Running') { return }
     Assert-CanRun $InputObject $World.Nodes[$InputObject.ComputerName]
     $InputObject.State = 'Running'
-    (Get-ClusterGroup $InputObject.Name).State = 'Online'
+    Set-RoleState $InputObject 'Online'
 }
 
 function Stop-VM([Parameter(ValueFromPipeline)] $InputObject) {
     $InputObject.State = 'Off'
-    (Get-ClusterGroup $InputObject.Name).State = 'Offline'
+    Set-RoleState $InputObject 'Offline'
 }
 
 function Move-VMStorage([string] $Name, [string] $DestinationStoragePath, $VM) {

@@ -155,9 +155,14 @@ function Get-ClusterFaultDomain {
 function New-ClusterFaultDomain([string] $Name, [string] $FaultDomainType) { $World.Cluster.Domains += [pscustomobject] @{ Name = $Name; Type = $FaultDomainType; ParentName = ''; Location = ''; Nodes = @() } }
 function Set-ClusterFaultDomain([string] $Name, [string] $FaultDomain) { if ($FaultDomain) { $domain = Select-Named $World.Cluster.Domains $FaultDomain 'fault domain'; $domain.Nodes = @($domain.Nodes + $Name | Sort-Object -Unique) } }
 function Remove-ClusterFaultDomain([string] $Name) { $World.Cluster.Domains = @($World.Cluster.Domains | Where-Object { $_.Name -ne $Name }) }
-function Get-ClusterGroup([string] $Name = '*', $VMId) { Select-Named (Get-OwnCluster).Groups ($VMId ? (Find-VM $VMId).Name : $Name) 'role' }
-function Move-ClusterGroup([string] $Name, [string] $Node) {
-    $group = Select-Named (Get-OwnCluster).Groups $Name 'role'
+function Get-ClusterGroup([string] $Name = '*', $VMId, [string] $Cluster) {
+    if ($Cluster) { return Invoke-OnNode $Cluster { Get-ClusterGroup $Name $VMId } }
+    if ($VMId) { $Name = [WildcardPattern]::Escape((Find-VM $VMId).Name) }
+    Select-Named (Get-OwnCluster).Groups $Name 'role'
+}
+function Move-ClusterGroup([string] $Name, [string] $Node, [Parameter(ValueFromPipeline)] $InputObject) {
+    $group = $InputObject ?? (Select-Named (Get-OwnCluster).Groups $Name 'role')
+    $Name = $group.Name
     $from = $World.Nodes[$group.OwnerNode]
     $vm = $from.VMs | Where-Object { $_.Name -eq $Name }
     $missingCertificates = $vm.Guardian | Where-Object { $_ -notin $World.Nodes[$Node].Certificates.Thumbprint }
@@ -173,7 +178,8 @@ function Move-ClusterVirtualMachineRole([string] $Name, [string] $Node, [string]
     if ((Get-ClusterGroup $Name).State -ne 'Online') { throw "The VM $Name is not in the state Online." }
     Move-ClusterGroup $Name $Node
 }
-function Add-ClusterVirtualMachineRole([string] $VirtualMachine, [string] $Name, $VMId) {
+function Add-ClusterVirtualMachineRole([string] $VirtualMachine, [string] $Name, $VMId, [string] $Cluster) {
+    if ($Cluster) { return Invoke-OnNode $Cluster { Add-ClusterVirtualMachineRole $VirtualMachine $Name $VMId } }
     $vm = $VMId ? (Find-VM $VMId) : (Select-Named $Here.VMs $VirtualMachine 'VM')
     if ($Name -and $Name -ne $vm.Name) { throw 'The simulation only has roles that are named after their VMs.' }
     if ((Get-OwnCluster).Groups.Name -contains $vm.Name) { throw "$($vm.Name) is highly available already." }

@@ -72,17 +72,21 @@ function New-VMSan([string] $Name, [string[]] $WorldWideNodeName, [string[]] $Wo
 function Remove-VMSan([string] $Name) { $Here.Sans = @($Here.Sans | Where-Object { $_.Name -ne $Name }) }
 function Get-VM([string] $Name = '*', [string[]] $ComputerName) { Select-Named $(if ($ComputerName) { $ComputerName | ForEach-Object { $World.Nodes[$_].VMs } } else { $Here.VMs }) $Name 'VM' }
 function New-VM([string] $Name, [string] $Path, [int64] $MemoryStartupBytes, [int] $Generation = 1, [string] $VHDPath, [switch] $NoVHD) {
-    $servers = @($World.Nodes.Values).Where({ $_.Name -notin $World.Beside.Cluster.Nodes.Name })
+    $servers = @($World.Nodes.Values).Where({ (Find-Cluster $_.Name) -eq (Find-Cluster $Here.Name) })
     if ($servers.VMs.Name -contains $Name) { throw "A node has a VM $Name already." }
     if ($VHDPath) { Assert-Path $VHDPath }
     $Here.VMs += [pscustomobject] @{
-        Name = $Name; Id = New-Id "VM $Name"; Path = $Path; State = 'Off'; ComputerName = $Here.Name; Version = $Builds[$World.Version].VmVersion; IsClustered = $false; Generation = $Generation; ProcessorCount = 1; MemoryStartup = $MemoryStartupBytes; DynamicMemoryEnabled = $false; MemoryMinimum = 0; MemoryMaximum = 0; CompatibilityForMigrationEnabled = $false
+        Name = $Name; Id = (New-Id "VM $Name").Trim('{}'); Path = $Path; State = 'Off'; ComputerName = $Here.Name; Version = $Builds[$World.Version].VmVersion; IsClustered = $false; Generation = $Generation; ProcessorCount = 1; MemoryStartup = $MemoryStartupBytes; DynamicMemoryEnabled = $false; MemoryMinimum = 0; MemoryMaximum = 0; CompatibilityForMigrationEnabled = $false
         NetworkAdapters = @(New-VMNic (Get-LocalName 'Network Adapter') '' $Name); HardDrives = @(if ($VHDPath) { New-HardDrive $VHDPath }); Dvds = @(if ($Generation -eq 1) { [pscustomobject] @{ VMName = $Name; Path = $null } }); FibreChannelHostBusAdapters = @(); Guardian = @(); TpmEnabled = $false
         Checkpoints = 'Production'; StopAction = 'Save'; Replica = ''
         Services = @(foreach ($id in '2497F4DE-E9FA-4204-80E4-4B75C46419C0', '9F8233AC-BE49-4C79-8EE3-E7E1985B2077') { [pscustomobject] @{ Id = "Microsoft:$Name\$id"; Enabled = $true } })
     }
 }
-function Remove-VM([string] $Name, [switch] $Force) { $Here.VMs = @($Here.VMs | Where-Object { $_.Name -ne $Name }) }
+function Remove-VM([string] $Name, [switch] $Force, [Parameter(ValueFromPipeline)] $InputObject) {
+    if ($InputObject.State -eq 'Running') { throw "$($InputObject.Name) is running." }
+    $server = $InputObject ? $World.Nodes[$InputObject.ComputerName] : $Here
+    $server.VMs = @($server.VMs | Where-Object { $_.Name -ne "$Name$($InputObject.Name)" })
+}
 function New-VHD([string] $Path, [uint64] $SizeBytes, [switch] $Fixed, [switch] $Dynamic, [switch] $Differencing, [string] $ParentPath) { 
     if (Test-Path -LiteralPath $Path) { throw "$Path exists." }
     $header = [ordered] @{ ParentPath = $ParentPath; VhdFormat = $Path.Split('.')[-1].ToUpper(); VhdType = $(if ($Fixed) { 'Fixed' } elseif ($Differencing) { 'Differencing' } else { 'Dynamic' }); Size = $SizeBytes; FileSize = 4MB }
@@ -103,8 +107,9 @@ function Set-VMMemory([string] $VMName, [bool] $DynamicMemoryEnabled, [int64] $M
     $vm.MemoryMinimum = $MinimumBytes
     $vm.MemoryMaximum = $MaximumBytes
 }
-function Set-VM([string] $Name, [string] $CheckpointType, [string] $AutomaticStopAction, [string] $AutomaticStartAction, [Parameter(ValueFromPipeline)] $InputObject) {
+function Set-VM([string] $Name, [string] $CheckpointType, [string] $AutomaticStopAction, [string] $AutomaticStartAction, [string] $NewVMName, [Parameter(ValueFromPipeline)] $InputObject) {
     $vm = $InputObject ?? (Select-Named $Here.VMs $Name 'VM')
+    if ($NewVMName) { $vm.Name = $NewVMName }
     if ($CheckpointType) { $vm.Checkpoints = $CheckpointType }
     if ($AutomaticStopAction) { $vm.StopAction = $AutomaticStopAction }
 }

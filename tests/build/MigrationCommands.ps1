@@ -3,7 +3,7 @@
 function Test-VMVersion($VM, [string] $Windows) { $VM.Version -ne '5.0' -or $Windows -lt '2022' }
 
 function Find-Incompatibility($VM, $Source, $Target) {
-    if (-not (Test-VMVersion $VM $World.Beside.Version)) { 'The version is not supported.' }
+    if (-not (Test-VMVersion $VM ($World.Beside.Version ?? $World.Version))) { 'The version is not supported.' }
     if ($VM.HardDrives.SupportPersistentReservations -eq $true) { 'A disk is shared.' }
     foreach ($name in $VM.NetworkAdapters.SwitchName) {
         if ($name -notin $Target.Switches.Name) { "Could not find Ethernet switch '$name'." }
@@ -12,6 +12,9 @@ function Find-Incompatibility($VM, $Source, $Target) {
     if ($VM.MemoryStartup -gt (Get-FreeMemory $Target)) { 'There is not enough memory.' }
     $vendors = ($Source, $Target).Hardware.Win32_Processor.Manufacturer | Select-Object -Unique
     if ($vendors.Count -gt 1) { 'The processors are not compatible.' }
+    if ($Source.Hardware['HasDroppedFeature'] -and -not $VM.CompatibilityForMigrationEnabled) {
+        'The VM uses processor-specific features.'
+    }
 }
 
 function Compare-VM(
@@ -40,13 +43,35 @@ function Move-VM($CompatibilityReport) {
     $source.VMs = @($source.VMs.Where({ $_ -ne $vm }))
     $target.VMs += $vm
     $vm.ComputerName = $target.Name
+    $World.Arrivals += $vm.Name
     Save-Configuration $vm
+}
+
+function Export-VM([Parameter(ValueFromPipeline)] $InputObject, [string] $Path) {
+    # Microsoft does not document how Hyper-V names this folder if the VM's name is not valid there.
+    $folder = "$Path\$($InputObject.Name -replace '[\\/:*?"<>|]', '#')"
+    if (Test-Path -LiteralPath $folder) { throw "The directory $folder already exists." }
+    foreach ($drive in $InputObject.HardDrives) {
+        $copy = New-ParentFolder "$folder\Virtual Hard Disks\$(Split-Path $drive.Path -Leaf)"
+        [IO.File]::Copy((Get-RealPath $drive.Path $InputObject.ComputerName), $copy)
+    }
+    $exported = $InputObject.PSObject.Copy()
+    $exported.Path = $folder
+    Save-Configuration $exported
 }
 
 function Import-VM([string] $Path, [switch] $Register) {
     $vm = [IO.File]::ReadAllText((Get-RealPath $Path)) | ConvertFrom-Json
     if (-not (Test-VMVersion $vm $World.Version)) { throw 'The version is not supported.' }
     $vm.State, $vm.IsClustered = 'Off', $false
+    $folder = $Path -replace '\\Virtual Machines\\[^\\]+$'
+    foreach ($drive in $vm.HardDrives) {
+        if ($folder -ne $vm.Path) {
+            $drive.Path = "$folder\Virtual Hard Disks\$(Split-Path $drive.Path -Leaf)"
+        }
+        Assert-Path $drive.Path
+    }
+    $vm.Path = $folder
     $vm.ComputerName = $Here.Name
     $Here.VMs += $vm
 }

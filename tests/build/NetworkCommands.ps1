@@ -122,7 +122,9 @@ function Remove-NetQosTrafficClass([Parameter(ValueFromPipeline)] $InputObject) 
 function Enable-NetQosFlowControl([int[]] $Priority) { $Here.Lossless = @($Here.Lossless + $Priority | Sort-Object -Unique) }
 function Disable-NetQosFlowControl([int[]] $Priority) { $Here.Lossless = @($Here.Lossless | Where-Object { $Priority -notcontains $_ }) }
 function Set-NetQosDcbxSetting([bool] $Willing) { $Here.Willing = $Willing }
-function New-SmbShare([string] $Name, [string] $Path, [string[]] $FullAccess) { Assert-Path $Path }
+function New-SmbMultichannelConstraint([string] $ServerName, [string[]] $InterfaceAlias, [switch] $Force) { Select-Named $Here.Nics $InterfaceAlias 'adapter' | Out-Null }
+function Grant-SmbShareAccess([string] $Name, [string[]] $AccountName, [string] $AccessRight, [switch] $Force) { }
+function New-SmbShare([string] $Name, [string] $Path, [string[]] $FullAccess, [bool] $ContinuouslyAvailable) { Assert-Path $Path }
 function Set-SmbPathAcl([string] $ShareName) { }
 function Get-SmbClientNetworkInterface { }
 function Get-SmbMultichannelConnection {

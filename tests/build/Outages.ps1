@@ -48,6 +48,7 @@ function Find-Outage($Server) {
             if (-not $isConnected[$key]) { "$($vm.Name) lost its network on $($Server.Name)." }
         }
         foreach ($path in @($vm.Path) + $vm.HardDrives.ForEach('Path')) {
+            if ($path.StartsWith('\\')) { continue } # The cables of file servers are not followed.
             if (($path.Split('\')[0..2] -join '\') -in $folders) { continue }
             "$($vm.Name) lost its last storage path on $($Server.Name)."
             break

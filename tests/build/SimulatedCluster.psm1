@@ -34,7 +34,7 @@ $Builds = @{
 function New-World([string] $Version, [hashtable] $Commands, [string] $Language, [string] $Root) {
     $script:World = [pscustomobject] @{
         Version = $Version; Language = $Language; Commands = $Commands; Nodes = [ordered] @{}; Luns = @(); Cluster = $null; Directory = [ordered] @{}; Alive = @{}; Secret = 'right'; OtherTarget = ''; Records = @{}; ByHand = @{}; Answers = @{}
-        Site = $null; Beside = $null; Outages = @(); LunCount = 0
+        Site = $null; Beside = $null; Outages = @(); LunCount = 0; FailingCalls = @{}; Arrivals = @()
         Root = $Root; Changes = 0; Log = [Collections.Generic.List[string]]::new(); Script = ''; Session = 'Console'; IsElevated = $true; Lease = ''; ReachedAt = ''; UsesRdma = $true; Unplugged = ''; Slow = 0; Slept = 0; IsRebalancing = $false; Stuck = ''; Interrupt = 0; Interrupted = [Collections.Generic.HashSet[string]]::new()
     }
     Initialize-FileSystem
@@ -193,6 +193,8 @@ function Invoke-StandIn([string] $Name, $Given, $Call, [string] $ErrorAction) {
             if ($Here.Restarting) { throw "$Name comes after the restart of $($Here.Name) has begun." }
             Add-Change "$Name $(($values.GetEnumerator() | Sort-Object Key | ForEach-Object { "$($_.Key)=$($_.Value)" }) -join ' ')"
         }
+        # With FailingCalls = @{ 'Move-VM' = 2 }, the second call of Move-VM fails.
+        if ($World.FailingCalls.Contains($Name) -and --$World.FailingCalls[$Name] -eq 0) { throw "Interrupted: $Name" }
         & $command.Run @values
     }
     catch {

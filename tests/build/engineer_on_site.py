@@ -43,7 +43,7 @@ def _listed(step):
     return [row[0] for part in step.body if isinstance(part, Checklist) for row in part.rows]
 
 
-def _filled_in(box, answers):
+def filled_in(box, answers):
     """Fill in the blanks. The simulated nodes all have the same names for their adapters."""
     code = ""
     for text, is_blank in box.runs:
@@ -75,7 +75,7 @@ class EngineerOnSite:
 
     def _save_values(self):
         self.answers = all_blank_values(self.plan) | self.answers
-        script = _filled_in(wrapped([Commands(self.folded.values)])[0], self.answers)
+        script = filled_in(wrapped([Commands(self.folded.values)])[0], self.answers)
         (self.cluster.folder / "Values.ps1").write_text(script, "utf-8")
 
     def task(self, kind, subject=None):
@@ -126,10 +126,10 @@ class EngineerOnSite:
                 continue
             named_nodes = set(box.label.split(", ")) & set(step.nodes)
             if node in named_nodes or not named_nodes:
-                code += _filled_in(box, answers)
+                code += filled_in(box, answers)
         if not code:
             return
-        code = _filled_in(wrapped([self.task_line])[0], answers) + code
+        code = filled_in(wrapped([self.task_line])[0], answers) + code
         (self.cluster.folder / "Typed.ps1").write_text(self._look_up(code, node), "utf-8")
         answer = self.cluster.start("Typed.ps1", node)
         self._check_vms()

@@ -5,7 +5,7 @@ from dataclasses import replace
 from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.build_steps.move import FIRST_STEP
 from planner.documents.build_steps.plan_terms import BLOCK
-from planner.documents.build_steps.psd1 import write
+from planner.documents.build_steps.psd1 import Shown, write
 from planner.documents.content.steps import Commands
 from tests.build.engineer_on_site import EngineerOnSite
 from tests.build.hardware import server
@@ -13,6 +13,19 @@ from tests.build.server_room import cables_of
 from tests.build.simulated_cluster import DOMAIN_CONTROLLER, lun
 from tests.build.test_printed_build import Engineer
 from tests.documents.build_steps.commands import commands_of
+from tests.support.blanks import all_blank_values
+
+# Hyper-V allows any name. As a pattern, Web[1] matches Web1.
+VM_NAMES = {
+    "VM-A-1": "R&D's $hop",
+    "VM-A-2": "Web[1]",
+    "VM-A-3": "DC01: AD/DNS?",
+    "VM-A-4": "Web1",
+}
+MIGRATION_ANSWERS = {
+    "<migration share>": r"'M:\Migration [new]'",
+    "<export folder>": r"'\\backup01\Exports'",
+}
 
 
 class ReplacingEngineer(EngineerOnSite):
@@ -23,11 +36,16 @@ class ReplacingEngineer(EngineerOnSite):
         self.new_nodes = [node.name for node in plan.nodes]
         self.is_on_new_cluster = False
         super().__init__(delivered, plan)
+        self._work("Rename-Workload", Names=VM_NAMES)
+        self.write_guest_data()
         self._work("Start-SecondCluster", Version=plan.windows_server)
 
     def _save_values(self):
-        self.answers |= {
-            "<migration share>": r"'M:\Migration'",
+        for blank, value in all_blank_values(self.plan).items():
+            if names := [Shown(real) for name, real in VM_NAMES.items() if f"'{name}'" in value]:
+                self.answers[blank] = write(names)
+        self.answers |= MIGRATION_ANSWERS | {
+            "<names of the file servers>": write("FS01"),
             "<names of the existing hosts>": write(self.old_nodes),
             "<new folder for shared disks>": write(rf"{self.plan.host.vm_path}\Shared"),
         }
@@ -38,18 +56,33 @@ class ReplacingEngineer(EngineerOnSite):
             self.is_on_new_cluster = not self.is_on_new_cluster
             self._work("Switch-Cluster")
             side = self.plan if self.is_on_new_cluster else self.plan.baseline
-            self.cluster.ask("commands", commands=commands_of(side.windows_server))
+            commands = commands_of(side.windows_server)
+            # The printed steps leave this parameter to a prompt, which a stand-in cannot show.
+            for cmdlet in commands.keys() & {"Test-WorkgroupCluster", "New-WorkgroupCluster"}:
+                commands[cmdlet] = commands[cmdlet].replace("AuthenticationMethod ", "")
+            self.cluster.ask("commands", commands=commands)
 
     def vms_on(self, nodes):
-        self.go_to(nodes[0])
-        return self._work("Find-VMState")[0]
+        """Return the data and settings of the VMs that run on the nodes, by name."""
+        return self._work("Find-RunningVM", Hosts=nodes)[0]
+
+    def write_guest_data(self):
+        self._work("Write-GuestData")
+
+    def arrivals(self):
+        """Return the VMs that Move-VM has moved since the last call, in their order."""
+        return self._work("Read-Arrival")
+
+    def fail_calls(self, numbers):
+        """Make one call of each cmdlet fail, such as the second for ``{"Move-VM": 2}``."""
+        self.cluster.ask("set", name="FailingCalls", value=numbers)
 
     def map_lun(self, volume, nodes):
         self._work("Set-LunHost", Volume=volume, Hosts=nodes)
 
     def improvise(self, code, node):
         """Run commands that the plan does not print."""
-        self._type(replace(self.cluster.steps[0], body=(Commands((code,)),)), node, {})
+        self._type(replace(self.cluster.steps[0], body=(Commands((code,)),)), node, self.answers)
 
     def degradations(self):
         """Leave out the old cluster, on which the originals of moved VMs stay off."""
@@ -82,6 +115,7 @@ class ReplacingEngineer(EngineerOnSite):
         self._connect_clusters()
 
     def _connect_clusters(self):
+        self.cluster.alter("New-ADComputer -Name FS01")
         places = {
             "export-source-certificates": self.old_nodes,
             "import-source-certificates": self.new_nodes,

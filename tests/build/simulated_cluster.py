@@ -93,6 +93,7 @@ class Cluster:
 
     def __init__(self, simulation, plan, folder, language="en-US"):
         self.simulation, self.folder = simulation, folder
+        self.files = folder.with_name("simulated-files")
         self.switch_to(plan)
         servers = [server(plan, node, number) for number, node in enumerate(plan.nodes, start=1)]
         controller = {"Present": DOMAIN_CONTROLLER, "Name": DOMAIN_CONTROLLER}
@@ -104,7 +105,7 @@ class Cluster:
             "new",
             version=plan.oldest_version,
             language=language,
-            root=str(folder.with_name("simulated-files")),
+            root=str(self.files),
             commands=self.commands,
             servers=servers,
             luns=[lun(plan, volume) for volume in plan.volumes_on(*BLOCK)],

@@ -34,6 +34,7 @@ ANSWERS = {
     "<old pool>": "'Old pool'",
     "<storage account>": "'account'",
     "<access key>": "'right'",
+    "<Hyper-V administrators group>": "'Hyper-V Admins'",
     "<folder>": r"'D:\Share'",
     "<certificate share>": r"'\\backup01\Certificates'",
     "<ISO path>": r"'C:\ClusterStorage\Setup.iso'",

@@ -3,7 +3,7 @@
 from functools import cache
 
 import clusterwright
-from planner.core.paths import with_value
+from planner.core.paths import change_part, with_value
 from tests.support.running import running_cluster
 
 SOUND = dict.fromkeys(("cards", "ports", "networks", "storage_cabling", "witness", "teaming")) | {
@@ -35,5 +35,10 @@ def replacement(name):
     today = running_cluster(**SOUND | answers)
     if name == "workgroup":
         today = with_value(today, "directory/mode", "workgroup")
+        today = with_value(today, "directory/primary_dns_suffix", "lab.example.com")
     plan = clusterwright.changes(today, replace=parts, windows_server=2025).plan
     return with_value(plan, "nodes/*/processor/vendor", "amd") if name == "other_vendor" else plan
+
+
+def without_last_vm(plan):
+    return with_value(change_part(plan, "vms/VM-A", count=3), "work/retire_dropped_vms", True)

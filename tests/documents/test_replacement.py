@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+import clusterwright
 from planner import plan_json
 from planner.change_plan import change_plan
 from planner.core.name_ranges import natural_sorted
@@ -18,7 +19,7 @@ from planner.documents.shared_hardware import new_ports
 from tests.documents.build_steps.printed_commands import exists, printed_cmdlets
 from tests.documents.conftest import INFO
 from tests.documents.proposal import test_promises as proposal
-from tests.documents.replacements import REPLACEMENTS, replacement
+from tests.documents.replacements import REPLACEMENTS, replacement, without_last_vm
 from tests.documents.test_change_plan import blocks_of, kit_scripts, steps_of, text_of
 
 LIVE = ["record-wave", "live-migrate-source-vms"]
@@ -84,6 +85,43 @@ def test_kit_belongs_to_the_stored_plan_and_cannot_format_a_volume_with_vms():
     assert plan_json.fingerprint(plan_json.document(plan)) in scripts["scripts/steps.psd1"]
     assert any(name.endswith("Format-disks.ps1") for name in scripts)
     assert "CSV01" not in scripts["scripts/cluster.psd1"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "kind"),
+    [("new_array", "retire_cluster"), ("2008r2", "retire_cluster"), ("handover", "move_vms")],
+)
+def test_dropped_vms_are_retired_before_their_storage_goes(name, kind):
+    plan = without_last_vm(replacement(name))
+    task = next(task for task in change_plan(plan).tasks if task.kind == kind)
+
+    steps = task_steps(plan, task)[:3]
+
+    actions = [step.action for step in steps]
+    assert actions == ["confirm-retired-vms", "stop-retired-vms", "remove-retired-vms"]
+    assert bool(steps[-1].commands) is (name != "2008r2")
+    assert not [line for step in steps for line in step.commands if "VM-A" in line]
+
+
+@pytest.mark.slow
+def test_replaced_array_is_listed_before_it_is_turned_off():
+    today = change_part(replacement("new_array").baseline, "storage/arrays/SAN01", free_gib=100)
+    plan = clusterwright.changes(today, replace="servers,array", windows_server=2025).plan
+    retirement = change_plan(plan).tasks[-1]
+    ((_, other_gib),) = retirement.work.other_data_gib
+
+    steps = {step.action: step for step in task_steps(plan, retirement)}
+
+    assert re.search(rf"SAN01 .* {other_gib:,}\sGiB.*unmapped", steps["list-array-data"].how)
+    assert list(steps).index("list-array-data") < list(steps).index("destroy-cluster")
+    assert "list-array-data" not in steps_for("handover", "retire_cluster")
+
+
+def test_refused_processor_leads_to_compatibility_mode():
+    step = steps_for("new_array", "move_vms")["live-migrate-source-vms"]
+
+    assert "-CompatibilityForMigrationEnabled $true" in step.how
 
 
 def test_no_wave_has_an_invented_vm_name_in_its_commands():
@@ -206,4 +244,4 @@ def test_waves_share_one_introduction():
     text = text_of(replacement("handover"))
 
     assert text.count("so all of its VMs stop together") == 1
-    assert text.count("move the LUN to the new nodes") == 1
+    assert text.count("the VMs on CSV01, move the LUN to the new nodes") == 1
