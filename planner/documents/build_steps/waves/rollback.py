@@ -35,7 +35,7 @@ def stop_new_vms(back: Route, *notes: Instruction) -> Step:
 def return_to_originals(back: Route) -> Iterator[Step]:
     """Yield the rollback of VMs that were exported or created again."""
     data_loss = Caution(
-        "The old VMs lack everything that was written since the copy, and the next attempt "
+        "The source VMs lack everything that was written since the copy, and the next attempt "
         "overwrites the new disks. Save any newer data first. Never start an outdated domain "
         "controller without the directory team."
     )
@@ -61,7 +61,7 @@ def _remove_new_vms(back: Route) -> Step:
             ),
             lead="Remove them, so that the wave can be repeated. Their virtual disks remain.",
         ),
-        "Attach any detached disks and devices to the old VMs again.",
+        "Attach any detached disks and devices to the source VMs again.",
         key="remove-new-vms",
         expected="Hyper-V Manager lists the wave's VMs only on the old nodes.",
     )
