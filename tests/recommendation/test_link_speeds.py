@@ -29,6 +29,7 @@ MIGRATION_TEAM = {"NIC1, NIC3": "management, VMs, heartbeat", "NIC5, NIC6": "liv
 def pair(**changed):
     answers = {
         "nodes": 2,
+        "vms": "20 x 2/8/100",
         "storage": "SAS, 30 TB, 2 controllers",
         "cards": GIGABIT,
         "ports": {"NIC1, NIC3": LAN},
@@ -161,6 +162,7 @@ def test_two_nodes_get_direct_cables_for_live_migration(answers, quantities):
 
 WITHOUT_DIRECT_CABLES = {
     "fast": lambda: pair(cards=FAST, switch_speed=10),
+    "short drain": lambda: pair(vms="6 x 2/8/100"),
     "three nodes": lambda: pair(nodes=3),
     "lab": lambda: replace(pair(), environment="lab"),
     "guessed cards": lambda: pair(cards=None, ports=None),
