@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 from planner.analysis.network_layout.cables import port_groups
 from planner.core.formatting import and_list, gbps, pluralize
+from planner.core.grouping import by_key
 from planner.core.paths import PartIndex, parts_at
 from planner.core.plan import Plan
 from planner.designer.teaming import switches_open_to_vms
@@ -16,6 +17,7 @@ def cautions(before: Plan, after: Plan) -> tuple[str, ...]:
         *_layout(after),
         *_live_migration(before, after),
         *_matching_cards(before, after),
+        *dict.fromkeys(_unnamed_teammates(before, after)),
         *_switch_ports(before, after),
         *host_port_instructions(before, after),
     )
@@ -44,6 +46,21 @@ def _matching_cards(before: Plan, after: Plan) -> Iterator[str]:
             f"Choose cards with the same controller and driver as {and_list(names)}, "
             "because team members must match."
         )
+
+
+def _unnamed_teammates(before: Plan, after: Plan) -> Iterator[str]:
+    """Name the present cards that share a team, although only some of them have a model."""
+    old_parts = PartIndex(before)
+    for node in after.nodes:
+        present_nics = [nic for nic in node.nics if old_parts["nodes", node.name, "nics", nic.name]]
+        for members in by_key((nic.team, nic) for nic in present_nics if nic.team).values():
+            models = [nic.model for nic in members if nic.model]
+            cards = dict.fromkeys(nic.card or nic.name for nic in members)
+            if len(cards) > 1 and 0 < len(models) < len(members):
+                yield (
+                    f"{and_list(cards)} must be the same model ({models[0]}), because they form a "
+                    "team. If they differ, enter the missing model to get other advice."
+                )
 
 
 def _switch_ports(before: Plan, after: Plan) -> Iterator[str]:
