@@ -62,7 +62,7 @@ def _with_card_like(node: Node, old_ports: Sequence[Nic | Hba], kept: Nic) -> No
             sr_iov=kept.sr_iov,
             driver=kept.driver,
             firmware=kept.firmware,
-            certification=None,
+            certification=kept.certification,
         )
 
     nics = tuple(successor(nic) if nic in old_ports else nic for nic in node.nics)

@@ -7,7 +7,7 @@ import pytest
 from planner import plan_json
 from planner.core.assumptions import is_assumed
 from planner.core.ownership import as_today, with_ownership
-from planner.core.paths import map_parts
+from planner.core.paths import PartIndex, map_parts
 from planner.core.value_changes import changes
 from planner.recommendation import recommend
 from planner.recommendation.completion import is_safe_to_save
@@ -30,6 +30,12 @@ AMOUNTS = {
     "space": lambda node: sum(row.count for row in node.drives if row.role != "cache"),
 }
 EXAMPLES = ("article-2nic-lab", "article-3nic-iscsi", "article-fc", "half-done-2019")
+
+
+def certified_models(plan):
+    parts = [*plan.nodes, *(port for node in plan.nodes for port in node.nics + node.hbas)]
+    checked_parts = [part for part in parts if part.model and part.certification]
+    return {part.model for part in checked_parts if part.certification.status == "certified"}
 
 
 def assert_keeps_promises(plan):
@@ -58,7 +64,8 @@ def assert_keeps_promises(plan):
     actions = " ".join(action for change in found.changes for action in change.actions)
     kept_nodes = tuple(node for node in plan.nodes if node.name.casefold() in new.node_by_name)
     for each in changes(replace(plan, nodes=kept_nodes), new):
-        assert each.new != "certified" or f"is renamed {each.names[3]} " in actions
+        if each.new == "certified" and f"is renamed {each.names[3]} " not in actions:
+            assert PartIndex(new)[each.names[:-2]].model in certified_models(plan)
         if each.old and each.names[-1] in ("name", "address", "subnet"):
             assert is_assumed(plan, *each.names) or f"The port {each.old} is renamed" in actions
     for replacement in (change for change in found.changes if change.key in REPLACEMENTS):

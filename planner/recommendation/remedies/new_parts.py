@@ -22,10 +22,12 @@ Part = TypeVar("Part", Node, Nic, Hba, StorageArray)
 
 
 def to_buy(part: Part, *, same_model: bool = True) -> Part:
-    """Return a new part like this one. Its certification is left for the user to look up."""
-    fields_to_clear = ["certification", "serial", "wwpn", "wwnn", *UPGRADE_ROOM]
+    """Return a new part like this one. Only a named model passes on its certification."""
+    fields_to_clear = ["serial", "wwpn", "wwnn", *UPGRADE_ROOM]
     if is_uncertified(part) or not same_model:
-        fields_to_clear += ["vendor", "model", "driver", "firmware"]
+        fields_to_clear += ["vendor", "model", "driver", "firmware", "certification"]
+    elif not part.model:
+        fields_to_clear.append("certification")
     values: dict[str, Any] = {name: None for name in fields_to_clear if hasattr(part, name)}
     if isinstance(part, Node):
         values["nics"] = tuple(to_buy(nic) for nic in part.nics)

@@ -194,8 +194,13 @@ def _replace_servers(
     article, noun = ("a ", "server") if len(old_nodes) == 1 else ("", "servers")
     new_plan = plan
     actions = [LOOK_UP, *_vendor_cautions(plan)]
-    if template and not (template.name in owned_names(plan) and _is_outclassed(template, largest)):
+    owned = owned_names(plan)
+    if template and not (template.name in owned and _is_outclassed(template, largest)):
         values = {field: getattr(template, field) for field in SERVER_MODEL_FIELDS}
+        if template.model or template.name not in owned:
+            values["certification"] = template.certification
+            if template.certification and template.certification.status == "certified":
+                actions.remove(LOOK_UP)
         servers = f"{article}{noun} like {template.name}"
     else:
         peer = template or largest
@@ -212,6 +217,8 @@ def _replace_servers(
         new_node = replace(replacement_for(plan, node), ecc_memory=True, **values)
         if len(old_nodes) == len(plan.nodes):
             new_node = replace(new_node, nics=current_nics(plan, node))
+        elif node.name not in owned:  # Its cards stay in the order as they are.
+            new_node = replace(new_node, nics=node.nics, hbas=node.hbas)
         new_nodes[node.name] = new_node
     new_plan = map_parts(new_plan, "nodes/*", lambda _, node: new_nodes.get(node.name, node))
     return new_plan, RecommendedChange(
