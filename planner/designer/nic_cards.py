@@ -62,10 +62,12 @@ def card_signature(node: Node) -> tuple[tuple[str, str | None, NicKind], ...]:
 
 def server_kinds(plan: Plan) -> list[NodeGroup]:
     """Group the nodes that can be expected to have the same cards. Their memory does not matter."""
+    has_own_servers = plan.is_existing or any(node.owned for node in plan.nodes)
 
     def kind(node: Node) -> tuple[object, ...]:
         processor = (node.processor.vendor, node.processor.model, node.processor.cores)
-        return node.model, processor, node.owned is False, card_signature(node)
+        is_added = has_own_servers and node.owned is False
+        return node.model, processor, is_added, card_signature(node)
 
     nodes_by_kind = by_key((kind(node), node) for node in plan.nodes)
     return [NodeGroup(tuple(nodes)) for nodes in nodes_by_kind.values()]
