@@ -8,6 +8,7 @@ from planner import plan_json
 from planner.core.assumptions import is_assumed
 from planner.core.ownership import as_today, with_ownership
 from planner.core.paths import PartIndex, map_parts
+from planner.core.pending_purchases import as_change
 from planner.core.value_changes import changes
 from planner.recommendation import recommend
 from planner.recommendation.completion import is_safe_to_save
@@ -146,7 +147,9 @@ def test_any_plan_that_can_be_stored_gets_a_storable_result_without_a_new_fault(
     new = recommend(plan).plan
 
     assert plan_json.loads(plan_json.dumps(new)) == new
-    assert faults(new) <= faults(plan)
+    # A declared upgrade can have faults that only show once it is written as a change.
+    start = as_change(plan) if plan.is_existing else plan
+    assert faults(new) <= faults(plan) | faults(start)
 
 
 def test_volume_is_not_extended_beyond_what_a_plan_file_can_hold():
