@@ -2,6 +2,7 @@
 
 import pytest
 
+from planner.designer.nic_cards import server_kinds
 from planner.recommendation import recommend
 from planner.sizing import quick_start
 from tests.recommendation.designs import keys
@@ -33,6 +34,7 @@ def test_odd_server_is_ordered_like_the_others(servers, vms, odd_name):
     assert [node.name for node in advice.plan.nodes if node not in plan.nodes] == [odd_name]
     assert len(advice.plan.nodes) == len(servers)
     assert len({(node.processor, node.memory_gib) for node in advice.plan.nodes}) == 1
+    assert len(server_kinds(advice.plan)) == 1
 
 
 def test_odd_server_is_left_out_if_no_other_is_possible():
@@ -50,3 +52,9 @@ def test_change_says_that_the_switches_on_order_must_grow():
     notes = [note for change in recommend(plan).changes for note in change.purchase_notes]
 
     assert sum("with 24 ports instead of 8" in note for note in notes) == 1
+
+
+def test_lab_whose_vms_cannot_start_gets_enough_memory():
+    advice = recommend(quick_start({"environment": "lab", "nodes": 2, "server": "64 GB"}))
+
+    assert ("memory" in keys(advice), advice.remaining) == (True, ())

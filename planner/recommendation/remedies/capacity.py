@@ -112,7 +112,10 @@ def _rules_to_satisfy(plan: Plan, failed_rules: set[str]) -> set[str]:
     """Return the sizing rules, except accepted ones. A lab is sized only for those it fails."""
     rules = {*MEMORY_RULES, *FITTING_RULES, *PROCESSOR_RULES}
     if plan.environment == "lab":
-        return rules & failed_rules
+        rules &= failed_rules
+        if "capacity.too-little-memory" in rules:  # This blocker hides the shortage after failures.
+            rules.add("capacity.too-little-memory-after-failures")
+        return rules
     accepted_rules = {finding.rule for finding in plan.accepted}
     if "capacity.too-little-memory-after-failures" in accepted_rules:
         accepted_rules.update(FITTING_RULES)
