@@ -5,7 +5,7 @@ node. An option is a list of *steps*, each of which makes one change. A *trial* 
 some steps, which the rules check to see which faults remain.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -26,7 +26,7 @@ from planner.recommendation.renewals import renewals
 from planner.recommendation.result import Recommendation
 from planner.recommendation.solutions import Search
 from planner.recommendation.trial import KEYS_WITHOUT_PURCHASE, Trial
-from planner.rules import check
+from planner.rules import Report, check
 from planner.rules.stages import Stage
 from planner.rules.team_policy import NO_POLICY, TeamPolicy
 
@@ -55,12 +55,18 @@ def recommend(
     for key in declined:
         check_choice("decline", key, CHANGE_KEYS)
     plan = with_declined(respell_references(plan), *declined)
+    start = first_trial(plan, partial(check, policy=policy, today=today, stage=stage), others)
+    return recommend_from(plan, start, others)
+
+
+def first_trial(plan: Plan, check_plan: Callable[[Plan], Report], others: Sequence[Plan]) -> Trial:
     original = as_change(plan) if plan.is_existing else plan
-    start = Trial(
-        original,
-        check=partial(check, policy=policy, today=today, stage=stage),
-        complete=partial(complete_change, original=original, others=others),
-    )
+    complete = partial(complete_change, original=original, others=others)
+    return Trial(original, check=check_plan, complete=complete)
+
+
+def recommend_from(plan: Plan, start: Trial, others: Sequence[Plan]) -> Recommendation:
+    """Return the changes that resolve the faults of ``start``, except for declined changes."""
     advice = _advise(plan, start, others)
     first_choices = {change.title for change in advice.changes}
     refused: list[RecommendedChange] = []
