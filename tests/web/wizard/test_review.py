@@ -105,6 +105,17 @@ def test_blocker_is_not_called_a_risk(web, store):
     assert "new blocker" in headline(page)
 
 
+def test_more_vms_that_fit_are_saved_at_once_and_can_be_undone(web, first_step):
+    workload = first_step.submit()
+    quantity = workload.name_of("Small: quantity")
+    workload.submit(**{quantity: "20"})
+
+    page = open_step(web, workload.row, "workload").submit(**{quantity: "22"})
+
+    assert page.step == "nodes", effects(page)
+    assert page.tree.xpath("//form[contains(@action, 'undo')]")
+
+
 def test_change_to_published_plan_needs_review(web, row, alice):
     release_plan(row=row, by=alice, status="approval")
 
