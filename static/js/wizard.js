@@ -69,6 +69,22 @@
   let outdated = false; // whether the user has entered more since the last request
   form.addEventListener("input", () => { outdated = true; });
   form.addEventListener("htmx:beforeRequest", () => { outdated = false; });
+
+  // Opening a fix checks the answers too, so a live check that is still due would only close it.
+  let isCheckedByFix = false;
+  form.addEventListener("input", () => { isCheckedByFix = false; });
+  document.addEventListener("htmx:beforeRequest", ({ target }) => {
+    if (target.name === "fix") {
+      isCheckedByFix = true;
+      outdated = false;
+    }
+  });
+  form.addEventListener("htmx:confirm", (event) => {
+    if (isCheckedByFix && event.target === form) {
+      event.preventDefault();
+    }
+  });
+
   form.addEventListener("htmx:oobBeforeSwap", ({ detail }) => {
     if (detail.target.matches("[data-live]")) {
       detail.shouldSwap = false;
@@ -98,6 +114,7 @@
     for (const selector of ["#answers", "#stops", ".step > .board"]) {
       document.querySelector(selector)?.replaceChildren(...page.querySelector(selector).childNodes);
     }
+    window.htmx.process(document.getElementById("checks"));
     const field = active === button ? null : document.getElementById(id);
     field?.closest("details")?.setAttribute("open", "");
     (field ?? form.querySelector("[autofocus]") ?? form.querySelector(".error-summary"))?.focus();

@@ -39,7 +39,7 @@ def shown_checks(page):
 def finish(page, heading):
     """Go on to the last step, and return the rules that find the plan blocked or unsupported."""
     go_to_step(page, "Build plan")
-    expect(page.get_by_role("heading", level=1)).to_contain_text(heading)
+    expect(page.get_by_role("heading", name=heading)).to_be_visible()
     grave = (Level.BLOCKER, Level.UNSUPPORTED)
     return {each.rule.id for each in check(saved_plan()).findings if each.level in grave}
 

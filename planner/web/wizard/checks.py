@@ -4,7 +4,8 @@ A *problem* groups the findings that have one cause. It is a *fault* if it is a 
 then gets a numbered *pin* in the drawing. A *question* groups the findings about one missing value.
 """
 
-from collections.abc import Iterable, Iterator
+import hashlib
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import chain, islice
 
@@ -18,6 +19,7 @@ from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import subjects_label
 from planner.designer.running_cluster import is_description
 from planner.diagrams.cluster.options import Pin
+from planner.recommendation.single_fix import is_fix_likely
 from planner.rules import Finding, Level, Report, Rule
 from planner.rules.problems import Problem, as_problems, problems
 from planner.web.findings.fix_buttons import FixButton, fix_buttons_for
@@ -51,6 +53,22 @@ class Check:
     pin: Pin | None = None  # only for a risk or worse
     is_guess: bool = False  # whether it asks to confirm assumed values of the client's hardware
     question: Finding | None = None  # names the missing value
+    problem: Problem | None = None
+
+    @property
+    def key(self) -> str:
+        """Return what identifies the line's finding in the page, or "" if it has none."""
+        if self.problem:
+            identity = self.problem.key
+        elif self.question:
+            identity = f"{self.question.subject} {self.question.missing}"
+        else:
+            return ""
+        return hashlib.sha256(identity.encode()).hexdigest()[:12]
+
+    @property
+    def is_fix_likely(self) -> bool:
+        return bool(self.pin and self.problem and is_fix_likely(self.problem))
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +77,7 @@ class Checks:
 
     lines: list[Check]
     more: int
+    faults: tuple[Problem, ...] = ()  # including those that did not fit
 
     @property
     def first_fault(self) -> Check | None:
@@ -67,6 +86,11 @@ class Checks:
     @property
     def pins(self) -> tuple[Pin, ...]:
         return tuple(check.pin for check in self.lines if check.pin)
+
+
+def step_for_checks(steps: Sequence[Step]) -> Step:
+    """Return the step whose checks a page with these steps shows."""
+    return steps[0] if len(steps) == 1 else LAST
 
 
 def checks_for(step: Step, report: Report) -> Checks:
@@ -88,7 +112,8 @@ def checks_for(step: Step, report: Report) -> Checks:
         _other_lines(step, report),
     )
     max_lines = max(USUAL_LINES, min(len(faults), MAX_FAULTS))
-    return Checks(list(islice(lines, max_lines)), more=max(0, len(groups) - max_lines))
+    more = max(0, len(groups) - max_lines)
+    return Checks(list(islice(lines, max_lines)), more, tuple(faults))
 
 
 def worst_faults(report: Report) -> Checks:
@@ -117,7 +142,7 @@ def _problem_line(problem: Problem, pin: Pin | None = None) -> Check:
     remedy = f"{problem.layout_caveat} {problem.remedy}".lstrip()
     if problem.is_observed:  # The assessment lists the repairs below its headline.
         remedy = ""
-    return Check(problem.level, text, f"{problem.title}.", remedy, fix, pin)
+    return Check(problem.level, text, f"{problem.title}.", remedy, fix, pin, problem=problem)
 
 
 def _guess_line(rule: Rule) -> Check:

@@ -29,13 +29,13 @@ class Stop(NamedTuple):
     is_done: bool = False
 
 
-def navigation(step: Step, report: Report, *, is_first_run: bool) -> dict[str, Any]:
+def navigation(step: Step, report: Report, unvisited: Sequence[Step] = ()) -> dict[str, Any]:
     """Return the template context for a step's place in the wizard."""
     plan = report.plan
     index = STEPS.index(step)
     earlier_steps = STEPS[:index]
     later_steps = STEPS[index + 1 :]
-    answered_steps = earlier_steps if is_first_run else earlier_steps + later_steps
+    answered_steps = [other for other in STEPS if other is not step and other not in unvisited]
     worst_findings = [group[0] for group in open_findings(report)]
     findings_by_slug = by_key((step_of(finding.rule, plan), finding) for finding in worst_findings)
     stops = []

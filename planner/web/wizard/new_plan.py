@@ -19,9 +19,11 @@ from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import recoverable_form_page
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
+from planner.web.wizard.fix_saving import read_fix, save_fix
+from planner.web.wizard.fixes import StepFixes
 from planner.web.wizard.navigation import navigation
 from planner.web.wizard.outdated_form import OutdatedForm, read_outdated_form, refuse_live_checks
-from planner.web.wizard.page import live_parts
+from planner.web.wizard.page import live_parts, render_live
 from planner.web.wizard.project import ProjectForm
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.steps import FIRST, WITH_QUESTIONS, Step
@@ -96,9 +98,12 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
     if len(steps) == 1:
         project.offer_uploads()
     if draft.plan and wants_to_save(request) and not outdated:
+        fix = read_fix(request, draft, verdict_terms(PlanRow(team=team), draft.plan))
+        if draft.general_errors:
+            return _render(request, draft, team, key, outdated)
         if len(steps) > 1 or not has_upload(request, draft.plan):
             return _create(request, draft, draft.plan, team, key)
-        if response := start_from_upload(request, project, draft.plan, team):
+        if response := start_from_upload(request, project, fix.plan if fix else draft.plan, team):
             return response
     return _render(request, draft, team, key, outdated)
 
@@ -106,6 +111,9 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
 def _create(request: PageRequest, draft: Draft, plan: Plan, team: Team, key: str) -> HttpResponse:
     row = saving.create(request, draft, plan, team)
     first_run.begin(request, row)
+    first_run.visit(request, row, draft.steps)
+    if "apply_fix" in request.POST:
+        save_fix(request, draft, row)
     if key:
         _remember_visit(request, key, row)
     return redirect(destination(request, row.code, draft.steps))
@@ -120,17 +128,20 @@ def _render(
     request: PageRequest, draft: Draft, team: Team, key: str, outdated: OutdatedForm | None
 ) -> HttpResponse:
     plan = draft.plan or draft.base
-    report = check(plan, *verdict_terms(PlanRow(team=team), plan))
+    terms = verdict_terms(PlanRow(team=team), plan)
+    report = check(plan, *terms)
     context = {"is_default": plan == draft.base, **live_parts(draft, report, is_first_run=True)}
+    context["action"] = _form_action(draft.steps, key)
+    if draft.plan:
+        context |= StepFixes(context["checks"], report, terms, others=()).context(request)
     if len(draft.steps) == 1:
-        context |= navigation(FIRST, report, is_first_run=True)
+        context |= navigation(FIRST, report, unvisited=WITH_QUESTIONS)
     if wants_fragment(request):
-        return render(request, "wizard/_live.html", context)
+        return render_live(request, context)
     context |= {
         "sections": list(zip(draft.steps, draft.forms, strict=True)),
         "defaults_of": team.pk,
         "version": 1,  # Submitting the page again edits the new plan's first revision.
-        "action": _form_action(draft.steps, key),
         "outdated": outdated,
         "restored": "restore" in request.GET,
     }

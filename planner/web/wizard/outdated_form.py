@@ -24,6 +24,7 @@ from planner.web.wizard.traffic_table import BOX_PREFIX
 CONTROLS = frozenset(
     {*CARRIED, *PREVIEWS, "csrfmiddlewaretoken", "app_version", "version", "team", "defaults_of"}
     | {"client-asked", "client-change", "stay", "ports_shown", *UPLOADS.values()}
+    | {"fixable", "offer_fixes"}
 )
 NO_LIVE_CHECKS = (
     "Clusterwright was updated while this page was open, so the checks no longer follow your "

@@ -1,15 +1,20 @@
 """Builds the template context that the wizard's pages and their live updates share."""
 
+from http import HTTPStatus
 from typing import Any
+
+from django.http import HttpResponse
+from django.shortcuts import render
 
 import planner
 from planner.core.plan import Plan
 from planner.rules import Report
+from planner.web.http import PageRequest
 from planner.web.requirements.workload_figures import workload_figures
-from planner.web.wizard.checks import checks_for
+from planner.web.wizard.checks import checks_for, step_for_checks
 from planner.web.wizard.differences import NO_CHANGE, differences
 from planner.web.wizard.draft import Draft
-from planner.web.wizard.steps import LAST, Step
+from planner.web.wizard.steps import Step
 from planner.web.wizard.workload import WorkloadForm
 
 
@@ -19,7 +24,7 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
     On the first run, the drawing fades what later steps decide.
     """
     plan = report.plan
-    step = draft.steps[0] if len(draft.steps) == 1 else LAST
+    step = step_for_checks(draft.steps)
     for form in draft.forms:
         form.show_result(plan)
     return {
@@ -33,6 +38,16 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
         "marks": step.shows_certification,
         "totals": list(workload_figures(plan)) if step.form is WorkloadForm else (),
     }
+
+
+def render_live(request: PageRequest, context: dict[str, Any]) -> HttpResponse:
+    """Respond to a live check, or to the request for its fix buttons that follows it."""
+    if "offer_fixes" not in request.POST:
+        return render(request, "wizard/_live.html", context)
+    shown_keys = request.POST.get("fixable", "").split()
+    if context.get("fixable", shown_keys) == shown_keys:
+        return HttpResponse(status=HTTPStatus.NO_CONTENT)
+    return render(request, "wizard/_checks.html", context)
 
 
 def _comparison(step: Step, plan: Plan) -> dict[str, str]:

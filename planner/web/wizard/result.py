@@ -43,18 +43,16 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code)
     plan = opened.plan
     first_run.end(request, opened.row)
-    context = _shared_context(opened)
+    context = _shared_context(request, opened)
     if is_description(plan):
         context |= assessment_context(request, opened)
         return _render(request, opened, "wizard/assessment.html", context)
     wants_recommendations = "recommended" in request.GET or "selected" in request.GET
     if wants_recommendations or not plan.is_change:
         context |= recommended_context(request, opened)
-        if context["lines"]:
-            return _render(request, opened, "wizard/changes.html", context)
     context["has_steps"] = bool(change_plan(plan).tasks) or not plan.is_existing
     context["misplaced_entries"] = list(misplaced_entries(opened))
-    if not plan.is_change:
+    if not plan.is_change or context.get("lines"):
         return _render(request, opened, "wizard/build_plan.html", context)
     context |= tasks_context(opened.report, request.GET.get("task", ""))
     context["missing_values"] = list(missing_values(request, opened))
@@ -72,12 +70,13 @@ def _render(
     return render(request, template, context)
 
 
-def _shared_context(opened: OpenedPlan) -> dict[str, Any]:
+def _shared_context(request: PageRequest, opened: OpenedPlan) -> dict[str, Any]:
     return {
-        **navigation(LAST, opened.report, is_first_run=False),
+        **navigation(LAST, opened.report, first_run.unvisited(request, opened.row)),
         "row": opened.row,
         "plan": opened.plan,
         "report": opened.report,
+        "shows_marks": not opened.plan.is_existing,
         "editable": opened.editable,
         "checks": checks_for(LAST, opened.report),
         "faults": [
@@ -133,5 +132,5 @@ def health(request: PageRequest, code: UUID) -> HttpResponse:
         name, form = "fault_form", FaultForm(opened.plan, request.POST)
     if save_form(request, opened, form):
         return back
-    context = _shared_context(opened) | assessment_context(request, opened) | {name: form}
+    context = _shared_context(request, opened) | assessment_context(request, opened) | {name: form}
     return _render(request, opened, "wizard/assessment.html", context)

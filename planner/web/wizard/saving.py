@@ -91,6 +91,7 @@ def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: st
     opened = review.opened
     # On the first run, a message at every step would only push the form down.
     is_quiet = first_run.is_on(request, opened.row) and review.has_nothing_to_lose
+    is_quiet |= "apply_fix" in request.POST  # The fix has the message, with its own Undo.
     # The user is asked what a new client name means. The reply counts only for that very name.
     client_change = CHOICES.get(request.POST.get("client-change", ""))
     is_answered = client_change and request.POST.get("client-asked") == plan.client.name

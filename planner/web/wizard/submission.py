@@ -3,18 +3,17 @@
 import re
 from collections.abc import Sequence
 from typing import Any
-from urllib.parse import urlencode
 from uuid import UUID
 
 from django.urls import reverse
 
 from planner.web.http import PageRequest
 from planner.web.recovered_input import take_input
-from planner.web.wizard.steps import LAST, STEPS, Step
+from planner.web.wizard.steps import STEPS, Step
 
-PREVIEWS = ("check", "add_size")  # the buttons that save nothing
+PREVIEWS = ("check", "add_size", "fix")  # the buttons that save nothing
 # The fields that are carried through a review or a question.
-CARRIED = ("goto", "fix", "import_vms", "as_option", "new_option", "new_networks", "reviewed")
+CARRIED = ("goto", "apply_fix", "import_vms", "as_option", "new_option", "new_networks", "reviewed")
 PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
 
 
@@ -36,10 +35,11 @@ def wants_to_save(request: PageRequest) -> bool:
 def destination(request: PageRequest, code: UUID, steps: Sequence[Step]) -> str:
     """Return the page that the selected button leads to, which is the next step by default."""
     plan_url = reverse("plan", args=[code])
-    if fix := request.POST.get("fix"):
-        return_step = steps[0] if len(steps) == 1 else LAST
-        query = urlencode({"fix": fix, "back": plan_url + return_step.path})
-        return f"{reverse('plan-findings', args=[code])}?{query}#preview"
+    if "apply_fix" in request.POST:
+        if len(steps) == 1:
+            return plan_url + steps[0].path
+        query = {"new_option": "yes"} if "new_option" in request.POST else None
+        return reverse("plan-wizard-all", args=[code], query=query)
     if "import_vms" in request.POST:
         origin = "workload" if len(steps) == 1 else "wizard"
         return reverse("plan-requirements-import", args=[code], query={"from": origin})

@@ -1,6 +1,7 @@
 """The wizard's pages for a saved plan: one step, or all steps on one page."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 from uuid import UUID
 
@@ -21,9 +22,11 @@ from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page, version_seen
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
+from planner.web.wizard.fix_saving import read_fix, save_fix
+from planner.web.wizard.fixes import StepFix, StepFixes
 from planner.web.wizard.navigation import navigation
 from planner.web.wizard.outdated_form import OutdatedForm, read_outdated_form, refuse_live_checks
-from planner.web.wizard.page import live_parts
+from planner.web.wizard.page import live_parts, render_live
 from planner.web.wizard.rebasing import rebase
 from planner.web.wizard.review import Review
 from planner.web.wizard.steps import BY_SLUG, WITH_QUESTIONS, Step
@@ -50,6 +53,7 @@ def _handle_steps(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step
         if request.method == "POST":  # ``open_plan`` has already refused those who may not edit
             raise ClosedOptionError
         return redirect(opened.row)
+    first_run.visit(request, opened.row, steps)
     draft, conflict, outdated = _read_draft(request, opened, steps)
     if outdated and request.htmx:
         return refuse_live_checks()
@@ -59,10 +63,15 @@ def _handle_steps(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step
     if conflict and not request.htmx:
         draft.general_errors.append(conflict)
     elif draft.plan and draft.answers and wants_to_save(request) and not outdated:
+        fix = read_fix(request, draft, opened.terms)
+        if draft.general_errors:
+            return _render(request, opened, draft, context)
         if draft.plan == opened.plan and "as_option" not in request.POST:
+            if fix:
+                save_fix(request, draft, opened.row)
             return redirect(destination(request, opened.row.code, steps))
         review = Review(request, opened, draft, draft.answers, draft.plan)
-        return _save_or_ask(request, review)
+        return _save_or_ask(request, review, fix)
     return _render(request, opened, draft, context)
 
 
@@ -96,7 +105,7 @@ def _read_draft(
     return Draft(steps, base, sent, others), conflict, outdated
 
 
-def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse:
+def _save_or_ask(request: PageRequest, review: Review, fix: StepFix | None) -> HttpResponse:
     """Save the change and redirect, or show what the user must review or decide first."""
     opened = review.opened
     draft = review.draft
@@ -105,7 +114,9 @@ def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse:
     if review.is_needed and "reviewed" not in request.POST:
         answer_fields = [field for form in draft.forms for field in form.data.items()]
         carried_fields = [*answer_fields, *carried_fields, ("reviewed", "yes")]
-        context = {"review": review.context(), "carried": carried_fields}
+        if fix:
+            review = replace(review, plan=fix.plan)
+        context = {"review": review.context(), "carried": carried_fields, "reviewed_fix": fix}
         return _render(request, opened, draft, context)
     try:
         row = saving.save(request, review)
@@ -116,6 +127,8 @@ def _save_or_ask(request: PageRequest, review: Review) -> HttpResponse:
     except saving.NotSavedError as error:
         draft.general_errors.append(str(error))
         return _render(request, opened, draft, {})
+    if fix:
+        save_fix(request, draft, row)
     return redirect(destination(request, row.code, draft.steps))
 
 
@@ -123,19 +136,24 @@ def _render(
     request: PageRequest, opened: OpenedPlan, draft: Draft, extra_context: dict[str, Any]
 ) -> HttpResponse:
     plan = draft.plan or draft.base
+    if fix := extra_context.get("reviewed_fix"):
+        plan = fix.plan
     report = opened.report if plan is opened.plan else opened.check(plan)
     is_first_run = first_run.is_on(request, opened.row)
     context = {**live_parts(draft, report, is_first_run=is_first_run), "row": opened.row}
+    context["action"] = request.path
+    if draft.plan and "review" not in extra_context:
+        fixes = StepFixes(context["checks"], report, opened.terms, draft.before.others)
+        context |= fixes.context(request)
     if len(draft.steps) == 1:
-        context |= navigation(draft.steps[0], report, is_first_run=is_first_run)
+        context |= navigation(draft.steps[0], report, first_run.unvisited(request, opened.row))
     if wants_fragment(request):
-        return render(request, "wizard/_live.html", context)
+        return render_live(request, context)
     may_add_option = opened.edits_for_team and not opened.row.is_today
     context |= {
         "sections": list(zip(draft.steps, draft.forms, strict=True)),
         "version": opened.row.version,
         "letter": letter_to_add(opened.row) if may_add_option else "",
-        "action": request.path,
         "restored": "restore" in request.GET,
         **extra_context,
     }

@@ -1,6 +1,5 @@
 """Tests for the checks below the drawing, and for their fix buttons."""
 
-from dataclasses import replace
 
 import pytest
 
@@ -223,30 +222,3 @@ def test_finding_that_team_policy_refuses_is_not_acceptable_for_lab(web, team, s
     plan = quick_start({"environment": "lab", "certification": "NIC not certified"})
 
     assert "acceptable" not in open_step(web, store(plan), "certification").checks[0][1]
-
-
-def test_fix_button_saves_input_and_previews_fix_that_leads_back(web, store):
-    plan = quick_start({})
-    row = store(
-        replace(plan, storage=replace(plan.storage, mpio=replace(plan.storage.mpio, enabled=False)))
-    )
-    page = open_step(web, row, "networking")
-    (label,) = page.texts("//button[@name='fix']")
-
-    preview = page.submit(label, card_1_name="Onboard")
-
-    assert now(row).nodes[0].nics[0].card == "Onboard"
-    (form,) = preview.tree.xpath("//*[@id='preview']//form")
-    done = web.post(form.action or preview.url, dict(form.form_values()))
-    assert done.url.startswith(page.path)
-    assert now(row).storage.mpio.enabled
-
-
-@pytest.mark.slow
-def test_button_of_a_risk_saves_the_step_and_leads_to_the_recommended_changes(web, row):
-    page = open_step(web, row, "networking").submit("Check", switches="1")
-
-    result = page.submit("Find a fix …")
-
-    assert len(now(row).switches) == 1
-    assert result.tree.xpath("//input[@name='change']")

@@ -11,14 +11,15 @@ from planner.sizing import quick_start
 from planner.web.wizard import summaries
 from planner.web.wizard.finding_steps import BY_RULE, step_of
 from planner.web.wizard.navigation import navigation
-from planner.web.wizard.steps import BY_SLUG, FIRST, LAST
+from planner.web.wizard.steps import BY_SLUG, FIRST, LAST, STEPS
 from tests.support.builders import example
 from tests.support.client_designs import client_design
 from tests.web.wizard.pages import open_step
 
 
 def marks(plan, step=FIRST):
-    stops = navigation(step, check(plan, stage="proposal"), is_first_run=True)["stops"]
+    unvisited = STEPS[STEPS.index(step) :]
+    stops = navigation(step, check(plan, stage="proposal"), unvisited)["stops"]
     assert not any(each.level and each.is_done for each in stops)
     return {each.step.slug: (each.level, int(each.note.split()[0])) for each in stops if each.level}
 

@@ -195,14 +195,18 @@ def test_new_plan_page_lists_wizard_before_blank_plan(web):
 
 
 @pytest.mark.slow
-def test_later_steps_are_marked_as_answered_only_after_the_first_run(web, first_step):
+def test_only_visited_steps_are_marked_as_done(web, first_step):
     def done(page):
         return page.texts("//nav[@class='steps']//a[@class='done']/b")
 
     workload = first_step.submit()
     assert done(workload) == ["Project"]
 
-    open_step(web, workload.row, "build-plan")
+    open_step(web, workload.row, "storage")
+    assert done(open_step(web, workload.row, "workload")) == ["Project", "Storage"]
+    assert done(open_step(web, workload.row, "build-plan")) == ["Project", "Workload", "Storage"]
+
+    open_step(web, workload.row)
 
     reopened = open_step(web, workload.row, "workload")
     answered = [

@@ -35,6 +35,14 @@ def test_applied_changes_leave_a_sound_plan_with_nothing_more_to_recommend(web, 
     assert not response.context[0]["lines"]
 
 
+def test_last_step_with_advice_opens_on_the_entered_design_and_its_download(web, row):
+    page = open_step(web, row, "build-plan")
+
+    buttons = page.texts("//*[@class='lede']/following-sibling::*[1]//*[contains(@class, 'btn')]")
+    assert buttons == ["Download PDF", "View and print", "Share"]
+    assert page.tree.xpath("//input[@name='shown'][@checked]/@value") == ["before"]
+
+
 def test_applied_changes_survive_the_next_edit_in_the_wizard(web, row):
     post(web, row, ALL)
     nodes = stored(row).nodes
@@ -74,12 +82,6 @@ def test_changes_for_an_older_revision_are_not_applied(web, row):
     post(web, row, ["switch"])
 
     assert len(stored(row).switches) == 1
-
-
-def test_live_update_does_not_search(web, row, monkeypatch):
-    monkeypatch.delattr("planner.recommendation.search.Search")
-
-    assert open_step(web, row, "networking").type(switches="2").checks
 
 
 @pytest.mark.slow

@@ -237,7 +237,7 @@ def test_unchanged_option_has_no_tasks_and_offers_the_recommendations(web, today
 
     assert heading(page) == "There is nothing to do yet"
     assert "Download the change plan" not in page.text
-    assert heading(page.follow("Find fixes")) == "We recommend 3 changes"
+    assert "We recommend 3 changes" in page.follow("Find fixes").texts("//h2")
 
 
 @pytest.mark.slow
