@@ -21,10 +21,15 @@ DEPENDENT_CHOICES = ("nodes", "card_1_rdma")  # Their defaults depend on earlier
 
 
 class Correction(NamedTuple):
-    """An error, with the HTML ID of its field. The ID is empty for an error without a field."""
+    """An error, with the HTML ID of its field. The ID is empty for an error without a field.
+
+    ``error_id`` identifies the error across live checks. It is empty for the errors of saving,
+    such as a conflict, which a live check does not look for.
+    """
 
     field_id: str
     text: str
+    error_id: str = ""
 
 
 class Draft:
@@ -45,6 +50,7 @@ class Draft:
         self.forms = [step.form(base, sent) for step in steps if step.form]
         self.before = replace(answers_of(base), others=others)
         self.general_errors: list[str] = []
+        self._design_error = ""
 
     def form(self, kind: type[Form]) -> Form | None:
         return next((form for form in self.forms if isinstance(form, kind)), None)
@@ -112,6 +118,7 @@ class Draft:
             form.add_error(name, message)
         else:
             self.general_errors.append(message)
+            self._design_error = message
 
     def _where_asked(self, answer: str) -> str:
         """Return a sentence that names the other step that asks for an answer, or ""."""
@@ -149,10 +156,14 @@ class Draft:
     @property
     def corrections(self) -> list[Correction]:
         """Return all errors, for the summary at the top of the page."""
-        corrections = [Correction("", text) for text in self.general_errors]
+        corrections = [
+            Correction("", text, "design_error" if text == self._design_error else "")
+            for text in self.general_errors
+        ]
         for form in self.forms:
             for name in form.errors:
                 field = form[name]
                 field_id = field.id_for_label or f"{field.auto_id}_0"  # the first radio button
-                corrections += [Correction(field_id, error) for error in labeled_errors(field)]
+                for error in labeled_errors(field):
+                    corrections.append(Correction(field_id, error, f"{field.auto_id}_error"))
         return corrections
