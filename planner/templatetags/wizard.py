@@ -1,12 +1,14 @@
-"""Template tags that show the wizard's answers outside its steps."""
+"""Template tags for the wizard, and for showing its answers outside its steps."""
 
 from django import template
+from django.urls import reverse
 
 from planner.core.plan import Plan
-from planner.models import Plan as PlanRow
+from planner.models import Action, Plan as PlanRow
 from planner.rules import Finding
+from planner.services.permissions import allowed_actions
 from planner.web.findings.fix_links import PlanLinks
-from planner.web.wizard.steps import STEPS
+from planner.web.wizard.steps import STEPS, Step
 
 register = template.Library()
 
@@ -16,6 +18,19 @@ def design_summary(row: PlanRow, plan: Plan, editable: bool) -> dict[str, object
     """Show one line for each step, with a link to the step if the user may edit the plan."""
     lines = [(step, step.summary(plan).line) for step in STEPS if step.summary]
     return {"row": row, "lines": lines, "editable": editable}
+
+
+@register.inclusion_tag("wizard/_colleagues.html", takes_context=True)
+def colleagues(context: template.Context, row: PlanRow) -> dict[str, object]:
+    """Show who else has the plan open, and a link that opens its comments. This needs no query."""
+    step: Step | None = context.get("step")
+    query = {"on": step.comment_section if step else "", "scope": "plan"}
+    return {
+        "viewers": vars(row).get("viewers", ()),
+        "may_comment": Action.COMMENT in allowed_actions(row),
+        "comment_count": sum(row.open_comments.values()),
+        "comments_url": reverse("plan-comments", args=[row.code], query=query),
+    }
 
 
 @register.simple_tag

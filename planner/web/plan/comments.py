@@ -5,7 +5,7 @@ from uuid import UUID
 
 from django.contrib import messages
 from django.core.paginator import Page, Paginator
-from django.db.models import BooleanField, ExpressionWrapper, Q, QuerySet
+from django.db.models import BooleanField, ExpressionWrapper, OrderBy, Q, QuerySet
 from django.http import Http404, HttpResponse, QueryDict
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
@@ -76,14 +76,23 @@ def _render_comments(
     form: CommentForm,
     new_comment_id: int = 0,
 ) -> HttpResponse:
-    """Render all of the project's threads or, in the side panel, the open ones of one section."""
+    """Render all of the project's threads or, in the side panel, the open ones of one section.
+
+    With ``scope=plan``, the panel continues with the plan's other open threads. The wizard uses
+    this, because its steps cut across the sections.
+    """
     is_panel = wants_fragment(request)
+    covers_plan = request.GET.get("scope") == "plan"
     project_plans = list(PlanRow.objects.visible_to(request.user).of_project(opened.row))
     all_threads = comments.threads_on(project_plans, for_guest=opened.is_guest)
     open_threads = all_threads.filter(resolved_at=None)
     if is_panel:
-        section_threads = open_threads.filter(section=topic.section, plan=opened.row)
-        thread_page = _paginate(request, section_threads, THREADS_IN_PANEL)
+        in_section = Q(section=topic.section)
+        panel_threads = open_threads.filter(plan=opened.row)
+        if not covers_plan:
+            panel_threads = panel_threads.filter(in_section)
+        section_first = ExpressionWrapper(in_section, output_field=BooleanField()).desc()
+        thread_page = _paginate(request, panel_threads, THREADS_IN_PANEL, section_first)
     else:
         thread_page = _paginate(request, all_threads, THREADS_PER_PAGE)
     _mark_mentions_seen(thread_page, request.user)
@@ -104,6 +113,7 @@ def _render_comments(
         "open": open_threads.count(),
         "people": mention_handles(reader for reader in readers if reader != request.user),
         "may_comment": Action.COMMENT in opened.may,
+        "covers_plan": covers_plan,
         "new_comment_id": new_comment_id,
     }
     if is_panel:
@@ -111,7 +121,9 @@ def _render_comments(
     return render(request, "plan/comments.html", plan_page_context(opened, opened.report) | context)
 
 
-def _paginate(request: PageRequest, threads: QuerySet[Comment], per_page: int) -> Page[Any]:
+def _paginate(
+    request: PageRequest, threads: QuerySet[Comment], per_page: int, *ordering: OrderBy
+) -> Page[Any]:
     """Return the requested page, with unseen mentions first and resolved threads last."""
     ordered_threads = (
         threads.select_related("by", "resolved_by", "plan__team")
@@ -119,7 +131,7 @@ def _paginate(request: PageRequest, threads: QuerySet[Comment], per_page: int) -
             settled=ExpressionWrapper(Q(resolved_at__isnull=False), output_field=BooleanField()),
             mentions_user=mentions.has_unseen_mention(request.user),
         )
-        .order_by("-mentions_user", "settled", "-made_at", "-pk")
+        .order_by("-mentions_user", "settled", *ordering, "-made_at", "-pk")
     )
     return Paginator(ordered_threads, per_page).get_page(request.GET.get("page"))
 

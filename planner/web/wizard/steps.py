@@ -39,7 +39,8 @@ class Step:
     ``details`` is the path and the link text of the plan's page that edits the same subject in
     full. ``drawn_upto`` makes the drawing fade what later steps decide. The step shows its
     findings, and then the checks that have ``passed``. A running cluster is asked for with the
-    prompt ``today``, and a change to it with ``planned``.
+    prompt ``today``, and a change to it with ``planned``. New comments are filed under the plan's
+    section ``comment_section``.
     """
 
     slug: str
@@ -56,6 +57,7 @@ class Step:
     lesson_for_smb: Lesson | None = None
     details: tuple[str, str] | None = None
     drawn_upto: str = ""
+    comment_section: str = ""
 
     def title_for(self, plan: Plan) -> str:
         if self.form or not plan.is_existing:
@@ -84,6 +86,7 @@ STEPS = (
         lede="The steps are short, and every question has a default.",
         planned=Prompt("Which version will it run?", "Select a later version to plan an upgrade."),
         form=ProjectForm,
+        comment_section="engagement",
         summary=summaries.project,
         passed=passed_checks.of_project,
         lesson=Lesson(
@@ -106,6 +109,7 @@ STEPS = (
             "What will the cluster run?", "The planned cluster is checked against these VMs."
         ),
         form=WorkloadForm,
+        comment_section="vms",
         summary=summaries.workload,
         lesson=Lesson(
             "Why plan for a failure?",
@@ -129,6 +133,7 @@ STEPS = (
             "New servers are ordered. For kept servers, only the added parts are.",
         ),
         form=NodesForm,
+        comment_section="nodes",
         summary=summaries.nodes,
         passed=passed_checks.of_nodes,
         lesson=Lesson(
@@ -153,6 +158,7 @@ STEPS = (
             "Which storage will it use?", "Extend or replace the storage, or change the witness."
         ),
         form=StorageForm,
+        comment_section="storage",
         summary=summaries.storage,
         passed=passed_checks.of_storage,
         lesson=Lesson(
@@ -176,6 +182,7 @@ STEPS = (
             "Add cards or switches, or change what each port carries.",
         ),
         form=NetworkingForm,
+        comment_section="adapters",
         summary=summaries.networking,
         passed=passed_checks.of_networking,
         lesson=Lesson(
@@ -206,6 +213,7 @@ STEPS = (
             "Existing names and addresses stay unless you change them.",
         ),
         form=AddressesForm,
+        comment_section="networks",
         summary=summaries.addresses,
         passed=passed_checks.of_addresses,
         details=("networks/", "Edit networks and addresses"),
@@ -216,6 +224,7 @@ STEPS = (
         heading="Is the hardware certified?",
         lede="Look up each model in the Windows Server Catalog.",
         form=CertificationForm,
+        comment_section="nodes",
         summary=summaries.certification,
         shows_certification=True,
         passed=passed_checks.of_certification,
