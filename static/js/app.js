@@ -265,32 +265,6 @@
     });
   }
 
-  // <form data-busy>: sent once, while its status says that work goes on.
-  document.addEventListener("submit", (event) => {
-    const form = event.target;
-    if (!form.matches("[data-busy]") || event.defaultPrevented) {
-      return;
-    }
-    if (form.getAttribute("aria-busy") === "true") {
-      event.preventDefault();
-      return;
-    }
-    form.setAttribute("aria-busy", "true");
-    event.submitter?.setAttribute("aria-disabled", "true");
-    const [file] = Array.from(form.querySelectorAll("input[type=file]"), (each) => each.files[0]).filter(Boolean);
-    const status = form.querySelector("p[role=status]");
-    status.dataset.before = status.textContent;
-    status.textContent = file ? `Importing ${file.name}. Large files can take up to a minute.` : form.dataset.busy;
-  });
-  window.addEventListener("pageshow", () => {  // somebody went back to the page
-    document.querySelectorAll("form[data-busy][aria-busy]").forEach((form) => {
-      const status = form.querySelector("p[role=status]");
-      status.textContent = status.dataset.before;
-      form.removeAttribute("aria-busy");
-      form.querySelectorAll("button[aria-disabled]").forEach((button) => button.removeAttribute("aria-disabled"));
-    });
-  });
-
   // A link opens the group that it leads into, and to a question its field.
   const enter = () => {
     const target = document.getElementById(window.location.hash.slice(1));

@@ -123,7 +123,8 @@ def test_app_css_references_only_existing_files():
 
 def test_first_visit_static_files_stay_within_size_budget():
     """Browsers load these files once. Page sizes that depend on a plan are tested elsewhere."""
-    names = [*STYLES, "js/app.js", "js/grid.js", "django_htmx/htmx-2.min.js", "favicon.svg"]
+    scripts = ["js/app.js", "js/submit-once.js", "js/grid.js", "django_htmx/htmx-2.min.js"]
+    names = [*STYLES, *scripts, "favicon.svg"]
     sizes = {each: len(gzip.compress(Path(finders.find(each)).read_bytes())) for each in names}
 
     assert font.MADE.stat().st_size <= 30_000
