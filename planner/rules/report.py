@@ -134,6 +134,11 @@ class Report:
         return any(map(_asks_for_certification, self.all_findings))
 
     @property
+    def is_incomplete(self) -> bool:
+        """Return whether a decisive question is open, even if a worse fact decides the verdict."""
+        return any(finding.rule.worst in GRAVE for finding in self.at(Level.UNKNOWN))
+
+    @property
     def may_be_blocked(self) -> bool:
         """Return whether the answer to an open question could still reveal a blocker.
 
@@ -213,10 +218,7 @@ class Report:
             return "not_buildable"
         if self.counts[Level.UNSUPPORTED]:
             return "unsupported"
-        if any(
-            finding.level is Level.UNKNOWN and finding.rule.worst in GRAVE
-            for finding in self.findings
-        ):
+        if self.is_incomplete:
             return "incomplete"
         return "supported"
 
