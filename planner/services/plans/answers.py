@@ -45,7 +45,8 @@ def save_answered_plan(
     they would plan work there.
     """
     save = partial(save_with_others, by=by, summary=summary, designs=True)
-    if plan.baseline and row.is_planned_change and not (row.completed_in or row.is_closed):
+    baseline = plan.baseline
+    if baseline and row.is_planned_change and not (row.completed_in or row.is_closed):
         lock_project(row)
         row = _reload(row)
         current = load_stored_plan(row)
@@ -56,12 +57,12 @@ def save_answered_plan(
             corrected = with_answers(load_stored_plan(today), facts)
             saved_today = save(row=today, plan=corrected, version=today.version)
             row = _follow_today(_reload(row), saved_today, by)
-            plan = load_stored_plan(row)
-            own = Saved(row, plan, made_revision=False)
+            updated = load_stored_plan(row)
+            own = Saved(row, updated, made_revision=False)
             if planned:
-                own = save(row=row, plan=with_answers(plan, planned), version=row.version)
+                own = save(row=row, plan=with_answers(updated, planned), version=row.version)
             return SavedAnswers(own, answered, saved_today)
-        if any(differences(plan.baseline, with_answers(plan.baseline, facts))):
+        if any(differences(baseline, with_answers(baseline, facts))):
             raise SharedChangeError(f"{BELONGS_IN_TODAY} {OUTDATED if today else MAY_NOT_EDIT}")
     own = save(row=row, plan=plan, version=version, choices=choices)
     return SavedAnswers(own, own.plan)

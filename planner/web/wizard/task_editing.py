@@ -49,7 +49,7 @@ def page(request: PageRequest, code: UUID, form_class: type[TaskForm]) -> HttpRe
         raise Http404
     if not opened.plan.is_change:
         return redirect(_tasks_url(code))
-    form = current_form(request, opened, form_class)
+    form: TaskForm | None = current_form(request, opened, form_class)
     if form is None:
         return redirect(_tasks_url(code))
     if is_post and save_form(request, opened, form):
