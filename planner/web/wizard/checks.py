@@ -101,6 +101,8 @@ def checks_for(step: Step, report: Report) -> Checks:
         groups = [group for group in groups if step_of(group[0].rule, plan) == step.slug]
     step_problems = as_problems(plan, chain.from_iterable(groups))
     faults = [problem for problem in step_problems if problem.is_fault]
+    if step is not LAST:
+        faults.sort(key=_cause_first)
     minor_problems = [problem for problem in step_problems if not problem.is_fault]
     questions = [group for group in groups if group[0].missing]
     # The most urgent lines come first, and only those that fit are worked out.
@@ -120,6 +122,12 @@ def worst_faults(report: Report) -> Checks:
     """Return only the problems that are a risk or worse, for the plan's overview."""
     faults = [problem for problem in problems(report.plan, report) if problem.is_fault]
     return Checks(list(_pinned_lines(faults[:USUAL_LINES])), len(faults[USUAL_LINES:]))
+
+
+def _cause_first(problem: Problem) -> tuple[int, bool]:
+    """Put iSCSI on a LAN port first within its level, or its many effects would crowd it out."""
+    rank = -1 if problem.is_observed else problem.level.rank
+    return rank, problem.key != "traffic.iscsi-with-other-traffic"
 
 
 def _pinned_lines(faults: Iterable[Problem]) -> Iterator[Check]:

@@ -39,6 +39,7 @@ MAX_SEARCHED_NODES = 8
 MAX_SEARCHED_VMS = 300
 ISCSI_ON_LAN_RULES = (
     "traffic.iscsi-with-other-traffic",
+    "traffic.iscsi-with-heartbeat",
     "guest_networks.beside-iscsi",
     "teams.teamed-iscsi",
     "network.no-client-network",
@@ -204,7 +205,7 @@ class StepFixes:
             "port-layout",
             "Use the suggested port layout",
             actions=tuple(describe_design(self.report.plan, report.plan)),
-            explanation="This takes iSCSI off the LAN ports, and needs no other card.",
+            explanation="This separates the traffic without another card.",
         )
         return StepFix(key, report.plan, [change], new_faults=new_faults)
 
