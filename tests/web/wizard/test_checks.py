@@ -213,7 +213,7 @@ def test_uncertified_hardware_is_acceptable_only_for_lab(web, store, environment
     level, text = page.checks[0]
     is_lab = environment == "lab"
     assert (level, "This is acceptable for a lab." in text) == ("Unsupported", is_lab)
-    assert (page.texts("//h1") == ["Your build plan is ready"]) == is_lab
+    assert (page.texts("//h1") == ["Your build plan is ready for a lab"]) == is_lab
 
 
 def test_finding_that_team_policy_refuses_is_not_acceptable_for_lab(web, team, store):
