@@ -11,7 +11,10 @@ from planner.documents.build_steps.waves import arrival, transfer
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.content.steps import Caution, Instruction
 
-ONLY_SOME_VMS = "To move only some VMs back, take the other records out of the wave's folder."
+ONLY_SOME_VMS = (
+    "To move only some VMs back, take the other records out of the wave's folder until the "
+    "rollback is finished."
+)
 
 
 def stop_new_vms(back: Route, *notes: Instruction) -> Step:
