@@ -36,6 +36,8 @@ function New-Item([string] $ItemType, [switch] $Force, [string] $Path) {
     else { Invoke-FileCmdlet New-Item $PSBoundParameters }
 }
 
+function Get-Content([string] $Path) { Invoke-FileCmdlet Get-Content $PSBoundParameters }
+
 function Set-Content([string] $Path, [string] $LiteralPath, $Value) {
     Invoke-FileCmdlet Set-Content $PSBoundParameters
 }

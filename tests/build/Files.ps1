@@ -19,7 +19,7 @@ function Get-DiskFolder($Disk) { "$($World.Root)/disks/$($Disk.Folder)" }
 function Get-RealPath([string] $Path, [string] $Computer = $Here.Name) {
     # Returns the place in the temporary folder that a Windows path leads to on a computer.
     if ($Path -match '^/[^/]') { return $Path.Replace('\', '/') }
-    $Path = $Path.Replace('/', '\')
+    $Path = $Path -replace '(?<!^)[\\/]+|^/', '\'
     if ($Path -match '^\\\\([^\\]+)\\(\w)\$(.*)') {
         $Computer, $Path = $Matches[1], "$($Matches[2]):$($Matches[3])"
     }

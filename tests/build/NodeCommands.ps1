@@ -139,7 +139,7 @@ function Invoke-Netsh([string[]] $Words) {
     }
 }
 function Invoke-Diskpart([string[]] $Words) {
-    $lines = @(Get-Content -LiteralPath (Get-RealPath $Words[1]))
+    $lines = @(Get-Content $Words[1])
     $disk = (Get-Disk | Where-Object { $lines[0] -eq "select disk $($_.Number)" }).Source
     switch -Regex ($lines) {
         '^online' { $disk.Online[$Here.Name] = $true }

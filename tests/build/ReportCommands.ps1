@@ -76,7 +76,7 @@ function Get-VMProcessor([Parameter(ValueFromPipeline)] $InputObject) { $InputOb
 function Get-VMSnapshot([Parameter(ValueFromPipeline)] $InputObject) { $InputObject.Snapshots }
 function Get-VHD([string] $Path) {
     Assert-Path $Path
-    $header = Get-Content -LiteralPath (Get-RealPath $Path) -TotalCount 1 | ConvertFrom-Json
+    $header = [IO.File]::ReadAllLines((Get-RealPath $Path))[0] | ConvertFrom-Json
     $header | Add-Member -NotePropertyName Path -NotePropertyValue $Path -PassThru
 }
 #endregion

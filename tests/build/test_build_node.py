@@ -98,8 +98,9 @@ def test_build_reads_other_nodes_progress_from_file_share_or_asks_user_for_it(cl
     own.unlink()
     assert f"{FIRST} must finish step 1.1 " in last_words(cluster, SECOND)
 
-    share = f"\\\\{FIRST}\\{cluster.folder}\\{own.name}"
-    cluster.ask("set", name="Files", value={share: [each for each in lines if '"2.9"' not in each]})
+    share = cluster.files / "shares" / FIRST / own.relative_to("/")
+    share.parent.mkdir(parents=True)
+    share.write_text("\n".join(line for line in lines if '"2.9"' not in line), "utf-8")
     assert f"{FIRST} must finish step 2.9 " in last_words(cluster, SECOND)
 
     answer(cluster, {"Enter the number of the step": "2.13"})

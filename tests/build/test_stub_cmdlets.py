@@ -22,6 +22,7 @@ WITHOUT_SIGNATURE = {
 FORWARDED = {
     "Copy-Item": "It reaches other computers, and Windows locks the disks of running VMs.",
     "Get-ChildItem": "It also lists certificates, and the volumes of each cluster.",
+    "Get-Content": "It reads the progress of other computers.",
     "Get-Item": "It also reads WinRM settings, and the volumes of each cluster.",
     "Join-Path": "On Linux, it rejects UNC paths and drive letters, and writes forward slashes.",
     "New-Item": "It also creates a certificate store, and folders on other computers.",
