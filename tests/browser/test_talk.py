@@ -49,6 +49,23 @@ def test_comment_attaches_to_focused_field_and_notifies_mentioned_user(scripted,
     his.context.close()
 
 
+def test_comment_is_written_in_the_wizard_without_losing_answers(scripted, row, bob):
+    comments.start_thread(row=row, text="Is the budget agreed?", by=bob)
+    sign_in(scripted, "alice@example.org", f"/plans/{row.code}/wizard/addresses/")
+    scripted.get_by_role("link", name="1 comment").click()
+    scripted.fill("#say", "Which DNS servers?")
+    scripted.get_by_label("DNS servers").fill("dc01")
+    expect(scripted.locator("#checks")).to_contain_text("dc01")
+    assert barriers(scripted) == {}
+
+    scripted.get_by_role("button", name="Add comment").click()
+
+    texts = scripted.locator("#talk .comment-text")
+    expect(texts).to_have_text(["Which DNS servers?", "Is the budget agreed?"])
+    expect(scripted.get_by_label("DNS servers")).to_have_value("dc01")
+    assert Comment.objects.latest("pk").section == "networks"
+
+
 @pytest.mark.very_slow
 def test_comment_and_library_pages_have_no_accessibility_violations(scripted, row, alice, bob):
     thread = comments.start_thread(row=row, text="Look, @Bob", by=alice, section="nodes")
