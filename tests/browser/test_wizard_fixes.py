@@ -46,11 +46,8 @@ def correct(page, rule_id, by_hand=None):
     else:
         line.get_by_role("button", name="Find a fix").click()
         expect(line.get_by_role("region", name="Fix")).to_be_focused()
-        page.screenshot(path=f"/tmp/steps_{rule_id}.png")
-        print(line.inner_text())  # TMP
         press(page, line.get_by_role("button", name="Apply the fix"))
         expect(page.get_by_role("button", name="Undo")).to_be_visible()
-        print(page.locator(".messages").inner_text())  # TMP
     expect(finding(page, rule_id)).to_have_count(0)
     assert page.url == step
 
@@ -59,8 +56,6 @@ def correct(page, rule_id, by_hand=None):
 def test_each_mistake_is_corrected_on_its_own_step(page, alice, team, design, version):
     mixed_vendors, shared_iscsi, uncertified = MISTAKES
     is_lab = design == "lab"  # A lab is not advised to buy other hardware.
-    page.context.set_default_timeout(60000)
-    expect.set_options(timeout=30000)  # TMP
     sign_in(page, alice.email)
     page.get_by_label("Windows Server version").select_option(version)
     choose(page, "Environment", "Lab" if is_lab else "Production")
@@ -110,19 +105,13 @@ def test_fix_is_accessible_and_the_download_keeps_its_place(page, alice, team):
     download = page.get_by_role("button", name="Download PDF")
     sign_in(page, alice.email, last_step)
     place_with_advice = download.bounding_box()
-    page.screenshot(path="/tmp/steps_last.png", full_page=True)  # TMP
 
     press(page, page.locator("#stop-networking"))
     page.get_by_role("button", name="Find a fix").first.press("Enter")
     expect(page.get_by_role("region", name="Fix")).to_be_focused()
     assert barriers(page) == {}
-    page.emulate_media(color_scheme="dark")
-    page.set_viewport_size({"width": 390, "height": 844})
-    page.screenshot(path="/tmp/steps_phone.png", full_page=True)
-    page.set_viewport_size({"width": 1440, "height": 900})  # TMP
     press(page, page.get_by_role("button", name="Apply the fix"))
 
     page.goto(last_step)
-    page.screenshot(path="/tmp/steps_last2.png", full_page=True)  # TMP
     expect(page.get_by_role("list", name="Recommended changes")).to_have_count(0)
     assert download.bounding_box() == place_with_advice
