@@ -99,7 +99,7 @@ def test_wizard_can_be_completed_by_keyboard(page, alice, team):
             page.keyboard.press("ArrowRight")
         tab_to(page, next_button(page))
         press_enter(page)
-    tab_to(page, page.get_by_role("button", name="Download build plan"))
+    tab_to(page, page.get_by_role("button", name="Download PDF"))
 
     plan = snapshot(PlanRow.objects.get())
     assert (plan.client.name, plan.capacity.growth_percent_per_year) == ("Contoso", 20)
