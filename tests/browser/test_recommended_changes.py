@@ -19,6 +19,8 @@ def test_selection_updates_the_drawing_and_checks_and_is_applied(page, alice, te
         page.locator(".board .drawing:visible").first,
         page.locator(".checks [data-level=risk]:visible"),
     )
+    expect(risks).to_have_count(3)
+    page.get_by_label("As entered").press("ArrowRight")
     expect(drawing).to_contain_text("LAN-B")
     expect(risks).to_have_count(0)
 
