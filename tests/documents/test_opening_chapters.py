@@ -120,7 +120,7 @@ def test_cluster_that_loses_quorum_is_never_called_resilient():
 
     assert all(claims(sound))
     assert not any(claims(plan))
-    assert "One failed node can cause an outage." in summary_of(plan)
+    assert "one failed node can cause an outage." in summary_of(plan)
 
 
 def test_failure_table_names_lost_vm_network_before_redirected_storage():

@@ -34,24 +34,25 @@ MAIN_PARTS = ("node", "switch")
 def verdict_box(
     plan: Plan, report: Report, info: DocumentInfo, advice: Recommendation | None, *, alone: bool
 ) -> Callout:
-    """Return the verdict. Vendor support is left to the cover, unless the page is ``alone``."""
+    """Return the verdict. The conditions of support are left to the cover, unless ``alone``."""
     cover_data = cover(plan, report, info)
     report = report.for_stage(info.stage or "proposal")
     title = _headline(plan, report)
+    lacks_support = report.verdict in ("unsupported", "not_buildable")
     sentences = []
     if repair := repair_advice(plan):
         title = repair
         if advice:
             sentences += [_count_changes(advice), _downtime(advice)]
-    elif advice and plan.is_existing:
+    elif advice and plan.is_existing and (alone or not lacks_support):
         title = _count_changes(advice)
         sentences.append(_downtime(advice))
     elif advice:
-        sentences.append(_count_changes(advice))
+        sentences += [_count_changes(advice), _downtime(advice) if plan.is_existing else ""]
     elif report.verdict == "supported" or (report.acceptable and not alone):
         sentences += _capacity(plan)
 
-    if alone or not sentences:
+    if alone or lacks_support or not sentences:
         if report.verdict != "supported" or describe_ended_support(report):
             sentences.insert(0, cover_data.verdict_sentence)
         else:
@@ -74,6 +75,8 @@ def _headline(plan: Plan, report: Report) -> str:
     if weakness := _weakness(plan):
         if report.verdict == "supported":
             return f"{subject} works, but one {weakness}."
+        if report.verdict == "unsupported":
+            return f"{subject} is not supported, and one {weakness}."
         return f"One {weakness}."
     if report.verdict == "unsupported":
         return f"{subject} is not fit for production."
