@@ -13,6 +13,7 @@ NOT_CERTIFIED = "certification.not-certified"
 OUT_OF_SUPPORT = "lifecycle.out-of-support"
 SUPPORT_ENDED = "Valid, but out of support"
 WITH_RISKS = "Supported, with risks"
+IF_CERTIFIED_WITH_RISKS = "Supported if certified, with risks"
 
 
 def verdict_label(report: Report) -> str:
@@ -20,7 +21,7 @@ def verdict_label(report: Report) -> str:
     if report.verdict == "supported" and describe_ended_support(report):
         return SUPPORT_ENDED
     if report.verdict == "supported" and report.counts[Level.RISK]:
-        return WITH_RISKS
+        return IF_CERTIFIED_WITH_RISKS if report.is_certification_later else WITH_RISKS
     if report.verdict == "supported" and report.is_certification_later:
         return "Supported if the hardware is certified"
     return VERDICT_WORDS[report.verdict]

@@ -3,7 +3,11 @@
 from typing import NamedTuple
 
 from planner.core.formatting import VERDICT_WORDS
-from planner.documents.chapters.verdict_reason import SUPPORT_ENDED, WITH_RISKS
+from planner.documents.chapters.verdict_reason import (
+    IF_CERTIFIED_WITH_RISKS,
+    SUPPORT_ENDED,
+    WITH_RISKS,
+)
 
 
 class Badge(NamedTuple):
@@ -17,9 +21,11 @@ class Badge(NamedTuple):
 
 def badge(verdict: str, *, has_risks: bool, is_unchecked: bool, has_ended: bool = False) -> Badge:
     """Return the badge, given whether certification is unchecked and whether support has ended."""
-    if verdict == "supported" and (has_ended or has_risks):
+    if verdict == "supported" and has_ended:
         note = "Certification not checked" if is_unchecked else ""
-        return Badge(verdict, SUPPORT_ENDED if has_ended else WITH_RISKS, "warning", note)
+        return Badge(verdict, SUPPORT_ENDED, "warning", note)
+    if verdict == "supported" and has_risks:
+        return Badge(verdict, IF_CERTIFIED_WITH_RISKS if is_unchecked else WITH_RISKS, "warning")
     if verdict == "supported" and is_unchecked:
         return Badge(verdict, "Supported if certified", "neutral")
     return Badge(verdict, VERDICT_WORDS[verdict])

@@ -22,7 +22,7 @@ def test_windows_version_change_previews_new_findings_without_saving(sign_in, te
     panel = web.post(address, data, headers={"HX-Request": "true"}).text
 
     sentence = re.search(
-        "If you save, the verdict will be Blocked, with [0-9]+ new findings", panel
+        "If you save, the verdict will be “Blocked,” with [0-9]+ new findings", panel
     )
     assert sentence
     assert "New findings" in panel
