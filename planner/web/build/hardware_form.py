@@ -11,6 +11,7 @@ from planner.core.formatting import and_list
 from planner.core.hardware import HardwareKey, HardwareModel, change_parts, with_model
 from planner.core.labels import version_name
 from planner.core.like_parts import LikeParts
+from planner.core.model_changes import follow_model_changes
 from planner.core.plan import Plan
 from planner.schema import Certification, Nic, Node
 from planner.schema.field_info import FieldInfo
@@ -146,7 +147,10 @@ class HardwareForm(QuestionForm):
                 part = replace(part, certification=self._build_certification(part))
             return part
 
-        return super().apply_to_plan(change_parts(plan, update_part))
+        updated_plan = change_parts(plan, update_part)
+        # A known model brings its own certification, which only a typed model can make void.
+        before = plan if self.is_looked_up else updated_plan
+        return follow_model_changes(before, super().apply_to_plan(updated_plan))
 
     def _covers_node_of(self, nic_key: HardwareKey) -> bool:
         """Return whether this form asks about the server that contains a NIC."""

@@ -7,6 +7,7 @@ from django.utils.functional import cached_property
 
 from planner.core.assumptions import is_assumed
 from planner.core.create_referenced import create_referenced
+from planner.core.model_changes import follow_model_changes, lost_status_message
 from planner.core.paths import part_at, path, replace_at
 from planner.core.plan import Plan
 from planner.core.references import ReferenceFault, reference_faults
@@ -201,10 +202,15 @@ class PageForm:
         plan, created = create_referenced(plan, self.new_names, self.plan)
         created_by_tables = [pair for table in self.tables for pair in table.created]
         self.created = [*created_by_tables, *created]
+        # This comes before the actions, because they can copy an edited row.
+        plan = follow_model_changes(self.plan, plan)
         for action in self.actions:
-            plan, message = action(plan)
+            changed_plan, message = action(plan)
+            plan = follow_model_changes(plan, changed_plan)
             if message:
                 self.action_messages.append(message)
+        if message := lost_status_message(self.plan, plan):
+            self.action_messages.append(message)
         return plan
 
     def apply_changes(self) -> Plan:

@@ -241,3 +241,13 @@ def test_legacy_hardware_url_shows_first_hardware_question(row, sign_in, alice):
     page = sign_in(alice).get(f"/plans/{row.code}/hardware/", follow=True)
 
     assert page.context["question"].slug == "server"
+
+
+def test_another_model_does_not_inherit_the_certification(team, alice, send):
+    node = a_node("N1", model="R740", certification=FOUND)
+    row = create_plan(team=team, plan=a_plan(node, windows_server="2022"), by=alice)
+
+    page = send(row, "server", Model="Whitebox")
+
+    assert stored(row).nodes[0].certification is None
+    assert "R740 no longer applies" in page.text
