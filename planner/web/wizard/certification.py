@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from crispy_forms.layout import Layout
-from django.forms import BoundField
+from django.forms import BoundField, CharField, HiddenInput
 from django.utils import timezone
 
 from planner.core.formatting import choice, gbps
@@ -16,8 +16,10 @@ from planner.core.hardware import HardwareKey, change_parts, model_name
 from planner.core.hardware_kinds import entered_card, hardware_kinds
 from planner.core.labels import version_name
 from planner.core.like_parts import LikeParts
+from planner.core.model_changes import follow_model_changes, is_other_model
 from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
+from planner.documents.chapters.resilience import in_words
 from planner.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.web.wizard.fields import Choice, Option, TextField
 from planner.web.wizard.layout import Include, Live, MoreOptions, stacked
@@ -25,6 +27,7 @@ from planner.web.wizard.product_names import split_product
 from planner.web.wizard.step_form import StepForm
 
 MAX_NAMES = 3  # in a label
+TIMES = "\N{MULTIPLICATION SIGN}"
 KINDS = {Node: "server", Nic: "nic", Hba: "hba", StorageArray: "array"}
 FIELD = re.compile(rf"(?P<row>(?:{'|'.join(KINDS.values())})_[1-9][0-9]?)_(?:model|status)")
 STATUSES = (
@@ -70,9 +73,19 @@ class HardwareModel:
     @property
     def quantity(self) -> str:
         count = len(self.devices.parts)
-        if self.devices.kind in (Nic, Hba):
-            return "1 port" if count == 1 else f"{count} ports"
-        return f"\N{MULTIPLICATION SIGN} {count}"
+        if self.devices.kind not in (Nic, Hba):
+            return f"{TIMES} {count}"
+        total = "one port" if count == 1 else f"{in_words(count, 'port')} in total"
+        ports_by_card: Counter[tuple[str, str]] = Counter()
+        for (_, node_name, _), port in self.devices.parts.items():
+            if not port.card:
+                return total
+            ports_by_card[node_name, port.card.casefold()] += 1
+        card_count = len(ports_by_card)
+        card_size = common(ports_by_card.values())
+        if card_size and card_count > 1:
+            return f"{TIMES} {card_count}, {in_words(card_size, 'port')} each"
+        return f"{TIMES} {card_count}, {total}"
 
     @property
     def remark(self) -> str:
@@ -144,17 +157,43 @@ class CertificationForm(StepForm):
     def questions(self) -> None:
         self.models = models_of(self.plan)
         self.renamed_status_fields: dict[str, str] = {}  # by row key
+        self.replaced_rows: set[str] = set()  # the keys of those in which another model was typed
         statuses = self._statuses_for_new_version()
         for model in self.models:
             status = statuses.get(model.key, model.status)
             if status != model.status:
                 self._rename_status_field(model)
             self._ask_for(model.key, model.label, model_name(model.devices.first), status)
+            self._follow_typed_model(model.key)
         is_page_with_all_steps = "storage" in self.sent
         if is_page_with_all_steps:  # It may have rows for hardware that is not saved yet.
             for key in self._sent_row_keys():
                 if f"{key}_model" not in self.fields:
                     self._ask_for(key, "Added hardware", None, "unknown")
+
+    def _follow_typed_model(self, key: str) -> None:
+        """Reset a row's status for another model, and restore it if the saved model returns.
+
+        The browser still sends the status that was preselected for the saved model. The same status
+        counts as an answer only after the page has shown the reset, which a hidden field records.
+        """
+        saved_name = self.initial_texts[f"{key}_model"]
+        status_field = self._status_field(key)
+        saved_status = self.initial_texts[status_field]
+        sent_status = self.sent.get(status_field, saved_status)
+        reset_field = f"{key}_reset_from"
+        was_reset = self.sent.get(reset_field) == saved_status
+        if not is_other_model(saved_name, self.sent.get(f"{key}_model", saved_name)):
+            if was_reset and sent_status != "not_certified":  # A warning is never overruled.
+                self.override_input(status_field, saved_status)
+            return
+        self.replaced_rows.add(key)
+        if saved_status == "unknown":
+            return
+        if sent_status == saved_status and not was_reset:
+            self.override_input(status_field, "unknown")
+        self.ask(reset_field, CharField(required=False, widget=HiddenInput), saved_status)
+        self.override_input(reset_field, saved_status)
 
     def _sent_row_keys(self) -> list[str]:
         matches = (FIELD.fullmatch(name) for name in self.sent)
@@ -201,9 +240,12 @@ class CertificationForm(StepForm):
         self.bind_added_fields()
 
     @property
-    def rows(self) -> Iterator[tuple[HardwareModel, BoundField, BoundField]]:
+    def rows(self) -> Iterator[tuple[HardwareModel, BoundField, BoundField, BoundField | None]]:
+        """Yield each model with its name, its status and the hidden field of any reset status."""
         for model in self.models:
-            yield model, self[f"{model.key}_model"], self[self._status_field(model.key)]
+            reset_field = f"{model.key}_reset_from"
+            reset = self[reset_field] if reset_field in self.fields else None
+            yield model, self[f"{model.key}_model"], self[self._status_field(model.key)], reset
 
     def conflicting_fields(self, name: str) -> tuple[str, ...]:
         """Include the row's model, because a status is void if a colleague replaced the model."""
@@ -228,22 +270,19 @@ class CertificationForm(StepForm):
             return plan
         model_by_part = {key: model for model in self.models for key in model.devices.parts}
 
-        def edit_part(key: HardwareKey, part: Any) -> Any:
-            if key not in model_by_part:
-                return part
-            part = self._with_model_name(part, model_by_part[key])
-            return self._with_status(part, model_by_part[key])
+        def edit_name(key: HardwareKey, part: Any) -> Any:
+            return self._with_model_name(part, model_by_part[key]) if key in model_by_part else part
 
-        return change_parts(plan, edit_part)
+        def edit_status(key: HardwareKey, part: Any) -> Any:
+            return self._with_status(part, model_by_part[key]) if key in model_by_part else part
+
+        named_plan = follow_model_changes(plan, change_parts(plan, edit_name))
+        return change_parts(named_plan, edit_status)
 
     def _with_model_name(self, part: Any, model: HardwareModel) -> Any:
         field = f"{model.key}_model"
         if not self.is_changed(field):
             return part
-        if self.initial_texts[field] and part.certification:
-            # The catalog page and the note were about the former model.
-            certification = replace(part.certification, catalog_url=None, note=None)
-            part = replace(part, certification=certification)
         if isinstance(part, Nic | Hba):
             return replace(part, model=self.value(field))
         vendor, name = split_product(self.plan, self.value(field))
@@ -252,7 +291,9 @@ class CertificationForm(StepForm):
     def _with_status(self, part: Any, model: HardwareModel) -> Any:
         field = self._status_field(model.key)
         status = self.value(field)
-        if not status or not self.is_changed(field):
+        is_replaced = model.key in self.replaced_rows
+        is_answered = status != "unknown" if is_replaced else self.is_changed(field)
+        if not status or not is_answered:
             return part
         old = part.certification or Certification()
         if status == "unknown":

@@ -6,7 +6,9 @@ from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, choice, join_names, storage_size
 from planner.core.grouping import by_key
+from planner.core.hardware import model_name
 from planner.core.labels import lower_first
+from planner.core.model_changes import models_with_lost_status
 from planner.core.paths import Names, parts_at
 from planner.core.plan import Plan
 from planner.core.rooms import rooms_of
@@ -42,12 +44,15 @@ def _rooms(before: Plan, after: Plan) -> Iterator[str]:
 
 
 def _certifications(before: Plan, after: Plan) -> Iterator[str]:
-    if before.storage.type == after.storage.type:
-        return
-    for old in before.storage.arrays:
-        new = after.array_by_name.get(old.name.casefold())
-        if old.certification and not (new and new.certification):
-            yield f"Discard the certification status that was entered for {old.name}."
+    names = models_with_lost_status(before, after)
+    if before.storage.type != after.storage.type:
+        for old in before.storage.arrays:
+            new = after.array_by_name.get(old.name.casefold())
+            is_lost = old.certification and not (new and new.certification)
+            if is_lost and model_name(old) not in names:
+                names.append(old.name)
+    if names:
+        yield f"Discard the certification status that was entered for {join_names(names)}."
 
 
 def _edition(before: Plan, after: Plan) -> Iterator[str]:

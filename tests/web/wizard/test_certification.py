@@ -155,3 +155,83 @@ def test_model_follows_the_card_name_until_another_is_entered(web, store):
     assert rename("Intel E810") == ("Intel E810", "unknown")
     open_step(web, row, "certification").apply(nic_1_model="E810-XXVDA2")
     assert rename("Intel E810 slot 1") == ("E810-XXVDA2", "unknown")
+
+
+LOOKUP = Certification(
+    status="certified", windows_server=PLAN.windows_server, checked_on="2026-01-31", note="Rev. B"
+)
+
+
+def with_certified_nics(plan):
+    plan = with_value(plan, "nodes/*/nics/*/model", "Intel X710")
+    return with_value(plan, "nodes/*/nics/*/certification", LOOKUP)
+
+
+def nic_certifications(row):
+    return {nic.certification for node in now(row).nodes for nic in node.nics}
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    ("model", "expected"), [("USB adapter", None), ("", None), ("intel  x710", LOOKUP)]
+)
+def test_status_stays_only_with_its_model(web, store, model, expected):
+    row = store(with_certified_nics(PLAN))
+
+    open_step(web, row, "certification").apply(nic_1_model=model)
+
+    assert nic_certifications(row) == {expected}
+
+
+@pytest.mark.slow
+def test_review_says_that_the_new_model_is_not_checked(web, store):
+    page = open_step(web, store(with_certified_nics(PLAN)), "certification")
+
+    review = page.submit(nic_1_model="USB adapter")
+
+    assert "Discard the certification status that was entered for Intel X710" in review.text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("step", ["certification", ""])
+def test_new_model_can_be_certified_once_the_page_has_asked_again(web, store, step):
+    row = store(with_certified_nics(PLAN))
+
+    page = open_step(web, row, step).submit("Check", nic_1_model="Intel E810")
+
+    assert statuses(page)["nic_1_status"] == "unknown"
+    assert statuses(page.type(nic_1_model="Intel X710"))["nic_1_status"] == "certified"
+    page.apply(nic_1_status="certified")
+    (certification,) = nic_certifications(row)
+    assert (certification.status, certification.note) == ("certified", None)
+    assert certification.checked_on > LOOKUP.checked_on
+
+
+@pytest.mark.slow
+def test_status_that_was_saved_meanwhile_does_not_pass_to_the_new_model(web, store):
+    row = store(with_value(PLAN, "nodes/*/nics/*/model", "Intel X710"))
+    page = open_step(web, row, "certification").submit("Check", nic_1_model="USB adapter")
+    open_step(web, row, "certification").apply(nic_1_status="certified")
+
+    page.apply()
+
+    assert now(row).nodes[0].nics[0].model == "USB adapter"
+    assert nic_certifications(row) == {None}
+
+
+@pytest.mark.parametrize(
+    ("cards", "quantity"),
+    [
+        ("ABCD", "\N{MULTIPLICATION SIGN} 8, one port each"),
+        ("AABB", "\N{MULTIPLICATION SIGN} 4, two ports each"),
+        ("AAAB", "\N{MULTIPLICATION SIGN} 4, eight ports in total"),
+        ([None] * 4, "eight ports in total"),
+    ],
+)
+def test_adapters_are_counted_in_cards(cards, quantity):
+    plan = with_certified_nics(PLAN)
+    for number, card in enumerate(cards, start=1):
+        for node in (0, 1):
+            plan = replace_at(plan, ("nodes", node, "nics", number - 1, "card"), card)
+
+    assert models_of(plan)[1].quantity == quantity

@@ -54,18 +54,13 @@ def changes(page, plan):
         first = models_of(plan)[0].devices.parts
 
         def renamed(place, part):
-            return replace(part, vendor="Dell", model="R770") if place in first else part
+            if place not in first:
+                return part
+            certification = None if part.model else part.certification
+            return replace(part, vendor="Dell", model="R770", certification=certification)
 
         return {"server_1_model": "Dell R770"}, change_parts(plan, renamed)
     return {}, plan  # This includes Networking, where any change is a redesign.
-
-
-def without_proof(plan):
-    """Return the plan without what the servers' certification says about a particular model."""
-    nodes = (
-        replace(e, certification=e.certification and e.certification.status) for e in plan.nodes
-    )
-    return replace(plan, nodes=tuple(nodes))
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -78,8 +73,7 @@ def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, n
     for step in STEPS:
         typed, expected = changes(page, now(row))
         page = page.apply(**typed)
-        compared = without_proof if step == "certification" else lambda plan: plan
-        assert compared(now(row)) == compared(expected), step
+        assert now(row) == expected, step
 
 
 @pytest.mark.parametrize(

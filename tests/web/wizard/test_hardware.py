@@ -69,7 +69,7 @@ def test_new_model_does_not_inherit_catalog_page_of_former_one(web, store):
 
     open_step(web, row, "certification").apply(server_1_model="HPE DL380")
 
-    assert {e.certification for e in now(row).nodes} == {Certification(status="certified")}
+    assert {e.certification for e in now(row).nodes} == {None}
 
 
 def test_status_can_be_set_back_to_not_checked(web, store):
