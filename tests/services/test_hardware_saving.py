@@ -266,6 +266,9 @@ def test_other_model_is_certified_only_if_the_same_save_says_so(row):
     assign(nic, model="X710", certification_status="certified").save()
     assert (nic.is_certified, first_nic(row).certification.note) == (True, None)
 
+    assign(nic, model="x710").save()
+    assert nic.is_certified
+
     assign(nic, model="No-name adapter").save()
     assert (nic.is_certified, first_nic(row).certification) == (None, None)
 

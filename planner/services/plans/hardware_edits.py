@@ -14,10 +14,11 @@ from django.utils import timezone
 
 from planner import plan_json
 from planner.core.accepted_findings import move_accepted
+from planner.core.hardware import model_name
+from planner.core.model_changes import is_other_model
 from planner.core.paths import Names, find_item, find_value, path, replace_at, replace_part
 from planner.core.plan import Plan
 from planner.core.renaming import rename_nics, rename_references
-from planner.designer.questions.certification import with_model
 from planner.models import Hba, Nic, Node, Storage
 from planner.schema import Certification, StorageArray
 from planner.schema.fields import normalize_line
@@ -112,10 +113,11 @@ class HardwareEdit:
         if self._is_only_type:
             return _with_storage_type(self.plan, self.values["type"])
 
-        part = replace(self.part, certification=self._certification())
+        part = self.part
         for column in changed_columns:
             if not column.startswith("certification_"):
                 part = replace_at(part, _field_names(column), self.values[column])
+        part = replace(part, certification=self._certification(model_name(part)))
         plan = replace_part(self.plan, path(*self.names), part)
         if self._changes("name"):
             plan = _follow_rename(plan, self.names, part.name)
@@ -123,14 +125,15 @@ class HardwareEdit:
             plan = _follow_array_type(self.plan, plan, part)
         return plan
 
-    def _certification(self) -> Certification | None:
+    def _certification(self, new_model: str) -> Certification | None:
         """Return the part's certification, in which a new status counts as checked today."""
         entered = {}
         for column, value in self.values.items():
             if column.startswith("certification_"):
                 entered[column.removeprefix("certification_")] = value
-        part = with_model(self.part, self.values["model"]) if self._changes("model") else self.part
-        old: Certification = part.certification or Certification()
+        old: Certification | None = self.part.certification
+        if old is None or is_other_model(model_name(self.part), new_model):
+            old = Certification()
         new = old
         if entered.get("status") not in (old.status, "unknown", None):
             node = find_value(self.plan, self.names[:2]) if self.names[0] == "nodes" else None
