@@ -54,7 +54,8 @@ def test_replacement_counts_its_vms(name):
     offered = " ".join(proposal.text_of(*blocks) for blocks in proposal.sections(plan).values())
 
     assert not re.findall(rf".*{plan.vms[0].name}\b.*", offered + text_of(plan))
-    assert re.search(r"VMs? with 8\sGiB of memory", offered)
+    described = "the VMs on CSV01" if name == "handover" else r"VMs? with 8\sGiB of memory"
+    assert re.search(described, offered)
 
 
 @pytest.mark.slow
