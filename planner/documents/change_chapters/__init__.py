@@ -6,12 +6,13 @@ from dataclasses import replace
 from planner.change_plan import change_plan
 from planner.core.plan import Plan
 from planner.documents.build_steps.beside_cluster import replaces_cluster
-from planner.documents.change_chapters.approval_page import approval_page, confirmations
+from planner.documents.change_chapters.approval_page import approval_page
 from planner.documents.change_chapters.new_cluster import replacement_sheets
 from planner.documents.change_chapters.tasks import task_sections
 from planner.documents.change_chapters.team_sheets import team_sheets
 from planner.documents.chapters.as_built import as_built
 from planner.documents.chapters.build_record import build_record
+from planner.documents.chapters.confirmation_tables import confirmations
 from planner.documents.chapters.cover import document_control
 from planner.documents.chapters.settings import notes
 from planner.documents.content.blocks import SHORT_ROWS, Section, Table, Text

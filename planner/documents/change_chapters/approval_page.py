@@ -14,6 +14,7 @@ from planner.core.plan import Plan
 from planner.documents.change_chapters.phrases import describe_change
 from planner.documents.chapters.conditions import conditions
 from planner.documents.chapters.configuration import rows_table
+from planner.documents.chapters.confirmation_tables import CHECKS, check_table
 from planner.documents.chapters.cover import NOT_CHOSEN
 from planner.documents.chapters.own_decisions import (
     grouped_by_period,
@@ -40,7 +41,6 @@ from planner.documents.content.drawn import fitted_drawings
 from planner.documents.content.one_page import height_mm, page_height_mm
 from planner.rules import Report
 
-CHECKS = "Confirm before you start"
 UNTESTED = "The commands have not been run on Windows. Try them in a lab first."
 HEADINGS = (
     Heading("No.", 4, "text"),
@@ -48,11 +48,6 @@ HEADINGS = (
     Heading("VMs", 18, "text"),
     Heading("Time", 12, "text"),
     Heading("Rollback", 32, "text"),
-)
-CONFIRMATION_HEADINGS = (
-    Heading("Assumption", 47, "text"),
-    Heading("How to find out", 47, "text"),
-    Heading("True", 6, "check"),
 )
 
 
@@ -87,33 +82,11 @@ def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block
     )
     tasks = grouped_by_period(change, _task_table(change))
     free_mm = page_mm - height_mm((*opening, tasks, *closing))
-    checks: tuple[Text | Table, ...] = _check_table(CHECKS, change.confirmations)
+    checks: tuple[Text | Table, ...] = check_table(CHECKS, change.confirmations)
     if checks and height_mm(checks) > free_mm:
         checks = (_statements_only(change.confirmations),)
     drawings = fitted_drawings(states, free_mm - height_mm(checks))
     return (*opening, *drawings, tasks, *checks, *closing)
-
-
-def confirmations(plan: Plan) -> tuple[Table, ...]:
-    """Return the tables that say how to settle the open guesses and the checks on site."""
-    guesses = [guess.confirmation for guess in open_guesses(plan)]
-    return (
-        *_check_table("Confirm before you order", guesses),
-        *_check_table(CHECKS, change_plan(plan).confirmations),
-    )
-
-
-def _check_table(caption: str, checks: Sequence[Confirmation]) -> tuple[Table, ...]:
-    rows = tuple(
-        (
-            TableCell(confirmation.statement),
-            TableCell(confirmation.how, "code" if confirmation.is_command else "text"),
-            TableCell("", "check"),
-        )
-        for confirmation in checks
-    )
-    table = Table(caption, CONFIRMATION_HEADINGS, rows, dense=True)
-    return (table,) if rows else ()
 
 
 def _statements_only(checks: Sequence[Confirmation]) -> Text:
