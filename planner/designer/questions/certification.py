@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.core.hardware import model_name, split_vendor
+from planner.core.model_changes import is_other_model
 from planner.core.paths import map_parts, parts_at
 from planner.core.plan import Plan
 from planner.designer.questions.question import AnswersError
@@ -33,8 +34,8 @@ class Lookup(NamedTuple):
 
 def with_model(part: Any, model: str | None) -> Any:
     """Set a model. What the catalog says about another named model no longer applies."""
-    is_other_model = part.model not in (None, model)
-    return replace(part, model=model, certification=None if is_other_model else part.certification)
+    is_replaced = is_other_model(part.model or "", model or "")
+    return replace(part, model=model, certification=None if is_replaced else part.certification)
 
 
 def with_lookups(plan: Plan, answers: Answers) -> Plan:
