@@ -27,6 +27,13 @@ from planner.web.wizard import passed_checks
 from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
 from planner.web.wizard.steps import LAST, Step
 
+ISCSI_ON_LAN_RULES = (  # the most direct first
+    "traffic.iscsi-with-other-traffic",
+    "traffic.iscsi-with-heartbeat",
+    "guest_networks.beside-iscsi",
+    "teams.teamed-iscsi",
+    "network.no-client-network",
+)
 USUAL_LINES = 3
 MAX_FAULTS = 5
 REDUNDANCY_STEPS = ("nodes", "storage", "networking")  # Their passed checks promise redundancy.
@@ -124,10 +131,12 @@ def worst_faults(report: Report) -> Checks:
     return Checks(list(_pinned_lines(faults[:USUAL_LINES])), len(faults[USUAL_LINES:]))
 
 
-def _cause_first(problem: Problem) -> tuple[int, bool]:
+def _cause_first(problem: Problem) -> tuple[int, int]:
     """Put iSCSI on a LAN port first within its level, or its many effects would crowd it out."""
     rank = -1 if problem.is_observed else problem.level.rank
-    return rank, problem.key != "traffic.iscsi-with-other-traffic"
+    if problem.key in ISCSI_ON_LAN_RULES:
+        return rank, ISCSI_ON_LAN_RULES.index(problem.key)
+    return rank, len(ISCSI_ON_LAN_RULES)
 
 
 def _pinned_lines(faults: Iterable[Problem]) -> Iterator[Check]:

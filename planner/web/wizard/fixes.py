@@ -31,19 +31,12 @@ from planner.services.plans.verdicts import Terms
 from planner.web.analysis.fix_preview import apply_selected_fixes, read_selected_fixes
 from planner.web.findings.fix_buttons import FixButton
 from planner.web.http import PageRequest
-from planner.web.wizard.checks import Checks
+from planner.web.wizard.checks import ISCSI_ON_LAN_RULES, Checks
 from planner.web.wizard.design_changes import describe_design
 
 # In a larger plan, a search takes too long to run before the user asks for it.
 MAX_SEARCHED_NODES = 8
 MAX_SEARCHED_VMS = 300
-ISCSI_ON_LAN_RULES = (
-    "traffic.iscsi-with-other-traffic",
-    "traffic.iscsi-with-heartbeat",
-    "guest_networks.beside-iscsi",
-    "teams.teamed-iscsi",
-    "network.no-client-network",
-)
 
 
 @dataclass(frozen=True)

@@ -1,6 +1,5 @@
 """Tests for the fix that opens below a finding, and for applying it on the same step."""
 
-
 import pytest
 
 from planner.core.paths import with_value
@@ -165,3 +164,14 @@ def test_live_check_leaves_the_search_to_a_later_request(web, row, monkeypatch):
 
     assert page.type(switches="1").tree.xpath("//*[@id='awaited-fixes']")
     assert not page.type(switches="2").tree.xpath("//*[@id='awaited-fixes']")
+
+
+def test_first_fix_takes_iscsi_off_a_converged_port_without_a_purchase(web, store):
+    lan = "management, VMs, heartbeat, live migration"
+    ports = {"NIC1": f"{lan}, iSCSI", "NIC3": lan}
+    row = store(quick_start({"nodes": 2, "cards": {"A": "2 x 25", "B": "1 x 25"}, "ports": ports}))
+
+    page = open_step(web, row, "networking").submit(FIND).submit(APPLY)
+
+    assert {len(node.nics) for node in now(row).nodes} == {3}
+    assert RULES["traffic.iscsi-with-heartbeat"].title not in page.text
