@@ -45,3 +45,9 @@ def was_regrouped(row: PlanRow) -> bool:
     before, after = wave_contents(plan_as_of(row, row.version - 1, plan)), wave_contents(plan)
     free_names = (before.keys() | after.keys()) - {wave.name for wave in plan.work.waves}
     return any(before.get(name) != after.get(name) for name in free_names)
+
+
+def has_waves_to_free(row: PlanRow, plan: Plan) -> bool:
+    """Return whether any fixed wave has neither progress nor edits."""
+    unedited = {wave.name for wave in plan.work.waves} - edited_waves(plan.work)
+    return bool(unedited and unedited - started_waves(row))

@@ -13,6 +13,7 @@ from planner.designer.running_cluster import is_description
 from planner.documents.chapters.room_failures import room_conditions, room_outcomes
 from planner.rules.problems import problems
 from planner.services.offers.storing import current_offer
+from planner.services.plans.started_waves import has_waves_to_free
 from planner.web.build.own_steps import misplaced_entries
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
@@ -54,7 +55,8 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context["misplaced_entries"] = list(misplaced_entries(opened))
     if not plan.is_change or context.get("lines"):
         return _render(request, opened, "wizard/build_plan.html", context)
-    context |= tasks_context(opened.report, request.GET.get("task", ""))
+    can_regroup = has_waves_to_free(opened.row, plan)
+    context |= tasks_context(opened.report, request.GET.get("task", ""), can_regroup=can_regroup)
     context["missing_values"] = list(missing_values(request, opened))
     if not request.htmx:
         context |= upgrade_context(plan)

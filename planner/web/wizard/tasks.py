@@ -21,11 +21,10 @@ from planner.web.wizard.new_cluster import board_context, new_cluster_headline
 MAX_NAMED_VMS = 12
 
 
-def tasks_context(report: Report, selection: str) -> dict[str, Any]:
+def tasks_context(report: Report, selection: str, *, can_regroup: bool) -> dict[str, Any]:
     work = change_plan(report.plan)
     own_work = report.plan.work
     has_own_values = with_suggestions(own_work).edits != own_work.edits
-    can_regroup = bool(work.waves and own_work.waves)
     context: dict[str, Any] = {
         "work": work,
         "headline": _headline(work),

@@ -149,8 +149,9 @@ def test_regrouping_frees_only_the_waves_without_progress(web, row, save):
     save(row, lambda plan: with_window(plan, 12))
     mistake.delete()
 
-    press(select(web, row, KEY), "Regroup the waves")
+    page = press(select(web, row, KEY), "Regroup the waves")
 
+    assert not page.tree.xpath("//button[@value='waves']")
     assert [wave.name for wave in stored(row).work.waves] == [WAVE]
 
 
