@@ -63,7 +63,7 @@ def test_cell_edits_change_only_edited_fields(web, stored):
     assert answer.status_code == 302
     nodes = list(before.nodes)
     nodes[1] = replace(nodes[1], memory_gib=768)
-    nodes[2] = replace(nodes[2], model="R760")
+    nodes[2] = replace(nodes[2], model="R760", certification=None)
     assert now(row) == replace(before, nodes=tuple(nodes))
 
 
