@@ -20,6 +20,7 @@ from planner.web.wizard.steps import WITH_QUESTIONS, Step
 from planner.web.wizard.submission import CARRIED, PREVIEWS
 from planner.web.wizard.traffic_table import BOX_PREFIX
 
+FORM_REVISION = 2  # Raise this when a field changes its meaning between releases.
 # The buttons and hidden fields that are posted along with the answers.
 CONTROLS = frozenset(
     {*CARRIED, *PREVIEWS, "csrfmiddlewaretoken", "app_version", "version", "team", "defaults_of"}
@@ -80,10 +81,14 @@ def _is_outdated(
     if not is_posted and not is_restored:
         return False  # A link can preset answers, but it is not a form.
     if "app_version" in sent:
-        return sent["app_version"] != planner.__version__
+        return sent["app_version"] != form_version()
     # Pages up to 1.2.0 did not name their version. Nor does a script, which sends only some fields.
     is_from_page = "csrfmiddlewaretoken" in sent or is_restored
     return is_from_page or bool(_unread_fields(Draft(steps, plan, sent), sent))
+
+
+def form_version() -> str:
+    return f"{planner.__version__}-{FORM_REVISION}"
 
 
 def _unread_fields(draft: Draft, sent: Mapping[str, str]) -> set[str]:

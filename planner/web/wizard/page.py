@@ -6,7 +6,6 @@ from typing import Any
 from django.http import HttpResponse
 from django.shortcuts import render
 
-import planner
 from planner.core.plan import Plan
 from planner.rules import Report
 from planner.web.http import PageRequest
@@ -14,6 +13,7 @@ from planner.web.requirements.workload_figures import workload_figures
 from planner.web.wizard.checks import checks_for, step_for_checks
 from planner.web.wizard.differences import NO_CHANGE, differences
 from planner.web.wizard.draft import Draft
+from planner.web.wizard.outdated_form import form_version
 from planner.web.wizard.steps import Step
 from planner.web.wizard.workload import WorkloadForm
 
@@ -28,7 +28,7 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
     for form in draft.forms:
         form.show_result(plan)
     return {
-        "app_version": planner.__version__,
+        "app_version": form_version(),
         "draft": draft,
         "plan": plan,
         "upto": step.drawn_upto if is_first_run else "",

@@ -173,3 +173,14 @@ def test_post_of_a_script_is_saved_unless_an_answer_would_be_lost(web, row, more
     web.post(reverse("plan-wizard", args=[row.code, "nodes"]), {"version": 1, "nodes": 4, **more})
 
     assert len(now(row).nodes) == node_count
+
+
+def test_page_of_version_1_4_0_is_not_saved_because_its_sizes_were_decimal(web, row):
+    page = open_step(web, row, "storage")
+
+    web.post(
+        page.path, page.values | {"app_version": "1.4.0", "witness": "cloud", "reviewed": "yes"}
+    )
+
+    row.refresh_from_db()
+    assert row.version == 1
