@@ -31,7 +31,7 @@ ADDED_LATER = {
     ("Release", "sent_at"),
     ("TeamBranding", "paper"),
     *(("VmImport", each) for each in ("files", "sizes", "origin")),
-    *(("VmImportJob", each) for each in ("columns", "origin")),
+    *(("VmImportJob", each) for each in ("columns", "origin", "roles")),
 }
 
 
