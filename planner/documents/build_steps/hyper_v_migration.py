@@ -177,7 +177,7 @@ def _schedule(plan: Plan, waves: Sequence[MoveVms]) -> Step:
             else "The waves are in waves.xlsx.",
             f"The VMs go in {all_names(sorted(folders))}." if folders else "",
             records.spanning_note(plan, (name for wave in waves for name in wave.vms)),
-            "To roll back a copied VM, shut down and delete the new one, and start the original. "
+            "To roll back a copied VM, shut down and delete the new VM, and start the original. "
             "Before you try again, delete its .copied file in the wave's folder."
             if not is_2008r2(plan)
             else "",
