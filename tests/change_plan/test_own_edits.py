@@ -6,6 +6,7 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task
+from planner.change_plan.keys import TaskKeys
 from planner.change_plan.optional_tests import SWITCH_TEST
 from planner.change_plan.overview import change_overview
 from planner.core.baseline import with_renames_recorded
@@ -159,3 +160,11 @@ def test_waves_can_change_places_but_never_with_the_pilot():
     assert change_plan(earlier(plan, second.key)).waves[2].key == first.key
     with pytest.raises(ForbiddenMoveError, match="The pilot proves"):
         earlier(plan, first.key)
+
+
+def test_new_node_with_a_slash_in_its_name_gets_a_key():
+    plan = add_node(sound())
+    work = next(task.work for task in change_plan(plan).tasks if task.kind == "add_node")
+    plan = apply_renames(plan, ("nodes",), "nodes", {work.node.name: "HV/3"})
+
+    assert TaskKeys(plan.baseline, plan).take(work, "HV/3") == "add_node"
