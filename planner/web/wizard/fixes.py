@@ -37,6 +37,7 @@ from planner.web.wizard.design_changes import describe_design
 # In a larger plan, a search takes too long to run before the user asks for it.
 MAX_SEARCHED_NODES = 8
 MAX_SEARCHED_VMS = 300
+MAX_SEARCHED_FAULTS = 20
 
 
 @dataclass(frozen=True)
@@ -160,7 +161,11 @@ class StepFixes:
     @property
     def _is_small(self) -> bool:
         plan = self.report.plan
-        return len(plan.nodes) <= MAX_SEARCHED_NODES and len(plan.vms) <= MAX_SEARCHED_VMS
+        return (
+            len(plan.nodes) <= MAX_SEARCHED_NODES
+            and len(plan.vms) <= MAX_SEARCHED_VMS
+            and len(self.checks.faults) <= MAX_SEARCHED_FAULTS
+        )
 
     def _search(self, *declined: str) -> FixSearch:
         checker = _Checker(self.terms)
