@@ -1,6 +1,5 @@
 """Tests for the checks below the drawing, and for their fix buttons."""
 
-
 import pytest
 
 from planner.core.paths import replace_at
