@@ -6,7 +6,7 @@ from uuid import UUID
 
 from django import forms
 from django.contrib import messages
-from django.http import Http404, HttpResponse
+from django.http import Http404, HttpResponse, QueryDict
 from django.shortcuts import redirect
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
@@ -14,6 +14,7 @@ from django.views.decorators.http import require_http_methods, require_POST
 from planner.change_plan import ChangePlan, Task, change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task, with_suggestions
 from planner.core.caching import copy_cached
+from planner.core.plan import Plan
 from planner.models import Action
 from planner.schema import OwnWork
 from planner.services.plans.stored_plan import snapshot
@@ -49,7 +50,11 @@ def page(request: PageRequest, code: UUID, form_class: type[TaskForm]) -> HttpRe
         raise Http404
     if not opened.plan.is_change:
         return redirect(_tasks_url(code))
-    form: TaskForm | None = current_form(request, opened, form_class)
+
+    def build_form(data: QueryDict | None, *, query: QueryDict, plan: Plan) -> TaskForm:
+        return form_class(data, query=query, plan=plan)
+
+    form = current_form(request, opened, build_form)
     if form is None:
         return redirect(_tasks_url(code))
     if is_post and save_form(request, opened, form):
