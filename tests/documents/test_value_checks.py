@@ -1,7 +1,6 @@
 """A task checks all of its values, and those of its rollback, before its first step."""
 
 import re
-import shutil
 import subprocess
 from dataclasses import replace
 
@@ -13,6 +12,7 @@ from planner.documents.change_chapters.folding.procedures import fold, fold_task
 from planner.documents.change_chapters.folding.turns import Turn
 from planner.documents.change_chapters.folding.values_file import LOAD
 from planner.documents.change_steps.blank_scopes import BlankScopes
+from tests.build.simulated_cluster import PWSH
 from tests.documents.test_folded_tasks import blocks_of, more_memory, planned
 
 
@@ -33,7 +33,7 @@ def test_task_requires_the_values_of_its_rollback_but_not_of_optional_or_other_s
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(not shutil.which("pwsh"), reason="there is no PowerShell (pwsh)")
+@pytest.mark.skipif(not PWSH, reason="there is no PowerShell (pwsh)")
 def test_printed_check_names_the_missing_values_before_the_drain(tmp_path):
     plan = planned("three_nodes")
     blocks = blocks_of(plan)
@@ -52,7 +52,7 @@ def test_printed_check_names_the_missing_values_before_the_drain(tmp_path):
     )
     script.write_text("\n".join(lines))
 
-    output = subprocess.check_output([shutil.which("pwsh"), "-NoProfile", script], text=True)
+    output = subprocess.check_output([PWSH, "-NoProfile", script], text=True)
 
     assert position < titles.index("Drain the node")
     assert re.findall(r"\$[\w.]+", output) == ["$vlanOfHeartbeat", "$thisNode.iqn"]
