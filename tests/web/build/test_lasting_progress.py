@@ -24,7 +24,7 @@ from tests.support.edits import edited
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 
 @cache

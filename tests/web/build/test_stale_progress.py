@@ -23,7 +23,7 @@ from tests.web.build.test_lasting_progress import (
     without_first_node,
 )
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 with_backup = partial(with_work, additions=(OwnTask(name="Back up the VMs", after="prepare"),))
 reordered = partial(with_work, order=tuple(f"visit_node.node-{number}" for number in (2, 1, 3)))
 

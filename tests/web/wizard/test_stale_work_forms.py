@@ -20,7 +20,7 @@ from tests.web.build.test_stale_progress import regroup_waves
 from tests.web.wizard.pages import visit
 from tests.web.wizard.test_task_editing import OWN_TASK, messages, open_form, press, select
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 FIRST, SECOND, THIRD = (f"visit_node.node-{number}" for number in (1, 2, 3))
 CALL = OwnTask(name="Call Dana", after="prepare", minutes=5, downtime="none", text="One\nTwo")
 LABEL = OwnStep(name="label", title="Label the parts", after=f"fit-parts:{FIRST}")
