@@ -116,7 +116,7 @@ def has_guessed_volumes(plan: Plan) -> bool:
 
 @once_per_plan
 def leftover_volumes(plan: Plan) -> frozenset[str]:
-    """Return the names of the guessed volumes that stand beside real ones, and may not exist."""
+    """Return the names of the guessed volumes that remain after real ones were entered."""
     today = plan.baseline or plan
     names = {volume.name for volume in today.storage.volumes if volume.purpose == "csv"}
     has_real_volumes = bool(names - guessed_volumes(today))

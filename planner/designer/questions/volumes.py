@@ -93,7 +93,7 @@ def with_volumes(plan: Plan, answers: Answers) -> Plan:
 def superseded_guesses(plan: Plan, rows: Sequence[VolumeRow]) -> set[str]:
     """Return the guessed volumes that nobody touched, if the entered ones can hold all VMs.
 
-    Until they can, more volumes must exist, and the guesses stand in for them.
+    Until they can, more volumes must exist, so the guesses remain as placeholders.
     """
     entered_gib = sum(row.size_gib or 0 for row in rows)
     if not entered_gib or entered_gib < sum(vm.count * stored_gib(vm) for vm in plan.vms):
