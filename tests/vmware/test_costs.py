@@ -16,7 +16,7 @@ from planner.offers.move_costs import (
 )
 from planner.offers.offer_json import InvalidOfferError, dumps, loads
 from planner.offers.schema import DESIGN, Migration, MoveCost, Offer, Phase, Piece, Price
-from planner.services.move_overview import running_costs
+from planner.services.offers.migration import running_costs
 from planner.sizing.licenses import LicensePrices
 from planner.sizing.prices import (
     CLOUD_FOUNDATION,

@@ -14,10 +14,11 @@ from planner.models import Plan as PlanRow
 from planner.offers.move_costs import OFFERED, move_costs, pays_off_in_month, totals
 from planner.offers.phases import is_needed
 from planner.offers.schema import MoveCost, Offer
-from planner.services.move_overview import costs_in, is_from_vmware, running_costs
+from planner.services.move_overview import is_from_vmware
 from planner.services.moves import stored_move
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.accepted import accepted_order
+from planner.services.offers.migration import costs_in, running_costs
 from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.stored_plan import load_stored_plan

@@ -10,9 +10,10 @@ from planner.importers.vms.files import read_inventory
 from planner.offers.schema import Offer, Phase
 from planner.schema import CapacityPolicy, Vm, VmDisk
 from planner.services.documents.exports import export_key
-from planner.services.move_overview import calendar_of_draft, migration_waves
+from planner.services.move_overview import migration_waves
 from planner.services.moves import stored_move
 from planner.services.offers.drafts import draft
+from planner.services.offers.migration import calendar_of_draft
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.released import released_calendar
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer

@@ -29,9 +29,10 @@ from planner.core.rename_detection import apply_renames
 from planner.models import Guest
 from planner.schema import Client, Cluster
 from planner.services.clients.client_choice import ClientChange
-from planner.services.move_overview import move_overview, project_calendar
+from planner.services.move_overview import move_overview
 from planner.services.moves import change_waves
 from planner.services.offers.drafts import draft
+from planner.services.offers.migration import project_calendar
 from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import save_with_others
