@@ -8,7 +8,7 @@ from planner.core.caching import cache_for_process
 UNSET = (None, ())  # what a field or a list holds if it is not set
 HEALTH = ("observed", "health_checked_on", "health_source")
 # These are not part of the design.
-RECORDS = ("assumed", "accepted", "baseline", "declined_changes", "work", *HEALTH)
+RECORDS = ("assumed", "accepted", "baseline", "declined_changes", "work", "migration", *HEALTH)
 
 # Lists whose members have no name of their own, and the keys that identify them.
 KEYS: dict[str, tuple[str, ...]] = {

@@ -18,6 +18,7 @@ from planner.schema.cluster import (
 )
 from planner.schema.hardware import Cable, CableColour, Certification
 from planner.schema.health import Observation
+from planner.schema.migration import Application, MigrationChoices, OldHost, VmSource
 from planner.schema.networks import (
     Network,
     NicTeam,
@@ -41,6 +42,7 @@ from planner.schema.vms import (
     VmNic,
 )
 from planner.schema.work import (
+    ClosedDates,
     FixedWave,
     MaintenanceWindow,
     OwnStep,
@@ -52,6 +54,7 @@ from planner.schema.work import (
 
 __all__ = [
     "AcceptedFinding",
+    "Application",
     "ArrayPort",
     "Assumption",
     "Cable",
@@ -59,6 +62,7 @@ __all__ = [
     "CapacityPolicy",
     "Certification",
     "Client",
+    "ClosedDates",
     "Cluster",
     "ClusterAddress",
     "ClusterProperties",
@@ -73,12 +77,14 @@ __all__ = [
     "Interface",
     "LiveMigration",
     "MaintenanceWindow",
+    "MigrationChoices",
     "Mpio",
     "Network",
     "Nic",
     "NicTeam",
     "Node",
     "Observation",
+    "OldHost",
     "Operations",
     "OwnStep",
     "OwnTask",
@@ -100,6 +106,7 @@ __all__ = [
     "VmDisk",
     "VmHba",
     "VmNic",
+    "VmSource",
     "Volume",
     "Witness",
 ]

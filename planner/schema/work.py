@@ -34,6 +34,15 @@ class MaintenanceWindow:
 
 
 @plan_model
+class ClosedDates:
+    """Days on which no work is done. Without ``last_day``, it is a single day."""
+
+    name: Title = required("Closed dates", added=True)
+    first_day: Date = required("First day", added=True)
+    last_day: Date | None = optional("Last day", added=True)
+
+
+@plan_model
 class TaskEdit:
     """Changes to the task whose key is ``name``. ``title`` names that task once it is gone."""
 
@@ -98,6 +107,7 @@ class FixedWave:
     name: Name = required("Wave", added=True)
     vms: tuple[Name, ...] = optional("VMs", default=(), added=True)
     volumes: tuple[Name, ...] = optional("Volumes", default=(), added=True)
+    not_before: Date | None = optional("Earliest date", added=True)
 
 
 MAX_ITEMS: dict[type, int] = {
@@ -120,3 +130,5 @@ class OwnWork:
     copy_gb_per_hour: CopyRate | None = optional("Copy rate", unit="GB per hour", added=True)
     waves: tuple[FixedWave, ...] = optional("Fixed waves", default=(), added=True)
     retire_dropped_vms: bool | None = optional("Retire dropped VMs", added=True)
+    closed: tuple[ClosedDates, ...] = optional("Closed dates", default=(), added=True)
+    holidays: Name | None = optional("Public holidays", "Example: DE-BY.", added=True)

@@ -22,6 +22,7 @@ from planner.schema import (
     Hba,
     Host,
     LiveMigration,
+    MigrationChoices,
     Network,
     Nic,
     Node,
@@ -31,6 +32,7 @@ from planner.schema import (
     StorageArray,
     Vm,
     VmDisk,
+    VmSource,
     Volume,
 )
 from planner.schema.fields import normalize_address
@@ -111,7 +113,7 @@ def test_every_editable_plan_field_has_form_input():
         for name in field_annotations(part)
     }
 
-    missing = set(every_field(Plan, {OwnWork})) - asked() - elsewhere
+    missing = set(every_field(Plan, {OwnWork, MigrationChoices, VmSource})) - asked() - elsewhere
 
     set_by_buttons = {("Plan", "baseline"), ("Plan", "declined_changes")}
     health_check = {("Plan", "health_checked_on"), ("Plan", "health_source")}

@@ -1,0 +1,63 @@
+"""Plan classes for VMs that come from VMware or from standalone Hyper-V hosts."""
+
+from typing import Annotated, Literal
+
+from planner.schema.field_info import optional, plan_model, required
+from planner.schema.fields import CountFromOne, Date, Name, Number, Text, Version, WholeNumber
+from planner.schema.nodes import Processor
+
+MAX_ROLLBACK_DAYS = 365
+
+Method = Literal["hyper_v", "backup", "instant_recovery", "scvmm", "starwind", "wac", "guest"]
+Criticality = Literal["low", "medium", "high"]
+RollbackDays = Annotated[int, WholeNumber(0, MAX_ROLLBACK_DAYS)]
+
+
+@plan_model
+class VmSource:
+    """What an inventory says about a VM where it runs today.
+
+    VMs with the same entry in ``together`` share a disk or an affinity rule, and those with the
+    same entry in ``apart`` an anti-affinity rule. A trait that is not known has no effect.
+    """
+
+    host: Text | None = optional("Old host", added=True)
+    used_gib: Number | None = optional("Used space", unit="GiB", added=True)
+    folder: Text | None = optional("Folder", added=True)
+    networks: tuple[Text, ...] = optional("Port groups", default=(), added=True)
+    traits: tuple[Name, ...] = optional("Migration issues", default=(), added=True)
+    together: tuple[Text, ...] = optional("Affinity rules", default=(), added=True)
+    apart: tuple[Text, ...] = optional("Anti-affinity rules", default=(), added=True)
+
+
+@plan_model
+class Application:
+    """VMs that move in the same wave. In their names, ``*`` matches any text."""
+
+    name: Name = required("Application", added=True)
+    vms: tuple[Text, ...] = optional("VMs", default=(), added=True)
+    criticality: Criticality | None = optional("Criticality", added=True)
+    pilot: bool | None = optional("Pilot", added=True)
+
+
+@plan_model
+class OldHost:
+    """A server that runs some of the VMs today."""
+
+    name: Name = required("Old host", added=True)
+    model: Text | None = optional("Model", added=True)
+    windows_server: Version | None = optional("Windows Server version", added=True)
+    processor: Processor | None = optional("Processor", added=True)
+    memory_gib: Number | None = optional("Memory", unit="GiB", added=True)
+    in_domain: bool | None = optional("Member of the cluster's domain", added=True)
+
+
+@plan_model
+class MigrationChoices:
+    method: Method | None = optional("Method", empty="Automatic", added=True)
+    applications: tuple[Application, ...] = optional("Applications", default=(), added=True)
+    max_vms_per_wave: CountFromOne | None = optional("Maximum VMs per wave", added=True)
+    rollback_days: RollbackDays | None = optional("Rollback period", unit="days", added=True)
+    vmware_ends_on: Date | None = optional("End of the VMware subscription", added=True)
+    hosts: tuple[OldHost, ...] = optional("Old hosts", default=(), added=True)
+    nodes_run_vms: bool | None = optional("The client's nodes run the VMs today", added=True)
