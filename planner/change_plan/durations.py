@@ -1,17 +1,16 @@
 """Estimates how long each task takes. The user guide prints the table ``MINUTES``."""
 
 from collections.abc import Iterator
-from math import ceil
 
 from planner.change_plan import work as kinds
 from planner.change_plan.effect import Effect
+from planner.change_plan.new_cluster.wave_timing import WAVE_MINUTES, rounded_minutes
 from planner.change_plan.routines import MoveDomain, Routine
 from planner.change_plan.upgrade_methods import teams_to_remove
 from planner.change_plan.vm_files import recreated_volumes, vm_volumes
 from planner.core.plan import Plan
 from planner.core.vms import disks_by_volume, total_load
 
-ROUNDED_TO = 30
 MINUTES = {
     "Prepare": 60,
     "Set the witness": 30,
@@ -40,16 +39,13 @@ MINUTES = {
     "Move a node to another domain": 45,
     "Add or extend a volume": 15,
     "Copy 1 TiB": 90,
-    "Shut down and start a VM": 5,
+    "Shut down and start a VM": WAVE_MINUTES["Shut down and start a VM"],
     "Change settings": 30,
     "Do a manual task": 60,
     "Create a new cluster": 480,
     "Test a new node": 60,
     "Check a VM before its move": 2,
-    "Prepare and check a wave": 30,
-    "Move and test a VM": 5,
-    "Create a VM again": 10,
-    "Hand over a volume": 30,
+    **WAVE_MINUTES,
     "Retire a cluster": 120,
     "Erase a server or an array": 60,
     "Validate": 60,
@@ -83,7 +79,7 @@ MAX_TIMED_SHUTDOWNS = 24  # Any more VMs are shut down in parallel.
 def estimate_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> int:
     """Return a task's duration. ``cluster`` is the state after it."""
     if isinstance(work, kinds.MoveVms):
-        return wave_minutes(work)
+        return work.minutes
     activities = _activities(work, cluster) | _new_cluster_activities(work, cluster)
     if work.kind in BASE_ACTIVITIES:
         activities[BASE_ACTIVITIES[work.kind]] = 1
@@ -94,30 +90,7 @@ def estimate_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> int:
     minutes = sum(MINUTES[activity] * times for activity, times in activities.items())
     if effect.drain:
         minutes += effect.drain.minutes or 0
-    return _rounded(minutes)
-
-
-def wave_minutes(wave: kinds.MoveVms) -> int:
-    return _rounded(
-        MINUTES["Prepare and check a wave"]
-        + MINUTES["Hand over a volume"] * len(wave.volumes)
-        + minutes_per_vm(wave.cause) * len(wave.vms)
-        + wave.copy_minutes
-    )
-
-
-def minutes_per_vm(cause: kinds.StopCause | None) -> int:
-    """Return the work on each VM of a wave, apart from copying it."""
-    minutes = MINUTES["Move and test a VM"]
-    if cause:
-        minutes += MINUTES["Shut down and start a VM"]
-    if cause == "version":
-        minutes += MINUTES["Create a VM again"]
-    return minutes
-
-
-def _rounded(minutes: float) -> int:
-    return max(ceil(minutes / ROUNDED_TO), 1) * ROUNDED_TO
+    return rounded_minutes(minutes)
 
 
 def is_duration_known(work: kinds.Work, cluster: Plan) -> bool:

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from typing import ClassVar, Literal, NamedTuple
 
 from planner.change_plan.differences import Difference, differences
+from planner.change_plan.new_cluster.wave_timing import StopCause, rounded_minutes, work_minutes
 from planner.core.added_parts import new_gpus
 from planner.core.formatting import join_names
 from planner.core.host_ports import ports
@@ -33,9 +34,6 @@ Kind = Literal[
     "expand_array", "mirror_array", "replace_drives", "split_stack", "add_route",
     "add_witness_site", "move_domain", "adjust_settings",
 ]  # fmt: skip
-StopCause = Literal[
-    "version", "domain", "vendor", "generation", "shared", "lun", "device", "handover"
-]
 GB_PER_GIB = 2**30 / 10**9
 
 
@@ -483,6 +481,11 @@ class MoveVms(Work):
     @property
     def copy_minutes(self) -> float:
         return 60 * self.data_gib * GB_PER_GIB / self.gb_per_hour
+
+    @property
+    def minutes(self) -> int:
+        work = work_minutes(self.cause, len(self.vms), len(self.volumes))
+        return rounded_minutes(work + self.copy_minutes)
 
 
 @dataclass(frozen=True, kw_only=True)

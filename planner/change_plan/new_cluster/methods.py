@@ -6,8 +6,8 @@ from itertools import product
 
 from planner.analysis.placement.processors import is_known_to_accept
 from planner.analysis.plan_field import PlanField
+from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.vm_versions import can_import
-from planner.change_plan.work import StopCause
 from planner.core.host_devices import has_local_disk
 from planner.core.known_hardware.processors import generation_of, vendor_of
 from planner.core.paths import path

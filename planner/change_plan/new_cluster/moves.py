@@ -1,7 +1,7 @@
 """Describes the move of each single VM, as the material for the waves."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from planner.analysis.placement.model import vm_instances
@@ -11,10 +11,12 @@ from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.methods import cause_for_all, cause_for_vm
 from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
+from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.vm_files import unlocated_vms, vm_volumes
-from planner.change_plan.work import StopCause
+from planner.change_plan.work import MoveVms
 from planner.core.assumptions import is_assumed
 from planner.core.guest_os import parse_guest_os
+from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.schema import Vm, Volume
 
@@ -104,3 +106,28 @@ def _separating_rules(vm: Vm) -> list[str]:
     if is_domain_controller(vm.name, vm.roles):
         rules.append(DOMAIN_CONTROLLERS)
     return rules
+
+
+def wave_of(name: str, moves: Sequence[VmMove], gb_per_hour: int) -> MoveVms:
+    if not moves:
+        return MoveVms(name=name, gb_per_hour=gb_per_hour, is_size_known=False)
+    return MoveVms(
+        name=name,
+        vms=tuple(natural_sorted({move.group.name for move in moves})),
+        renamed_vms=tuple(
+            (move.group.name, move.planned_name)
+            for move in moves
+            if move.planned_name != move.group.name
+        ),
+        cause=stop_cause(moves),
+        keeps_files=all(move.keeps_files for move in moves),
+        has_attachments=any(move.own_cause for move in moves),
+        data_gib=sum(move.group.data_gib for move in moves),
+        is_size_known=all(move.is_size_known for move in moves),
+        gb_per_hour=gb_per_hour,
+    )
+
+
+def stop_cause(moves: Sequence[VmMove]) -> StopCause | None:
+    """Return what stops a wave. A fixed wave stops as a whole once any of its VMs must."""
+    return next((move.cause for move in moves if move.cause), None)

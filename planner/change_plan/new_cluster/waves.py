@@ -10,7 +10,7 @@ An unchanged plan must therefore get the same waves in every version.
 import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import count, islice
+from itertools import islice
 
 from planner.analysis.waves import (
     MIB_PER_GIB,
@@ -20,16 +20,21 @@ from planner.analysis.waves import (
     choose_pilot,
     fill_waves,
 )
-from planner.change_plan.durations import MINUTES, ROUNDED_TO, minutes_per_vm
 from planner.change_plan.new_cluster.copying import estimated_rate
+from planner.change_plan.new_cluster.handovers import handovers
 from planner.change_plan.new_cluster.methods import cause_for_all
-from planner.change_plan.new_cluster.moves import VmMove, has_guessed_placement, vm_moves
+from planner.change_plan.new_cluster.moves import (
+    VmMove,
+    stop_cause,
+    vm_moves,
+    wave_of,
+)
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
+from planner.change_plan.new_cluster.wave_names import numbered_names, unused_name
+from planner.change_plan.new_cluster.wave_timing import ROUNDED_TO, WAVE_MINUTES, minutes_per_vm
 from planner.change_plan.own_order import rearranged
 from planner.change_plan.timetable import USABLE_SHARE
-from planner.change_plan.vm_files import vm_volumes
-from planner.change_plan.work import GB_PER_GIB, MoveVms, StopCause, VolumeChange
-from planner.core.grouping import by_key
+from planner.change_plan.work import GB_PER_GIB, MoveVms
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.schema import FixedWave
@@ -52,11 +57,13 @@ def migration_waves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> tupl
     fixed, free = _take_fixed(new.work.waves, [move for move in moves if not move.luns])
     # Entering the rate that the pilot has measured must not choose another pilot.
     calculated = _grouped(free, pace, replace(pace, gb_per_hour=estimate), taken_names=fixed)
-    waves = [_wave(name, members, pace) for name, members in _in_order(fixed | calculated)]
+    waves = [
+        wave_of(name, members, pace.gb_per_hour) for name, members in _in_order(fixed | calculated)
+    ]
     if old and volumes.handed_over:
-        waves += _handovers(old, new, volumes, moves, pace)
+        waves += handovers(old, new, volumes, moves, pace.gb_per_hour)
     if not waves:
-        return (replace(_wave("all", [], pace), cause=cause_for_all(old, new)),)
+        return (replace(wave_of("all", [], pace.gb_per_hour), cause=cause_for_all(old, new)),)
     first, *later = waves
     return (replace(first, is_pilot=bool(later)), *later)
 
@@ -80,7 +87,7 @@ class _Pace:
         rules = MoveRules(
             mib_per_second=self.gb_per_hour / GB_PER_GIB * MIB_PER_GIB / 3600,
             window_hours=usable_minutes / 60 if cause else math.inf,
-            fixed_minutes=MINUTES["Prepare and check a wave"],
+            fixed_minutes=WAVE_MINUTES["Prepare and check a wave"],
             minutes_per_vm=minutes_per_vm(cause),
         )
         return rules.for_vms(len(batch))
@@ -111,21 +118,10 @@ def _grouped(
     if pilot:
         waves[PILOT] = pilot
     for stem, batch in _batches([move for move in copies if move not in pilot]).items():
-        waves.update(zip(_numbered_names(stem, taken_names), _divided(batch, pace), strict=False))
+        waves.update(zip(numbered_names(stem, taken_names), _divided(batch, pace), strict=False))
     if sharing:  # The plan does not say which of them share the same disk.
-        waves[_unused_name("shared", taken_names)] = sharing
+        waves[unused_name("shared", taken_names)] = sharing
     return waves
-
-
-def _numbered_names(stem: str, taken_names: Collection[str]) -> Iterator[str]:
-    taken = {name.casefold() for name in taken_names}
-    for number in count(1):
-        if f"{stem}-{number}".casefold() not in taken:
-            yield f"{stem}-{number}"
-
-
-def _unused_name(name: str, taken_names: Collection[str]) -> str:
-    return next(_numbered_names(name, taken_names)) if name in taken_names else name
 
 
 def _in_order(waves: Mapping[str, list[VmMove]]) -> list[tuple[str, list[VmMove]]]:
@@ -135,14 +131,9 @@ def _in_order(waves: Mapping[str, list[VmMove]]) -> list[tuple[str, list[VmMove]
         moves = waves[name]
         has_shared_disks = any(move.own_cause == "shared" for move in moves)
         keeps_files = all(move.keeps_files for move in moves)
-        return name != PILOT, has_shared_disks, _cause(moves) or "", keeps_files
+        return name != PILOT, has_shared_disks, stop_cause(moves) or "", keeps_files
 
     return [(name, waves[name]) for name in sorted(natural_sorted(waves), key=rank) if waves[name]]
-
-
-def _cause(moves: Sequence[VmMove]) -> StopCause | None:
-    """Return what stops a wave. A fixed wave stops as a whole once any of its VMs must."""
-    return next((move.cause for move in moves if move.cause), None)
 
 
 def _batches(moves: Sequence[VmMove]) -> dict[str, list[VmMove]]:
@@ -178,64 +169,3 @@ def _divided(batch: Sequence[VmMove], pace: _Pace) -> Iterator[list[VmMove]]:
         waves = list(fill_waves(groups, replace(rules, window_hours=math.inf)))
     for wave in waves:
         yield [moves[group] for group in wave.groups]
-
-
-def _handovers(
-    old: Plan, new: Plan, volumes: ReusedVolumes, moves: Sequence[VmMove], pace: _Pace
-) -> Iterator[MoveVms]:
-    """Yield a wave for each volume, or for several if a VM spans them."""
-    keys = [volume.name.casefold() for volume in volumes.handed_over]
-    together = {key: frozenset([key]) for key in keys}
-    for luns in {move.luns for move in moves}:
-        joined = luns.union(*(together[key] for key in luns))
-        together.update(dict.fromkeys(joined, joined))
-    members = by_key((together[min(move.luns)], move) for move in moves if move.luns)
-    with_controllers = {
-        luns for luns in members if any(move.group.has_domain_controller for move in members[luns])
-    }
-    order = sorted(members, key=lambda luns: (luns in with_controllers, len(members[luns])))
-    if empty := frozenset(keys).difference(*members):
-        order.append(empty)
-    is_guessed = has_guessed_placement(old)
-    holders = {volume.name.casefold() for volume in vm_volumes(old)}
-    for luns in order:
-        changes = tuple(
-            VolumeChange(old.volume_by_name[key], new.volume_by_name[key])
-            for key in keys
-            if key in luns
-        )
-        yield replace(
-            _wave(_handover_name(changes, new.work.waves), members.get(luns, []), pace),
-            cause="version" if cause_for_all(old, new) == "version" else "handover",
-            volumes=changes,
-            has_guessed_vms=is_guessed and not holders <= luns,
-            is_size_known=all(move.is_size_known for move in members.get(luns, [])),
-        )
-
-
-def _handover_name(changes: Sequence[VolumeChange], fixed_waves: Sequence[FixedWave]) -> str:
-    luns = {volume.name.casefold() for volume, _ in changes}
-    for wave in fixed_waves:
-        if not wave.vms and luns == {name.casefold() for name in wave.volumes}:
-            return wave.name
-    return _unused_name(f"volume-{changes[0].old.name}", [wave.name for wave in fixed_waves])
-
-
-def _wave(name: str, moves: Sequence[VmMove], pace: _Pace) -> MoveVms:
-    if not moves:
-        return MoveVms(name=name, gb_per_hour=pace.gb_per_hour, is_size_known=False)
-    return MoveVms(
-        name=name,
-        vms=tuple(natural_sorted({move.group.name for move in moves})),
-        renamed_vms=tuple(
-            (move.group.name, move.planned_name)
-            for move in moves
-            if move.planned_name != move.group.name
-        ),
-        cause=_cause(moves),
-        keeps_files=all(move.keeps_files for move in moves),
-        has_attachments=any(move.own_cause for move in moves),
-        data_gib=sum(move.group.data_gib for move in moves),
-        is_size_known=all(move.is_size_known for move in moves),
-        gb_per_hour=pace.gb_per_hour,
-    )

@@ -1,5 +1,6 @@
 """Words the tasks that replace a cluster."""
 
+from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.wording import Wording, describe
 from planner.change_plan.work import (
     AddTemporaryController,
@@ -8,7 +9,6 @@ from planner.change_plan.work import (
     InstallSwitches,
     MoveVms,
     RetireCluster,
-    StopCause,
 )
 from planner.core.formatting import and_list, join_names, pluralize, storage_size
 from planner.core.plan import Plan

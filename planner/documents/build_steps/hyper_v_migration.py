@@ -9,7 +9,6 @@ from dataclasses import replace
 
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import change_plan
-from planner.change_plan.durations import wave_minutes
 from planner.change_plan.new_cluster.methods import can_migrate_live
 from planner.change_plan.new_cluster.waves import standalone_waves
 from planner.change_plan.vm_versions import can_import
@@ -153,7 +152,7 @@ def _schedule(plan: Plan, waves: Sequence[MoveVms]) -> Step:
     rows, folders = [], set()
     for wave in waves:
         for index, (volume, names) in enumerate(records.vms_by_volume(plan, wave).items()):
-            duration = hours(wave_minutes(wave) / 60) if wave.is_size_known else "Unknown"
+            duration = hours(wave.minutes / 60) if wave.is_size_known else "Unknown"
             effect = "VMs stop" if wave.needs_shutdown else "live"
             if folder := volume_folder(plan, volume):
                 folders.add(folder)

@@ -1,0 +1,55 @@
+"""Plans the waves in which whole volumes are handed over to the new cluster."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from planner.change_plan.new_cluster.methods import cause_for_all
+from planner.change_plan.new_cluster.moves import VmMove, has_guessed_placement, wave_of
+from planner.change_plan.new_cluster.volumes import ReusedVolumes
+from planner.change_plan.new_cluster.wave_names import unused_name
+from planner.change_plan.vm_files import vm_volumes
+from planner.change_plan.work import MoveVms, VolumeChange
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.schema import FixedWave
+
+
+def handovers(
+    old: Plan, new: Plan, volumes: ReusedVolumes, moves: Sequence[VmMove], gb_per_hour: int
+) -> Iterator[MoveVms]:
+    """Yield a wave for each volume, or for several if a VM spans them."""
+    keys = [volume.name.casefold() for volume in volumes.handed_over]
+    together = {key: frozenset([key]) for key in keys}
+    for luns in {move.luns for move in moves}:
+        joined = luns.union(*(together[key] for key in luns))
+        together.update(dict.fromkeys(joined, joined))
+    members = by_key((together[min(move.luns)], move) for move in moves if move.luns)
+    with_controllers = {
+        luns for luns in members if any(move.group.has_domain_controller for move in members[luns])
+    }
+    order = sorted(members, key=lambda luns: (luns in with_controllers, len(members[luns])))
+    if empty := frozenset(keys).difference(*members):
+        order.append(empty)
+    is_guessed = has_guessed_placement(old)
+    holders = {volume.name.casefold() for volume in vm_volumes(old)}
+    for luns in order:
+        changes = tuple(
+            VolumeChange(old.volume_by_name[key], new.volume_by_name[key])
+            for key in keys
+            if key in luns
+        )
+        yield replace(
+            wave_of(_handover_name(changes, new.work.waves), members.get(luns, []), gb_per_hour),
+            cause="version" if cause_for_all(old, new) == "version" else "handover",
+            volumes=changes,
+            has_guessed_vms=is_guessed and not holders <= luns,
+            is_size_known=all(move.is_size_known for move in members.get(luns, [])),
+        )
+
+
+def _handover_name(changes: Sequence[VolumeChange], fixed_waves: Sequence[FixedWave]) -> str:
+    luns = {volume.name.casefold() for volume, _ in changes}
+    for wave in fixed_waves:
+        if not wave.vms and luns == {name.casefold() for name in wave.volumes}:
+            return wave.name
+    return unused_name(f"volume-{changes[0].old.name}", [wave.name for wave in fixed_waves])

@@ -1,0 +1,37 @@
+"""How long the work on a wave takes, apart from copying its data."""
+
+from math import ceil
+from typing import Literal
+
+StopCause = Literal[
+    "version", "domain", "vendor", "generation", "shared", "lun", "device", "handover"
+]
+ROUNDED_TO = 30
+WAVE_MINUTES = {
+    "Shut down and start a VM": 5,
+    "Prepare and check a wave": 30,
+    "Move and test a VM": 5,
+    "Create a VM again": 10,
+    "Hand over a volume": 30,
+}
+
+
+def work_minutes(cause: StopCause | None, vm_count: int, volume_count: int = 0) -> int:
+    return (
+        WAVE_MINUTES["Prepare and check a wave"]
+        + WAVE_MINUTES["Hand over a volume"] * volume_count
+        + minutes_per_vm(cause) * vm_count
+    )
+
+
+def minutes_per_vm(cause: StopCause | None) -> int:
+    minutes = WAVE_MINUTES["Move and test a VM"]
+    if cause:
+        minutes += WAVE_MINUTES["Shut down and start a VM"]
+    if cause == "version":
+        minutes += WAVE_MINUTES["Create a VM again"]
+    return minutes
+
+
+def rounded_minutes(minutes: float) -> int:
+    return max(ceil(minutes / ROUNDED_TO), 1) * ROUNDED_TO
