@@ -36,7 +36,7 @@ from planner.web.wizard.row_table import Values
 from planner.web.wizard.server_cards import ServerCards
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.suggested_choice import SuggestedChoice
-from planner.web.wizard.switch_facts import SWITCH_FIELDS, SwitchFacts
+from planner.web.wizard.switch_facts import NEW_MODEL_FIELDS, SWITCH_FIELDS, SwitchFacts
 from planner.web.wizard.traffic_table import TrafficTable
 
 SWITCHES = {1: "One", 2: "Two", 4: "Two, plus two for storage"}
@@ -126,7 +126,7 @@ class NetworkingForm(StepForm):
         )
 
     def is_asked(self, name: str) -> bool:
-        if name in (*SWITCH_FIELDS, "storage_switch_origin"):
+        if name in (*SWITCH_FIELDS, *NEW_MODEL_FIELDS.values(), "storage_switch_origin"):
             return self.switch_facts.is_asked(name)
         if name == "stacked":
             return bool(self.data["switches"] != "1")
@@ -173,6 +173,9 @@ class NetworkingForm(StepForm):
         if self.is_changed("switches", "owns_switches", "stacked") and self.value("switches"):
             changes["switches"] = int(self.value("switches"))
         return answers.given(**changes, **self.switch_facts.changes(), **self.routes.changes())
+
+    def edit(self, plan: Plan) -> Plan:
+        return self.switch_facts.with_new_models(plan)
 
     def suggestions(self, result: Plan) -> Values:
         if not self.has_tables:

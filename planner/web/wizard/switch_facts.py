@@ -1,22 +1,32 @@
 """The Networking step's questions about the client's switches: kept or new, model and speed."""
 
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from crispy_forms.layout import Div
 
 from planner.core import quantities
+from planner.core.baseline import is_client_hardware
+from planner.core.plan import Plan
 from planner.designer.questions.kept_switches import kept_switches, switch_group
 from planner.designer.stages.switches import switch_names
+from planner.schema import Switch
 from planner.web.wizard.fields import AmountField, TextField
 from planner.web.wizard.layout import side_by_side, stacked
-from planner.web.wizard.origins import NEW, OriginChoice
+from planner.web.wizard.origins import KEPT, NEW, OriginChoice
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.volume_table import NOT_KNOWN
 
 LAN_FIELDS = ("switch_model", "switch_speed")
 STORAGE_FIELDS = ("storage_switch_model", "storage_switch_speed")
 SWITCH_FIELDS = (*LAN_FIELDS, *STORAGE_FIELDS)
+NEW_MODEL_FIELDS = {LAN_FIELDS: "new_switch_model", STORAGE_FIELDS: "new_storage_switch_model"}
+
+
+def _new_switches(plan: Plan, *, for_storage: bool) -> list[Switch]:
+    group = switch_group(plan, for_storage=for_storage)
+    return [switch for switch in group if not is_client_hardware(plan, switch)]
 
 
 class SwitchFacts:
@@ -32,6 +42,16 @@ class SwitchFacts:
             LAN_FIELDS: self._ask_for_origin("switch_origin", "LAN", for_storage=False),
             STORAGE_FIELDS: self._ask_for_origin("storage_switch_origin", kind, for_storage=True),
         }
+        self._ask_for_new_model(LAN_FIELDS, "LAN")
+        self._ask_for_new_model(STORAGE_FIELDS, kind if self.has_fabrics else "storage")
+
+    def _ask_for_new_model(self, names: tuple[str, str], kind: str) -> None:
+        switches = _new_switches(self.form.plan, for_storage=names == STORAGE_FIELDS)
+        models = {switch.model for switch in switches} or {None}
+        if self.origins[names].name in self.form.fields and len(models) == 1:
+            label = f"New {kind} switch model"
+            field = TextField(f"{label} (optional)")
+            self.form.ask(NEW_MODEL_FIELDS[names], field, models.pop(), plain_label=label)
 
     def _ask_for_origin(self, name: str, kind: str, *, for_storage: bool) -> OriginChoice:
         find_group = partial(switch_group, for_storage=for_storage)
@@ -57,7 +77,10 @@ class SwitchFacts:
         for names, condition in ((LAN_FIELDS, ""), (STORAGE_FIELDS, storage_condition)):
             asked_names = [name for name in names if name in self.form.fields]
             facts = side_by_side(*asked_names, only="if-kept") if asked_names else None
-            rows.append(Div(stacked(self.origins[names].layout(), facts), css_class=condition))
+            parts = [self.origins[names].layout(), facts]
+            if NEW_MODEL_FIELDS[names] in self.form.fields:
+                parts.append(side_by_side(NEW_MODEL_FIELDS[names], only="if-new"))
+            rows.append(Div(stacked(*parts), css_class=condition))
         return Div(*rows, css_class="if-kept-switches")
 
     def is_asked(self, name: str) -> bool:
@@ -66,7 +89,20 @@ class SwitchFacts:
         for names, origin in self.origins.items():
             if name in names and self.form.data.get(origin.name) == NEW:
                 return False
-        return name in LAN_FIELDS or self.has_fabrics or self.form.data["switches"] == "4"
+            if name == NEW_MODEL_FIELDS[names] and self.form.data.get(origin.name) == KEPT:
+                return False
+        is_for_lan = name in (*LAN_FIELDS, NEW_MODEL_FIELDS[LAN_FIELDS])
+        return is_for_lan or self.has_fabrics or self.form.data["switches"] == "4"
+
+    def with_new_models(self, plan: Plan) -> Plan:
+        """Give the switches that a change orders the model that was entered for them."""
+        switches = list(plan.switches)
+        for names, name in NEW_MODEL_FIELDS.items():
+            if not self.form.is_changed(name):
+                continue
+            for switch in _new_switches(plan, for_storage=names == STORAGE_FIELDS):
+                switches[switches.index(switch)] = replace(switch, model=self.form.value(name))
+        return plan if tuple(switches) == plan.switches else replace(plan, switches=tuple(switches))
 
     def changes(self) -> dict[str, Any]:
         form = self.form

@@ -160,6 +160,20 @@ def test_each_set_of_switches_has_its_own_answer(web, store):
     assert [switch.model for switch in now(row).switches] == ["Old 24", "Old 24", None, None]
 
 
+def test_model_of_new_switches_is_ordered_and_leaves_kept_ones_alone(web, store):
+    row = store(with_value(today(), "switches/*/model", "Old 24"))
+
+    page = open_step(web, row, "networking")
+    page.apply(switch_origin="new", new_switch_model="New 48", new_storage_switch_model="Unused")
+
+    assert [switch.model for switch in now(row).switches] == ["New 48"] * 2 + ["Old 24"] * 2
+    assert {piece.model: count for piece, count in pieces(now(row)).items()} == {"New 48": 2}
+    page = open_step(web, row, "networking")
+    assert page.values["new_switch_model"] == "New 48"
+    page.apply(new_switch_model="Old 24")
+    assert ordered(row) == ["LAN-A", "LAN-B"]
+
+
 def test_keeping_everything_again_leaves_nothing_to_change(web, store):
     row = store(today(R640))
     fields = ("server_1_origin", "array_origin", "switch_origin", "storage_switch_origin")
