@@ -14,6 +14,8 @@ from planner.core.amounts import (
 )
 from planner.core.formatting import GIB_PER_TIB, and_list, number
 from planner.core.limits import MAX_VMS
+from planner.core.units import SIZES, VENDOR_SIZES
+from planner.schema.work import MAX_COPY_RATE
 
 GIB_PER_TB = 1e12 / 2**30
 MAX_TOTAL = 10_000_000
@@ -30,6 +32,11 @@ MEMORY_TRAITS = (
 )
 THREADS = r"(?<=[a-z])(?: ?[/,] ?| )?\d{1,3} ?(?:t|threads)"
 CONNECTORS = r"q?sfp(?:28|56|\+)?|rj-?45|base-?(?:t|[slc]r4?)|ethernet|copper|fib(?:er|re)|dac"
+RATE_UNIT = re.compile(  # "GB/h" or "MiB per second"
+    r"(?P<size>[mgt]i?b) ?(?:/ ?|per )(?P<period>h(?:r|our)?|min(?:ute)?|s(?:ec(?:ond)?)?)$",
+    re.IGNORECASE,
+)
+PERIODS_PER_HOUR = {"h": 1, "m": 60, "s": 3600}
 MODULE_SIZES = (1, 2, 4, 8, 16, 24, 32, 48, 64, 96, 128, 256)  # GiB
 MODULES = re.compile(  # "16 x 32 GB", "32 GB x 16" or "512 GB (16 x 32 GB)"
     r"(?:(?P<total>[^(]{1,30})\()?"
@@ -249,6 +256,21 @@ class LinkSpeed(Quantity):
         return super().read(re.sub(r"(?i)(?<=g)(?=base)", " ", text))
 
 
+class CopyRate(Quantity):
+    """Whole GB per hour, which migration tools often report in MB per second."""
+
+    def read(self, text: str) -> float:
+        unit = RATE_UNIT.search(text.rstrip())
+        if unit is None:
+            return super().read(text)
+        size, period = unit["size"].lower(), unit["period"].casefold()[0]
+        if size not in SIZES or (period == "s" and unit["size"].endswith("b")):  # Mb/s counts bits.
+            raise ValueError("must count bytes, as in 400 GB/h or 110 MB/s")
+        figure = Quantity(AmountReader(), harmless=self.harmless).read(text[: unit.start()])
+        size_gb = VENDOR_SIZES.get(size, SIZES[size]) / 1e9
+        return round(figure * size_gb * PERIODS_PER_HOUR[period])
+
+
 class VlanId(Quantity):
     def read_all(self, text: str) -> tuple[int, ...]:
         """Return each VLAN in a list such as "20, 30 and 40"."""
@@ -357,6 +379,7 @@ VLAN = VlanId(
     "tagged",
     "the ID of a tagged VLAN, or 0 for an untagged one",
 )
+COPY_RATE = CopyRate(_count("gb"), (1, MAX_COPY_RATE), 400, IN_TOTAL, "the GB per hour")
 # ping reports "time<1ms", and the upper limit is the safe value to plan with.
 ROUND_TRIP = Quantity(
     AmountReader("ms", words=r"^(?:time ?)?(?:<=?|=|\u2264)|^under|^less than"), (0.01, 1000), 0.5

@@ -8,11 +8,11 @@ from planner.change_plan.new_cluster.states import clusters_after
 from planner.change_plan.work import MoveVms
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
+from planner.core.quantities import COPY_RATE
 from planner.core.vms import total_load
 from planner.documents.chapters.resilience import in_words
 from planner.schema import OwnWork
-from planner.schema.work import MAX_COPY_RATE
-from planner.web.forms.fields import integer_field
+from planner.web.forms.fields import ParsedField, read_count
 from planner.web.wizard.task_forms import TaskForm
 
 
@@ -69,12 +69,11 @@ class CopyRateForm(TaskForm):
     saved_message = "Copy rate saved."
     deleted_message = "The estimated copy rate is back."
 
-    rate = integer_field(
-        "GB per hour",
-        None,
-        1,
-        MAX_COPY_RATE,
-        help_text="Divide the data that the pilot copied by the hours that the copying took.",
+    rate = ParsedField(
+        read=read_count(COPY_RATE),
+        label="Copy rate in GB per hour",
+        help_text="Divide the data that the pilot copied by the hours that the copying took. "
+        "Examples: 400 GB/h or 110 MB/s.",
     )
 
     def set_up(self) -> None:

@@ -1,10 +1,12 @@
 """Tests the last step of a change that builds a new cluster."""
 
 import pytest
+from django.http import QueryDict
 from django.urls import reverse
 from lxml import html
 
 from planner.services.plans.today import create_project
+from planner.web.wizard.new_cluster import CopyRateForm
 from tests.change_plan.test_new_cluster import with_new_array
 from tests.support.stored import now
 
@@ -29,6 +31,25 @@ def test_wave_shows_the_vms_of_both_clusters(web, option):
         "HD-CLUSTER runs 13 VMs",
         f"{with_new_array().cluster.name} runs 14 VMs",
     ]
+
+
+def test_rate_is_read_in_the_units_that_tools_report():
+    rates = {
+        "400 GB/h": 400,
+        "about 400 GB per hour": 400,
+        "1,500": 1500,
+        "412.4 gb/hr": 412,
+        "1.2 TB/h": 1200,
+        "100 MB/s": 360,
+        "100 MiB/s": 377,
+        "5 GB/min": 300,
+        **dict.fromkeys(("400 Mb/s", "1 Gbit/s", "400 GB/day", "400 (per VM)", "100/s", "0")),
+    }
+    plan = with_new_array()
+
+    for text, rate in rates.items():
+        form = CopyRateForm(QueryDict(f"rate={text}"), query=QueryDict(), plan=plan)
+        assert (form.cleaned_data["rate"] if form.is_valid() else None) == rate, text
 
 
 def test_pilot_rate_is_checked_saved_and_removed(web, option):
