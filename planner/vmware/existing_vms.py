@@ -4,17 +4,16 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Self
 
-from planner.analysis.waves import DOMAIN_CONTROLLERS, is_domain_controller
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
 from planner.core.renaming import remove_references
 from planner.importers.vms.import_history import ImportedVm
-from planner.importers.vms.inventory import Inventory, SourceDisk, SourceHost, SourceVm
+from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.importers.vms.merge import MergeResult, merge_inventory, vm_keys
 from planner.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.schema import Vm
-from planner.sizing.counted_vms import VMWARE_OWN
 from planner.sizing.vms import POWERED_OFF
+from planner.vm_moves.rows import entered_row, implied_rules, is_vmware_own
 
 WITH_VMWARE = "Retired with VMware"
 OTHER_CLUSTER = "Cluster not selected"
@@ -73,11 +72,6 @@ class CountRules:
         eligible_clusters = {vm.cluster for vm in vms if not exclusion_reason(vm)}
         imported_clusters = {vm.cluster for vm in imported_vms}
         return replace(rules, other_clusters=tuple(sorted(eligible_clusters - imported_clusters)))
-
-
-def is_vmware_own(vm: SourceVm) -> bool:
-    """Return whether a VM's name suggests a VMware appliance, such as vCenter."""
-    return VMWARE_OWN.search(vm.name) is not None
 
 
 def with_counted_vms(
@@ -189,7 +183,7 @@ def existing_vms(
             row_by_name[name] = _as_planned(row, vm)
         else:
             left_out.append(LeftOutRow(row, why or REMOVED))
-    added = [_from_plan(vm) for name, vm in vm_by_name.items() if name not in row_by_name]
+    added = [entered_row(vm) for name, vm in vm_by_name.items() if name not in row_by_name]
     off = (row.vm for row in left_out if row.vm.power == "off" and row.why == POWERED_OFF)
     return ExistingVms((*row_by_name.values(), *added), tuple(left_out), len(added), tuple(off))
 
@@ -203,30 +197,5 @@ def _as_planned(row: SourceVm, vm: Vm) -> SourceVm:
         memory_gib=vm.memory_gib,
         guest_os=vm.guest_os or row.guest_os,
         anti_affinity=vm.anti_affinity or row.anti_affinity,
-        apart=(*row.apart, *_implied_rules(vm)),
+        apart=(*row.apart, *implied_rules(vm)),
     )
-
-
-def _implied_rules(vm: Vm) -> tuple[str, ...]:
-    """Keep domain controllers apart, even if no anti-affinity rule says so."""
-    return (DOMAIN_CONTROLLERS,) if is_domain_controller(vm.name, vm.roles) else ()
-
-
-def _from_plan(vm: Vm) -> SourceVm:
-    """Convert a manually entered VM to an export row."""
-    return SourceVm(
-        row=0,
-        name=vm.name,
-        count=vm.count,
-        vcpus=vm.vcpus,
-        memory_gib=vm.memory_gib,
-        guest_os=vm.guest_os or "",
-        anti_affinity=vm.anti_affinity or "",
-        apart=_implied_rules(vm),
-        disks=tuple(SourceDisk(disk.name, disk.size_gib) for disk in vm.disks),
-    )
-
-
-def used_gib(vm: SourceVm) -> float:
-    """Return a VM's disk space to migrate: the used space if known, or else the disk sizes."""
-    return vm.disk_gib if vm.used_gib is None else vm.used_gib

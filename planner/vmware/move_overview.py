@@ -29,6 +29,9 @@ from planner.sizing.server_choice import (
     first_sized_node,
 )
 from planner.sizing.vms import is_sized
+from planner.vm_moves.groups import propose_groups
+from planner.vm_moves.methods import METHODS
+from planner.vm_moves.obstacles import ObstacleLevel, summarize_obstacles
 from planner.vmware.clusters import (
     ClusterComparison,
     ClusterPart,
@@ -39,10 +42,7 @@ from planner.vmware.clusters import (
 )
 from planner.vmware.costs import CostFacts, RunningCosts, cores_billed, vmware_cores
 from planner.vmware.existing_vms import ExistingVms
-from planner.vmware.move_groups import propose_groups
-from planner.vmware.move_methods import METHODS
 from planner.vmware.move_settings import ClusterSplit, MoveSettings, SplitBy
-from planner.vmware.obstacles import ObstacleLevel, summarize_obstacles
 from planner.vmware.schedule import DAYS_PER_MONTH, MovePeriod, ScheduledWave, months_of, schedule
 
 FEW_VMS, FEW_SHARE = 10, 0.25  # negligible number, or share, of VMs left on the old hosts

@@ -15,8 +15,8 @@ from planner.schema import Vm
 from planner.sizing.measured_use import Basis
 from planner.sizing.node_count import USUAL_RATIOS, combined_ratio
 from planner.sizing.prices import Price
+from planner.vm_moves.groups import Application
 from planner.vmware.existing_vms import CountRules
-from planner.vmware.move_groups import Application
 
 Renewal = Literal["vcf", "vvf"]
 Term = Literal[1, 3, 5]  # VMware subscription term in years

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from planner.core.formatting import hours
-from planner.vmware.move_methods import MoveMethod
+from planner.vm_moves.methods import MoveMethod
 from planner.vmware.schedule import ScheduledWave
 
 DAYS_OF_NOTICE = 7

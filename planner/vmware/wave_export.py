@@ -8,10 +8,10 @@ from planner.core.formatting import and_list, date, format_rounded, pluralize
 from planner.importers.table_export import ExportTable
 from planner.importers.vms.inventory import SourceVm
 from planner.schema.fields import printable_text
-from planner.vmware.existing_vms import used_gib
-from planner.vmware.move_methods import MoveMethod
+from planner.vm_moves.methods import MoveMethod
+from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel, obstacles_of
+from planner.vm_moves.rows import used_gib
 from planner.vmware.move_steps import wave_steps
-from planner.vmware.obstacles import OBSTACLES, ObstacleLevel, obstacles_of
 from planner.vmware.schedule import ScheduledWave
 
 WAVE_HEADS = (

@@ -7,8 +7,8 @@ import pytest
 from planner.analysis.waves import MoveRules, plan_waves
 from planner.importers.vms.inventory import Inventory
 from planner.schema import Vm, VmDisk
+from planner.vm_moves.groups import propose_groups
 from planner.vmware.existing_vms import existing_vms
-from planner.vmware.move_groups import propose_groups
 from tests.support.running import running_cluster
 
 ROLE = ("domain_controller",)

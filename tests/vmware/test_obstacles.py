@@ -9,8 +9,8 @@ from planner.analysis.waves import MoveRules, plan_waves
 from planner.importers.vms.files import read_inventory
 from planner.importers.vms.inventory import SourceDisk, SourceNic, SourceVm, Trait
 from planner.services.moves import pack_inventory, unpack_inventory
-from planner.vmware.move_groups import Application, propose_groups
-from planner.vmware.obstacles import OBSTACLES, obstacles_of
+from planner.vm_moves.groups import Application, propose_groups
+from planner.vm_moves.obstacles import OBSTACLES, obstacles_of
 
 WEB = SourceVm(
     row=2,

@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from planner.analysis.waves import MoveGroup, MoveRules, plan_waves, room_after_waves
-from planner.vmware.move_methods import METHODS
+from planner.vm_moves.methods import METHODS
 from planner.vmware.move_settings import WaveSettings
 from planner.vmware.schedule import schedule
 from planner.vmware.wave_export import WAVE_HEADS, wave_tables

@@ -11,8 +11,8 @@ from django.http import QueryDict
 from planner.analysis.waves import MoveRules
 from planner.importers.application_list import ApplicationList, read_applications
 from planner.importers.hardware_list import FaultyListError
-from planner.vmware.move_groups import Application
-from planner.vmware.move_methods import methods_for
+from planner.vm_moves.groups import Application
+from planner.vm_moves.methods import methods_for
 from planner.vmware.move_settings import WaveSettings
 from planner.vmware.schedule import USUAL_INTERVAL
 from planner.web.forms.fields import DayField, ParsedField, integer_field, show_number

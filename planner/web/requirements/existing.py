@@ -22,16 +22,16 @@ from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.measured_use import idle, too_large
 from planner.sizing.totals import vms_of_totals
 from planner.sizing.vms import POWERED_OFF
-from planner.vmware.existing_vms import used_gib
-from planner.vmware.move_overview import MoveOverview
-from planner.vmware.move_settings import MoveSettings
-from planner.vmware.obstacles import (
+from planner.vm_moves.obstacles import (
     OBSTACLES,
     FoundObstacle,
     ObstacleLevel,
     obstacles_of,
     summarize_obstacles,
 )
+from planner.vm_moves.rows import used_gib
+from planner.vmware.move_overview import MoveOverview
+from planner.vmware.move_settings import MoveSettings
 from planner.web.grid.items import save_from_button
 from planner.web.grid.tab_links import tab_links
 from planner.web.grid.undo import message_done

@@ -7,7 +7,7 @@ from planner.documents.build_steps.model import PlannedWave
 from planner.documents.build_steps.move import IN_GUEST, TRANSFERS
 from planner.documents.build_steps.script_folder import script_folder
 from planner.schema import RecoveryGroup
-from planner.vmware.move_methods import METHODS
+from planner.vm_moves.methods import METHODS
 from tests.documents.build_steps.plans import by_key, printed, read
 
 NEW = read("iscsi-6node-2022")

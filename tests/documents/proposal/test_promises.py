@@ -18,7 +18,7 @@ from planner.offers.schedule import scale_migration
 from planner.offers.schema import Migration, MoveWave, Offer, Phase, Price, Situation
 from planner.schema import Quorum, Witness
 from planner.sizing import quick_start
-from planner.vmware.move_methods import METHODS
+from planner.vm_moves.methods import METHODS
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.conftest import example
 from tests.documents.corpus import FIRST, NAMES, plan_named, texts_of

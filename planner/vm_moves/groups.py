@@ -16,8 +16,8 @@ from planner.core.grouping import by_key
 from planner.core.guest_os import parse_guest_os
 from planner.importers.application_list import ListedVm
 from planner.importers.vms.inventory import SourceVm
-from planner.vmware.existing_vms import is_vmware_own, used_gib
-from planner.vmware.obstacles import OBSTACLES, ObstacleLevel, count_remediations, obstacles_of
+from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel, count_remediations, obstacles_of
+from planner.vm_moves.rows import is_vmware_own, used_gib
 
 MIN_PORT_GROUPS = 4  # a port group implies an application only if it has at most 1/4 of the VMs
 Unit = list[SourceVm]  # VMs that must migrate together
