@@ -307,6 +307,12 @@ class MoveStorage(Work):
     retired_volumes: tuple[Volume, ...] = ()
     successors: tuple[VolumeChange, ...] = ()
     unlocated_vms: tuple[str, ...] = ()
+    batch: int = 1
+    batch_count: int = 1  # A long move takes several tasks.
+
+    @property
+    def is_last_batch(self) -> bool:
+        return self.batch == self.batch_count
 
     @property
     def targets(self) -> tuple[Volume, ...]:
