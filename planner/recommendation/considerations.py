@@ -152,7 +152,7 @@ def _stack(plan: Plan, rule_ids: Collection[str]) -> Iterator[Consideration]:
 def _short_support(finding: Finding) -> Consideration:
     text = (
         f"{finding.message} A new cluster will outlive that date. Check that the hardware and the "
-        "backup software support the new version. The VMs can keep their own versions."
+        "backup software support the new version. This does not upgrade the guest OS of any VM."
     )
     return Consideration(f"Build the cluster on {LATEST} instead", text, is_decisive=True)
 

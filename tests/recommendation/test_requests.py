@@ -6,6 +6,7 @@ import pytest
 
 import clusterwright
 from planner.change_plan import change_plan
+from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest
 from planner.recommendation import recommend
 from planner.recommendation.requested_change import plan_request
@@ -120,3 +121,14 @@ def test_requested_version_overrides_the_recommended_one():
 def test_invalid_request_says_what_is_allowed(wish, message):
     with pytest.raises(clusterwright.ClusterwrightError, match=message):
         clusterwright.changes(running_cluster(), **wish)
+
+
+@pytest.mark.parametrize("guest", ["2016", "2022"])
+def test_upgrade_advice_covers_the_gap_in_updates_for_nodes_and_guests(guest):
+    today = with_value(client_cluster(**EXPIRING), "vms/*/guest_os", f"Windows Server {guest}")
+
+    text = " ".join(advise(today).changes[0].actions)
+
+    assert "12 January 2027" in text
+    assert "Extended Security Updates" in text
+    assert ("on the same day" in text) == (guest == "2016")

@@ -6,10 +6,12 @@ from functools import partial
 
 from planner.core.added_parts import new_cards
 from planner.core.formatting import day, join_names
+from planner.core.guest_os import SERVERS
 from planner.core.labels import version_name
 from planner.core.lifecycle import SUPPORT, upgrade_declared
 from planner.core.paths import with_value
 from planner.core.plan import VERSIONS, Plan, at_least
+from planner.core.vms import vms_by_guest_system
 from planner.designer.change_request import ChangeRequest
 from planner.designer.planned_changes import ChangeError
 from planner.designer.teaming import TEAMINGS
@@ -24,24 +26,47 @@ from planner.schema.fields import Version
 END_OF_SUPPORT_RULES = ("lifecycle.out-of-support", "lifecycle.support-ends-soon")
 
 
-def _options(plan: Plan, _: Sequence[Finding]) -> Iterator[Option]:
+def _options(plan: Plan, findings: Sequence[Finding]) -> Iterator[Option]:
     """Yield the two latest versions, unless that takes a migration or a new design."""
     if upgrade_declared(plan) or plan.environment == "lab" or old_servers(plan):
         return
     if at_least(plan.oldest_version, "2016" if plan.is_existing else "2012r2"):
+        is_urgent = any(finding.rule.id in END_OF_SUPPORT_RULES for finding in findings)
+        remedy = partial(_upgrade, is_urgent=is_urgent) if plan.is_existing else _build_on
         for version in reversed(VERSIONS[-2:]):
-            yield [partial(_upgrade if plan.is_existing else _build_on, version)]
+            yield [partial(remedy, version)]
 
 
-def _upgrade(version: Version, plan: Plan) -> Outcome | None:
+def _upgrade(version: Version, plan: Plan, *, is_urgent: bool) -> Outcome | None:
     request = ChangeRequest(windows_server=version)
     try:
         new_plan = design_request(plan, request)
     except ChangeError:  # The end of support is then named as a decision.
         return None
-    return new_plan, replace(
-        _change(f"Upgrade to {version_name(version)}", plan, new_plan), request=request
+    change = _change(f"Upgrade to {version_name(version)}", plan, new_plan)
+    if is_urgent:
+        change = replace(change, actions=(*change.actions, _gap_advice(plan.oldest_version)))
+    return new_plan, replace(change, request=request)
+
+
+def _gap_advice(version: Version) -> str:
+    return (
+        f"Nodes on {version_name(version)} get no regular security updates after "
+        f"{day(SUPPORT[version].extended)}. Schedule the first round of upgrades early, and buy "
+        "Extended Security Updates for any time after that date."
     )
+
+
+def _guest_advice(plan: Plan) -> str:
+    """Say what a later version on the nodes means for the VMs, including those on the old one."""
+    version = plan.oldest_version
+    for guest, _, _ in vms_by_guest_system(plan):
+        if guest.family == "windows_server" and guest.version == SERVERS[version]:
+            return (
+                f"Any VMs on {version_name(version)} lose their updates on the same day as nodes "
+                "on that version, so plan their upgrade too."
+            )
+    return "This does not upgrade the guest OS of any VM."
 
 
 def _build_on(version: Version, plan: Plan) -> Outcome:
@@ -56,7 +81,7 @@ def _build_on(version: Version, plan: Plan) -> Outcome:
 def _change(title: str, before: Plan, after: Plan) -> RecommendedChange:
     actions = [
         f"It is supported until {day(SUPPORT[after.windows_server].extended)}. Check that the "
-        "hardware and the backup software support it. The VMs can keep their own versions."
+        f"hardware and the backup software support it. {_guest_advice(before)}"
     ]
     if teams := [team.name for team in after.teams if team not in before.teams]:
         actions.append(f"Use SET for {join_names(teams)}, without port channels on the switches.")
