@@ -16,6 +16,8 @@ from planner.services.moves import has_export, stored_move
 from planner.services.offers.options import clusters_of_project
 from planner.services.offers.released import released_calendar
 from planner.services.plans.stored_plan import load_stored_plan
+from planner.vm_moves.methods import METHODS
+from planner.vm_moves.obstacles import ObstacleLevel, count_remediations, summarize_obstacles
 from planner.vmware.costs import (
     LINES,
     YEARLY_TOTAL,
@@ -23,9 +25,7 @@ from planner.vmware.costs import (
     RunningCosts,
     sum_of_facts,
 )
-from planner.vmware.move_methods import METHODS
 from planner.vmware.move_overview import MoveOverview
-from planner.vmware.obstacles import ObstacleLevel, count_remediations, summarize_obstacles
 
 MAX_NAMES = 6  # VM names listed per issue
 
