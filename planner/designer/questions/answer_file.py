@@ -15,6 +15,7 @@ from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.answers import QUESTIONS, Answers, default_answers
 from planner.designer.questions.cards import CARD_FIELDS, Card, NodeCards
 from planner.designer.questions.name_texts import complete_names, distinguished_name, name_fallbacks
+from planner.designer.questions.old_hosts import HostEntry
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import ServerEntry
 from planner.designer.stages.storage import POOL
@@ -53,6 +54,8 @@ def read_answers(
             export = _read_vm_export(file, version, [] if reports is None else reports)
             answers = export | answers  # An entered scenario overrides that of the export.
         else:
+            if key == "hosts":  # The entered hosts replace those of an export.
+                answers.pop("hosts", None)
             answers = _merge_answers(answers, PARSERS[key](value), key)
     answers = _with_complete_names(answers, ", ".join(values.get("node_names", ())))
     return default_answers(**_with_implied_answers(answers))
@@ -169,9 +172,10 @@ def _read_value(value: Any, key: str) -> Any:
         return _read_text(value, key)
     if key == "cards":
         return _read_cards(value, key)
-    if key == "servers":
+    if key in ("servers", "hosts"):
+        read_entry = _read_server if key == "servers" else _read_host
         entries = value if isinstance(value, list) else [value]
-        return [_read_server(entry, number) for number, entry in enumerate(entries, 1)]
+        return [read_entry(entry, number) for number, entry in enumerate(entries, 1)]
     return _read_lines(value, key) if JSON_TYPES[key] is list else _read_object(value, key)
 
 
@@ -183,6 +187,23 @@ def _read_server(entry: Any, number: int) -> ServerEntry:
         example = '{"server": "2 x 16 cores, 512 GB", "cards": {"Onboard": "4 x 1"}}'
         raise AnswersError("servers", f"Server {number}: Use a text, or the format {example}.")
     return ServerEntry(_read_line(entry.get("server"), "servers"), _read_cards(cards, "servers"))
+
+
+def _read_host(entry: Any, number: int) -> HostEntry:
+    """Read an object, or a text in the format of ``server``."""
+    values = dict(entry) if isinstance(entry, dict) else {"server": entry}
+    if unknown_keys := values.keys() - set(HostEntry._fields):
+        message = (
+            f"Host {number}: The key “{min(unknown_keys)}” is not recognized. The valid keys are "
+            f"{', '.join(HostEntry._fields)}."
+        )
+        raise AnswersError("hosts", message)
+    if isinstance(values.get("in_domain"), bool):
+        values["in_domain"] = "yes" if values["in_domain"] else "no"
+    try:
+        return HostEntry(**{name: _read_line(text, "hosts") for name, text in values.items()})
+    except AnswersError as error:
+        raise AnswersError("hosts", f"Host {number}: {error.message}") from None
 
 
 def _read_cards(value: Any, key: str) -> dict[str, str]:

@@ -26,6 +26,7 @@ from planner.designer.questions import (
     name_texts,
     network_texts,
     networking,
+    old_hosts,
     pool,
     project,
     room_texts,
@@ -55,7 +56,7 @@ from planner.designer.stages.rooms import ROUND_TRIP, ROUTE_SPEED
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.designer.stages.vms import example_vms
 from planner.designer.teaming import TEAMINGS, teaming_of
-from planner.schema import CapacityPolicy, Vm
+from planner.schema import CapacityPolicy, OldHost, Vm
 from planner.schema.fields import Environment, Installation, Scenario, Version
 from planner.sizing.node_size import VCPUS_PER_CORE, usual_node_count
 from planner.sizing.pool import Resiliency
@@ -226,6 +227,23 @@ class Answers:
         json_type=list,
     )
     owns_servers: bool | None = _ownership_question("nodes/*", parse=texts.owned, json_type=list)
+    hosts: tuple[OldHost, ...] = question(
+        empty=(),
+        read=old_hosts.hosts,
+        write=old_hosts.with_hosts,
+        key="hosts",
+        parse=old_hosts.parse_hosts,
+        json_type=list,
+        only_for="a migration. Set “scenario” to hyper_v_migration or vmware_migration",
+    )
+    nodes_run_vms: bool | None = question(
+        read=old_hosts.nodes_run_vms,
+        write=old_hosts.with_nodes_run_vms,
+        rewrite_after=("owns_servers",),
+        key="nodes_run_vms",
+        parse=old_hosts.parse_nodes_run_vms,
+        only_for="a migration to servers that the client owns",
+    )
 
     # Storage
     storage: StorageType = question(

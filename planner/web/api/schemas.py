@@ -317,6 +317,17 @@ class QuickStartAnswers(Schema):
         examples=[["Intel, 2 x 16 cores, 256 GB", "Intel, 2 x 16 cores, 384 GB"]],
     )
     owned: str | list[str] | None = Field(None, examples=["servers, storage, switches"])
+    hosts: list[str | dict[str, Any]] | None = Field(
+        None,
+        description=(
+            "The hosts that run a migration's VMs today, with the optional keys `name`, `server`, "
+            "`windows_server` and `in_domain`."
+        ),
+        examples=[[{"name": "HOST1", "server": "2 x Xeon Silver 4310", "windows_server": "2019"}]],
+    )
+    nodes_run_vms: str | None = Field(
+        None, description="Only for a migration to the client's servers.", examples=["yes", "no"]
+    )
     rooms: Answer | list[str] | None = Field(None, examples=[2, ["North", "South"]])
     node_rooms: list[int] | None = Field(None, examples=[[1, 1, 2, 2]])
     arrays: Answer | None = Field(None, description="Only for two rooms.", examples=[2, 1])

@@ -34,7 +34,8 @@ from planner.web.wizard.server_cells import server_cells
 from planner.web.wizard.step_form import StepForm
 
 FIELDS_WITH_PHRASES = re.compile(  # Any other field is described by its label.
-    r"windows_server|storage|capacity|ports|held|entry|(nodes|failures|growth|vm_|card_).*"
+    r"windows_server|storage|capacity|ports|held|entry|nodes|nodes_other"
+    r"|(failures|growth|vm_|card_|host_).*"
 )
 
 
@@ -102,6 +103,8 @@ def _about_hardware(before: Answers, after: Answers) -> Iterator[str]:
     changed = after.changed_from(before)
     if after.nodes != before.nodes:
         yield f"{pluralize(after.nodes, 'node')} instead of {before.nodes}"
+    if "hosts" in changed:
+        yield "existing hosts changed"
     if after.storage != before.storage:
         old_type = choice(before.storage, "Storage.type")
         yield f"{choice(after.storage, 'Storage.type')} instead of {old_type}"

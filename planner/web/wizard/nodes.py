@@ -17,6 +17,7 @@ from planner.designer.questions.servers import Server
 from planner.schema import Node
 from planner.sizing.node_count import max_cluster_nodes
 from planner.web.wizard.fields import AmountField, Choice, Option
+from planner.web.wizard.host_table import HostTable
 from planner.web.wizard.known_models import ModelLists, describe_models
 from planner.web.wizard.layout import (
     Include,
@@ -34,6 +35,7 @@ from planner.web.wizard.row_table import Values
 from planner.web.wizard.server_cells import FEATURES, IS_CONFIRMED
 from planner.web.wizard.server_table import ServerTable
 from planner.web.wizard.step_form import StepForm
+from planner.web.wizard.storage_facts import SELECTIONS, YES_NO_OR_OPEN
 
 SERVERS = (
     Option("sized", "Size them for me", "Compare three sizes."),
@@ -46,6 +48,7 @@ GUESS_HINT = (
     "Gray values are guesses, unless a known model supplies them. Their checks stay open until you "
     "enter the real ones."
 )
+HOSTS_HINT = "Enter like hosts together, such as “HOST1 to HOST3” with “2 x Xeon Silver 4310”."
 MIGRATION_HINT = (
     "Live migration between old and new servers is checked by the processor models here and in "
     "Today."
@@ -57,7 +60,8 @@ class NodesForm(StepForm):
 
     With "sized", the user selects a number of nodes, and the designer sizes them. With "known", the
     user fills in a table that has one row for each group of identical servers. A running cluster
-    has only the table. In a change, kept and new servers have separate rows.
+    has only the table. In a change, kept and new servers have separate rows. A migration also asks
+    about the hosts that run the VMs today.
     """
 
     device_kinds = (Node,)
@@ -70,6 +74,10 @@ class NodesForm(StepForm):
         if "servers" not in self.sent and self.initial_texts.get("servers") != "sized":
             self.table.preset_quantity(self.sent.get("nodes", ""))
         self._ask_about_all_servers()
+        self.host_table = HostTable(self) if self.plan.moves_from_hosts else None
+        if self.host_table:
+            run_vms = Choice("These servers run the VMs today", YES_NO_OR_OPEN)
+            self.ask("nodes_run_vms", run_vms, SELECTIONS[self.answers.nodes_run_vms])
 
     def _ask_for_method(self) -> None:
         servers = self.answers.servers
@@ -83,7 +91,8 @@ class NodesForm(StepForm):
             or has_entered_details
             or not all(node.memory_gib for node in self.plan.nodes)
         )
-        self.ask("servers", Choice("Servers", SERVERS, "row"), "known" if is_known else "sized")
+        label = "Servers for the new cluster" if self.plan.moves_from_hosts else "Servers"
+        self.ask("servers", Choice(label, SERVERS, "row"), "known" if is_known else "sized")
 
     def _ask_for_sizing(self) -> None:
         plan = self.plan
@@ -125,18 +134,34 @@ class NodesForm(StepForm):
             features = MoreOptions(side_by_side(*map(choice, FEATURES)))
             return stacked(table, Include("wizard/_hint.html", text=text), features)
         hint = Include("wizard/_hint.html", text=SUGGESTION_HINT)
+        ownership = stacked(
+            checkbox("owns_servers"), choice("nodes_run_vms") if self.host_table else None
+        )
         return stacked(
+            self._hosts_layout(),
             choice("servers"),
             Div(
                 counts,
                 side_by_side("nodes_other", choice("processor_vendor")),
                 css_class="if-sized",
             ),
-            Div(table, hint, checkbox("owns_servers"), css_class="if-known"),
+            Div(table, hint, ownership, css_class="if-known"),
             MoreOptions(
                 side_by_side(*map(choice, FEATURES), only="if-known"),
                 Div(*self.suggest_fields, css_class="if-sized"),
             ),
+        )
+
+    def _hosts_layout(self) -> Include | None:
+        if self.host_table is None:
+            return None
+        return Include(
+            "wizard/_old_hosts.html",
+            *self.host_table.names,
+            table=self.host_table,
+            title="Existing hosts (optional)",
+            add="Add a different host",
+            help_text=HOSTS_HINT,
         )
 
     @property
@@ -148,6 +173,10 @@ class NodesForm(StepForm):
     def is_asked(self, name: str) -> bool:
         if name == "servers":
             return True
+        if name.startswith("host_"):
+            return self.sent.get("scenario") != "existing_cluster"
+        if name == "nodes_run_vms":
+            return self.is_known and bool(self.text("owns_servers"))
         if name in SIZING_FIELDS:
             return not self.is_known
         return self.is_known
@@ -165,6 +194,8 @@ class NodesForm(StepForm):
     def clean(self) -> dict[str, Any]:
         super().clean()
         self.table.read_descriptions()
+        if self.host_table:
+            self.host_table.read_hosts()
         max_nodes = max_cluster_nodes(self.plan)
         if (
             self.table.is_changed
@@ -178,7 +209,13 @@ class NodesForm(StepForm):
         return self.table.exchange(plan)
 
     def change(self, answers: Answers) -> Answers:
-        if not self.changed_names:
+        changed_names = set(self.changed_names)
+        if self.host_table and self.host_table.is_changed:
+            answers = answers.given(hosts=self.host_table.hosts)
+            changed_names.difference_update(self.host_table.names)
+        if self.is_changed("nodes_run_vms"):
+            answers = answers.given(nodes_run_vms=IS_CONFIRMED.get(self.value("nodes_run_vms")))
+        if not changed_names:
             return answers
         if self.is_known:
             return self._with_known_servers(answers)

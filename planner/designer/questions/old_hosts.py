@@ -1,0 +1,153 @@
+"""Reads and writes the answers about the hosts that run a migration's VMs today."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from itertools import count
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from planner.core.hardware import model_name
+from planner.core.known_hardware.processors import processor_vendor
+from planner.core.plan import Plan
+from planner.designer.questions import answer_texts
+from planner.designer.questions.answer_values import ValueReader
+from planner.designer.questions.kept_storage import YES_OR_NO
+from planner.designer.questions.name_texts import split_names
+from planner.designer.questions.question import AnswersError
+from planner.designer.questions.server_texts import parse_server
+from planner.designer.questions.servers import Server
+from planner.schema import MigrationChoices, Node, OldHost, Processor
+
+if TYPE_CHECKING:
+    from planner.designer.questions.answers import Answers
+
+MAX_HOSTS = 2000
+NUMBERED_NAME = re.compile(r"[^\W\d]+ \d+")  # "Host 1"
+DNS_RANGE = re.compile(r"(?P<first>[\w-]+)(?P<domain>\.\S+) to (?P<last>[\w-]+)(?P=domain)")
+
+
+class HostEntry(NamedTuple):
+    """The texts in an entry of the key ``hosts``. Its ``name`` can list several like hosts."""
+
+    name: str = ""
+    server: str = ""
+    windows_server: str = ""
+    in_domain: str = ""
+
+
+def hosts(plan: Plan) -> tuple[OldHost, ...]:
+    return plan.migration.hosts if plan.migration and plan.moves_from_hosts else ()
+
+
+def with_hosts(plan: Plan, answers: Answers) -> Plan:
+    return _with_choices(plan, hosts=answers.hosts)
+
+
+def nodes_run_vms(plan: Plan) -> bool | None:
+    return plan.migration.nodes_run_vms if plan.migration and plan.moves_from_hosts else None
+
+
+def with_nodes_run_vms(plan: Plan, answers: Answers) -> Plan:
+    has_owned_nodes = any(node.owned for node in plan.nodes)
+    return _with_choices(plan, nodes_run_vms=answers.nodes_run_vms if has_owned_nodes else None)
+
+
+def _with_choices(plan: Plan, **values: Any) -> Plan:
+    old = plan.migration or MigrationChoices()
+    new = replace(old, **values)
+    if new == old or not plan.moves_from_hosts:
+        return plan
+    return replace(plan, migration=None if new == MigrationChoices() else new)
+
+
+def split_host_names(text: str, known_names: Collection[str] = ()) -> list[str]:
+    """Split a list of names and ranges. ``known_names`` stay whole, whatever they look like."""
+    names = []
+    for entry in map(str.strip, re.split("[,;]", text)):
+        if entry in known_names or NUMBERED_NAME.fullmatch(entry):
+            names.append(entry)
+        elif match := DNS_RANGE.fullmatch(entry):
+            short_names = split_names(f"{match['first']} to {match['last']}")
+            names += [name + match["domain"] for name in short_names]
+        else:
+            names += split_names(entry)
+        _check_count(len(names))
+    return names
+
+
+def check_names(added: Sequence[OldHost], others: Sequence[OldHost]) -> None:
+    """Raise ``AnswersError`` if the ``added`` hosts repeat a name or are too many."""
+    _check_count(len(added) + len(others))
+    taken = {host.name.casefold() for host in others}
+    for host in added:
+        if host.name and host.name.casefold() in taken:
+            raise AnswersError("hosts", f"{host.name} is listed twice. Remove or rename one.")
+        taken.add(host.name.casefold())
+
+
+def _check_count(host_count: int) -> None:
+    if host_count > MAX_HOSTS:
+        raise AnswersError("hosts", f"There are too many hosts. List at most {MAX_HOSTS:,}.")
+
+
+def with_default_names(listed: Sequence[OldHost]) -> tuple[OldHost, ...]:
+    """Give the unnamed hosts names such as "Host 1", which no computer can have."""
+    taken = {host.name.casefold() for host in listed}
+    free_names = (f"Host {number}" for number in count(1) if f"host {number}" not in taken)
+    return tuple(host if host.name else replace(host, name=next(free_names)) for host in listed)
+
+
+def processor_of(server: Server) -> Processor | None:
+    processor = Processor(
+        vendor=processor_vendor(server.processor_vendor or server.processor),
+        model=server.processor,
+        sockets=server.sockets,
+        cores_per_socket=server.cores_per_socket,
+    )
+    return None if processor == Processor() else processor
+
+
+def parse_hosts(entries: Sequence[HostEntry]) -> dict[str, Any]:
+    reader = ValueReader("hosts")
+    listed: list[OldHost] = []
+    for number, entry in enumerate(entries, 1):
+        try:
+            host = _parse_host(entry, reader)
+            added = [replace(host, name=name) for name in split_host_names(entry.name) or [""]]
+            check_names(added, listed)
+        except AnswersError as error:
+            raise AnswersError("hosts", f"Host {number}: {error.message}") from None
+        listed += added
+    return reader.answers(hosts=with_default_names(listed))
+
+
+def _parse_host(entry: HostEntry, reader: ValueReader) -> OldHost:
+    server = Server(**parse_server(entry.server, reader))
+    vendors = {server.processor_vendor, processor_vendor(server.processor)} - {None}
+    if len(vendors) > 1:
+        message = f"The text names both “{server.processor}” and another vendor. Remove one."
+        raise AnswersError("hosts", message)
+    version = None
+    if entry.windows_server:
+        version = answer_texts.windows_server(entry.windows_server)["windows_server"]
+    product = Node(name="", vendor=server.server_vendor, model=server.server_model)
+    return OldHost(
+        name="",
+        model=model_name(product) or None,
+        windows_server=version,
+        processor=processor_of(server),
+        memory_gib=server.memory_gib,
+        in_domain=_parse_yes_or_no(entry.in_domain, "hosts") if entry.in_domain else None,
+    )
+
+
+def parse_nodes_run_vms(text: str) -> dict[str, Any]:
+    return {"nodes_run_vms": _parse_yes_or_no(text, "nodes_run_vms")}
+
+
+def _parse_yes_or_no(text: str, key: str) -> bool:
+    if text.lower() not in YES_OR_NO:
+        raise AnswersError(key, f"“{text}” is not a valid value. Use yes or no.")
+    return YES_OR_NO[text.lower()]

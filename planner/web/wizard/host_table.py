@@ -1,0 +1,164 @@
+"""The table on the Nodes step that describes the hosts from which a migration takes its VMs."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from planner.core import quantities
+from planner.core.formatting import pluralize
+from planner.core.grouping import by_key
+from planner.core.labels import SHORT_VERSIONS
+from planner.core.name_ranges import name_ranges, natural_sorted
+from planner.core.plan import VERSIONS
+from planner.designer.questions import old_hosts
+from planner.designer.questions.question import AnswersError
+from planner.designer.questions.servers import Server
+from planner.schema import OldHost, Processor
+from planner.web.wizard.fields import AmountField, TextField, select
+from planner.web.wizard.row_table import Column, RowTable, Values
+from planner.web.wizard.server_cells import (
+    IS_CONFIRMED,
+    read_processor,
+    server_cells,
+    split_description,
+)
+from planner.web.wizard.step_form import StepForm
+from planner.web.wizard.volume_table import NOT_KNOWN
+
+MAX_ROWS = 32
+MAX_UNFOLDED_ROWS = 2
+VERSION_CHOICES = [(version, SHORT_VERSIONS[version]) for version in VERSIONS[::-1]]
+DOMAIN_CELLS = {True: "yes", False: "no", None: ""}
+COLUMNS = (
+    Column("names", TextField("Names", max_length=20_000)),
+    Column("product", TextField("Model", suggests="servers")),
+    Column("processor", TextField("Processors", suggests="processors")),
+    Column("memory", AmountField("Memory (GiB)", quantities.NODE_MEMORY), "s"),
+)
+HYPER_V_COLUMNS = (
+    Column("version", select("Windows Server", [("", NOT_KNOWN), *VERSION_CHOICES]), "m"),
+    Column("domain", select("Same domain", [("", NOT_KNOWN), ("yes", "Yes"), ("no", "No")]), "m"),
+)
+
+
+class HostTable(RowTable):
+    """One row for each group of like hosts. Groups beyond ``MAX_ROWS`` stay as they are."""
+
+    def __init__(self, form: StepForm) -> None:
+        self.hosts = form.answers.hosts
+        groups = list(by_key((tuple(_cells(host).values()), host) for host in self.hosts).values())
+        self.hosts_by_row = dict(enumerate(groups[:MAX_ROWS], 1))
+        self.unlisted_hosts = [host for group in groups[MAX_ROWS:] for host in group]
+        self.is_hyper_v = not form.plan.is_vmware_migration
+        stored_rows = [
+            {"names": _names_cell(group), **_cells(group[0])} for group in groups[:MAX_ROWS]
+        ]
+        columns = (*COLUMNS, *HYPER_V_COLUMNS) if self.is_hyper_v else COLUMNS
+        super().__init__(form, "host", columns, stored_rows, max_rows=MAX_ROWS)
+
+    @property
+    def can_fold(self) -> bool:
+        return len(self.stored) > MAX_UNFOLDED_ROWS
+
+    def read_hosts(self) -> None:
+        """Update ``hosts`` from the rows. Call this when the form is cleaned."""
+        if not self.is_changed:
+            return
+        hosts_by_row = {key: self.hosts_by_row.get(key, []) for key in self.keys}
+        # A repeated name is reported in a row whose names were edited, so those are read last.
+        checked_hosts = list(self.unlisted_hosts)
+        for key in sorted(self.keys, key=lambda key: "names" in self.changed_columns(key)):
+            try:
+                hosts_by_row[key] = self._read_row(key)
+                old_hosts.check_names(hosts_by_row[key], checked_hosts)
+            except AnswersError as error:
+                self.form.add_error(self.field(key, "names"), error.message)
+            checked_hosts += hosts_by_row[key]
+        listed = [host for group in hosts_by_row.values() for host in group]
+        self.hosts = old_hosts.with_default_names([*listed, *self.unlisted_hosts])
+
+    def _read_row(self, key: int) -> list[OldHost]:
+        """Return a row's hosts. An untouched cell keeps each host's exact value."""
+        cells = self.values(key)
+        if not any(cells.values()):
+            return []
+        stored = {host.name: host for host in self.hosts_by_row.get(key, ())}
+        names = list(stored)
+        if "names" in self.changed_columns(key):
+            names = old_hosts.split_host_names(cells["names"] or "", stored)
+        like_host = next(iter(stored.values()), OldHost(name=""))
+        changes = self._changes(key)
+        return [
+            replace(stored.get(name, like_host), name=name, **changes) for name in names or [""]
+        ]
+
+    def _changes(self, key: int) -> dict[str, Any]:
+        """Return the values of ``OldHost`` that a row's changed cells give."""
+        cells = {"count": None, "sockets": None, "cores": None, **self.values(key)}
+        changed_columns = set(self.changed_columns(key))
+        for column in ("processor", "product"):
+            if column in changed_columns and cells[column]:
+                try:
+                    described = split_description(column, cells)
+                except AnswersError as error:
+                    self.form.add_error(self.field(key, column), error.message)
+                    return {}
+                cells |= described
+                changed_columns.update(described)
+
+        changes: dict[str, Any] = {}
+        if "product" in changed_columns:
+            changes["model"] = cells["product"]
+        if changed_columns & {"processor", "sockets", "cores"}:
+            changes["processor"] = _read_processor_cells(cells)
+        if "memory" in changed_columns:
+            changes["memory_gib"] = cells["memory"]
+        if "version" in changed_columns:
+            changes["windows_server"] = cells["version"]
+        if "domain" in changed_columns:
+            changes["in_domain"] = IS_CONFIRMED[cells["domain"] or "open"]
+        return changes
+
+
+def _read_processor_cells(cells: dict[str, Any]) -> Processor | None:
+    vendor, model = read_processor(cells["processor"], Server())
+    server = Server(
+        processor=model,
+        processor_vendor=vendor,
+        sockets=cells["sockets"],
+        cores_per_socket=cells["cores"],
+    )
+    return old_hosts.processor_of(server)
+
+
+def _cells(host: OldHost) -> Values:
+    return {
+        "product": host.model,
+        "processor": _processor_cell(host.processor or Processor()),
+        "memory": host.memory_gib and round(host.memory_gib),
+        "version": host.windows_server,
+        "domain": DOMAIN_CELLS[host.in_domain],
+    }
+
+
+def _names_cell(hosts: Sequence[OldHost]) -> str:
+    """List the names, with ranges if those can be read back."""
+    names = natural_sorted(host.name for host in hosts)
+    with_ranges = ", ".join(name_ranges(names))
+    try:
+        is_readable = old_hosts.split_host_names(with_ranges, names) == names
+    except AnswersError:  # A plan file can list more hosts than a user may enter.
+        is_readable = False
+    return with_ranges if is_readable else ", ".join(names)
+
+
+def _processor_cell(processor: Processor) -> str:
+    """Return as much of "2 x Xeon Silver 4310 (12 cores)" as is known."""
+    server = Server(processor=processor.model, processor_vendor=processor.vendor)
+    text = str(server_cells(server)["processor"])
+    if processor.cores_per_socket:
+        cores = pluralize(processor.cores_per_socket, "core")
+        text = f"{text} ({cores})" if text else cores
+    if processor.sockets:
+        return f"{processor.sockets} x {text}" if text else pluralize(processor.sockets, "socket")
+    return text

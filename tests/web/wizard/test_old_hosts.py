@@ -1,0 +1,141 @@
+"""The hosts that run a migration's VMs today, on the Nodes step and in answer files."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.designer.questions.question import AnswersError
+from planner.schema import MigrationChoices, OldHost, Processor
+from planner.sizing import quick_start
+from planner.web.wizard.host_table import MAX_ROWS
+from tests.support.stored import now
+from tests.web.wizard.pages import open_step
+
+MIGRATION = {"scenario": "hyper_v_migration"}
+OAK = OldHost(
+    name="OAK",
+    model="Dell PowerEdge R650",
+    windows_server="2012r2",
+    processor=Processor(vendor="intel", model="Xeon Silver 4310", sockets=2),
+    memory_gib=256,
+    in_domain=False,
+)
+DESCRIPTION = "Dell PowerEdge R650, 2 x Xeon Silver 4310, 256 GB"
+
+
+def with_hosts(*hosts, scenario="hyper_v_migration"):
+    migration = MigrationChoices(hosts=hosts, rollback_days=3)
+    return replace(quick_start({"scenario": scenario}), migration=migration)
+
+
+def test_answer_file_describes_hosts():
+    oak = {"name": "OAK", "server": DESCRIPTION, "windows_server": "2012 R2", "in_domain": False}
+    hosts = [oak, {"name": "HV8 to HV10"}, "AMD"]
+
+    plan = quick_start({**MIGRATION, "hosts": hosts, "owned": "servers", "nodes_run_vms": "no"})
+
+    first, *others = plan.migration.hosts
+    assert first == OAK
+    assert [host.name for host in others] == ["HV8", "HV9", "HV10", "Host 1"]
+    assert others[-1].processor == Processor(vendor="amd")
+    assert plan.migration.nodes_run_vms is False
+    assert quick_start(MIGRATION).migration is None
+
+
+@pytest.mark.parametrize(
+    ("answers", "message"),
+    [
+        ({"hosts": [{"name": "A"}, {"name": "a"}]}, "Host 2: a is listed twice"),
+        ({"hosts": [{"becomes_node": True}]}, "Host 1: The key “becomes_node”"),
+        ({"hosts": [{"windows_server": 2018}]}, "Host 1: “2018”"),
+        ({"hosts": [{"in_domain": "perhaps"}]}, "Use yes or no"),
+        ({"hosts": [{"server": ["Intel"]}]}, "Host 1: The value must be"),
+        ({"hosts": [{"name": "A1-A999, B1-B999, C1-C999"}]}, "at most 2,000"),
+        ({"hosts": ["Intel"], "scenario": "existing_cluster"}, "only to a migration"),
+        ({"nodes_run_vms": "yes"}, "servers that the client owns"),
+    ],
+)
+def test_answer_file_explains_invalid_hosts(answers, message):
+    with pytest.raises(AnswersError, match=message) as raised:
+        quick_start(MIGRATION | answers)
+
+    assert raised.value.field == next(iter(answers))
+
+
+@pytest.mark.django_db
+class TestNodesStep:
+    @pytest.mark.parametrize(
+        "cells",
+        [
+            {"host_1_product": DESCRIPTION},
+            {
+                "host_1_product": OAK.model,
+                "host_1_processor": "2 x Xeon Silver 4310",
+                "host_1_memory": "256",
+            },
+        ],
+    )
+    def test_hosts_are_saved_without_changing_the_nodes(self, web, store, cells):
+        plan = quick_start(MIGRATION)
+        row = store(plan)
+
+        open_step(web, row, "nodes").apply(
+            host_1_names="OAK, ELM", host_1_version="2012r2", host_1_domain="no", **cells
+        )
+
+        assert now(row).migration.hosts == (OAK, replace(OAK, name="ELM"))
+        assert (now(row).nodes, now(row).assumed) == (plan.nodes, plan.assumed)
+
+    def test_only_migrations_are_asked(self, web, row):
+        assert not {"host_rows", "nodes_run_vms"} & open_step(web, row, "nodes").values.keys()
+
+    def test_every_answer_is_optional(self, web, store):
+        row = store(with_hosts())
+
+        open_step(web, row, "nodes").apply(host_1_version="2016")
+        assert now(row).migration.hosts == (OldHost(name="Host 1", windows_server="2016"),)
+
+        open_step(web, row, "nodes").apply(host_1_names="", host_1_version="")
+        assert now(row).migration == MigrationChoices(rollback_days=3)
+
+    def test_like_hosts_share_a_row_and_keep_their_exact_values(self, web, store):
+        processor = Processor(model="Intel(R) Xeon(R) CPU @ 2.10GHz", threads_per_core=2)
+        hosts = [
+            OldHost(name=f"esx{n:02}.example.com", processor=processor, memory_gib=511.6 + n / 1000)
+            for n in range(1, 41)
+        ]
+        row = store(with_hosts(*hosts, scenario="vmware_migration"))
+        page = open_step(web, row, "nodes")
+        assert page.values["host_1_names"] == "esx01.example.com to esx40.example.com"
+        assert not {"host_2_names", "host_1_version"} & page.values.keys()
+
+        page.apply(host_1_names="esx02.example.com to esx40.example.com", host_1_product="R740")
+
+        assert now(row).migration.hosts == tuple(replace(host, model="R740") for host in hosts[1:])
+
+    def test_hosts_beyond_the_table_are_kept(self, web, store):
+        hosts = [OldHost(name=f"H{n}", memory_gib=64 + n) for n in range(MAX_ROWS + 2)]
+        row = store(with_hosts(*hosts))
+
+        open_step(web, row, "nodes").submit("Remove host 1").apply()
+
+        assert now(row).migration.hosts == tuple(hosts[1:])
+
+    @pytest.mark.parametrize(
+        ("name", "text"), [("host_2_names", "oak"), ("host_2_processor", "32 cores in total")]
+    )
+    def test_invalid_cell_keeps_its_text(self, web, store, name, text):
+        page = open_step(web, store(with_hosts(OAK)), "nodes").submit("Add a different host")
+
+        page = page.submit(**{name: text})
+
+        assert (list(page.errors), page.values[name]) == ([name], text)
+
+    def test_only_owned_servers_can_run_the_vms(self, web, store):
+        row = store(with_hosts())
+
+        open_step(web, row, "nodes").apply(servers="known", owns_servers="on", nodes_run_vms="yes")
+        assert now(row).migration.nodes_run_vms is True
+
+        open_step(web, row, "nodes").apply(owns_servers="")
+        assert now(row).migration.nodes_run_vms is None
