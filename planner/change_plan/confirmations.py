@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Sequence
 
 from planner.analysis.connections.port_overlap import port_overlap
-from planner.analysis.connections.switch_networks import network_nics
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.array_claims import drains_for_claim
 from planner.change_plan.config_store import config_store_confirmations
 from planner.change_plan.model import Confirmation, Task, moves_to_new_processors, task_numbers
+from planner.change_plan.new_cluster.copying import fastest_link
 from planner.change_plan.routines import Routine
 from planner.change_plan.slots import occupants
 from planner.change_plan.unset_values import (
@@ -37,7 +37,6 @@ from planner.core.assumptions import assumed_fields, is_assumed
 from planner.core.formatting import and_list, gbps, join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.labels import version_name
-from planner.core.link_speeds import link_gbps
 from planner.core.paths import parts_at
 from planner.core.plan import Plan, at_least
 from planner.core.vms import has_shared_disk
@@ -177,11 +176,6 @@ def array_speeds(today: Plan, target: Plan) -> Iterator[Confirmation]:
                 f"{array.name} has {gbps(new)} ports. The nodes reach it at {gbps(old)} today.",
                 "Check the array's console before you order.",
             )
-
-
-def fastest_link(plan: Plan, purpose: str) -> float:
-    nics = [nic for network in plan.networks_for(purpose) for nic in network_nics(plan, network)]
-    return max((link_gbps(plan, nic) or 0 for nic in nics), default=0)
 
 
 def _vm_vlans(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:

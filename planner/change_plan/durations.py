@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from planner.change_plan import work as kinds
 from planner.change_plan.effect import Effect
+from planner.change_plan.new_cluster.copying import copy_minutes, data_gib, estimated_storage_rate
 from planner.change_plan.new_cluster.wave_timing import WAVE_MINUTES, rounded_minutes
 from planner.change_plan.routines import MoveDomain, Routine
 from planner.change_plan.upgrade_methods import teams_to_remove
@@ -38,7 +39,6 @@ MINUTES = {
     "Move links to another route": 60,
     "Move a node to another domain": 45,
     "Add or extend a volume": 15,
-    "Copy 1 TiB": 90,
     "Shut down and start a VM": WAVE_MINUTES["Shut down and start a VM"],
     "Change settings": 30,
     "Do a manual task": 60,
@@ -90,7 +90,17 @@ def estimate_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> int:
     minutes = sum(MINUTES[activity] * times for activity, times in activities.items())
     if effect.drain:
         minutes += effect.drain.minutes or 0
-    return rounded_minutes(minutes)
+    return rounded_minutes(minutes + unattended_minutes(work, cluster))
+
+
+def unattended_minutes(work: kinds.Work, cluster: Plan) -> float:
+    """Return the part of a task's duration in which data is only being copied."""
+    if isinstance(work, kinds.MoveVms):
+        return work.copy_minutes
+    size_gib = sum(filter(None, _copied_gib(work, cluster)))
+    if not size_gib:
+        return 0
+    return copy_minutes(size_gib, cluster.work.copy_gb_per_hour or estimated_storage_rate(cluster))
 
 
 def is_duration_known(work: kinds.Work, cluster: Plan) -> bool:
@@ -99,7 +109,7 @@ def is_duration_known(work: kinds.Work, cluster: Plan) -> bool:
 
 
 def _activities(work: kinds.Work, cluster: Plan) -> Activities:
-    activities: Activities = {"Copy 1 TiB": sum(filter(None, _copied_gib(work, cluster))) / 1024}
+    activities: Activities = {}
     match work:
         case kinds.VisitNode() | kinds.UpgradeWindows():
             activities = _node_activities(work)
@@ -111,6 +121,7 @@ def _activities(work: kinds.Work, cluster: Plan) -> Activities:
             activities["Add or extend a volume"] = len(work.volumes)
         case kinds.MoveStorage():
             activities["Add or extend a volume"] = len(work.new_volumes)
+            activities["Prepare and check a wave"] = 1
         case kinds.Validate():
             activities["Test a switch failure"] = len(work.tested_switches)
         case kinds.Manual():
@@ -165,7 +176,7 @@ def _copied_gib(work: kinds.Work, cluster: Plan) -> Iterator[float | None]:
             names = recreated_volumes(work)
             for name in names:
                 for vm, disk in disks_by_volume(cluster).get(name, ()):
-                    yield disk.size_gib and vm.count * disk.size_gib
+                    yield disk.size_gib and vm.count * data_gib(cluster, disk)
             kept = {volume for volume in vm_volumes(cluster) if volume.name.casefold() not in names}
             yield from _unlocated_gib(cluster, len(names), len(kept))
 

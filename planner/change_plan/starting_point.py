@@ -41,6 +41,8 @@ class StartingPoint:
 
 def starting_point(plan: Plan) -> StartingPoint:
     cluster = _with_same_guesses(without_health(renamed_baseline(plan)), plan)
+    if measured_rate := plan.work.copy_gb_per_hour:  # It applies in every state of the change.
+        cluster = replace(cluster, work=replace(cluster.work, copy_gb_per_hour=measured_rate))
     renames = []
     for device in devices(plan):
         old = existing_device(plan, device)

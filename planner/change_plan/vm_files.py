@@ -5,6 +5,7 @@ from itertools import cycle
 
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.differences import differences
+from planner.change_plan.new_cluster.copying import data_gib
 from planner.change_plan.work import DiskMove, Manual, VolumeChange
 from planner.core.plan import Plan
 from planner.schema import Volume
@@ -55,7 +56,8 @@ def disk_moves(before: Plan, after: Plan) -> Iterator[DiskMove]:
             source = before.volume_by_name.get((old.volume or "").casefold())
             target = after.volume_by_name.get((new.volume or "").casefold())
             if target and source != target:
-                yield DiskMove(name, old.name, source, target, old.size_gib)
+                size_gib = None if old.size_gib is None else data_gib(before, old)
+                yield DiskMove(name, old.name, source, target, size_gib)
 
 
 def pair_volumes(

@@ -111,7 +111,7 @@ def test_pool_volumes_are_replaced_one_at_a_time(forget):
         ["CSV02", "CSV03"],
         ["CSV03", "CSV04"],
     ]
-    assert [task.minutes for task in tasks] == [120, 120]
+    assert [task.minutes for task in tasks] == [150, 150]
     for task in tasks:
         actions = list(steps_by_action(plan, task))
         assert actions[:3] == ["check-pool-space", "create-csvs", "move-vm-storage"]

@@ -515,7 +515,7 @@ def test_new_resiliency_allows_for_copying_the_vms():
 
     tasks = change_plan(recommend(today).plan).tasks
 
-    assert [task.minutes for task in tasks if task.kind == "move_storage"] == [30 + 2 * 90] * 2
+    assert [task.minutes for task in tasks if task.kind == "move_storage"] == [60 + 2 * 90] * 2
 
 
 def test_second_sas_controller_takes_over_existing_cables():

@@ -1,11 +1,15 @@
-"""Estimates how much data moves to the new cluster, and how fast."""
+"""Estimates how much data a task copies and how fast, to a new cluster or within one."""
 
-from planner.change_plan.confirmations import fastest_link
+from collections.abc import Iterable
+
+from planner.analysis.connections.switch_networks import network_nics
 from planner.change_plan.new_cluster.methods import cause_for_all
+from planner.change_plan.work import GB_PER_GIB
 from planner.core.caching import once_per_plan
+from planner.core.link_speeds import link_gbps
 from planner.core.plan import Plan
 from planner.core.vms import disks_by_volume
-from planner.schema import VmDisk
+from planner.schema import Vm, VmDisk
 
 # Rules of thumb until a pilot has measured the rate: 0.3 and 0.7 TiB per hour
 SLOW_GB_PER_HOUR = 330
@@ -13,25 +17,56 @@ FAST_GB_PER_HOUR = 770
 FAST_LINK_GBPS = 10
 
 
+def copy_minutes(size_gib: float, gb_per_hour: float) -> float:
+    return 60 * size_gib * GB_PER_GIB / gb_per_hour
+
+
+def copy_rate(old: Plan | None, new: Plan) -> int:
+    return new.work.copy_gb_per_hour or estimated_rate(old, new)
+
+
 def estimated_rate(old: Plan | None, new: Plan) -> int:
-    """Return GB per hour. Without a common domain, each VM is exported and then copied again."""
-    copies = 2 if cause_for_all(old, new) == "domain" else 1
-    return _link_rate(old, new) // copies
+    """Return GB per hour to a new cluster, over the management network that both sides share.
 
-
-def _link_rate(old: Plan | None, new: Plan) -> int:
-    """Return GB per hour over the management network, which is the one that both clusters share.
-
-    Links of unknown speed count as slow, and so do those of standalone hosts.
+    The links of hosts that no plan describes count as slow. Without a common domain, each VM is
+    exported and then copied again.
     """
-    if old is None:
+    speeds = [] if old else [0.0]
+    for cluster in filter(None, (old, new)):
+        speeds += [fastest_link(cluster, "management"), *_storage_speeds(cluster)]
+    copies = 2 if cause_for_all(old, new) == "domain" else 1
+    return _link_rate(speeds) // copies
+
+
+def estimated_storage_rate(cluster: Plan) -> int:
+    """Return GB per hour from one volume of a cluster to another."""
+    speeds = _storage_speeds(cluster)
+    if not speeds and cluster.storage.type in ("iscsi", "smb", None):
         return SLOW_GB_PER_HOUR
-    speeds = []
-    for cluster in (old, new):
-        speeds.append(fastest_link(cluster, "management"))
-        if storage_gbps := fastest_link(cluster, "iscsi") or fastest_link(cluster, "smb"):
-            speeds.append(storage_gbps)
-    return FAST_GB_PER_HOUR if min(speeds) >= FAST_LINK_GBPS else SLOW_GB_PER_HOUR
+    return _link_rate(speeds)
+
+
+def fastest_link(plan: Plan, purpose: str) -> float:
+    nics = [nic for network in plan.networks_for(purpose) for nic in network_nics(plan, network)]
+    return max((link_gbps(plan, nic) or 0 for nic in nics), default=0)
+
+
+def _storage_speeds(cluster: Plan) -> list[float]:
+    """Return the speed of the Ethernet links to the storage, if it is known."""
+    gbps = fastest_link(cluster, "iscsi") or fastest_link(cluster, "smb")
+    return [gbps] if gbps else []
+
+
+def _link_rate(speeds: Iterable[float]) -> int:
+    is_fast = all(gbps >= FAST_LINK_GBPS for gbps in speeds)
+    return FAST_GB_PER_HOUR if is_fast else SLOW_GB_PER_HOUR
+
+
+def vm_data_gib(cluster: Plan, vm: Vm) -> float:
+    """Return the space that a VM uses according to its inventory, or else that of its disks."""
+    if vm.source and vm.source.used_gib is not None:
+        return vm.source.used_gib
+    return sum(data_gib(cluster, disk) for disk in vm.disks)
 
 
 def data_gib(cluster: Plan, disk: VmDisk) -> float:
