@@ -23,6 +23,7 @@ from planner.change_plan.routines import Routine
 from planner.change_plan.simulation import Simulation
 from planner.change_plan.states import Done, Operation
 from planner.change_plan.storage_effects import single_path_arrays
+from planner.change_plan.urgent_work import URGENT, is_urgent
 from planner.change_plan.wording import describe
 from planner.change_plan.work import (
     AddNode,
@@ -44,6 +45,9 @@ DRAINS = ("visit_node", "remove_node", "upgrade_windows")
 
 
 def reason_for_place(simulation: Simulation, done: Done, operation: Operation) -> str:
+    others = set(simulation.states.operations) - {operation}
+    if others and not done and is_urgent(simulation.states, operation):
+        return URGENT
     usual = ready_operations(simulation, done)[0]
     if usual is not operation:
         return _reason_to_overtake(simulation, done, operation, usual)

@@ -4,6 +4,7 @@ from heapq import heappop, heappush
 
 from planner.change_plan.simulation import Simulation
 from planner.change_plan.states import Done, Operation
+from planner.change_plan.urgent_work import is_urgent
 from planner.core.vms import total_load
 
 ALWAYS_SEARCHED = 6  # operations, for which the search always runs to its end
@@ -32,7 +33,15 @@ def shutdowns(simulation: Simulation, done: Done, operation: Operation) -> int:
 
 def best_order(simulation: Simulation) -> list[Operation]:
     order, cost = _greedy_order(simulation)
-    return (_search(simulation, cost) or order) if cost else order
+    if cost:
+        order = _search(simulation, cost) or order
+    urgent = [
+        operation
+        for operation in ready_operations(simulation, frozenset())
+        if is_urgent(simulation.states, operation)
+        and not shutdowns(simulation, frozenset(), operation)
+    ]
+    return urgent + [operation for operation in order if operation not in urgent]
 
 
 def _greedy_order(simulation: Simulation) -> tuple[list[Operation], int]:

@@ -1,6 +1,5 @@
 """Decides which operations must precede which, however little downtime another order would cost."""
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 from planner.analysis.connections.multipath import has_paths_without_mpio
@@ -11,6 +10,7 @@ from planner.change_plan.order_reasons import hands_over_drives, places_vms
 from planner.change_plan.slots import Slot, occupants, with_spare
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.states import Operation, States, edited, with_changed_nodes
+from planner.change_plan.urgent_work import is_urgent
 from planner.change_plan.work import (
     AddArray,
     AddVolumes,
@@ -56,7 +56,7 @@ def plan_operations(start: StartingPoint, target: Plan, approach: Approach) -> S
     interim = target
     while True:
         states = list_operations(start, interim, target, approach)
-        _keep_usual_order(states.operations)
+        _keep_usual_order(states)
         _require_array_ports(states)
         _require_mpio(states)
         contested = _require_free_slots(states)
@@ -72,10 +72,11 @@ def plan_operations(start: StartingPoint, target: Plan, approach: Approach) -> S
             interim = moved
 
 
-def _keep_usual_order(operations: Sequence[Operation]) -> None:
-    for index, later in enumerate(operations):
-        for earlier in operations[:index]:
-            if _must_follow(later, earlier):
+def _keep_usual_order(states: States) -> None:
+    for index, later in enumerate(states.operations):
+        must_follow = _edit_same_values if is_urgent(states, later) else _must_follow
+        for earlier in states.operations[:index]:
+            if must_follow(later, earlier):
                 later.needs[earlier] = ""
 
 
