@@ -58,7 +58,7 @@ class TaskList:
             risk=risk,
             way_back=wording.way_back,
             is_reversible=wording.is_reversible,
-            needs_window=effect.downtime != "none" or bool(risk),
+            needs_window=effect.downtime != "none" or (bool(risk) and work.kind != "move_storage"),
         )
         self.tasks.append(task)
         self.cluster = after
