@@ -88,7 +88,7 @@ def test_vms_of_unknown_location_stop_without_storage_live_migration():
 def test_disks_without_a_volume_take_as_long_to_copy_as_any_others():
     (task,) = moves(replace_array(without_volumes(on_array())))
 
-    assert task.minutes == moves(replace_array(on_array()))[0].minutes == 240
+    assert task.minutes == moves(replace_array(on_array()))[0].minutes == 270
     assert task.is_duration_known
 
 
