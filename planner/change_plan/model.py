@@ -11,7 +11,7 @@ from planner.analysis.placement.processors import processor_mismatches
 from planner.analysis.plan_field import PlanField
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.optional_tests import OptionalTest
-from planner.change_plan.timetable import Timetable
+from planner.change_plan.timetable import Timetable, date_range
 from planner.change_plan.work import (
     AddNode,
     Kind,
@@ -27,6 +27,7 @@ from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.rules.report import Finding
 from planner.schema import Network
+from planner.schema.work import Neighbor
 
 Downtime = Literal["none", "some", "all", "unknown"]
 DomainOutage = Literal["certain", "possible"]
@@ -52,7 +53,8 @@ class Task:
     do. ``way_back`` says how to roll back or, unless ``is_reversible``, why that is impossible.
 
     The plan refers to a task by its ``key``. If the consultant has edited the task, ``unedited``
-    has the calculated values. ``window`` is the date of its maintenance window.
+    has the calculated values. ``window`` is the date of its maintenance window, and
+    ``starts_at`` its own time in that window. Whatever is unknown about its times is None.
     """
 
     number: int
@@ -79,7 +81,14 @@ class Task:
     needs_window: bool = False  # VMs may stop or redundancy is reduced
     has_single_path: bool = False  # The work itself leaves a node with one path to an array.
     domain_outage: DomainOutage | None = None  # whether it stops all domain controllers
+    attended_minutes: int | None = None
+    downtime_minutes: int | None = None
+    needs_delivery: bool = False  # It uses something that has to be bought.
+    window_of: Neighbor | None = None  # The consultant keeps it in that task's window.
     window: datetime.date | None = None
+    starts_on: datetime.date | None = None
+    ends_on: datetime.date | None = None
+    starts_at: datetime.datetime | None = None
     note: str = ""
     done_by: str = ""  # Somebody other than the consultant's firm
     is_estimate: bool = False  # The consultant has stated the downtime.
@@ -93,6 +102,31 @@ class Task:
     @property
     def is_own(self) -> bool:
         return self.kind == "own"
+
+    @property
+    def is_repair(self) -> bool:
+        return self.kind == "repair"
+
+    @property
+    def when(self) -> str:
+        """Return a phrase such as "8 to 10 March 2027", or "" without dates."""
+        return date_range(self.starts_on, self.ends_on) if self.starts_on and self.ends_on else ""
+
+    @property
+    def ends_at(self) -> datetime.datetime | None:
+        if self.starts_at is None:
+            return None
+        return self.starts_at + datetime.timedelta(minutes=self.minutes)
+
+    @property
+    def advance_copy_minutes(self) -> int:
+        """Return the length of an unattended copy that must end before the task starts."""
+        return 0
+
+    @property
+    def background_copy_minutes(self) -> int:
+        """Return the length of an unattended copy that follows the task."""
+        return 0
 
     @property
     def has_guessed_vms(self) -> bool:
@@ -142,6 +176,11 @@ class Task:
             "duration_known": self.is_duration_known,
             "needs_window": self.needs_window,
             "window": self.window.isoformat() if self.window else None,
+            "starts_on": self.starts_on.isoformat() if self.starts_on else None,
+            "ends_on": self.ends_on.isoformat() if self.ends_on else None,
+            "attended_minutes": self.attended_minutes,
+            "downtime_minutes": self.downtime_minutes,
+            "needs_delivery": self.needs_delivery,
             "downtime_estimated": self.is_estimate,
             "instructions": self.work.instructions if isinstance(self.work, Own) else "",
             "note": self.note,
@@ -224,9 +263,27 @@ class ChangePlan:
     order_adds_downtime: bool = False
     omissions: tuple[OptionalTest, ...] = ()
     timetable: Timetable | None = None
+    rollback_days: int | None = None  # after the last wave of a migration
 
     def find(self, key: str) -> Task | None:
         return next((task for task in self.tasks if task.key == key), None)
+
+    @property
+    def starts_on(self) -> datetime.date | None:
+        return self.tasks[0].starts_on if self.tasks else None
+
+    @property
+    def ends_on(self) -> datetime.date | None:
+        return self.tasks[-1].ends_on if self.tasks else None
+
+    @property
+    def retirement(self) -> Task | None:
+        return next((task for task in reversed(self.tasks) if task.kind == "retire_cluster"), None)
+
+    @property
+    def rollback_until(self) -> datetime.date | None:
+        """Return the day on which the old hosts are retired, which ends every wave's rollback."""
+        return self.retirement.starts_on if self.retirement else None
 
     @property
     def calculated_tasks(self) -> tuple[Task, ...]:

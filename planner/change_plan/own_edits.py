@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise
+from math import ceil
 
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.backlog import cluster_name
@@ -79,6 +80,7 @@ def _with_own_tasks(calculated: Sequence[Task], work: OwnWork) -> list[Task]:
 
 def _as_task(own: OwnTask, previous: Task) -> Task:
     instructions = own.text or ""
+    minutes = own.minutes or MINUTES["Do a manual task"]
     task = Task(
         number=0,
         key=own_key(own),
@@ -88,10 +90,13 @@ def _as_task(own: OwnTask, previous: Task) -> Task:
         summary=shortened(instructions.partition("\n")[0], MAX_SUMMARY_LENGTH),
         before=previous.after,
         after=previous.after,
-        minutes=own.minutes or MINUTES["Do a manual task"],
+        minutes=minutes,
+        attended_minutes=minutes,
+        needs_delivery=previous.needs_delivery,
         downtime="unknown",
         needs_window=True,
         done_by=own.done_by or "",
+        window_of=own.window_of,
     )
     return _with_downtime(task, own.downtime)
 
@@ -106,16 +111,40 @@ def _without_tests(task: Task, omitted: Collection[str]) -> Task:
         work = replace(work, tests_storage=False)
     shorter = TaskList(task.before)
     shorter.add(work, task.after)
-    return replace(shorter.tasks[0], key=task.key)
+    return replace(shorter.tasks[0], key=task.key, needs_delivery=task.needs_delivery)
 
 
 def _edited(task: Task, edit: TaskEdit) -> Task:
     edited = replace(
-        task, note=edit.note or "", done_by=edit.done_by or task.done_by, unedited=task
+        task,
+        note=edit.note or "",
+        done_by=edit.done_by or task.done_by,
+        window_of=edit.window_of or task.window_of,
+        unedited=task,
     )
     if edit.minutes:
-        edited = replace(edited, minutes=edit.minutes, is_duration_known=True)
+        edited = _with_duration(edited, edit.minutes)
     return _with_downtime(edited, edit.downtime)
+
+
+def _with_duration(task: Task, minutes: int) -> Task:
+    """Apply a stated duration. In a task with unattended copying, it corrects the copy time."""
+    attended, downtime = task.attended_minutes, task.downtime_minutes
+    if attended is not None and attended >= task.minutes:
+        attended += minutes - task.minutes
+    elif attended is not None:
+        attended = min(attended, minutes)
+    if downtime:
+        downtime = ceil(downtime * minutes / task.minutes)
+    elif task.downtime in ("some", "all"):
+        downtime = minutes
+    return replace(
+        task,
+        minutes=minutes,
+        is_duration_known=True,
+        attended_minutes=attended,
+        downtime_minutes=downtime,
+    )
 
 
 def statable_downtimes(task: Task) -> tuple[StatedDowntime, ...]:
@@ -132,9 +161,11 @@ def _with_downtime(task: Task, stated: StatedDowntime | None) -> Task:
     if stated is None or stated not in statable_downtimes(task):
         return task
     doubt = task.outcome if task.downtime == "unknown" else ""
+    known_minutes = task.minutes if task.is_duration_known else None
     return replace(
         task,
         downtime=stated,
+        downtime_minutes=0 if stated == "none" else known_minutes,
         is_estimate=True,
         memory_to_free_gib=0,
         missing_values=(),

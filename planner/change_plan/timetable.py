@@ -8,13 +8,25 @@ from planner.core.maintenance_window import WEEKDAYS, weekday_numbers
 from planner.schema import MaintenanceWindow
 
 USABLE_SHARE = 0.75  # of a window, whose rest stays free for a rollback
+DAY_SETS = {(0, 1, 2, 3, 4): "weekdays", (0, 1, 2, 3, 4, 5, 6): "every day"}
+
+
+def date_range(first: datetime.date, last: datetime.date) -> str:
+    """Return a phrase such as "8 to 10 March 2027", which repeats neither month nor year."""
+    if first == last:
+        return date(first)
+    if first.year != last.year:
+        return f"{date(first)} to {date(last)}"
+    if first.month != last.month:
+        return f"{date(first).removesuffix(f' {first.year}')} to {date(last)}"
+    return f"{first.day} to {date(last)}"
 
 
 @dataclass(frozen=True, slots=True)
 class Period:
     """Consecutive tasks in one maintenance window or, without ``window_number``, between two.
 
-    ``day`` is the window's date, if the earliest date is set.
+    If the tasks have dates, they last from ``day`` to ``last_day``.
     """
 
     task_numbers: tuple[int, ...]
@@ -22,10 +34,13 @@ class Period:
     window_number: int = 0
     window_minutes: int = 0
     day: datetime.date | None = None
+    last_day: datetime.date | None = None
 
     @property
     def title(self) -> str:
         if not self.window_number:
+            if self.day and self.last_day:
+                return f"During business hours, {date_range(self.day, self.last_day)}"
             return "During business hours"
         if self.day is None:
             return f"Maintenance window {self.window_number}"
@@ -62,7 +77,9 @@ class Timetable:
     def times(self) -> str:
         """Return a phrase such as "Sundays, 06:00 to 10:00"."""
         window, length = self.window, self.window.hours or 0
-        days = and_list(f"{WEEKDAYS[day].capitalize()}s" for day in weekday_numbers(window))
+        numbers = tuple(weekday_numbers(window))
+        names = (f"{WEEKDAYS[number].capitalize()}s" for number in numbers)
+        days = DAY_SETS.get(numbers) or and_list(names)
         if window.starts is None:
             return f"{days}, for {hours(length)}"
         if length >= 24:

@@ -1,155 +1,100 @@
-"""Fills the client's maintenance windows with the tasks, in their order and never split."""
+"""Dates every task, and fills the client's maintenance windows with those that need one."""
 
-from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import date, datetime, time, timedelta
-from math import ceil
+from datetime import date
+from itertools import groupby
 
-from planner.change_plan.model import ChangePlan, Task, task_numbers
-from planner.change_plan.timetable import USABLE_SHARE, Period, Timetable
-from planner.change_plan.waits import planned_waits
-from planner.core.formatting import hours
-from planner.core.maintenance_window import weekday_numbers, window_faults
-from planner.schema import MaintenanceWindow
+from planner.change_plan.model import ChangePlan, Task
+from planner.change_plan.scheduler import Scheduler
+from planner.change_plan.timetable import Period, Timetable
+from planner.change_plan.waits import rollback_days
+from planner.change_plan.window_warnings import window_warnings
+from planner.change_plan.work_clock import MINUTE, TASK_MINUTES_PER_DAY, Span
+from planner.core.plan import Plan
+from planner.core.project_dates import ProjectDates
+from planner.core.working_days import WorkingDays, working_days
+from planner.schema import MaintenanceWindow, OwnWork
 
-OPENING_TIME, CLOSING_TIME = time(9), time(17)
-TASK_MINUTES_PER_DAY = 360  # which leaves time for coordination and delays
-MAX_MIXED_DAYS = 28
-ANY_MONDAY = date(2001, 1, 1)  # Without an earliest date, only the distances matter.
-SATURDAY = 5
+__all__ = ["TASK_MINUTES_PER_DAY", "dated", "with_windows"]
+
+ANY_MONDAY = date(2001, 1, 1)  # Without any date, only the distances matter.
+
+
+def dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None = None) -> ChangePlan:
+    """Return the tasks of ``plan`` with their dates and windows, in their order and never split.
+
+    Without ``dates``, the work starts just in time for the earliest date of the window or of a
+    wave. Without that too, the windows are only numbered. The result never depends on today.
+    """
+    if not change.tasks:
+        return change
+    change = replace(change, rollback_days=rollback_days(plan))
+    scheduler = Scheduler(change, plan)
+    days = working_days(plan.work)
+    if dates is None and (start := scheduler.latest_start(days)):
+        dates = ProjectDates(start)
+    if dates:
+        spans = scheduler.spans(days, dates)
+        change = replace(change, tasks=_with_dates(scheduler, spans, days))
+    elif scheduler.window:
+        spans = scheduler.spans(WorkingDays(), ProjectDates(ANY_MONDAY))
+    if scheduler.window is None:
+        return change
+    periods = tuple(_periods(scheduler, change.tasks))
+    warnings = tuple(window_warnings(scheduler.groups, spans, scheduler.window_minutes))
+    firsts = [spans[period.task_numbers[0] - 1].start for period in periods if period.window_number]
+    calendar_days = (spans[-1].end.date() - firsts[0].date()).days + 1 if firsts else 0
+    return replace(change, timetable=Timetable(scheduler.window, periods, calendar_days, warnings))
 
 
 def with_windows(change: ChangePlan, window: MaintenanceWindow | None) -> ChangePlan:
-    if window is None or not change.tasks or any(window_faults(window)):
+    if not change.tasks:
         return change
-    length = round(60 * (window.hours or 0))
-    waits: Counter[int] = Counter()
-    for wait in planned_waits(change):
-        waits[wait.task_number] += wait.business_days
+    return dated(change, replace(change.tasks[0].before, work=OwnWork(window=window)))
 
-    calendar = _Calendar(window)
-    periods = []
-    days: dict[int, date] = {}
-    tasks: list[Task] = []
-    for group in _groups(change.tasks, waits, USABLE_SHARE * length):
-        period = Period(tuple(task.number for task in group), _minutes(group))
-        if group[0].needs_window:
-            calendar.pass_business_days(waits[group[0].number])
-            day = calendar.take_window(max(period.minutes, length))
-            days |= dict.fromkeys(period.task_numbers, day)
-            period = replace(
-                period,
-                window_number=len(calendar.window_days),
-                window_minutes=length,
-                day=day if window.first_day else None,
+
+def _with_dates(scheduler: Scheduler, spans: Sequence[Span], days: WorkingDays) -> tuple[Task, ...]:
+    """Date the tasks from the last to the first, because each is due when the next one starts."""
+    tasks = []
+    due_on = date.max
+    for group in reversed(scheduler.groups):
+        first_day = min(spans[group.tasks[0].number - 1].start.date(), due_on)
+        for task in reversed(group.tasks):
+            start, end = spans[task.number - 1]
+            last_day = max(start, end - MINUTE).date()
+            if days.is_closed(last_day):  # A copy that overruns its window is checked later.
+                last_day = days.on_or_after(last_day)
+            dated_task = replace(
+                task,
+                starts_on=min(start.date(), due_on),
+                ends_on=min(last_day, due_on),
+                starts_at=start if group.is_in_window and start.date() <= due_on else None,
+                window=first_day if group.is_in_window else None,
             )
-        else:
-            for task in group:
-                calendar.pass_business_days(waits[task.number])
-                days[task.number] = calendar.take_business_hours(task.minutes)
-        periods.append(period)
-        tasks += [replace(task, window=period.day) for task in group]
-
-    warnings = (*_long_tasks(change.window_tasks, length), *_mixed_versions(tasks, days))
-    timetable = Timetable(window, tuple(periods), calendar.elapsed_days, warnings)
-    return replace(change, tasks=tuple(tasks), timetable=timetable)
+            tasks.append(dated_task)
+            due_on = min(start.date(), due_on)
+    return tuple(reversed(tasks))
 
 
-def _minutes(tasks: Sequence[Task]) -> int:
-    return sum(task.minutes for task in tasks)
-
-
-def _groups(tasks: Sequence[Task], waits: Counter[int], capacity: float) -> list[list[Task]]:
-    """Group the tasks. One that needs no window joins one if that saves waiting for the next."""
-    groups: list[list[Task]] = []
-    between: list[Task] = []
-    for task in tasks:
-        if not task.needs_window:
-            between.append(task)
+def _periods(scheduler: Scheduler, tasks: Sequence[Task]) -> Iterator[Period]:
+    window_count = 0
+    for is_in_window, groups in groupby(scheduler.groups, lambda group: group.is_in_window):
+        if not is_in_window:
+            yield _period([tasks[group.tasks[0].number - 1] for group in groups])
             continue
-        if groups and _fit_together([*groups[-1], *between, task], waits, capacity):
-            groups[-1] += (*between, task)
-        else:
-            groups += (between, [task])
-        between = []
-    return [group for group in (*groups, between) if group]
+        for group in groups:
+            window_count += 1
+            period = _period([tasks[task.number - 1] for task in group.tasks])
+            yield replace(
+                period, window_number=window_count, window_minutes=scheduler.window_minutes
+            )
 
 
-def _fit_together(tasks: Sequence[Task], waits: Counter[int], capacity: float) -> bool:
-    is_interrupted = any(waits[task.number] for task in tasks[1:])
-    is_known = all(task.is_duration_known for task in tasks)
-    return is_known and not is_interrupted and _minutes(tasks) <= capacity
-
-
-class _Calendar:
-    """Hands out time from the first window on. Whatever precedes that is done in advance."""
-
-    def __init__(self, window: MaintenanceWindow) -> None:
-        self.window_days: list[date] = []
-        self._weekdays = weekday_numbers(window)
-        self._starts = time.fromisoformat(window.starts or "00:00")
-        first_day = date.fromisoformat(window.first_day) if window.first_day else ANY_MONDAY
-        self._now = datetime.combine(first_day, time.min)
-        self._minutes_left_today = 0
-
-    @property
-    def elapsed_days(self) -> int:
-        return (self._now.date() - self.window_days[0]).days + 1 if self.window_days else 0
-
-    def take_window(self, minutes: int) -> date:
-        start = self._next(self._starts, self._weekdays)
-        self._now = start + timedelta(minutes=minutes)
-        self._minutes_left_today = 0
-        self.window_days.append(start.date())
-        return start.date()
-
-    def take_business_hours(self, minutes: int) -> date:
-        """Return the day on which a task of this length ends."""
-        missing = minutes - self._minutes_left_today
-        days = max(ceil(missing / TASK_MINUTES_PER_DAY), 0)
-        self.pass_business_days(days)
-        self._minutes_left_today = days * TASK_MINUTES_PER_DAY - missing
-        return self._now.date()
-
-    def pass_business_days(self, count: int) -> None:
-        for _ in range(count if self.window_days else 0):
-            morning = self._next(OPENING_TIME, range(SATURDAY))
-            self._now = datetime.combine(morning.date(), CLOSING_TIME)
-            self._minutes_left_today = 0
-
-    def _next(self, time_of_day: time, weekdays: Sequence[int]) -> datetime:
-        moment = datetime.combine(self._now.date(), time_of_day)
-        while moment < self._now or moment.weekday() not in weekdays:
-            moment += timedelta(days=1)
-        return moment
-
-
-def _long_tasks(tasks: Sequence[Task], length: int) -> Iterator[str]:
-    window = f"the window of {hours(length / 60)}"
-    if too_long := [task for task in tasks if task.minutes > length]:
-        needed = ceil(max(task.minutes for task in too_long) / USABLE_SHARE / 60)
-        yield (
-            f"{task_numbers(too_long).capitalize()} will not fit in {window}. With time for a "
-            f"rollback, it would have to last {hours(needed)}."
-        )
-    if tight := [task for task in tasks if USABLE_SHARE * length < task.minutes <= length]:
-        yield f"After {task_numbers(tight)}, less than a quarter of {window} is left to roll back."
-    if unknown := [task for task in tasks if not task.is_duration_known and task not in too_long]:
-        yield f"The duration of {task_numbers(unknown)} is unknown, and may exceed {window}."
-
-
-def _mixed_versions(tasks: Sequence[Task], days: Mapping[int, date]) -> Iterator[str]:
-    first = None
-    for task in tasks:
-        if first is None and len(task.after.node_versions) > 1:
-            first = task
-        elif first and task.kind == "raise_functional_level":
-            length = (days[task.number] - days[first.number]).days
-            if length > MAX_MIXED_DAYS:
-                yield (
-                    f"The cluster would run in mixed-OS mode for {length} days, from task "
-                    f"{first.number} to task {task.number}. Microsoft recommends at most four "
-                    "weeks, which takes longer or more frequent windows."
-                )
-            first = None
+def _period(tasks: Sequence[Task]) -> Period:
+    return Period(
+        task_numbers=tuple(task.number for task in tasks),
+        minutes=sum(task.minutes for task in tasks),
+        day=tasks[0].starts_on,
+        last_day=tasks[-1].ends_on,
+    )

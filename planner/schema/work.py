@@ -22,6 +22,7 @@ Minutes = Annotated[int, WholeNumber(1, MAX_MINUTES)]
 CopyRate = Annotated[int, WholeNumber(1, MAX_COPY_RATE)]
 Weekday = Literal["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"]
 StatedDowntime = Literal["none", "some", "all"]
+Neighbor = Literal["previous", "next"]
 UpgradeMethod = Literal["in_place", "reinstall"]
 
 
@@ -53,6 +54,7 @@ class TaskEdit:
     downtime: StatedDowntime | None = optional("Downtime", added=True)
     done_by: Title | None = optional("Done by", added=True)
     omitted_because: OwnText | None = optional("Reason for leaving it out", added=True)
+    window_of: Neighbor | None = optional("Shared window", added=True)
 
 
 @plan_model
@@ -69,6 +71,7 @@ class OwnTask:
     minutes: Minutes | None = optional("Duration", unit="minutes", added=True)
     downtime: StatedDowntime | None = optional("Downtime", added=True)
     done_by: Title | None = optional("Done by", added=True)
+    window_of: Neighbor | None = optional("Shared window", added=True)
 
 
 @plan_model
@@ -101,13 +104,15 @@ class FixedWave:
     """A wave that is not regrouped. Its task has the key ``move_vms.<name>``.
 
     ``vms`` are single VMs, such as ``RDS-3``. A handover has ``volumes`` instead, because it moves
-    whichever VMs are on them.
+    whichever VMs are on them. With ``keeps_date``, ``not_before`` is an agreed date, which holds on
+    any weekday unless it is closed, or precedes the delivery or an earlier wave.
     """
 
     name: Name = required("Wave", added=True)
     vms: tuple[Name, ...] = optional("VMs", default=(), added=True)
     volumes: tuple[Name, ...] = optional("Volumes", default=(), added=True)
     not_before: Date | None = optional("Earliest date", added=True)
+    keeps_date: bool | None = optional("The date is agreed", added=True)
 
 
 MAX_ITEMS: dict[type, int] = {

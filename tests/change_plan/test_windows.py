@@ -37,7 +37,7 @@ def test_a_quarter_of_each_window_stays_free():
 
 
 @pytest.mark.parametrize(
-    ("minutes", "warning"), [(181, "less than a quarter"), (241, "Task 2 will not fit")]
+    ("minutes", "warning"), [(181, "A window of 5"), (241, "Task 2 will not fit")]
 )
 def test_long_task_is_flagged_and_never_split(minutes, warning):
     change = two_visits(minutes, 30)

@@ -1,0 +1,58 @@
+"""Gives the tasks of a plan, or of a project's clusters, the dates that follow from an offer."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date
+
+from planner.change_plan.model import ChangePlan
+from planner.change_plan.planning import change_plan
+from planner.change_plan.windows import dated
+from planner.core.caching import once_per_plan
+from planner.core.plan import Plan
+from planner.core.project_dates import ProjectDates
+from planner.core.working_days import DAY
+
+MAX_CACHED_DATES = 4  # for each plan
+
+
+def dated_tasks(plan: Plan, dates: ProjectDates | None) -> ChangePlan:
+    """Return one cluster's tasks. Without ``dates``, they follow the plan's own earliest dates."""
+    if dates is None:
+        return change_plan(plan)
+    results = _results(plan)
+    change = results.get(dates)
+    if change is None:
+        if len(results) >= MAX_CACHED_DATES:
+            results.clear()
+        change = results[dates] = dated(change_plan(plan), plan, dates)
+    return change
+
+
+@once_per_plan
+def _results(_plan: Plan) -> dict[ProjectDates, ChangePlan]:
+    return {}
+
+
+def dated_clusters(plans: Sequence[Plan], dates: ProjectDates | None) -> list[ChangePlan]:
+    """Return the tasks of a project's clusters on one calendar."""
+    return list(map(dated_tasks, plans, cluster_dates(plans, dates)))
+
+
+def cluster_dates(plans: Sequence[Plan], dates: ProjectDates | None) -> list[ProjectDates | None]:
+    """Return dates with which each cluster's build and waves follow those of the previous one."""
+    all_dates = [dates]
+    for plan in plans[:-1]:
+        change = dated_tasks(plan, dates)
+        if change.waves and change.starts_on:
+            dates = replace(
+                dates or ProjectDates(change.starts_on),
+                work_from=_day_after(change, change.waves[0].number - 1),
+                waves_from=_day_after(change, change.waves[-1].number),
+            )
+        all_dates.append(dates)
+    return all_dates
+
+
+def _day_after(change: ChangePlan, task_number: int) -> date | None:
+    ends = [task.ends_on for task in change.tasks[:task_number] if task.ends_on]
+    return max(ends) + DAY if ends else None

@@ -1,0 +1,165 @@
+"""Finds the time of each task, from a start or from the date of the first window."""
+
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime, time
+
+from planner.change_plan.model import ChangePlan, Task
+from planner.change_plan.timetable import USABLE_SHARE
+from planner.change_plan.waits import planned_waits
+from planner.change_plan.window_groups import Group, one_by_one, window_groups
+from planner.change_plan.work import MoveVms
+from planner.change_plan.work_clock import MINUTE, Span, WorkClock
+from planner.core.grouping import by_key
+from planner.core.maintenance_window import WEEKDAYS, is_open, window_faults
+from planner.core.plan import Plan
+from planner.core.project_dates import ProjectDates
+from planner.core.working_days import DAY, SATURDAY, WorkingDays
+from planner.schema import MaintenanceWindow
+
+# Until the client names a window, each wave that stops VMs takes the evening of a working day.
+EVENINGS = MaintenanceWindow(days=WEEKDAYS[:SATURDAY], starts="18:00", hours=1)
+
+
+class Scheduler:
+    def __init__(self, change: ChangePlan, plan: Plan) -> None:
+        window = plan.work.window
+        self.window = window if window and not any(window_faults(window)) else None
+        self.window_minutes = round(60 * (self.window.hours or 0)) if self.window else 0
+        self._waits = by_key((wait.task_number, wait) for wait in planned_waits(change))
+        self._not_before: dict[int, date] = {}
+        self.agreed_days: dict[int, date] = {}
+        self._read_wave_dates(change, plan)
+        self.groups = self._grouped(change.tasks)
+        if self.window and self.window.first_day:
+            self._hold_first_window(date.fromisoformat(self.window.first_day), plan)
+
+    def _read_wave_dates(self, change: ChangePlan, plan: Plan) -> None:
+        fixed_waves = {wave.name: wave for wave in plan.work.waves}
+        for task in change.tasks:
+            wave = fixed_waves.get(task.work.name) if isinstance(task.work, MoveVms) else None
+            if wave and wave.not_before:
+                self._not_before[task.number] = date.fromisoformat(wave.not_before)
+                if wave.keeps_date:
+                    self.agreed_days[task.number] = self._not_before[task.number]
+
+    def _grouped(self, tasks: Sequence[Task]) -> list[Group]:
+        if self.window is None:
+            return one_by_one(tasks)
+        waiting = set(self._waits)
+        kept_before = {task.number + 1 for task in tasks if task.window_of == "next"}
+        for task in tasks:
+            starts_window = task.number in self._not_before or task.advance_copy_minutes
+            if starts_window and task.number not in kept_before and task.window_of != "previous":
+                waiting.add(task.number)
+        return window_groups(tasks, waiting, USABLE_SHARE * self.window_minutes)
+
+    def _hold_first_window(self, first_day: date, plan: Plan) -> None:
+        """Apply the window's earliest date. It also holds back a migration that stops no VM."""
+        windows = [group.tasks[0].number for group in self.groups if group.is_in_window]
+        waves = [group.tasks[0].number for group in self.groups if _has_wave(group)]
+        numbers = windows + waves if plan.moves_from_hosts else windows or waves
+        first = min(numbers, default=1)
+        self._not_before[first] = max(first_day, self._not_before.get(first, first_day))
+
+    def latest_start(self, days: WorkingDays) -> date | None:
+        """Return the last start that does not delay the first task with a date, if there is one."""
+        if not self._not_before:
+            return None
+        number = min(self._not_before)
+        groups = [group for group in self.groups if group.tasks[0].number <= number]
+        day = max(self._not_before.get(task.number, date.min) for task in groups[-1].tasks)
+        target = self._take(groups[-1], WorkClock(days, day))[0].start
+
+        def is_in_time(lead_days: int) -> bool:
+            spans = self._spans(groups, days, ProjectDates(day - lead_days * DAY), {})
+            return spans[groups[-1].tasks[0].number - 1].start <= target
+
+        enough_days = 1
+        while not is_in_time(enough_days):
+            enough_days *= 2
+        return day - bisect_left(range(enough_days), True, key=is_in_time) * DAY
+
+    def spans(self, days: WorkingDays, dates: ProjectDates) -> list[Span]:
+        """Return the time of each task. Only a wave that keeps its date overlaps earlier work."""
+        return self._spans(self.groups, days, dates, self.agreed_days)
+
+    def _spans(
+        self,
+        groups: Sequence[Group],
+        days: WorkingDays,
+        dates: ProjectDates,
+        agreed_days: dict[int, date],
+    ) -> list[Span]:
+        clock = WorkClock(days, dates.start)
+        spans: list[Span] = []
+        last_wave = Span(clock.now, clock.now)
+        copied_at = clock.now
+        for group in groups:
+            agreed = _agreed_day(group, agreed_days)
+            if agreed and self._can_keep(agreed, last_wave, days, dates):
+                start = clock.take_window_on(agreed, self.window or EVENINGS, group.minutes)
+                spans += _in_sequence(group.tasks, start)
+            else:
+                clock.wait_until(copied_at)
+                self._wait(group, clock, dates, last_wave)
+                spans += self._take(group, clock)
+            for task in group.tasks:
+                if task.kind == "move_vms":
+                    last_wave = spans[task.number - 1]
+                    copied_at = last_wave.end + task.background_copy_minutes * MINUTE
+        return spans
+
+    def _can_keep(self, day: date, last_wave: Span, days: WorkingDays, dates: ProjectDates) -> bool:
+        is_delivered = dates.delivery is None or dates.delivery < day
+        is_in_order = last_wave.start.date() <= day
+        return is_delivered and is_in_order and is_open(self.window or EVENINGS, days, day)
+
+    def _wait(self, group: Group, clock: WorkClock, dates: ProjectDates, last_wave: Span) -> None:
+        """Let the time pass until a group can begin. A copy in advance can run during a trial."""
+        copy_start = clock.now
+        for wait in self._waits.get(group.tasks[0].number, ()):
+            clock.wait_business_days(wait.business_days)
+            if wait.days_after_waves:
+                clock.wait_for_day(last_wave.start.date() + (wait.days_after_waves + 1) * DAY)
+        for task in group.tasks:
+            ready_on = max(_project_limits(task, dates))
+            clock.wait_for_day(max(ready_on, self._not_before.get(task.number, ready_on)))
+            if task.advance_copy_minutes:
+                copy_start = max(copy_start, datetime.combine(ready_on, time.min))
+                copy_start += task.advance_copy_minutes * MINUTE
+                clock.wait_until(copy_start)
+
+    def _take(self, group: Group, clock: WorkClock) -> list[Span]:
+        task = group.tasks[0]
+        if group.is_in_window or (task.needs_window and _has_wave(group)):
+            start = clock.take_window(self.window or EVENINGS, group.minutes)
+            return list(_in_sequence(group.tasks, start))
+        attended = task.minutes if task.attended_minutes is None else task.attended_minutes
+        return [clock.take_business_hours(attended, max(task.minutes - attended, 0))]
+
+
+def _agreed_day(group: Group, agreed_days: dict[int, date]) -> date | None:
+    days = [agreed_days[task.number] for task in group.tasks if task.number in agreed_days]
+    return max(days, default=None)
+
+
+def _has_wave(group: Group) -> bool:
+    return any(task.kind == "move_vms" for task in group.tasks)
+
+
+def _project_limits(task: Task, dates: ProjectDates) -> Iterator[date]:
+    yield dates.start
+    if dates.delivery and task.needs_delivery:
+        yield dates.delivery + DAY
+    if dates.work_from and not (task.kind == "prepare" or task.is_repair or task.is_own):
+        yield dates.work_from
+    if dates.waves_from and task.kind == "move_vms":
+        yield dates.waves_from
+
+
+def _in_sequence(tasks: Sequence[Task], start: datetime) -> Iterator[Span]:
+    for task in tasks:
+        end = start + task.minutes * MINUTE
+        yield Span(start, end)
+        start = end

@@ -1,0 +1,67 @@
+"""Decides which tasks share a maintenance window.
+
+The project's dates play no part in this, so a later start costs the same number of windows.
+"""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from itertools import pairwise
+
+from planner.change_plan.model import Task
+
+
+@dataclass(slots=True)
+class Group:
+    """Consecutive tasks in one window, or else a single task during business hours."""
+
+    tasks: list[Task]
+    is_in_window: bool
+
+    @property
+    def minutes(self) -> int:
+        return sum(task.minutes for task in self.tasks)
+
+
+def window_groups(tasks: Sequence[Task], waiting: Collection[int], capacity: float) -> list[Group]:
+    """Group the tasks. One that needs no window joins one if that saves waiting for the next.
+
+    ``waiting`` has the numbers of the tasks that cannot directly follow the previous one.
+    """
+    groups: list[Group] = []
+    between: list[Task] = []
+    for chain in _chains(tasks, waiting):
+        if not any(task.needs_window for task in chain):
+            between += chain
+            continue
+        if groups and _fit_together([*groups[-1].tasks, *between, *chain], waiting, capacity):
+            groups[-1].tasks += (*between, *chain)
+        else:
+            groups += (*one_by_one(between), Group(chain, is_in_window=True))
+        between = []
+    return [*groups, *one_by_one(between)]
+
+
+def one_by_one(tasks: Sequence[Task]) -> list[Group]:
+    return [Group([task], is_in_window=False) for task in tasks]
+
+
+def _chains(tasks: Sequence[Task], waiting: Collection[int]) -> list[list[Task]]:
+    """Return the runs of tasks that the consultant keeps together."""
+    chains = [[tasks[0]]]
+    for previous, task in pairwise(tasks):
+        is_kept = task.window_of == "previous" or previous.window_of == "next"
+        if is_kept and task.number not in waiting:
+            chains[-1].append(task)
+        else:
+            chains.append([task])
+    return chains
+
+
+def _fit_together(tasks: Sequence[Task], waiting: Collection[int], capacity: float) -> bool:
+    if any(task.number in waiting for task in tasks[1:]):
+        return False
+    has_urgent_repair = any(task.is_repair and not task.needs_delivery for task in tasks)
+    if has_urgent_repair and any(task.needs_delivery for task in tasks):
+        return False
+    is_known = all(task.is_duration_known for task in tasks)
+    return is_known and sum(task.minutes for task in tasks) <= capacity
