@@ -1,0 +1,100 @@
+"""The deadlines that dated tasks miss: the VMware subscription and Windows Server support."""
+
+import datetime
+from dataclasses import dataclass
+from typing import Literal
+
+from planner.change_plan.model import ChangePlan
+from planner.core.formatting import date, pluralize
+from planner.core.labels import version_name
+from planner.core.lifecycle import SUPPORT
+from planner.core.plan import Plan
+from planner.schema.fields import Version
+
+
+@dataclass(frozen=True, slots=True)
+class MissedDeadline:
+    """``product`` is licensed or supported until ``last_day``, but used until ``needed_until``."""
+
+    kind: Literal["vmware", "windows"]
+    product: str
+    last_day: datetime.date
+    needed_until: datetime.date
+    has_extended_updates: bool = False  # Microsoft sells security updates for the whole gap.
+
+    @property
+    def days_late(self) -> int:
+        return (self.needed_until - self.last_day).days
+
+    @property
+    def statement(self) -> str:
+        """Return a sentence that holds on whichever day it is read."""
+        later = f"{pluralize(self.days_late, 'day')} later, on {date(self.needed_until)}"
+        if self.kind == "vmware":
+            return (
+                f"The last day of the VMware subscription is {date(self.last_day)}, but the old "
+                f"hosts are retired {later}."
+            )
+        return (
+            f"The last day of support for {self.product} is {date(self.last_day)}, but the work "
+            f"ends {later}."
+        )
+
+    @property
+    def remedy(self) -> str:
+        if self.kind == "vmware":
+            return "Renew the subscription, start earlier, or shorten the rollback period."
+        if self.has_extended_updates:
+            return "Cover the gap with Extended Security Updates, or do the work earlier."
+        return "Do the work as early as possible, because security updates end with the support."
+
+
+def missed_deadlines(
+    plan: Plan, change: ChangePlan, support_ends_on: datetime.date | None = None
+) -> tuple[MissedDeadline, ...]:
+    """Return the deadlines that a plan's dated tasks miss. Tasks without dates give none.
+
+    ``support_ends_on`` is an offer's own date, for old hosts whose version the plan does not know.
+    """
+    if change.starts_on is None or change.ends_on is None:
+        return ()
+    deadlines = []
+    subscription_end = plan.migration.vmware_ends_on if plan.migration else None
+    retired_on = change.retirement.ends_on if change.retirement else None
+    if subscription_end and retired_on and plan.moves_from_hosts and not plan.is_hyper_v_migration:
+        last_day = datetime.date.fromisoformat(subscription_end)
+        deadlines.append(MissedDeadline("vmware", "VMware", last_day, retired_on))
+
+    done_on = change.without_full_validation.ends_on or change.ends_on
+    versions = _current_versions(plan, change)
+    for version in versions:
+        deadline = _end_of_support(version, done_on)
+        # Work that keeps an unsupported version is not late. The rules report that version.
+        if version not in plan.node_versions or deadline.last_day >= change.starts_on:
+            deadlines.append(deadline)
+    if support_ends_on and not versions:
+        deadlines.append(MissedDeadline("windows", "the existing hosts", support_ends_on, done_on))
+    return tuple(deadline for deadline in deadlines if deadline.days_late > 0)
+
+
+def deadline_warnings(plan: Plan, change: ChangePlan) -> list[str]:
+    """Return each missed deadline with its remedy, for the author."""
+    return [f"{missed.statement} {missed.remedy}" for missed in missed_deadlines(plan, change)]
+
+
+def _current_versions(plan: Plan, change: ChangePlan) -> list[Version]:
+    if not plan.moves_from_hosts:
+        return sorted(change.tasks[0].before.node_versions)
+    hosts = plan.migration.hosts if plan.migration else ()
+    return sorted({host.windows_server for host in hosts if host.windows_server})
+
+
+def _end_of_support(version: Version, done_on: datetime.date) -> MissedDeadline:
+    support = SUPPORT[version]
+    return MissedDeadline(
+        kind="windows",
+        product=version_name(version),
+        last_day=datetime.date.fromisoformat(support.extended),
+        needed_until=done_on,
+        has_extended_updates=done_on.isoformat() <= (support.security_updates or ""),
+    )
