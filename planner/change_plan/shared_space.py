@@ -2,7 +2,7 @@
 
 import math
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from planner.analysis.capacity.array_space import (
     array_spaces,
@@ -11,8 +11,8 @@ from planner.analysis.capacity.array_space import (
     space_in_use,
     volumes_by_array,
 )
-from planner.analysis.capacity.storage_need import needed_volume_sizes
-from planner.core.assumptions import is_assumed
+from planner.analysis.capacity.storage_need import interim_sizes
+from planner.analysis.failures.volume_state import array_of_volume
 from planner.core.formatting import gib
 from planner.core.name_series import next_name
 from planner.core.paths import with_value
@@ -27,7 +27,6 @@ class SharedSpace:
     """The space on an array that both clusters use. ``usable_gib`` is None if it is not known.
 
     Unless ``has_known_volumes``, ``old_gib`` is a lower bound that counts the VMs' disks.
-    ``reducible_gib`` is the part of ``new_gib`` that nobody entered and today's VMs do not need.
     An entered ``free_gib`` counts for more than the capacity and the old volumes.
     """
 
@@ -36,7 +35,6 @@ class SharedSpace:
     old_gib: float
     has_known_volumes: bool
     new_gib: float
-    reducible_gib: float
     free_gib: float | None
 
     @property
@@ -59,7 +57,7 @@ def shortfalls(today: Plan, target: Plan, kept: Collection[Volume]) -> Iterator[
         yield (
             f"{space.array} is at least {gib(space.missing_gib)} short while both clusters run. "
             f"{_describe_use(space)}, and the new volumes need {gib(space.new_gib)}. "
-            f"{_remedy(space)}"
+            f"The build cannot start until {space.array} is expanded or replaced."
         )
 
 
@@ -70,19 +68,38 @@ def _describe_use(space: SharedSpace) -> str:
     return f"Of its {gib(space.usable_gib or 0)}, {contents} take {gib(space.old_gib)} at full size"
 
 
-def _remedy(space: SharedSpace) -> str:
-    if space.reducible_gib < space.missing_gib:
-        return f"The build cannot start until {space.array} is expanded or replaced."
-    least = gib(math.ceil(space.new_gib - space.reducible_gib))
-    condition = "" if space.is_known else f" if {space.array} has that much unallocated"
-    return (
-        f"Their sizes are only suggested, and {least} is enough before any growth. Smaller volumes "
-        f"would fit{condition}, and can be extended once the old ones are deleted."
-    )
+def with_interim_volumes(today: Plan, target: Plan, kept: Collection[Volume]) -> Plan:
+    """Return the new cluster with smaller volumes, if only those fit beside the old ones."""
+    if not _missing_gib(today, target, kept):
+        return target
+    smaller = _with_least_sizes(today, target, kept)
+    return target if _missing_gib(today, smaller, kept) else smaller
+
+
+def missing_for_copies(today: Plan, target: Plan, shares: Collection[Volume]) -> dict[str, int]:
+    """Return the GiB that each array lacks for a copy of every VM."""
+    return _missing_gib(today, _with_least_sizes(today, target, shares), shares)
+
+
+def _missing_gib(today: Plan, target: Plan, kept: Collection[Volume]) -> dict[str, int]:
+    spaces = _shared_spaces(today, target, kept)
+    return {space.array: space.missing_gib for space in spaces if space.missing_gib}
+
+
+def _with_least_sizes(today: Plan, target: Plan, kept: Collection[Volume]) -> Plan:
+    sizes = interim_sizes(target)
+    volumes = []
+    for volume in target.storage.volumes:
+        takes_space = volume not in kept and array_of_volume(target, volume) in today.array_by_name
+        if takes_space and sizes.get(volume.name, math.inf) < (volume.size_gib or 0):
+            volumes.append(replace(volume, size_gib=sizes[volume.name]))
+        else:
+            volumes.append(volume)
+    return replace(target, storage=replace(target.storage, volumes=tuple(volumes)))
 
 
 def space_assumptions(today: Plan, target: Plan, kept: Collection[Volume]) -> Iterator[str]:
-    for space in _shared_spaces(today, target, kept):
+    for space in _shared_spaces(today, with_interim_volumes(today, target, kept), kept):
         if not space.missing_gib and not (space.is_known and space.new_gib):
             amount = gib(space.new_gib) if space.new_gib else "enough space"
             yield f"{space.array} has {amount} unallocated for the new volumes."
@@ -122,9 +139,6 @@ def _shared_spaces(today: Plan, target: Plan, kept: Collection[Volume]) -> Itera
             old_gib=old_gib,
             has_known_volumes=has_known_volumes,
             new_gib=max(0, planned_gib - _kept_gib(today, key, kept)),
-            reducible_gib=_reducible_gib(
-                target, [volume for volume in new_volumes if volume != temporary]
-            ),
             free_gib=expanded_free_gib(today.array_by_name[key], array),
         )
 
@@ -139,13 +153,3 @@ def _kept_gib(today: Plan, array_key: str, kept: Collection[Volume]) -> float:
                 planned_gib = planned_sizes.get(volume.name.casefold(), 0)
                 total_gib += min(planned_gib, volume.size_gib or planned_gib)
     return total_gib
-
-
-def _reducible_gib(target: Plan, volumes: Collection[Volume]) -> float:
-    needed_gib = needed_volume_sizes(target, with_growth=False)
-    return sum(
-        max(0, (volume.size_gib or 0) - needed_gib[volume.name])
-        for volume in volumes
-        if volume.name in needed_gib
-        and is_assumed(target, "storage", "volumes", volume.name, "size_gib")
-    )

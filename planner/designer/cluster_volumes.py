@@ -9,6 +9,7 @@ from dataclasses import replace
 from itertools import count
 
 from planner.analysis.capacity.array_space import unallocated_gib, volumes_by_array
+from planner.analysis.capacity.storage_need import interim_sizes
 from planner.analysis.new_cluster import (
     can_hand_over,
     inherited_volumes,
@@ -76,11 +77,16 @@ def _successors_on(plan: Plan, array: StorageArray) -> dict[str, Values]:
 
 
 def _has_room(plan: Plan, array: StorageArray, volumes: Sequence[Volume]) -> bool:
-    """Return whether copies may fit. If nobody knows, the change plan asks."""
+    """Return whether copies may fit before any growth. If that is unknown, the plan asks."""
     free_gib = _free_spaces(plan)[array.name]
     added = set(volumes_by_array(plan)[array.name.casefold()]) - set(inherited_volumes(plan, array))
     added_gib = sum(volume.size_gib or 0 for volume in added)
-    needed_gib = added_gib + space_taken_gib(volumes, successor_sizes(plan, volumes))
+    smaller = interim_sizes(plan)
+    sizes = {
+        name: min(size_gib, smaller.get(name, size_gib))
+        for name, size_gib in successor_sizes(plan, volumes).items()
+    }
+    needed_gib = added_gib + space_taken_gib(volumes, sizes)
     return free_gib is None or needed_gib <= free_gib
 
 

@@ -69,23 +69,12 @@ def test_assumed_volumes_are_a_question_and_confirmed_ones_a_shortfall():
 
 
 @pytest.mark.slow
-def test_smaller_volumes_are_the_remedy_only_if_they_fit_and_their_sizes_are_suggested():
-    plan = with_unassigned_space(2700)
-    entered = confirm(plan, assumed_places(plan))
-
-    assert "Smaller volumes would fit if SAN01 has" in change_plan(plan).shortfalls[0]
-    assert "expanded or replaced" not in change_plan(plan).shortfalls[0]
-    for other in (entered, with_unassigned_space(0)):
-        assert "expanded or replaced" in change_plan(other).shortfalls[0]
-
-
-@pytest.mark.slow
 def test_proposal_does_not_demand_more_storage_if_smaller_volumes_fit():
     chapters = proposal.sections(with_unassigned_space(2700))
     text = " ".join(proposal.text_of(*blocks) for blocks in chapters.values()).lower()
 
     assert "more storage is needed" not in text
-    assert text.count("additional storage") == text.count("any additional storage") > 0
+    assert "additional storage" not in text
 
 
 def test_new_array_is_not_shared():

@@ -22,6 +22,16 @@ def needed_volume_sizes(plan: Plan, *, with_growth: bool = True) -> dict[str, in
     return sizes
 
 
+def interim_sizes(plan: Plan) -> dict[str, int]:
+    """Return the smaller size with which a CSV can start, until there is room to extend it."""
+    needed_gib = needed_volume_sizes(plan, with_growth=False)
+    sizes = {}
+    for volume in plan.storage.volumes:
+        if volume.purpose == "csv" and needed_gib.get(volume.name):
+            sizes[volume.name] = needed_gib[volume.name]
+    return sizes
+
+
 def needed_array_gib(plan: Plan, array: StorageArray) -> int | None:
     """Return the usable capacity that an array needs, or None if that is not known."""
     space = next(space for space in array_spaces(plan) if space.array == array)

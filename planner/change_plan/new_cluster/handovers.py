@@ -3,12 +3,18 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from planner.analysis.placement.model import vm_instances
+from planner.analysis.waves import ORDER
+from planner.change_plan.model import Task
+from planner.change_plan.new_cluster.copying import vm_data_gib
 from planner.change_plan.new_cluster.methods import cause_for_all
 from planner.change_plan.new_cluster.moves import VmMove, has_guessed_placement, wave_of
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.new_cluster.wave_names import unused_name
+from planner.change_plan.shared_space import missing_for_copies
 from planner.change_plan.vm_files import vm_volumes
 from planner.change_plan.work import MoveVms, VolumeChange
+from planner.core.formatting import and_list, gib
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.schema import FixedWave
@@ -24,10 +30,7 @@ def handovers(
         joined = luns.union(*(together[key] for key in luns))
         together.update(dict.fromkeys(joined, joined))
     members = by_key((together[min(move.luns)], move) for move in moves if move.luns)
-    with_controllers = {
-        luns for luns in members if any(move.group.has_domain_controller for move in members[luns])
-    }
-    order = sorted(members, key=lambda luns: (luns in with_controllers, len(members[luns])))
+    order = sorted(members, key=lambda luns: _stakes(old, members[luns]))
     if empty := frozenset(keys).difference(*members):
         order.append(empty)
     is_guessed = has_guessed_placement(old)
@@ -45,6 +48,37 @@ def handovers(
             has_guessed_vms=is_guessed and not holders <= luns,
             is_size_known=all(move.is_size_known for move in members.get(luns, [])),
         )
+
+
+def _stakes(old: Plan, moves: Sequence[VmMove]) -> tuple[bool, int, float, int]:
+    """Rank a handover by what a mistake would cost, since the first one is the pilot."""
+    vms = [vm_instances(old)[move.group.name].vm for move in moves]
+    return (
+        any(move.group.has_domain_controller for move in moves),
+        max(ORDER.index(move.group.criticality) for move in moves),
+        max(vm_data_gib(old, vm) for vm in vms),
+        len(moves),
+    )
+
+
+def with_space_to_avoid_outage(
+    tasks: Sequence[Task], old: Plan, new: Plan, volumes: ReusedVolumes
+) -> Iterator[Task]:
+    """Let the first handover say how much space would let its VMs move while they run."""
+    first = next((task for task in tasks if _is_handover(task)), None)
+    could_run = first and not cause_for_all(old, new)
+    missing = missing_for_copies(old, new, volumes.shares) if could_run else {}
+    amounts = and_list(f"{gib(size)} more free space on {array}" for array, size in missing.items())
+    for task in tasks:
+        if task is first and missing:
+            remedy = f"With {amounts}, the VMs could be copied while they run."
+            yield replace(task, summary=f"{task.summary} {remedy}")
+        else:
+            yield task
+
+
+def _is_handover(task: Task) -> bool:
+    return isinstance(task.work, MoveVms) and bool(task.work.volumes)
 
 
 def _handover_name(changes: Sequence[VolumeChange], fixed_waves: Sequence[FixedWave]) -> str:

@@ -19,6 +19,7 @@ from planner.change_plan.model import ChangePlan, NewCluster, Task
 from planner.change_plan.new_cluster.capacity import NewMemory
 from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.effects import move_confirmations, wave_effect, wave_risk
+from planner.change_plan.new_cluster.handovers import with_space_to_avoid_outage
 from planner.change_plan.new_cluster.inherited_guesses import network_confirmations
 from planner.change_plan.new_cluster.methods import may_lack_features
 from planner.change_plan.new_cluster.states import (
@@ -33,7 +34,7 @@ from planner.change_plan.new_cluster.wording import PILOT_REASON
 from planner.change_plan.operations import add_domain_controllers
 from planner.change_plan.routines import ExpandArray, Routine, SplitStack
 from planner.change_plan.shared_cabling import recabled, recabling_effect, shared_cabling
-from planner.change_plan.shared_space import shortfalls
+from planner.change_plan.shared_space import shortfalls, with_interim_volumes
 from planner.change_plan.simulation import manual_effect, update_effect
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.states import edited
@@ -43,11 +44,13 @@ from planner.change_plan.vm_versions import version_update
 from planner.change_plan.work import (
     AddTemporaryController,
     BuildCluster,
+    ExtendVolumes,
     InstallArray,
     InstallSwitches,
     MoveVms,
     Prepare,
     RetireCluster,
+    VolumeChange,
 )
 from planner.core.baseline import without_baseline
 from planner.core.grouping import by_key
@@ -62,7 +65,8 @@ EMPTIED = Effect("none", "All VMs that are kept run on the new cluster by now.")
 def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: str) -> ChangePlan:
     old, new = old_cluster(start), without_baseline(plan)
     volumes = reused_volumes(old, new)
-    built = without_volumes(new, volumes.handed_over)
+    interim = with_interim_volumes(old, new, volumes.kept)
+    built = without_volumes(interim, volumes.handed_over)
     building = BuildCluster(built, volumes.clashing, volumes.shares, volumes.handed_over)
     waves = migration_waves(old, new, volumes)
     retirement = _retirement(old, new, volumes)
@@ -78,8 +82,9 @@ def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: st
     update = version_update(old, old.oldest_version, new.oldest_version)
     if update and not waves[0].recreates:
         schedule.add(update, schedule.cluster, update_effect(old, update))
-    schedule.extend(wave_tasks)
-    schedule.add(retirement, new, EMPTIED, cluster_name(old))
+    schedule.extend(with_space_to_avoid_outage(wave_tasks, old, new, volumes))
+    schedule.add(retirement, interim, EMPTIED, cluster_name(old))
+    _add_extension(schedule, new)
 
     recablings = {task.number: task.after for task in schedule.tasks if task.kind == "cable_array"}
     return ChangePlan(
@@ -96,7 +101,7 @@ def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: st
         new_cluster=NewCluster(
             reason,
             conflicts=tuple(clash.message for clash in clashes(plan)),
-            shortfalls=tuple(shortfalls(old, new, volumes.kept)),
+            shortfalls=tuple(shortfalls(old, interim, volumes.kept)),
             may_lack_features=may_lack_features(old, new),
         ),
     )
@@ -151,6 +156,14 @@ def _wave_tasks(old: Plan, new: Plan, waves: Sequence[MoveVms]) -> list[Task]:
         task = schedule.tasks[-1]
         schedule.tasks[-1] = replace(task, risk=wave_risk(wave) or task.risk)
     return schedule.tasks
+
+
+def _add_extension(schedule: TaskList, new: Plan) -> None:
+    """Give the volumes that had to start small their planned size."""
+    pairs = map(VolumeChange, schedule.cluster.storage.volumes, new.storage.volumes)
+    if extended := tuple(pair for pair in pairs if pair.old != pair.new):
+        reason = "The array has room for the planned sizes only once the old volumes are deleted."
+        schedule.add(ExtendVolumes(extended), new, reason=reason)
 
 
 def _retirement(old: Plan, new: Plan, volumes: ReusedVolumes) -> RetireCluster:

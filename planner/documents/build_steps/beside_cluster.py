@@ -61,7 +61,20 @@ def built_plan(plan: Plan) -> Plan:
     work = _build_work(plan)
     if work is None:
         return printed_plan(plan)
-    return _with_guesses(_before_handover(plan) if work.handed_over else printed_plan(plan))
+    return _with_guesses(_before_handover(plan) if work.handed_over else _with_first_sizes(plan))
+
+
+@once_per_plan
+def _with_first_sizes(plan: Plan) -> Plan:
+    """Return the printed plan with the sizes that its volumes have beside the old ones."""
+    work, printed = _build_work(plan), printed_plan(plan)
+    first_volumes = work.cluster.storage.volumes if work else ()
+    sizes = {
+        ("storage", "volumes", volume.name, "size_gib"): volume.size_gib for volume in first_volumes
+    }
+    built: Plan = map_parts(printed, "storage/volumes/*/size_gib", sizes.get)
+    copy_cached(change_plan, plan, built)
+    return built
 
 
 @once_per_plan
@@ -80,7 +93,7 @@ def _with_guesses(plan: Plan) -> Plan:
 
 @once_per_plan
 def _before_handover(plan: Plan) -> Plan:
-    work, built = _build_work(plan), printed_plan(plan)
+    work, built = _build_work(plan), _with_first_sizes(plan)
     awaited = work.handed_over if work else ()
     names = [volume.name for volume in awaited]
     volumes = [volume for volume in built.storage.volumes if volume.name not in names]

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.change_plan import change_plan
-from planner.change_plan.work import MoveVms
+from planner.change_plan.work import ExtendVolumes, MoveVms
 from planner.core.formatting import gib
 from planner.core.plan import Plan
 from planner.documents.build_steps.beside_cluster import built_plan, printed_plan
@@ -31,7 +31,7 @@ def _questions(plan: Plan, info: DocumentInfo) -> Report:
 def replacement_sheets(plan: Plan, info: DocumentInfo) -> Iterator[Section]:
     purchases = [line for line in bill_of_materials(plan) if line.group != OWNED]
     materials = replace(material_table(plan, purchases), caption="Bill of materials")
-    additions = {"storage": _handovers(plan), "site": (materials,)}
+    additions = {"storage": (*_handovers(plan), *_extensions(plan)), "site": (materials,)}
     for sheet in team_sheets(built_plan(plan), _questions(plan, info), info, additions):
         yield replace(sheet, part="Preparation")
 
@@ -46,6 +46,18 @@ def _handovers(plan: Plan) -> tuple[Table, ...]:
         ("LUN", "Today", "Afterward", "Task"),
         rows,
         note="Move each only when the engineer asks, and never map it to both clusters at once.",
+    )
+
+
+def _extensions(plan: Plan) -> tuple[Table, ...]:
+    rows = []
+    for task in change_plan(plan).tasks:
+        for old, new in task.work.volumes if isinstance(task.work, ExtendVolumes) else ():
+            rows.append((old.name, gib(old.size_gib), gib(new.size_gib), str(task.number)))
+    return rows_table(
+        "New LUNs that grow once the old ones are deleted",
+        ("LUN", "At first", "Afterward", "Task"),
+        rows,
     )
 
 
