@@ -48,6 +48,8 @@ class TaskKeys:
                     yield self._ids.get((new.switch or "").casefold(), "")
                 else:
                     yield "add" if new else "remove"
+            case kinds.MoveStorage(is_last_batch=False):
+                yield f"batch-{work.batch}"
             case kinds.Reconnect():
                 yield "reconnect"
             case kinds.ChangeSettings():
@@ -59,6 +61,13 @@ class TaskKeys:
 
 def _by_name(ids: dict[str, str]) -> dict[str, str]:
     return {names_in(device)[-1]: device_id for device, device_id in ids.items()}
+
+
+def whole_task_key(task: Task) -> str:
+    """Return a task's key or, for a batch of a storage move, that of the undivided move."""
+    if isinstance(task.work, kinds.MoveStorage):
+        return task.key.removesuffix(f".batch-{task.work.batch}")
+    return task.key
 
 
 def own_key(task: OwnTask) -> str:

@@ -3,15 +3,14 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.placement.model import vm_instances
 from planner.analysis.plan_field import PlanField
 from planner.change_plan.effect import Effect, stopping
 from planner.change_plan.node_effects import overfills_pool
+from planner.change_plan.vm_files import immovable_vms
 from planner.change_plan.work import MoveStorage
 from planner.core.formatting import join_names
-from planner.core.paths import find_item, path
+from planner.core.paths import path
 from planner.core.plan import Plan, at_least
-from planner.core.vms import has_shared_disk
 
 
 def move_effect(cluster: Plan, work: MoveStorage) -> Effect:
@@ -39,14 +38,7 @@ def _shutdown_effect(cluster: Plan, work: MoveStorage) -> Effect:
     if not at_least(cluster.oldest_version, "2012"):
         why = "Storage live migration needs Windows Server 2012 or later."
         return stopping(cluster, (*work.unlocated_vms, *(move.vm for move in work.moves)), why)
-    vms = vm_instances(cluster)
-    immovable = [
-        move.vm
-        for move in work.moves
-        if find_item(vms[move.vm].vm.disks, move.disk).format == "pass_through"
-        or has_shared_disk(vms[move.vm].vm)
-    ]
-    if immovable:
+    if immovable := immovable_vms(cluster, work.moves):
         why = "A pass-through or shared disk can be copied only while its VMs are off."
         return stopping(cluster, immovable, why)
     return Effect("none", "Storage live migration moves the disks while the VMs run.")

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from planner.change_plan import work as kinds
 from planner.change_plan.differences import differences
+from planner.change_plan.keys import whole_task_key
 from planner.change_plan.own_order import rearranged
 from planner.change_plan.planning import change_plan
 from planner.core.baseline import devices, renamed_baseline
@@ -78,8 +79,9 @@ def recorded_names(plan: Plan) -> dict[str, str]:
         # Stored progress calls all work by hand "manual", whether or not it has a procedure.
         kind = kinds.Manual.kind if isinstance(task.work, kinds.Manual) else task.kind
         name = f"{kind} {task.subject}"
-        counts[name] += 1
-        names[task.key] = name if counts[name] == 1 else f"{name} {counts[name]}"
+        names[task.key] = f"{name} {counts[name] + 1}" if counts[name] else name
+        if whole_task_key(task) == task.key:  # The batches of a storage move share its name.
+            counts[name] += 1
     return names
 
 
@@ -101,7 +103,7 @@ def _tasks(plan: Plan) -> Iterator[TaskOutline]:
     for task in change_plan(plan).tasks:
         if task.kind == "add_node":
             new_nodes |= {task.subject}
-        if task.kind != "move_vms":
+        if task.kind != "move_vms" and whole_task_key(task) == task.key:
             scope = frozenset(_scope(task.work))
             yield TaskOutline(task.key, recorded_names(plan)[task.key], scope, new_nodes)
 

@@ -11,6 +11,7 @@ from planner.analysis.failures.volume_state import array_of_volume
 from planner.change_plan.backlog import Backlog
 from planner.change_plan.differences import differences
 from planner.change_plan.states import Edits, edited, edits_of
+from planner.change_plan.storage_batches import in_batches
 from planner.change_plan.vm_files import (
     disk_moves,
     pair_volumes,
@@ -267,8 +268,15 @@ def _relocations(plan: Plan, old: Volume, new: Volume) -> Edits:
 def move_storage(backlog: Backlog) -> None:
     """Move the virtual disks whose volume or array changes, and retire the volumes they leave."""
     work, edits = _remaining_move(backlog)
-    if arrays := {volume.array or "" for volume in (*work.new_volumes, *work.targets)}:
-        backlog.add(work, edits, arrays.pop() if len(arrays) == 1 else "")
+    arrays = {volume.array or "" for volume in (*work.new_volumes, *work.targets)}
+    if not arrays:
+        return
+    subject = arrays.pop() if len(arrays) == 1 else ""
+    *earlier_batches, last_batch = in_batches(backlog.current, work)
+    # A row of VMs cannot be on two sets of volumes, so the disks change only with the last batch.
+    for batch in earlier_batches:
+        backlog.add(batch, {(*VOLUMES, new.name): new for new in batch.new_volumes}, subject)
+    backlog.add(last_batch, edits, subject)
 
 
 def _remaining_move(backlog: Backlog) -> tuple[MoveStorage, Edits]:

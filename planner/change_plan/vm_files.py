@@ -7,7 +7,9 @@ from planner.analysis.placement.model import vm_instances
 from planner.change_plan.differences import differences
 from planner.change_plan.new_cluster.copying import data_gib
 from planner.change_plan.work import DiskMove, Manual, VolumeChange
+from planner.core.paths import find_item
 from planner.core.plan import Plan
+from planner.core.vms import has_shared_disk
 from planner.schema import Volume
 
 FIXED_AT_CREATION = ("storage/volumes/*/resiliency", "storage/volumes/*/file_system")
@@ -58,6 +60,17 @@ def disk_moves(before: Plan, after: Plan) -> Iterator[DiskMove]:
             if target and source != target:
                 size_gib = None if old.size_gib is None else data_gib(before, old)
                 yield DiskMove(name, old.name, source, target, size_gib)
+
+
+def immovable_vms(cluster: Plan, moves: Collection[DiskMove]) -> set[str]:
+    """Return the VMs with a disk that storage live migration cannot move."""
+    vms = vm_instances(cluster)
+    return {
+        move.vm
+        for move in moves
+        if find_item(vms[move.vm].vm.disks, move.disk).format == "pass_through"
+        or has_shared_disk(vms[move.vm].vm)
+    }
 
 
 def pair_volumes(

@@ -357,6 +357,9 @@ def _move_storage(work: kinds.MoveStorage, after: Plan) -> Wording:
         way_back = "Reattach the old volumes, and move the disks back."
     places = [volume.array or volume.name for volume in work.new_volumes]
     target = join_names(places or sorted(volume.name for volume in work.targets))
+    if work.batch_count > 1:
+        target = join_names(sorted(volume.array or volume.name for volume in work.targets))
+        target += f" (batch {work.batch} of {work.batch_count})"
     return Wording(f"Move VM storage to {target}", _sentence(clauses), way_back)
 
 

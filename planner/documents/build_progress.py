@@ -17,6 +17,7 @@ from planner.documents.build_steps import BUILD_LETTER, Step
 from planner.documents.build_steps.beside_cluster import built_plan, replaces_cluster
 from planner.documents.build_steps.model import Moves
 from planner.documents.build_steps.own_steps import logged_title
+from planner.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.documents.content.document_info import Attempt
 from planner.documents.work import work_stages
 from planner.former_wording.released_titles import SPLIT_FROM, SUCCESSORS, key_of_released_title
@@ -232,7 +233,11 @@ def _latest_attempts(
 
     # A step that was split off from another inherits that step's attempts until it has its own.
     number_by_key = {task.key: task.number for task in tasks}
-    for key, original_key in SPLIT_FROM.items():
+    originals = dict(SPLIT_FROM)
+    for task in tasks:
+        if task.key.startswith(BATCH_STEP):
+            originals[task.key] = f"{MOVE_STEP}:{task.key.partition(':')[2]}"
+    for key, original_key in originals.items():
         number = number_by_key.get(key)
         original_number = number_by_key.get(original_key)
         if number and original_number and not by_number[number]:

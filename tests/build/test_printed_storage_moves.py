@@ -10,6 +10,7 @@ from planner.core.paths import change_part, with_value
 from planner.designer.planned_changes import add_node, replace_array
 from tests.build.engineer_on_site import CommandError, EngineerOnSite, as_new
 from tests.build.planned import planned
+from tests.change_plan.test_copy_time import batches_of, new_array
 from tests.change_plan.test_recommended_work import two_way_mirror
 from tests.change_plan.test_storage_moves import nested_pool, on_array, without_disks
 
@@ -34,6 +35,16 @@ def test_vms_that_the_plan_cannot_locate_end_up_on_the_new_array(delivered):
 
     assert engineer.cluster.built() == planned(as_new(replace_array(on_array())))
     assert engineer.degradations() == []
+
+
+def test_batches_bring_every_vm_to_the_new_array(delivered):
+    plan = new_array(vms="App: 3 x 2/4/1500", windows_server="2022")
+    engineer = EngineerOnSite(delivered, plan)
+
+    engineer.carry_out()
+
+    assert len(batches_of(plan)) == 3
+    assert engineer.cluster.built() == planned(as_new(plan))
 
 
 def test_vm_that_spans_two_volumes_is_not_merged_into_one(delivered):

@@ -4,12 +4,16 @@ from dataclasses import replace
 
 import pytest
 
+from planner.analysis.placement.model import vm_instances
 from planner.change_plan import change_plan
 from planner.change_plan.durations import unattended_minutes
 from planner.designer.change_request import ChangeRequest, apply_request
+from planner.documents.build_progress import DONE, Attempt, step_progress
+from planner.documents.change_steps import task_steps
 from tests.change_plan.replacements import ANSWERS
 from tests.support.running import running_cluster
 
+NOON = "2026-03-02T12:00:00"
 MOSTLY_EMPTY = {"Data1": "5 TiB, 4 TiB free", "Data2": "5 TiB, 4 TiB free"}
 
 
@@ -44,3 +48,40 @@ def test_storage_move_is_never_faster_than_its_link():
     minutes = sum(task.minutes for task in tasks if task.kind == "move_storage")
 
     assert minutes * 60 > 16 * 500 * 2**30 * 8 / 10**9
+
+
+def batches_of(plan):
+    return [task for task in change_plan(plan).tasks if task.kind == "move_storage"]
+
+
+def test_long_move_is_divided_and_retires_the_old_volumes_last():
+    plan = new_array()
+
+    batches = batches_of(plan)
+
+    assert max(task.minutes for task in batches) <= 8 * 60
+    assert not any(task.needs_window for task in batches)
+    moved_vms = [move.vm for task in batches for move in task.work.moves]
+    assert sorted(moved_vms) == sorted(vm_instances(plan))
+    assert [task for task in batches if task.work.new_volumes] == batches[:1]
+    assert [task for task in batches if task.work.retired_volumes] == batches[-1:]
+    assert [task.work for task in batches_of(new_array(rate=2000))] == [
+        task.work for task in batches
+    ]
+
+
+def test_progress_of_an_undivided_move_counts_for_its_batches():
+    short_move = new_array(vms="App: 16 x 2/4/50")
+    (whole,) = batches_of(short_move)
+    plan = new_array()
+    attempts = [
+        Attempt(step.number, step.title, "", node, NOON, NOON, DONE, "", "", step.key)
+        for step in task_steps(short_move, whole)
+        for node in step.nodes or ("",)
+    ]
+
+    groups = step_progress(plan, attempts)
+
+    done = [number for number, group in enumerate(groups, 1) if group.done == len(group.tasks)]
+    assert len(done) > 1
+    assert done == [task.number for task in batches_of(plan)]

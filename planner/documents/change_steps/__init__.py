@@ -6,6 +6,7 @@ Commands run on ``Step.nodes``. A step without nodes is done at the place ``Step
 
 from collections.abc import Iterable
 
+from planner.change_plan.keys import whole_task_key
 from planner.change_plan.model import Task
 from planner.change_plan.outline import recorded_names
 from planner.change_plan.work import Own
@@ -40,7 +41,9 @@ def task_steps(plan: Plan, task: Task) -> tuple[Step, ...]:
         steps = [own_task_step(task, task.work.instructions)]
     else:
         steps = [*keep_domain_controller(task), *procedure(plan, task)]
-    numbered = _finish(steps, recorded_names(plan)[task.key], str(task.number), task.key)
+    numbered = _finish(
+        steps, recorded_names(plan)[task.key], str(task.number), whole_task_key(task)
+    )
     return with_own_steps(numbered, plan.work, task.after.nodes)
 
 

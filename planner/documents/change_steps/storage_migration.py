@@ -28,6 +28,8 @@ from planner.documents.change_steps.volumes import (
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.schema import Vm, Volume
 
+MOVE_STEP = "move-vm-storage"
+BATCH_STEP = "move-batch-"  # followed by its number
 # A VM's name may contain characters that a folder's name cannot.
 MOVE_VM = (
     "$leaf = if ($vm.Name -match '^[\\w .-]*\\w$') { $vm.Name } else { $vm.Id }",
@@ -108,11 +110,12 @@ def _move_vms(change: Transition, work: MoveStorage) -> Step:
             "outside backup hours."
         )
     ]
+    batch = f" of batch {work.batch}" if work.batch_count > 1 else ""
     for target, names in vms_by_target.items():
         how.append(
             as_unit(
                 *_find_folder(change, work, target),
-                f"$names = {literal(vm_list(names, f'VMs for {target.name}'), 'VMs')}",
+                f"$names = {literal(vm_list(names, f'VMs{batch} for {target.name}'), 'VMs')}",
                 f"$vms = {ALL_VMS} | Where-Object {{ $_.Name -in $names }}",
                 "if (@($vms).Count -ne @($names).Count) { throw 'Check the VM names.' }",
                 *for_each("vm", Code("$vms"), *MOVE_VM),
@@ -127,11 +130,13 @@ def _move_vms(change: Transition, work: MoveStorage) -> Step:
         how += [_manual_move(plan), Checklist(("VM", "Disk", "Destination"), rows)]
     if work.successors:
         how += _move_by_path(change, work)
+    if work.is_last_batch and work.batch_count > 1:
+        how.append("Also migrate any VM that an earlier batch has left on the old volumes.")
     return on(
         change.peer,
         "Migrate the VMs' files",
         *how,
-        key="move-vm-storage",
+        key=MOVE_STEP if work.is_last_batch else f"{BATCH_STEP}{work.batch}",
         expected="Each VM's settings show the new paths, and a backup of it succeeds.",
     )
 
