@@ -1,7 +1,8 @@
 """Carries a change of workload from one option of a project to another, and finds differences.
 
 The workload is what the client wants to run: the VMs with their sizes, and their growth. Where a VM
-is stored and how it is connected is part of each option's own design.
+is stored and how it is connected is part of each option's own design. The migration
+choices and the client's calendar are shared too, but waves and the copy rate are not.
 
 Throughout this module, ``old`` and ``new`` are the edited option before and after its change, and
 ``plan`` is the option that follows it.
@@ -26,7 +27,7 @@ from planner.core.renaming import canonical, without_broken_references
 from planner.core.vms import vm_by_name, volumes_of
 from planner.designer.design import design
 from planner.designer.edit import Edit
-from planner.schema import Vm, VmDisk, VmNic
+from planner.schema import MigrationChoices, Vm, VmDisk, VmNic
 from planner.sizing.vm_volumes import place_vms, volume_loads, without_volumes
 
 VM_FIELDS = (
@@ -52,6 +53,16 @@ GROWTH_FIELDS = (
     "memory_growth_percent",
     "disk_growth_percent",
 )
+MIGRATION_FIELDS = (
+    "method",
+    "applications",
+    "max_vms_per_wave",
+    "rollback_days",
+    "vmware_ends_on",
+    "hosts",
+)
+CALENDAR_FIELDS = ("window", "closed", "holidays")
+NO_CHOICES = MigrationChoices()
 SHARED_PATTERNS = frozenset(
     {
         *(f"vms/*/{name}" for name in (*VM_FIELDS, "guest_os")),
@@ -83,6 +94,8 @@ def may_affect_workload(old: Plan, new: Plan) -> bool:
     return (
         old.vms != new.vms
         or old.scenario != new.scenario
+        or old.migration != new.migration
+        or any(getattr(old.work, name) != getattr(new.work, name) for name in CALENDAR_FIELDS)
         or _workload_settings(old) != _workload_settings(new)
         or bool(_newly_confirmed(old, new))
     )
@@ -149,9 +162,21 @@ def _with_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
     updated = _copy_changes(updated, old, new, ["powered_off_vms"])
     if not plan.is_existing and not new.is_existing:
         updated = _copy_changes(updated, old, new, ["scenario"])
+        updated = _with_migration_changes(updated, old, new)
+    work = _copy_changes(updated.work, old.work, new.work, CALENDAR_FIELDS)
     capacity = _copy_changes(plan.capacity, old.capacity, new.capacity, GROWTH_FIELDS)
-    updated = replace(updated, capacity=capacity)
+    updated = replace(updated, capacity=capacity, work=work)
     return _mark_copied_values(updated, plan, old, new)
+
+
+def _with_migration_changes(plan: Plan, old: Plan, new: Plan) -> Plan:
+    choices = _copy_changes(
+        plan.migration or NO_CHOICES,
+        old.migration or NO_CHOICES,
+        new.migration or NO_CHOICES,
+        MIGRATION_FIELDS,
+    )
+    return replace(plan, migration=None if choices == NO_CHOICES else choices)
 
 
 def _mark_copied_values(updated: Plan, plan: Plan, old: Plan, new: Plan) -> Plan:
@@ -270,7 +295,7 @@ class _TargetOption:
         self._is_same_storage = self.volumes == _vm_volumes(new)
         # A value that only followed the edited option's LAN or version is not a change of workload.
         self._is_same_lan = old.networks_for("vm") == new.networks_for("vm")
-        self._vm_fields = list(VM_FIELDS)
+        self._vm_fields = [*VM_FIELDS, "source"]
         if old.windows_server == new.windows_server:
             self._vm_fields.append("guest_os")
             if plan.windows_server == new.windows_server:
