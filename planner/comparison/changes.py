@@ -11,6 +11,7 @@ from planner.core.paths import interleaved_path, part_at
 from planner.core.plan import Plan
 from planner.core.rename_detection import LISTS, apply_renames
 from planner.core.structure import field_annotations, key_fields, part_of
+from planner.schema import MigrationChoices, VmSource
 
 ORDER = "order"  # used in place of a field name when a list was reordered
 # Two items of these lists are unrelated, however much their other values agree.
@@ -204,6 +205,11 @@ def _compare_objects(before: Any, after: Any, location: ChangeLocation) -> Itera
         nested = part_of(kind, name)
         if nested is not None and nested.is_list:
             yield from _compare_lists(name, nested.part_class, old, new, location.under(name))
+        elif nested is not None and nested.part_class is VmSource:  # An import writes it whole.
+            yield Change(location, kind, name, old, new)
+        elif nested is not None and nested.part_class is MigrationChoices:
+            unset = MigrationChoices()
+            yield from _compare_objects(old or unset, new or unset, location.under(name))
         elif nested is not None and old is not None and new is not None:
             yield from _compare_objects(old, new, location.under(name))
         else:

@@ -21,6 +21,7 @@ class VmSource:
     same entry in ``apart`` an anti-affinity rule. A trait that is not known has no effect.
     """
 
+    inventory: Text | None = optional("Inventory format", "Example: RVTools.", added=True)
     host: Text | None = optional("Old host", added=True)
     used_gib: Number | None = optional("Used space", unit="GiB", added=True)
     folder: Text | None = optional("Folder", added=True)

@@ -10,6 +10,7 @@ from planner.core.renaming import remove_references
 from planner.importers.vms.import_history import ImportedVm
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.importers.vms.merge import MergeResult, merge_inventory, vm_keys
+from planner.importers.vms.old_hosts import without_vacated_hosts
 from planner.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.schema import Vm
 from planner.sizing.vms import POWERED_OFF
@@ -108,9 +109,8 @@ def without_other_vms(result: MergeResult) -> MergeResult:
     remaining_imports = tuple(
         imported_vm for imported_vm in result.import_history if imported_vm.name not in others
     )
-    return replace(
-        result, plan=_without_vms(result.plan, others), import_history=remaining_imports, absent=()
-    )
+    plan = without_vacated_hosts(result.plan, _without_vms(result.plan, others))
+    return replace(result, plan=plan, import_history=remaining_imports, absent=())
 
 
 def _without_vms(plan: Plan, names: set[str]) -> Plan:

@@ -31,6 +31,7 @@ MEANINGS = {
     "nics.vlan": "VLANs",
     "nics.address": "Addresses",
     "cluster": "Cluster",
+    "host": "Current host",
     "application": "Application",
     "power": "Power state",
     "running": "Is running",

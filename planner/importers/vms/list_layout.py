@@ -51,6 +51,8 @@ ABOUT_A_DISK = re.compile(rf"(?:{ONE_DISK.pattern})(?:name|label|path|type)?|pat
 BARE_SIZE = ("size", "grosse", "taille")
 PROCESSOR_KEYS = ("vcpus", "sockets", "cores_per_socket")
 ABOUT_POWER = re.compile(r"(?:vm|current)?(?:power|pwr)(?:ed)?(?:stat\w*|on|off|onoff)?|onoff")
+HOST = re.compile(r"(?:vm|esxi?|hyperv|hv|owner|physical|current|parent)(?:host|node)|esxi?")
+HOST_OR_GUEST = re.compile(r"(?:vm)?host(?:name)?|computername|node")
 SAYS_PERCENT = re.compile(r"%|percent(?!ile)|utili[sz]ation|auslastung", re.IGNORECASE)
 
 
@@ -115,6 +117,7 @@ class ListLayout:
         self._find_disk_names()
         self.has_ambiguous_cores = False
         self._find_processors()
+        self._find_host()
         self._assign()
         self._find_power_states()
         self._ignore_fractions()
@@ -198,6 +201,23 @@ class ListLayout:
             if has_labels or index in self._disk_label_columns:
                 self._set_meaning(index, DISK_NAMES)
                 return
+
+    def _find_host(self) -> None:
+        """Use a column of hosts. "Host name" can also mean the guest, so its cells must repeat."""
+        if not self.places["name"]:
+            return
+        vm_count = len(set(self.cells(self.places["name"][0])))
+        for index in self.places[""]:
+            header = plain_header(self.headers[index].text)
+            if HOST.fullmatch(header) or (
+                HOST_OR_GUEST.fullmatch(header) and self._is_shared_by_vms(index, vm_count)
+            ):
+                self._set_meaning(index, "host")
+                return
+
+    def _is_shared_by_vms(self, index: int, vm_count: int) -> bool:
+        cells = self.cells(index)
+        return 0 < len(set(cells)) <= min(vm_count, len(cells)) / 2
 
     def _find_power_states(self) -> None:
         """Use a column of power states with an unknown header, or point it out if in doubt.

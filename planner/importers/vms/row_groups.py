@@ -106,7 +106,7 @@ def group_rows(columns: ListColumns) -> list[RowGroup]:
 
 def _read_rows(columns: ListColumns) -> Iterator[ListRow]:
     keys = [key for key in VM_FIELDS if columns.places[key]]
-    host_columns = [
+    host_columns = columns.places["host"] + [
         index
         for index in columns.places[""]
         if HOST_OR_ID.fullmatch(plain_header(columns.headers[index].text))
