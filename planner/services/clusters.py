@@ -13,6 +13,7 @@ from planner.services.moves import copy_move
 from planner.services.plans.saving import create_plan
 from planner.vmware.clusters import plan_of_cluster, split_export
 from planner.vmware.move_settings import ClusterSplit
+from planner.vmware.split_migration import with_share_of_migration
 
 
 @transaction.atomic
@@ -32,9 +33,10 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
     settings = replace(stored.settings, clusters=ClusterSplit())
     rows = []
     for part, export in zip(parts, exports, strict=True):
+        cluster = plan_of_cluster(without_baseline(plan), part)
         new = create_plan(
             team=row.team,
-            plan=plan_of_cluster(without_baseline(plan), part),
+            plan=with_share_of_migration(cluster, plan, stored.inventory),
             by=by,
             summary=f"Created by splitting {row.title} into multiple clusters",
         )

@@ -1,0 +1,66 @@
+"""Divides a migration's hosts, applications and waves among the clusters of a split plan."""
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from fnmatch import fnmatchcase
+
+from planner.analysis.placement.model import instance_names
+from planner.core.plan import Plan
+from planner.importers.vms.inventory import Inventory
+from planner.importers.vms.old_hosts import HostNames, hosts_in_use
+from planner.schema import Application, MigrationChoices, OldHost, OwnWork
+
+
+def with_share_of_migration(cluster: Plan, whole: Plan, inventory: Inventory) -> Plan:
+    """Give one ``cluster`` the client's calendar, and the choices of ``whole`` about its VMs."""
+    names = {name.casefold() for vm in cluster.vms for name in (vm.name, *instance_names(vm))}
+    waves = []
+    for wave in whole.work.waves:
+        if vms := tuple(name for name in wave.vms if name.casefold() in names):
+            waves.append(replace(wave, vms=vms))
+    work = OwnWork(
+        window=whole.work.window,
+        closed=whole.work.closed,
+        holidays=whole.work.holidays,
+        copy_gb_per_hour=whole.work.copy_gb_per_hour,
+        waves=tuple(waves),
+    )
+    choices = whole.migration or MigrationChoices()
+    choices = replace(
+        choices,
+        applications=tuple(_applications(choices, names)),
+        hosts=tuple(_hosts(cluster, whole, inventory)),
+        nodes_run_vms=None,  # The cluster has no nodes yet.
+    )
+    return replace(cluster, work=work, migration=None if choices == MigrationChoices() else choices)
+
+
+def _applications(choices: MigrationChoices, names: Collection[str]) -> Iterator[Application]:
+    for application in choices.applications:
+        if patterns := tuple(pattern for pattern in application.vms if _matches(pattern, names)):
+            yield replace(application, vms=patterns)
+
+
+def _matches(pattern: str, names: Collection[str]) -> bool:
+    pattern = pattern.casefold()
+    if pattern in names:
+        return True
+    has_wildcard = "*" in pattern or "?" in pattern
+    return has_wildcard and any(fnmatchcase(name, pattern) for name in names)
+
+
+def _hosts(cluster: Plan, whole: Plan, inventory: Inventory) -> Iterator[OldHost]:
+    """Yield the hosts that run the cluster's VMs, and those that may do so."""
+    own_hosts, used_hosts = hosts_in_use(cluster.vms), hosts_in_use(whole.vms)
+    host_names = HostNames(whole)
+    old_cluster_by_host = {host_names.planned(host.name): host.cluster for host in inventory.hosts}
+    vm_names = {vm.name.casefold() for vm in cluster.vms}
+    old_clusters = {row.cluster for row in inventory.machines if row.name.casefold() in vm_names}
+    for host in whole.migration.hosts if whole.migration else ():
+        old_cluster = old_cluster_by_host.get(host.name)
+        if host.name.casefold() in used_hosts:
+            is_source = host.name.casefold() in own_hosts
+        else:
+            is_source = not old_cluster or not old_clusters.isdisjoint((old_cluster, ""))
+        if is_source:
+            yield host
