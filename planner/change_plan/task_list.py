@@ -5,17 +5,24 @@ from dataclasses import replace
 
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.backlog import cluster_name
-from planner.change_plan.durations import estimate_minutes, is_duration_known
+from planner.change_plan.durations import estimate_minutes, is_duration_known, unattended_minutes
 from planner.change_plan.effect import Effect
 from planner.change_plan.explanations import (
     risk_meanwhile,
 )
+from planner.change_plan.keys import RENAME
 from planner.change_plan.model import Task
 from planner.change_plan.wording import describe
-from planner.change_plan.work import Work
+from planner.change_plan.work import Kind, Work
 from planner.core.plan import Plan, at_least
 
 HARMLESS = Effect()
+# This work uses nothing that is bought, and the cluster can safely wait for a delivery after it.
+# Removing a node or moving a cable may cost nothing either, but leaves the change half done.
+NEEDS_NO_PURCHASE: frozenset[Kind] = frozenset({
+    "prepare", "set_witness", "extend_volumes", "add_volumes", "change_settings", "adjust_settings",
+    "validate", "full_validation",
+})  # fmt: skip
 
 
 class TaskList:
@@ -36,6 +43,8 @@ class TaskList:
     ) -> None:
         wording = describe(work, after)
         risk = risk_meanwhile(work, effect, self.cluster)
+        minutes = estimate_minutes(work, effect, after)
+        is_known = is_duration_known(work, after)
         task = Task(
             number=len(self.tasks) + 1,
             key=key,
@@ -45,8 +54,11 @@ class TaskList:
             summary=wording.summary,
             before=self.cluster,
             after=after,
-            minutes=estimate_minutes(work, effect, after),
-            is_duration_known=is_duration_known(work, after),
+            minutes=minutes,
+            attended_minutes=round(minutes - unattended_minutes(work, after)),
+            downtime_minutes=_downtime_minutes(effect, minutes if is_known else None),
+            needs_delivery=self._needs_delivery(work, key),
+            is_duration_known=is_known,
             downtime=effect.downtime,
             stopped_vms=effect.stopped_vms,
             memory_to_free_gib=effect.memory_to_free_gib,
@@ -67,6 +79,17 @@ class TaskList:
         for task in tasks:
             self.tasks.append(replace(task, number=len(self.tasks) + 1))
             self.cluster = task.after
+
+    def _needs_delivery(self, work: Work, key: str) -> bool:
+        if self.tasks and self.tasks[-1].needs_delivery:
+            return True
+        return work.kind not in NEEDS_NO_PURCHASE and key != RENAME
+
+
+def _downtime_minutes(effect: Effect, minutes: int | None) -> int | None:
+    if effect.downtime == "none":
+        return 0
+    return None if effect.downtime == "unknown" else minutes
 
 
 def tpm_vms(today: Plan) -> tuple[str, ...]:

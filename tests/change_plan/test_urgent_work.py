@@ -46,3 +46,11 @@ def test_stored_order_with_a_late_extension_is_kept():
     change = change_plan(replace(extension(), work=OwnWork(order=order)))
 
     assert tuple(task.key for task in change.tasks) == order
+
+
+def test_tasks_wait_for_the_delivery_from_the_first_one_that_needs_a_purchase():
+    tasks = change_plan(extension()).tasks
+
+    assert [task.key for task in tasks if not task.needs_delivery] == ["prepare", "extend_volumes"]
+    assert all(task.attended_minutes == task.minutes for task in tasks)
+    assert {task.downtime_minutes for task in tasks} == {0}
