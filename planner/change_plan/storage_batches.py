@@ -41,7 +41,7 @@ def in_batches(cluster: Plan, work: MoveStorage) -> list[MoveStorage]:
 
 
 def _divided(cluster: Plan, moves: list[DiskMove]) -> list[list[DiskMove]]:
-    """Return batches with similar amounts of data, starting with the smallest VMs."""
+    """Return batches with similar amounts of data, which fill one volume after another."""
     total_gib = _size_gib(moves)
     minutes = copy_minutes(total_gib, estimated_storage_rate(cluster))
     count = min(ceil(minutes / BATCH_MINUTES), MAX_BATCHES)
@@ -49,9 +49,10 @@ def _divided(cluster: Plan, moves: list[DiskMove]) -> list[list[DiskMove]]:
         return [moves]
     batches: list[list[DiskMove]] = [[] for _ in range(count)]
     moved_gib = 0.0
-    for disks in sorted(by_key((move.vm, move) for move in moves).values(), key=_size_gib):
+    disks_by_vm = by_key((move.vm, move) for move in moves)
+    for disks in sorted(disks_by_vm.values(), key=lambda disks: disks[0].target.name):
         halfway_gib = moved_gib + _size_gib(disks) / 2
-        batches[int(count * halfway_gib / total_gib)] += disks
+        batches[min(int(count * halfway_gib / total_gib), count - 1)] += disks
         moved_gib += _size_gib(disks)
     return [batch for batch in batches if batch]
 
