@@ -28,6 +28,10 @@ DOMAIN_CONTROLLERS = "domain controllers"  # the rule in ``apart`` that separate
 CONTROLLER_NAME = re.compile(r"(?<![a-z])dc[-_ ]?\d*$|domain[-_ ]?controller", re.IGNORECASE)
 
 
+def usual_wave_size(vm_count: int) -> int:
+    return max(VMS_IN_WAVE, math.ceil(vm_count / USUAL_WAVES))
+
+
 def is_domain_controller(name: str, roles: Collection[str]) -> bool:
     """Go by the name if no role is set, as in most exports. A wrong guess only changes a wave."""
     return "domain_controller" in roles if roles else bool(CONTROLLER_NAME.search(name))
@@ -116,8 +120,7 @@ class MoveRules:
 
         The default grows with ``vms``, the total number of VMs to migrate.
         """
-        usual = max(VMS_IN_WAVE, math.ceil(vms / USUAL_WAVES))
-        return self if self.most_vms else replace(self, most_vms=usual)
+        return self if self.most_vms else replace(self, most_vms=usual_wave_size(vms))
 
     def copy_hours(self, data_gib: float) -> float:
         return data_gib * MIB_PER_GIB / self.mib_per_second / 3600
@@ -214,11 +217,16 @@ def _split_groups(groups: Sequence[MoveGroup], rules: MoveRules) -> list[MoveGro
     for group in groups:
         if group is source:
             parts += _split_off_pilot(group, sample_size, rules)
-        elif group.pieces and (group.is_separated_from(group) or not _fits_wave([group], rules)):
-            parts += _numbered_parts(group.name, _batch_pieces(group.pieces, rules))
         else:
-            parts.append(group)
+            parts += parts_that_fit(group, rules)
     return parts
+
+
+def parts_that_fit(group: MoveGroup, rules: MoveRules) -> list[MoveGroup]:
+    """Return a group, or its parts if it may be split and cannot move in one wave."""
+    if group.pieces and (group.is_separated_from(group) or not _fits_wave([group], rules)):
+        return _numbered_parts(group.name, _batch_pieces(group.pieces, rules))
+    return [group]
 
 
 def _pilot_sample(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup | None, int]:

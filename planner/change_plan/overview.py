@@ -3,7 +3,8 @@
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from planner.change_plan import ChangePlan, Task, change_plan
+from planner.change_plan import ChangePlan, ProjectDates, Task, dated_tasks
+from planner.change_plan.deadlines import deadline_warnings
 from planner.change_plan.guesses import open_guesses
 from planner.change_plan.model import Downtime
 from planner.change_plan.unused_edits import own_work_warnings, unknown_keys
@@ -63,6 +64,7 @@ class ChangeOverview:
             "omitted_tests": [asdict(test) for test in change.omissions],
             "warnings": [
                 *own_work_warnings(change, self.plan.work),
+                *deadline_warnings(self.plan, change),
                 *unknown_keys(change, self.plan.work),
             ],
             "assumptions": [*guesses, *checks],
@@ -71,13 +73,13 @@ class ChangeOverview:
 
 
 def has_starting_point(plan: Plan) -> bool:
-    """Return whether a plan says which running cluster it starts from."""
-    return plan.is_change or plan.cluster.upgrade_from is not None
+    """Return whether a plan says which running cluster or hosts it starts from."""
+    return plan.has_tasks or plan.cluster.upgrade_from is not None
 
 
-def change_overview(plan: Plan) -> ChangeOverview:
+def change_overview(plan: Plan, dates: ProjectDates | None = None) -> ChangeOverview:
     """Return a change's tasks and purchases, or raise ``InvalidPlanError`` for any other plan."""
     if not has_starting_point(plan):
         message = "is missing. Add the plan of the running cluster that the change starts from."
         raise InvalidPlanError([PlanError("baseline", message)])
-    return ChangeOverview(plan, tuple(purchases(plan)), change_plan(plan))
+    return ChangeOverview(plan, tuple(purchases(plan)), dated_tasks(plan, dates))

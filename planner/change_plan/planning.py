@@ -21,6 +21,7 @@ from planner.change_plan.iscsi_reach import iscsi_obstacle
 from planner.change_plan.keys import RENAME, TaskKeys
 from planner.change_plan.leftover_data import leftover_confirmations
 from planner.change_plan.model import ChangePlan
+from planner.change_plan.new_cluster.from_hosts import from_hosts
 from planner.change_plan.new_cluster.tasks import beside_old_cluster
 from planner.change_plan.own_edits import with_own_edits
 from planner.change_plan.own_order import (
@@ -39,7 +40,7 @@ from planner.change_plan.storage_effects import single_path_arrays
 from planner.change_plan.task_list import TaskList, tpm_vms
 from planner.change_plan.temporary_vlans import temporary_vlans
 from planner.change_plan.validation import final_validation, full_validation
-from planner.change_plan.windows import with_windows
+from planner.change_plan.windows import dated
 from planner.change_plan.work import Manual, Prepare
 from planner.core.baseline import without_baseline
 from planner.core.caching import once_per_plan
@@ -50,12 +51,15 @@ from planner.core.plan import Plan
 
 @once_per_plan
 def change_plan(plan: Plan) -> ChangePlan:
-    """Return the tasks that lead to a plan from its baseline, or from ``cluster.upgrade_from``."""
+    """Return the tasks of a change, of ``cluster.upgrade_from``, or of a migration."""
     plan = as_change(plan)
-    if plan.baseline is None:
+    if plan.baseline:
+        change = with_repairs(plan, _from_healthy_cluster(plan, without_health(plan.baseline)))
+    elif plan.moves_from_hosts:
+        change = _with_own_work(plan, from_hosts(plan))
+    else:
         return ChangePlan()
-    change = with_repairs(plan, _from_healthy_cluster(plan, without_health(plan.baseline)))
-    return with_windows(with_domain_outages(change), plan.work.window)
+    return dated(with_domain_outages(change), plan)
 
 
 def _from_healthy_cluster(plan: Plan, today: Plan) -> ChangePlan:
@@ -100,9 +104,17 @@ def _with_common_checks(plan: Plan, change: ChangePlan) -> ChangePlan:
 def _with_new_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: str) -> ChangePlan:
     change = beside_old_cluster(plan, today, start, reason)
     tasks = tuple(map(TaskKeys(start.cluster, plan).assign, change.tasks))
+    return _with_own_work(plan, replace(change, tasks=tasks))
+
+
+def _with_own_work(plan: Plan, change: ChangePlan) -> ChangePlan:
+    """Apply the consultant's edits to the tasks around a new cluster, where only waves can move."""
+    if change.is_blocked:
+        return change
+    tasks = change.tasks
     refusal = misplaced_task(tasks, plan.work.order)
     suggested = rearranged({task.key: task.key for task in tasks}, change.suggested_order)
-    change = replace(change, tasks=tasks, suggested_order=tuple(suggested), order_refusal=refusal)
+    change = replace(change, suggested_order=tuple(suggested), order_refusal=refusal)
     return with_own_edits(change, plan.work)
 
 

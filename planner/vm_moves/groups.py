@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import translate
+from typing import NamedTuple
 
 from planner.analysis.waves import ORDER, Criticality, MoveGroup, join_groups
 from planner.core.grouping import by_key
@@ -40,6 +41,14 @@ class Application:
     is_pilot: bool = False
 
 
+class Grouping(NamedTuple):
+    """The units of each user-defined application, and of each suggested group with its name."""
+
+    entered: list[tuple[Application, list[Unit]]]
+    suggested: list[tuple[str, list[Unit]]]
+    separation: "_Separation"
+
+
 def propose_groups(
     vms: Iterable[SourceVm],
     max_vms: int = 20,
@@ -47,7 +56,19 @@ def propose_groups(
     applications: Iterable[Application] = (),
     changes_only: bool = False,
 ) -> tuple[MoveGroup, ...]:
-    """Return suggested groups of VMs to migrate together.
+    """Return the groups of ``group_vms``, with their totals."""
+    entered, suggested, separation = group_vms(list(vms), max_vms, tuple(applications))
+    groups = (
+        *(_application_group(application, units, separation) for application, units in entered),
+        *(join_groups(name, _pieces(units, separation)) for name, units in suggested),
+    )
+    return tuple(map(_copied_in_advance, groups)) if changes_only else groups
+
+
+def group_vms(
+    vms: Sequence[SourceVm], max_vms: int, applications: Sequence[Application]
+) -> Grouping:
+    """Decide which VMs migrate together.
 
     VMs that share a disk or an affinity rule are never split, not even by the user-defined
     ``applications``. Other VMs are grouped if they share an application, vApp, folder, name prefix
@@ -55,24 +76,19 @@ def propose_groups(
     because larger groups are meaningless. VMs that an anti-affinity rule separates share a group
     only if they are in the same user-defined application.
     """
-    vms = list(vms)
     units = _group_inseparable_vms(vms)
     separation = _Separation(vms)
-    applications = tuple(applications)
     units_by_application = by_key(
         zip(_application_indexes(units, applications), units, strict=True)
     )
     unclaimed_units = units_by_application.pop(None, [])
-    user_groups = (
-        _application_group(application, units_by_application[index], separation)
+    entered = [
+        (application, units_by_application[index])
         for index, application in enumerate(applications)
         if index in units_by_application
-    )
-    groups = (
-        *user_groups,
-        *_suggest_groups(unclaimed_units, max_vms, separation, _port_groups(vms, max_vms)),
-    )
-    return tuple(map(_copied_in_advance, groups)) if changes_only else groups
+    ]
+    suggested = _suggest_groups(unclaimed_units, max_vms, separation, _port_groups(vms, max_vms))
+    return Grouping(entered, suggested, separation)
 
 
 def _copied_in_advance(group: MoveGroup) -> MoveGroup:
@@ -220,10 +236,10 @@ def _port_groups(vms: Sequence[SourceVm], max_vms: int) -> Callable[[SourceVm], 
 
 def _suggest_groups(
     units: list[Unit], max_vms: int, separation: _Separation, port_group: Callable[[SourceVm], str]
-) -> tuple[MoveGroup, ...]:
+) -> list[tuple[str, list[Unit]]]:
     """Group the units by folder, then those that are left by name prefix, then by port group."""
-    groups = [(_name_of(unit), [unit]) for unit in units if _moves_last(unit)]
-    ungrouped = [unit for unit in units if not _moves_last(unit)]
+    groups = [(_name_of(unit), [unit]) for unit in units if moves_last(unit)]
+    ungrouped = [unit for unit in units if not moves_last(unit)]
     for criterion in (_folder, _name_prefix, port_group):
         units_by_name = by_key((criterion(unit[0]), unit) for unit in ungrouped)
         ungrouped = []
@@ -237,7 +253,7 @@ def _suggest_groups(
                 else:
                     ungrouped += part
     groups += [(_name_of(unit), [unit]) for unit in ungrouped]
-    return tuple(join_groups(name, _pieces(part, separation)) for name, part in groups)
+    return groups
 
 
 def _pieces(units: Iterable[Unit], separation: _Separation) -> list[MoveGroup]:
@@ -245,7 +261,7 @@ def _pieces(units: Iterable[Unit], separation: _Separation) -> list[MoveGroup]:
     pieces = []
     for unit in units:
         row = unit[0]
-        is_divisible = len(unit) == 1 and row.count > 1 and not any(_ties(row))
+        is_divisible = len(unit) == 1 and row.count > 1 and not row.ties
         if is_divisible:
             one_vm = _as_group("", [replace(row, count=1)], separation)
             other_half = frozenset((rule, 1 - half) for rule, half in one_vm.apart)
@@ -256,7 +272,7 @@ def _pieces(units: Iterable[Unit], separation: _Separation) -> list[MoveGroup]:
     return pieces
 
 
-def _moves_last(unit: Unit) -> bool:
+def moves_last(unit: Unit) -> bool:
     """Return whether a group of VMs must be migrated last.
 
     That is the case if it contains a backup server or a VMware appliance such as vCenter.
@@ -274,22 +290,17 @@ def _group_inseparable_vms(vms: Sequence[SourceVm]) -> list[Unit]:
     for vm in vms:
         unit: Unit = [vm]
         units[id(unit)] = unit
-        for tie in _ties(vm):
+        for tie in vm.ties:
             tied_unit = unit_by_tie.get(tie, unit)
             if tied_unit is not unit:
                 smaller, larger = sorted((tied_unit, unit), key=len)
                 larger.extend(smaller)
                 del units[id(smaller)]
                 for member in smaller:
-                    unit_by_tie.update(dict.fromkeys(_ties(member), larger))
+                    unit_by_tie.update(dict.fromkeys(member.ties, larger))
                 unit = larger
             unit_by_tie[tie] = unit
     return list(units.values())
-
-
-def _ties(vm: SourceVm) -> Iterator[str]:
-    yield from (f"disk {disk.shared}" for disk in vm.disks if disk.shared)
-    yield from (f"rule {rule}" for rule in vm.rules if rule not in vm.apart)
 
 
 def _folder(vm: SourceVm) -> str:
@@ -333,5 +344,5 @@ def _as_group(name: str, unit: Unit, separation: _Separation) -> MoveGroup:
         complications=max(map(_count_complications, unit)),
         names=tuple(vm.name for vm in unit),
         apart=separation.halves(unit),
-        moves_last=_moves_last(unit),
+        moves_last=moves_last(unit),
     )

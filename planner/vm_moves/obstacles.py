@@ -132,8 +132,8 @@ OBSTACLES = {
     "vsan": Obstacle(
         WORK_FIRST,
         "Disks on vSAN",
-        "Move the disks to a VMFS datastore first, or use a method other than the VM Conversion "
-        "extension.",
+        "Move the disks to a VMFS datastore first, or use a method other than System Center VMM "
+        "and the VM Conversion extension.",
     ),
     "static_mac": Obstacle(
         WORK_FIRST,

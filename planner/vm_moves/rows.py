@@ -1,9 +1,16 @@
 """Describes a plan's VMs as the rows of an export, from which issues and groups are derived."""
 
+from dataclasses import replace
+from typing import get_args
+
 from planner.analysis.waves import DOMAIN_CONTROLLERS, is_domain_controller
-from planner.importers.vms.inventory import SourceDisk, SourceVm
-from planner.schema import Vm
+from planner.core.vms import has_shared_disk
+from planner.importers.vms.inventory import SourceDisk, SourceNic, SourceVm, Trait
+from planner.schema import Vm, VmSource
 from planner.sizing.counted_vms import VMWARE_OWN
+
+TRAITS: tuple[Trait, ...] = get_args(Trait)
+ANY_SHARED_DISK = "disk"  # ties the VMs for which the plan does not say which disk they share
 
 
 def is_vmware_own(vm: SourceVm) -> bool:
@@ -34,3 +41,29 @@ def entered_row(vm: Vm) -> SourceVm:
 def used_gib(vm: SourceVm) -> float:
     """Return a VM's disk space to migrate: the used space if known, or else the disk sizes."""
     return vm.disk_gib if vm.used_gib is None else vm.used_gib
+
+
+def planned_row(vm: Vm) -> SourceVm:
+    """Return the row for one of the VMs that ``vm`` stands for, with what its import has stored."""
+    row, source = entered_row(vm), vm.source or VmSource()
+    traits, ties = set(source.traits), source.together
+    if has_shared_disk(vm):
+        traits.add("shared_disk")
+        ties += () if shared_files(vm) else (ANY_SHARED_DISK,)
+    return replace(
+        row,
+        count=1,
+        power="off" if "powered_off" in traits else "",
+        generation=vm.generation,
+        used_gib=source.used_gib,
+        group=source.folder or "",
+        nics=tuple(SourceNic("", network) for network in source.networks),
+        traits=tuple(trait for trait in TRAITS if trait in traits),
+        rules=ties,
+        apart=(*source.apart, *row.apart),
+    )
+
+
+def shared_files(vm: Vm) -> tuple[str, ...]:
+    """Return the keys of the disks that a VM shares according to its inventory."""
+    return tuple(tie for tie in vm.source.together if tie.startswith("disk ")) if vm.source else ()

@@ -11,7 +11,7 @@ from planner.change_plan import change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task
 from planner.change_plan.new_cluster.states import clusters_after
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
-from planner.change_plan.new_cluster.waves import migration_waves, standalone_waves
+from planner.change_plan.new_cluster.waves import migration_waves
 from planner.change_plan.states import edited
 from planner.change_plan.waits import planned_trials
 from planner.core.paths import with_value
@@ -310,7 +310,9 @@ def test_cluster_without_a_vm_list_has_one_wave_of_unknown_downtime():
 
 
 def test_standalone_hosts_get_waves_too():
-    waves = standalone_waves(clusterwright.quick_start({"vms": VMS}))
+    waves = change_plan(
+        clusterwright.quick_start({"scenario": "hyper_v_migration", "vms": VMS})
+    ).vm_moves
 
     assert [(wave.is_pilot, len(wave.vms)) for wave in waves] == [
         (True, 1),

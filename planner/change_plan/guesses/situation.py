@@ -30,7 +30,8 @@ class Situation:
 
 
 def situation_of(plan: Plan) -> Situation:
-    tasks = change_plan(plan).tasks
+    # The guesses are about a running cluster, which the tasks of a migration do not touch.
+    tasks = () if plan.moves_from_hosts else change_plan(plan).tasks
     plan = as_change(plan)
     target = with_ownership(plan)
     return Situation(renamed_baseline(plan), target, tasks, frozenset(_work(plan, tasks)))

@@ -1,6 +1,7 @@
 """Checks that the new cluster has the memory for each wave, whose VMs arrive at today's size."""
 
 import math
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
@@ -44,3 +45,21 @@ class NewMemory:
         if wave.needs_shutdown:
             return replace(effect, outcome=f"{effect.outcome} {shortage}")
         return Effect("some", shortage, tuple(unplaced), memory_to_free_gib=missing_gib)
+
+
+def has_known_memory(plan: Plan) -> bool:
+    return bool(plan.nodes) and all(node.memory_gib for node in plan.nodes)
+
+
+def with_room(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[MoveVms]:
+    """Add the memory that is left after each wave, with the tolerated failures and the growth."""
+    is_known = has_known_memory(plan) and bool(plan.vms)
+    rooms = sorted(room.memory for room in node_rooms(plan))
+    surviving_count = max(0, len(rooms) - plan.capacity.node_failures_to_tolerate)
+    free: float = sum(rooms[:surviving_count])
+    growth = 1 + plan.capacity.growth.memory / 100
+    for wave in waves:
+        vms = [vm_instances(plan)[name] for name in wave.vms]
+        is_known = is_known and all(instance.vm.memory_gib for instance in vms)
+        free -= growth * sum(instance.kind.memory for instance in vms)
+        yield replace(wave, room_gib=round(free / PARTS_OF_A_GIB, 2) if is_known else None)

@@ -16,6 +16,20 @@ from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.change_plan.work import MoveVms, RetireCluster
 from planner.core.formatting import join_names
 from planner.core.plan import Plan
+from planner.vm_moves.methods import METHODS
+
+COMPATIBLE = Effect("none", "The processors are compatible, so the VMs move while they run.")
+UNTIL_FIRST_MOVE = Effect(
+    "none",
+    "The VMs move while they run if the new processors accept them, which the first move "
+    "shows. Otherwise, each needs a short shutdown to turn on compatibility mode.",
+)
+MOVABLE_VMS = Confirmation(
+    "movable-vms",
+    "Every VM that moves while it runs has no shared or pass-through disk, and passes "
+    "Hyper-V's compatibility check for the new servers.",
+    "Check each VM with Get-VMHardDiskDrive and Compare-VM.",
+)
 
 
 def wave_effect(old: Plan, new: Plan, wave: MoveVms) -> Effect:
@@ -27,18 +41,14 @@ def wave_effect(old: Plan, new: Plan, wave: MoveVms) -> Effect:
     if missing := tuple(missing_for_live_move(old, new)):
         return undecided("The plan does not show whether the VMs can move while they run.", missing)
     if may_lack_features(old, new):
-        return Effect(
-            "none",
-            "The VMs move while they run if the new processors accept them, which the first move "
-            "shows. Otherwise, each needs a short shutdown to turn on compatibility mode.",
-        )
+        return UNTIL_FIRST_MOVE
     if assumes_processors(old, new):
         return Effect(
             "none",
             "The VMs move while they run, provided that the new processors are from the same "
             "vendor and no older.",
         )
-    return Effect("none", "The processors are compatible, so the VMs move while they run.")
+    return COMPATIBLE
 
 
 def wave_risk(wave: MoveVms) -> str:
@@ -47,6 +57,8 @@ def wave_risk(wave: MoveVms) -> str:
             "While a VM moves, it is not a clustered role, so it would not restart after a node "
             "failure."
         )
+    if "instant_recovery" in wave.methods:
+        return METHODS["instant_recovery"].warning
     if wave.volumes:
         return "A LUN that both clusters can access, or that is formatted, loses its data."
     return ""
@@ -56,12 +68,7 @@ def move_confirmations(
     old: Plan, new: Plan, waves: Sequence[MoveVms], retirement: RetireCluster
 ) -> Iterator[Confirmation]:
     if not all(wave.needs_shutdown for wave in waves):
-        yield Confirmation(
-            "movable-vms",
-            "Every VM that moves while it runs has no shared or pass-through disk, and passes "
-            "Hyper-V's compatibility check for the new servers.",
-            "Check each VM with Get-VMHardDiskDrive and Compare-VM.",
-        )
+        yield MOVABLE_VMS
         if assumes_processors(old, new):
             statement = (
                 "The new processors are from the same vendor, and of the same or a newer "

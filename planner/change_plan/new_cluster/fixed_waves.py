@@ -5,7 +5,8 @@ from dataclasses import replace
 
 from planner.change_plan.new_cluster.states import old_cluster
 from planner.change_plan.new_cluster.successors import vm_successors
-from planner.change_plan.new_cluster.volumes import reused_volumes
+from planner.change_plan.new_cluster.volumes import ReusedVolumes, reused_volumes
+from planner.change_plan.new_cluster.wave_names import MIGRATION_STEP, PILOT, PILOT_STEP
 from planner.change_plan.new_cluster.waves import migration_waves
 from planner.change_plan.starting_point import starting_point
 from planner.change_plan.work import MoveVms
@@ -21,7 +22,13 @@ WAVE_IN_STEP_KEY = f":{MoveVms.kind}."
 
 def waves_in_keys(keys: Iterable[str | None]) -> set[str]:
     """Return the names of the waves that the keys of some tasks or steps belong to."""
-    return {f":{key}".partition(WAVE_IN_STEP_KEY)[2] for key in keys if key} - {""}
+    return {_wave_in_key(key) for key in keys if key} - {""}
+
+
+def _wave_in_key(key: str) -> str:
+    if key.startswith(MIGRATION_STEP):
+        return PILOT if key == PILOT_STEP else key.removeprefix(MIGRATION_STEP)
+    return f":{key}".partition(WAVE_IN_STEP_KEY)[2]
 
 
 def edited_waves(work: OwnWork) -> set[str]:
@@ -33,13 +40,21 @@ def edited_waves(work: OwnWork) -> set[str]:
 
 
 @once_per_plan
+def planned_waves(plan: Plan) -> tuple[MoveVms, ...]:
+    """Return the waves in their suggested order, even while a blocker hides the tasks."""
+    if plan.moves_from_hosts:
+        return migration_waves(None, plan, ReusedVolumes())
+    if not (plan.baseline and plan.baseline.nodes and plan.nodes):
+        return ()
+    old, new = vm_origin(plan), without_baseline(plan)
+    return migration_waves(old, new, reused_volumes(old, new))
+
+
+@once_per_plan
 def wave_contents(change: Plan) -> dict[str, FixedWave]:
-    """Return what each wave moves, even while a blocker hides the tasks."""
-    if not (change.baseline and change.baseline.nodes and change.nodes):
-        return {}
-    old, new = _running_cluster(change), without_baseline(change)
+    """Return what each wave moves."""
     contents = {}
-    for wave in migration_waves(old, new, reused_volumes(old, new)):
+    for wave in planned_waves(change):
         volumes = tuple(volume.name for volume, _ in wave.volumes)
         vms = () if volumes else wave.vms
         contents[wave.name] = FixedWave(name=wave.name, vms=vms, volumes=volumes)
@@ -50,8 +65,10 @@ def with_waves_kept(before: Plan, after: Plan, names: Collection[str]) -> Plan:
     """Return an edited change in which the named waves move the same as before the edit."""
     if not (names or after.work.waves):
         return after
-    renames = _Renames(_running_cluster(before), _running_cluster(after))
+    renames = _Renames(vm_origin(before), vm_origin(after))
     after = _with_waves(after, map(renames.follow, after.work.waves))
+    if not names:
+        return after
     earlier = wave_contents(before) | {wave.name: wave for wave in before.work.waves}
     # A wave that is gone keeps its name, so that no other VMs inherit its progress.
     kept = [renames.follow(earlier.get(name, FixedWave(name=name))) for name in sorted(names)]
@@ -64,7 +81,11 @@ def with_waves_kept(before: Plan, after: Plan, names: Collection[str]) -> Plan:
     for wave in after.work.waves:
         other_vms = tuple(name for name in wave.vms if name not in kept_vms)
         waves[wave.name.casefold()] = replace(wave, vms=other_vms)
-    waves.update((wave.name.casefold(), wave) for wave in kept)
+    for wave in kept:
+        stored = waves.get(wave.name.casefold(), wave)
+        waves[wave.name.casefold()] = replace(
+            stored, name=wave.name, vms=wave.vms, volumes=wave.volumes
+        )
     return _with_waves(after, waves.values())
 
 
@@ -73,7 +94,7 @@ def is_regrouped(key: str, before: Plan, after: Plan) -> bool:
     for name in waves_in_keys([key]):
         old, new = wave_contents(before).get(name), wave_contents(after).get(name)
         if old and new and old != new:
-            renames = _Renames(_running_cluster(before), _running_cluster(after))
+            renames = _Renames(vm_origin(before), vm_origin(after))
             return not _moves_same(renames.follow(old), new)
     return False
 
@@ -85,6 +106,11 @@ def _moves_same(wave: FixedWave, other: FixedWave) -> bool:
 def _with_waves(plan: Plan, waves: Iterable[FixedWave]) -> Plan:
     work = replace(plan.work, waves=tuple(waves))
     return plan if work == plan.work else replace(plan, work=work)
+
+
+def vm_origin(plan: Plan) -> Plan:
+    """Return the plan that lists the VMs under the names that the waves use."""
+    return _running_cluster(plan) if plan.is_change else plan
 
 
 @once_per_plan

@@ -6,6 +6,7 @@ from itertools import product
 
 from planner.analysis.placement.processors import is_known_to_accept
 from planner.analysis.plan_field import PlanField
+from planner.change_plan.new_cluster.old_hosts import cause_on_all_hosts
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.vm_versions import can_import
 from planner.core.host_devices import has_local_disk
@@ -17,18 +18,18 @@ from planner.schema import Processor, Vm
 
 
 def cause_for_all(old: Plan | None, new: Plan) -> StopCause | None:
-    """Return what stops every VM. ``old`` is None for standalone hosts, which no plan describes."""
+    """Return what stops every VM. ``old`` is None for hosts that no baseline describes."""
+    if old is None:
+        return cause_on_all_hosts(new)
     if not can_import(replace(new, baseline=old)):
         return "version"
-    sides = [plan for plan in (old, new) if plan]
+    sides = (old, new)
     directories = [side.directory for side in sides]
     domains = {directory.domain.casefold() for directory in directories if directory.domain}
     if len(domains) > 1 or any(directory.mode == "workgroup" for directory in directories):
         return "domain"
     if len({vendor_of(node.processor) for side in sides for node in side.nodes} - {None}) > 1:
         return "vendor"
-    if old is None:
-        return None
     for source, target in _unproven_moves(old, new):
         are_known = generation_of(source.model) and generation_of(target.model)
         if are_known and not old.live_migration.processor_compatibility:

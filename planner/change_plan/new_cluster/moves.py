@@ -11,6 +11,7 @@ from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.methods import cause_for_all, cause_for_vm
 from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
+from planner.change_plan.new_cluster.wave_members import WaveMember
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.vm_files import unlocated_vms, vm_volumes
 from planner.change_plan.work import MoveVms
@@ -29,28 +30,44 @@ CRITICALITIES: dict[str | None, Criticality] = {
 
 @dataclass(frozen=True, slots=True)
 class VmMove:
-    """One VM. ``luns`` are the case-folded names of the volumes that are handed over with it."""
+    """One VM, as a wave lists it and as a ``group`` with the data that its cutover copies.
 
+    ``luns`` are the case-folded names of the volumes that are handed over with it. VMs with the
+    same ``unit`` are inseparable, and those with the same ``bundle`` share a wave if they fit.
+    """
+
+    member: WaveMember
     group: MoveGroup
-    cause: StopCause | None
-    own_cause: StopCause | None  # what would stop it even if the other VMs could keep running
-    luns: frozenset[str]
-    keeps_files: bool
-    is_size_known: bool
     planned_name: str
+    own_cause: StopCause | None = None  # what would stop it even if the others could keep running
+    luns: frozenset[str] = frozenset()
+    keeps_files: bool = False
+    unit: str = ""
+    bundle: str = ""
+
+    @property
+    def cause(self) -> StopCause | None:
+        return self.member.cause
+
+    @property
+    def is_size_known(self) -> bool:
+        return self.member.is_size_known
 
 
-def vm_moves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> Iterator[VmMove]:
-    source = old or new
+def criticality_of(vm: Vm) -> Criticality:
+    return "high" if vm.roles else CRITICALITIES.get(vm.priority, "medium")
+
+
+def vm_moves(old: Plan, new: Plan, volumes: ReusedVolumes) -> Iterator[VmMove]:
     common_cause = cause_for_all(old, new)
     handed_over, shares = _keys(volumes.handed_over), _keys(volumes.shares)
-    successors, retired = vm_successors(source, new), set(retired_vms(source, new))
+    successors, retired = vm_successors(old, new), set(retired_vms(old, new))
     members = Counter[str]()
-    for name, instance in vm_instances(source).items():
+    for name, instance in vm_instances(old).items():
         if name in retired:
             continue
         vm, planned_name = instance.vm, successors.get(name, name)
-        origins = _places(source, vm)
+        origins = _places(old, vm)
         destinations = _places(new, vm_instances(new).get(planned_name, instance).vm)
         luns = destinations & handed_over
         if luns:
@@ -61,22 +78,27 @@ def vm_moves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> Iterator[Vm
             disk for disk in vm.disks if is_copied and (disk.volume or "").casefold() not in luns
         ]
         rules = _separating_rules(vm)
-        criticality = CRITICALITIES.get(vm.priority, "medium")
         group = MoveGroup(
             name=name,
             vms=1,
-            data_gib=sum(data_gib(source, disk) for disk in disks),
-            criticality="high" if vm.roles else criticality,
+            data_gib=sum(data_gib(old, disk) for disk in disks),
+            criticality=criticality_of(vm),
+            memory_gib=vm.memory_gib or 0,
+            names=(name,),
             systems=frozenset([parse_guest_os(vm.guest_os).family] if vm.guest_os else []),
             apart=frozenset((rule, members[rule] % 2) for rule in rules),
         )
         members.update(rules)
         has_sizes = bool(disks) and all(disk.size_gib is not None for disk in disks)
         own_cause = cause_for_vm(vm)
-        cause = common_cause or own_cause
-        yield VmMove(
-            group, cause, own_cause, luns, keeps_files, has_sizes or not is_copied, planned_name
+        member = WaveMember(
+            name=name,
+            data_gib=group.data_gib,
+            is_size_known=has_sizes or not is_copied,
+            cause=common_cause or own_cause,
+            criticality=group.criticality,
         )
+        yield VmMove(member, group, planned_name, own_cause, luns, keeps_files)
 
 
 def has_guessed_placement(cluster: Plan) -> bool:
@@ -111,9 +133,16 @@ def _separating_rules(vm: Vm) -> list[str]:
 def wave_of(name: str, moves: Sequence[VmMove], gb_per_hour: int) -> MoveVms:
     if not moves:
         return MoveVms(name=name, gb_per_hour=gb_per_hour, is_size_known=False)
+    members = {move.member.name: move.member for move in moves}
+    names = tuple(natural_sorted(members))
+    methods = Counter(members[vm].method for vm in names)
     return MoveVms(
         name=name,
-        vms=tuple(natural_sorted({move.group.name for move in moves})),
+        vms=names,
+        members=tuple(members[vm] for vm in names),
+        method=methods.most_common()[0][0],
+        is_blocked=any(move.group.blockers for move in moves),
+        memory_gib=sum(move.group.memory_gib for move in moves),
         renamed_vms=tuple(
             (move.group.name, move.planned_name)
             for move in moves
@@ -122,7 +151,7 @@ def wave_of(name: str, moves: Sequence[VmMove], gb_per_hour: int) -> MoveVms:
         cause=stop_cause(moves),
         keeps_files=all(move.keeps_files for move in moves),
         has_attachments=any(move.own_cause for move in moves),
-        data_gib=sum(move.group.data_gib for move in moves),
+        data_gib=sum(move.member.data_gib for move in moves),
         is_size_known=all(move.is_size_known for move in moves),
         gb_per_hour=gb_per_hour,
     )
@@ -130,4 +159,6 @@ def wave_of(name: str, moves: Sequence[VmMove], gb_per_hour: int) -> MoveVms:
 
 def stop_cause(moves: Sequence[VmMove]) -> StopCause | None:
     """Return what stops a wave. A fixed wave stops as a whole once any of its VMs must."""
-    return next((move.cause for move in moves if move.cause), None)
+    causes = [move.cause for move in moves if move.cause]
+    # Creating a VM again, or else exporting it, also works for the VMs with any other cause.
+    return min(causes, key=lambda cause: (cause != "version", cause != "domain"), default=None)

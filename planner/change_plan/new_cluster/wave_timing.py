@@ -4,14 +4,16 @@ from math import ceil
 from typing import Literal
 
 StopCause = Literal[
-    "version", "domain", "vendor", "generation", "shared", "lun", "device", "handover"
-]
+    "version", "domain", "vendor", "generation", "shared", "lun", "device", "handover",
+    "conversion",
+]  # fmt: skip
 ROUNDED_TO = 30
 WAVE_MINUTES = {
     "Shut down and start a VM": 5,
     "Prepare and check a wave": 30,
     "Move and test a VM": 5,
     "Create a VM again": 10,
+    "Prepare a VM for its conversion": 20,
     "Hand over a volume": 30,
 }
 

@@ -1,27 +1,19 @@
 """Divides the VMs into the waves in which they move to a new cluster.
 
-All VMs of a wave move in the same way. The pilot comes first, then the VMs that keep running, then
-those that stop, and last the volumes that are handed over, one at a time.
+This serves a replacement and a migration alike. The pilot comes first, then the VMs that keep
+running, then those that stop, and last the volumes that are handed over, one at a time.
 
 Progress and edits refer to a wave by its name, and only a save can fix its VMs (``fixed_waves``).
 An unchanged plan must therefore get the same waves in every version.
 """
 
-import math
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from itertools import islice
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
 
-from planner.analysis.waves import (
-    MIB_PER_GIB,
-    ORDER,
-    VMS_IN_WAVE,
-    MoveRules,
-    choose_pilot,
-    fill_waves,
-)
-from planner.change_plan.new_cluster.copying import estimated_rate
+from planner.change_plan.new_cluster.copying import copy_rate, estimated_rate
 from planner.change_plan.new_cluster.handovers import handovers
+from planner.change_plan.new_cluster.host_moves import host_moves
 from planner.change_plan.new_cluster.methods import cause_for_all
 from planner.change_plan.new_cluster.moves import (
     VmMove,
@@ -29,19 +21,27 @@ from planner.change_plan.new_cluster.moves import (
     vm_moves,
     wave_of,
 )
+from planner.change_plan.new_cluster.packing import (
+    Pace,
+    batches,
+    divided,
+    pilot_moves,
+    window_hours,
+)
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
-from planner.change_plan.new_cluster.wave_names import numbered_names, unused_name
-from planner.change_plan.new_cluster.wave_timing import ROUNDED_TO, WAVE_MINUTES, minutes_per_vm
+from planner.change_plan.new_cluster.wave_names import (
+    PILOT,
+    WAVE,
+    is_numbered,
+    numbered_names,
+    unused_name,
+)
 from planner.change_plan.own_order import rearranged
-from planner.change_plan.timetable import USABLE_SHARE
-from planner.change_plan.work import GB_PER_GIB, MoveVms
+from planner.change_plan.work import MoveVms
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.schema import FixedWave
-
-PILOT = "pilot"
-USUAL_WINDOW_HOURS = 8
-MAX_WINDOWS = 100  # about two years of weekends
+from planner.vm_moves.choices import chosen_method, max_vms_per_wave
 
 
 def standalone_waves(plan: Plan) -> tuple[MoveVms, ...]:
@@ -50,21 +50,27 @@ def standalone_waves(plan: Plan) -> tuple[MoveVms, ...]:
 
 
 def migration_waves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> tuple[MoveVms, ...]:
-    estimate = estimated_rate(old, new)
-    window_hours = new.work.window.hours if new.work.window else None
-    pace = _Pace(new.work.copy_gb_per_hour or estimate, window_hours or USUAL_WINDOW_HOURS)
-    moves = list(vm_moves(old, new, volumes))
-    fixed, free = _take_fixed(new.work.waves, [move for move in moves if not move.luns])
+    """Return the waves in their suggested order. ``old`` is None for VMware or standalone hosts."""
+    pace = Pace(copy_rate(old, new), window_hours(new), None if old else max_vms_per_wave(new))
     # Entering the rate that the pilot has measured must not choose another pilot.
-    calculated = _grouped(free, pace, replace(pace, gb_per_hour=estimate), taken_names=fixed)
-    waves = [
-        wave_of(name, members, pace.gb_per_hour) for name, members in _in_order(fixed | calculated)
-    ]
+    pilot_pace = replace(pace, gb_per_hour=estimated_rate(old, new))
+    moves = tuple(vm_moves(old, new, volumes)) if old else host_moves(new)
+    fixed, free = _take_fixed(new.work.waves, [move for move in moves if not move.luns])
+    if old:
+        ordered = _in_order(fixed | _grouped(free, pace, pilot_pace, taken_names=fixed))
+    else:
+        ordered = _in_listed_order(fixed | _numbered(free, pace, pilot_pace, fixed))
+    waves = [wave_of(name, members, pace.gb_per_hour) for name, members in ordered]
     if old and volumes.handed_over:
         waves += handovers(old, new, volumes, moves, pace.gb_per_hour)
     if not waves:
-        return (replace(wave_of("all", [], pace.gb_per_hour), cause=cause_for_all(old, new)),)
-    first, *later = waves
+        method = "hyper_v" if old else chosen_method(new)
+        unlisted = wave_of("all", [], pace.gb_per_hour)
+        waves = [replace(unlisted, cause=cause_for_all(old, new), method=method)]
+    dates = {
+        wave.name: date.fromisoformat(wave.not_before) for wave in new.work.waves if wave.not_before
+    }
+    first, *later = (replace(wave, not_before=dates.get(wave.name)) for wave in waves)
     return (replace(first, is_pilot=bool(later)), *later)
 
 
@@ -73,24 +79,6 @@ def in_own_order(waves: Sequence[MoveVms], keys: Sequence[str]) -> tuple[MoveVms
     pilot, *later = waves
     wanted = rearranged({wave.key: wave for wave in later}, keys)
     return (pilot, *sorted(wanted, key=lambda wave: bool(wave.volumes)))
-
-
-@dataclass(frozen=True)
-class _Pace:
-    gb_per_hour: int
-    window_hours: float
-
-    def rules_for(self, batch: Sequence[VmMove]) -> MoveRules:
-        """Return the limits of a wave. VMs that keep running need no window."""
-        cause = batch[0].cause
-        usable_minutes = self.window_hours * 60 * USABLE_SHARE // ROUNDED_TO * ROUNDED_TO
-        rules = MoveRules(
-            mib_per_second=self.gb_per_hour / GB_PER_GIB * MIB_PER_GIB / 3600,
-            window_hours=usable_minutes / 60 if cause else math.inf,
-            fixed_minutes=WAVE_MINUTES["Prepare and check a wave"],
-            minutes_per_vm=minutes_per_vm(cause),
-        )
-        return rules.for_vms(len(batch))
 
 
 def _take_fixed(
@@ -109,16 +97,18 @@ def _take_fixed(
 
 
 def _grouped(
-    moves: Sequence[VmMove], pace: _Pace, pilot_pace: _Pace, taken_names: Collection[str]
+    moves: Sequence[VmMove], pace: Pace, pilot_pace: Pace, taken_names: Collection[str]
 ) -> dict[str, list[VmMove]]:
     sharing = [move for move in moves if move.own_cause == "shared"]
     copies = [move for move in moves if move.own_cause != "shared"]
     waves = {}
-    pilot = [] if PILOT in taken_names else _pilot(copies, pilot_pace)
+    pilot = [] if PILOT in taken_names else pilot_moves(copies, pilot_pace)
     if pilot:
         waves[PILOT] = pilot
-    for stem, batch in _batches([move for move in copies if move not in pilot]).items():
-        waves.update(zip(numbered_names(stem, taken_names), _divided(batch, pace), strict=False))
+    for batch in batches(_without(copies, pilot)):
+        cause = batch[0].cause or "live"
+        stem = f"{cause}-share" if batch[0].keeps_files else cause
+        waves.update(zip(numbered_names(stem, taken_names), divided(batch, pace), strict=False))
     if sharing:  # The plan does not say which of them share the same disk.
         waves[unused_name("shared", taken_names)] = sharing
     return waves
@@ -136,36 +126,36 @@ def _in_order(waves: Mapping[str, list[VmMove]]) -> list[tuple[str, list[VmMove]
     return [(name, waves[name]) for name in sorted(natural_sorted(waves), key=rank) if waves[name]]
 
 
-def _batches(moves: Sequence[VmMove]) -> dict[str, list[VmMove]]:
-    """Group the VMs by the way in which they move, starting with those that keep running."""
-    batches: dict[str, list[VmMove]] = {}
-    for move in sorted(moves, key=lambda move: (move.cause or "", move.keeps_files)):
-        name = move.cause or "live"
-        batches.setdefault(f"{name}-share" if move.keeps_files else name, []).append(move)
-    return batches
+def _numbered(
+    moves: Sequence[VmMove], pace: Pace, pilot_pace: Pace, fixed: Mapping[str, list[VmMove]]
+) -> dict[str, list[VmMove]]:
+    """Group a migration's free VMs. If named waves hold most VMs, their first is the pilot."""
+    named_count = sum(len(members) for name, members in fixed.items() if not is_numbered(name))
+    has_pilot = PILOT in map(str.casefold, fixed) or named_count > len(moves)
+    pilot = [] if has_pilot else pilot_moves(moves, pilot_pace)
+    waves = {PILOT: pilot} if pilot else {}
+    names = numbered_names(WAVE, fixed)
+    for batch in batches(_without(moves, pilot)):
+        for members in divided(batch, pace):
+            waves[next(names)] = members
+    return waves
 
 
-def _pilot(moves: Sequence[VmMove], pace: _Pace) -> list[VmMove]:
-    candidates = [move for move in moves if not move.group.has_domain_controller]
-    for batch in _batches(candidates or moves).values():
-        groups = [move.group for move in batch]
-        smallest = min(groups, key=lambda group: group.data_gib)
-        chosen = choose_pilot(groups, pace.rules_for(batch)) or (smallest,)
-        return [move for move in batch if move.group in chosen]
-    return []
+def _in_listed_order(waves: Mapping[str, list[VmMove]]) -> list[tuple[str, list[VmMove]]]:
+    """Keep the order of a migration's named waves, and sort the numbered ones.
+
+    A wave that is added later still precedes the backup server and vCenter, which it needs.
+    """
+
+    def rank(name: str) -> tuple[bool, bool]:
+        return name.casefold() != PILOT, all(move.group.moves_last for move in waves[name])
+
+    names = rearranged(
+        {name: name for name in waves}, natural_sorted(set(filter(is_numbered, waves)))
+    )
+    return [(name, waves[name]) for name in sorted(names, key=rank) if waves[name]]
 
 
-def _divided(batch: Sequence[VmMove], pace: _Pace) -> Iterator[list[VmMove]]:
-    """Yield waves of similar size, with the less critical VMs first."""
-    moves = {move.group: move for move in batch}
-    rules = pace.rules_for(batch)
-    sides = {side for group in moves for _, side in group.apart}
-    wave_count = max(len(sides), math.ceil(len(batch) / (rules.most_vms or VMS_IN_WAVE)))
-    rules = replace(rules, most_vms=math.ceil(len(batch) / wave_count))
-    # VMs that must stay apart are placed first, so that none is left over for a wave of its own.
-    groups = sorted(moves, key=lambda group: (not group.apart, ORDER.index(group.criticality)))
-    waves = list(islice(fill_waves(groups, rules), MAX_WINDOWS + 1))
-    if len(waves) > MAX_WINDOWS:  # The timetable then reports that the waves are too long.
-        waves = list(fill_waves(groups, replace(rules, window_hours=math.inf)))
-    for wave in waves:
-        yield [moves[group] for group in wave.groups]
+def _without(moves: Sequence[VmMove], taken: Sequence[VmMove]) -> list[VmMove]:
+    names = {move.member.name for move in taken}
+    return [move for move in moves if move.member.name not in names]

@@ -26,6 +26,7 @@ STOP_REASONS: dict[StopCause, str] = {
     "shared": "A shared virtual disk cannot move while it is in use, so its VMs stop together.",
     "lun": "A pass-through disk or a virtual Fibre Channel LUN cannot move while it is in use.",
     "device": "A VM that uses a device or a file of its host cannot move while it runs.",
+    "conversion": "The VMs are off from their shutdown until they start on the new cluster.",
     "handover": "A LUN can belong to only one cluster, so all of its VMs stop together.",
 }
 
@@ -119,7 +120,7 @@ def _wave_rollback(wave: MoveVms) -> str:
         way_back = "Shut down the VMs, and hand each LUN back."
     elif not wave.needs_shutdown:
         way_back = "Move the VM back, which can take a shutdown."
-    elif wave.keeps_files or wave.cause not in ("version", "domain"):
+    elif not wave.keeps_source:
         way_back = "Shut down the VM, and return it to the old cluster."
     else:
         return "Shut down the new VM, and start the old one, which lacks any newer data."

@@ -7,7 +7,7 @@ from planner.documents.build_steps.model import PlannedWave
 from planner.documents.build_steps.move import IN_GUEST, TRANSFERS
 from planner.documents.build_steps.script_folder import script_folder
 from planner.schema import RecoveryGroup
-from planner.vm_moves.methods import METHODS
+from planner.vm_moves.methods import METHODS, methods_for
 from tests.documents.build_steps.plans import by_key, printed, read
 
 NEW = read("iscsi-6node-2022")
@@ -60,7 +60,7 @@ def test_migration_kit_has_scripts_of_its_steps_and_none_that_creates_vms(plan, 
 
 
 def test_every_migration_method_has_instructions():
-    assert {*TRANSFERS, IN_GUEST} == set(METHODS)
+    assert {*TRANSFERS, IN_GUEST} == set(methods_for("backup", from_vmware=True))
 
 
 def test_vmware_tools_are_removed_when_the_method_allows_it():

@@ -1,0 +1,118 @@
+"""Lists the tasks of a migration from VMware or from standalone Hyper-V hosts.
+
+The hosts are not a cluster that a plan describes, so the state before and after every task is the
+planned cluster. These tasks must therefore never be passed to ``change_steps``.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from planner.analysis.unnamed_vms import unnamed_vms
+from planner.change_plan.domain_outages import any_wave_stops_domain
+from planner.change_plan.effect import Effect
+from planner.change_plan.model import ChangePlan, NewCluster, Task
+from planner.change_plan.new_cluster.capacity import NewMemory, has_known_memory, with_room
+from planner.change_plan.new_cluster.effects import wave_risk
+from planner.change_plan.new_cluster.fixed_waves import planned_waves
+from planner.change_plan.new_cluster.host_effects import host_confirmations, host_wave_effect
+from planner.change_plan.new_cluster.host_wording import wave_title, worded_for_hosts
+from planner.change_plan.new_cluster.old_hosts import erasing_obstacle, has_same_processors
+from planner.change_plan.new_cluster.wave_remarks import wave_remarks
+from planner.change_plan.new_cluster.waves import in_own_order
+from planner.change_plan.new_cluster.wording import PILOT_REASON
+from planner.change_plan.task_list import TaskList
+from planner.change_plan.work import (
+    AddTemporaryController,
+    BuildCluster,
+    InstallArray,
+    InstallSwitches,
+    MoveVms,
+    PrepareMigration,
+    RetireHosts,
+)
+from planner.core.hosted_arrays import physical_arrays
+from planner.core.plan import Plan
+from planner.vm_moves.choices import Platform, choices_of, rollback_days, source_platform
+from planner.vm_moves.obstacles import ASK, OBSTACLES
+
+UNDISTURBED = Effect("none", "The VMs keep running on the existing hosts.")
+EMPTIED = Effect("none", "All of the plan's VMs run on the new cluster by now.")
+ORIGINS: dict[Platform, str] = {
+    "vmware": "VMware",
+    "hyper_v": "the existing Hyper-V hosts",
+    "other": "the existing hosts",
+}
+
+
+def from_hosts(plan: Plan) -> ChangePlan:
+    if obstacle := erasing_obstacle(plan):
+        return ChangePlan(obstacles=(obstacle,))
+    waves = planned_waves(plan)
+    schedule = TaskList(plan)
+    schedule.add(_preparation(waves), plan, UNDISTURBED, key=PrepareMigration.kind)
+    _add_equipment(schedule, plan)
+    schedule.add(BuildCluster(plan), plan, UNDISTURBED, key=BuildCluster.kind)
+    wave_tasks = _wave_tasks(plan, in_own_order(waves, plan.work.order))
+    if any_wave_stops_domain(wave_tasks):
+        schedule.add(AddTemporaryController(), plan, UNDISTURBED, key=AddTemporaryController.kind)
+    schedule.extend(wave_tasks)
+    retirement = _retirement(plan, waves)
+    schedule.add(retirement, plan, EMPTIED, retirement.name, key=retirement.kind)
+    return ChangePlan(
+        tasks=tuple(map(worded_for_hosts, schedule.tasks)),
+        suggested_order=tuple(wave.key for wave in waves),
+        confirmations=tuple(host_confirmations(plan, waves)),
+        new_cluster=NewCluster(
+            f"The VMs move from {retirement.name} to a new cluster.",
+            may_lack_features=not has_same_processors(plan),
+        ),
+    )
+
+
+def _preparation(waves: Sequence[MoveVms]) -> PrepareMigration:
+    members = [member for wave in waves for member in wave.members]
+    names = [vm.name for vm in members if any(OBSTACLES[key].level is not ASK for key in vm.issues)]
+    return PrepareMigration(checks_vms=True, vms_to_remediate=tuple(names))
+
+
+def _add_equipment(schedule: TaskList, plan: Plan) -> None:
+    if switches := tuple(switch for switch in plan.switches if not switch.owned):
+        schedule.add(
+            InstallSwitches(switches), plan, UNDISTURBED, switches[0].name, key=InstallSwitches.kind
+        )
+    for number, array in enumerate(physical_arrays(plan), start=1):
+        if not array.owned:
+            work = InstallArray(array, is_file_server=plan.type_of(array) == "smb")
+            schedule.add(work, plan, UNDISTURBED, array.name, key=f"{work.kind}.array-{number}")
+
+
+def _wave_tasks(plan: Plan, waves: Sequence[MoveVms]) -> list[Task]:
+    schedule = TaskList(plan)
+    memory = NewMemory(plan, plan) if has_known_memory(plan) else None
+    for number, wave in enumerate(with_room(plan, waves), start=1):
+        work = replace(
+            wave,
+            title=wave_title(plan, wave, number),
+            remarks=tuple(wave_remarks(plan, wave)),
+            has_unnamed_vms=any(name in unnamed_vms(plan) for name in wave.vms),
+        )
+        effect = host_wave_effect(plan, wave)
+        if memory:
+            effect = memory.receive(wave, effect)
+        schedule.add(work, plan, effect, reason=PILOT_REASON if wave.is_pilot else "", key=wave.key)
+        # A wave that is only assumed to be live is scheduled as live too.
+        needs_window = effect.downtime in ("some", "all")
+        schedule.tasks[-1] = replace(
+            schedule.tasks[-1], risk=wave_risk(wave), needs_window=needs_window
+        )
+    return schedule.tasks
+
+
+def _retirement(plan: Plan, waves: Sequence[MoveVms]) -> RetireHosts:
+    return RetireHosts(
+        name=ORIGINS[source_platform(plan)],
+        nodes=(),
+        hosts=tuple(host.name for host in choices_of(plan).hosts),
+        rollback_days=rollback_days(plan),
+        has_source_vms=any(wave.keeps_source for wave in waves),
+    )

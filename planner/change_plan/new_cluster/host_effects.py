@@ -1,0 +1,145 @@
+"""Determines what a migration's wave does to its VMs, and what that result assumes."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.analysis.placement.model import vm_instances
+from planner.analysis.unnamed_vms import describe_vms
+from planner.change_plan.effect import Effect
+from planner.change_plan.model import Confirmation
+from planner.change_plan.new_cluster.effects import COMPATIBLE, MOVABLE_VMS, UNTIL_FIRST_MOVE
+from planner.change_plan.new_cluster.old_hosts import (
+    Answer,
+    has_proven_processors,
+    has_same_processors,
+    hosts_of,
+    missing_answers,
+)
+from planner.change_plan.new_cluster.wording import STOP_REASONS
+from planner.change_plan.vm_versions import (
+    MIN_VM_VERSION,
+    SOURCE_VERSIONS,
+    drops_old_versions,
+    knows_all_versions,
+)
+from planner.change_plan.work import MoveVms
+from planner.core.formatting import and_list, hours, join_names, version
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.schema import OldHost
+from planner.vm_moves.choices import choices_of, chosen_method, source_platform
+from planner.vm_moves.methods import METHODS
+
+MAX_NAMES = 4
+ANSWER_LABELS: dict[Answer, str] = {
+    "version": "Windows Server version",
+    "domain": "domain membership",
+    "processor": "processor",
+}
+
+
+def host_wave_effect(plan: Plan, wave: MoveVms) -> Effect:
+    if wave.cause:
+        stops_all = len(wave.vms) == len(vm_instances(plan))
+        outcome = " ".join((STOP_REASONS[wave.cause], *_other_copies(wave)))
+        return Effect("all" if stops_all else "some", outcome, wave.vms)
+    if missing := _missing(plan, _hosts(plan, [wave])):
+        answers = and_list(ANSWER_LABELS[answer] for answer in missing)
+        hosts = join_names({name for names in missing.values() for name in names})
+        return Effect(
+            "unknown",
+            f"The plan assumes that the VMs move while they run. To confirm that, enter the "
+            f"{answers} of {hosts} on the Nodes step.",
+        )
+    return COMPATIBLE if has_same_processors(plan) else UNTIL_FIRST_MOVE
+
+
+def _other_copies(wave: MoveVms) -> Iterator[str]:
+    if minutes := wave.advance_copy_minutes:
+        yield f"Beforehand, data is copied for about {hours(minutes / 60)} while they run."
+    if minutes := wave.background_copy_minutes:
+        yield f"Afterward, they run slowly from the backup for about {hours(minutes / 60)}."
+
+
+def _hosts(plan: Plan, waves: Sequence[MoveVms]) -> list[OldHost]:
+    """Return the hosts from which some waves may take VMs."""
+    vms = [vm_instances(plan)[name].vm for wave in waves for name in wave.vms]
+    names = {host.name for vm in vms for host in hosts_of(plan, vm)}
+    return [host for host in hosts_of(plan) if host.name in names or not vms]
+
+
+def _missing(plan: Plan, hosts: Sequence[OldHost]) -> dict[Answer, list[str]]:
+    return by_key((answer, host.name) for host in hosts for answer in missing_answers(plan, host))
+
+
+def host_confirmations(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Confirmation]:
+    owned = [node.name for node in plan.nodes if node.owned]
+    if owned and choices_of(plan).nodes_run_vms is None:
+        yield Confirmation(
+            "empty-nodes",
+            f"No VM runs on {join_names(owned)}, which the build erases before any VM moves.",
+            "List the VMs on each server, and answer the question on the Nodes step.",
+        )
+    if imports := [wave for wave in waves if "hyper_v" in wave.methods and not wave.recreates]:
+        yield from _about_imports(plan, _hosts(plan, imports))
+    if live := [wave for wave in waves if not wave.needs_shutdown]:
+        yield from _about_processors(plan, _hosts(plan, live))
+        yield MOVABLE_VMS
+    if chosen_method(plan) != "hyper_v":
+        yield from _about_method(plan, waves)
+
+
+def _about_imports(plan: Plan, hosts: Sequence[OldHost]) -> Iterator[Confirmation]:
+    missing = _missing(plan, hosts)
+    oldest, target = SOURCE_VERSIONS[plan.oldest_version][0], plan.oldest_version
+    if names := missing.get("version"):
+        yield Confirmation(
+            "host-versions",
+            f"The operating system of {join_names(names)} is at least {version(oldest)}, and no "
+            "newer than that of the nodes.",
+            "Run winver on each host.",
+        )
+    if names := missing.get("domain"):
+        yield Confirmation(
+            "host-domain",
+            f"The cluster's domain, or a trusted one, includes {join_names(names)}.",
+            "Look up each host's domain in Server Manager.",
+        )
+    may_be_old = any(drops_old_versions(host.windows_server or oldest, target) for host in hosts)
+    if may_be_old and not knows_all_versions(plan):
+        yield Confirmation(
+            "vm-versions",
+            f"Every VM has configuration version {MIN_VM_VERSION} or later. Updating one takes a "
+            "shutdown.",
+            "Get-VM | Format-Table Name, Version",
+            is_command=True,
+        )
+
+
+def _about_processors(plan: Plan, hosts: Sequence[OldHost]) -> Iterator[Confirmation]:
+    if names := [host.name for host in hosts if not has_proven_processors(plan, host)]:
+        yield Confirmation(
+            "processors",
+            f"The nodes' processors are from the same vendor as those of {join_names(names)}, and "
+            "of the same or a newer generation.",
+            "Compare the models before you order.",
+        )
+
+
+def _about_method(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Confirmation]:
+    key = chosen_method(plan)
+    if key == "guest":
+        return
+    tool = "The backup software" if key == "backup" else METHODS[key].title
+    how = "Migrate a test VM before the pilot."
+    yield Confirmation(
+        "migration-method",
+        f"{tool} is available, and can bring VMs from the existing hosts to Hyper-V.",
+        f"{how} {METHODS[key].limits}" if source_platform(plan) == "vmware" else how,
+    )
+    members = [member for wave in waves for member in wave.members if member.method == key]
+    if unknown := [member.name for member in members if "unknown_guest" in member.issues]:
+        yield Confirmation(
+            "guest-systems",
+            f"{tool} and Hyper-V support the guest OS of {describe_vms(plan, unknown, MAX_NAMES)}.",
+            "Enter each VM's guest OS, or import an inventory that lists it.",
+        )

@@ -1,0 +1,102 @@
+"""Words the tasks of a migration from VMware or from standalone hosts."""
+
+from collections import Counter
+from dataclasses import replace
+
+from planner.analysis.unnamed_vms import describe_vms, has_invented_name, unnamed_vms
+from planner.change_plan.model import Task
+from planner.change_plan.new_cluster.wave_names import PILOT, is_numbered
+from planner.change_plan.wording import Wording, describe
+from planner.change_plan.work import (
+    BuildCluster,
+    InstallSwitches,
+    MoveVms,
+    PrepareMigration,
+    RetireHosts,
+)
+from planner.core.formatting import and_list, join_names, pluralize
+from planner.core.plan import Plan
+from planner.vm_moves.choices import source_platform
+from planner.vm_moves.methods import METHODS, START_SOURCE
+
+MAX_NAMES_IN_TITLE = 2
+MAX_NAMES_IN_SUMMARY = 6
+
+
+@describe.register
+def _prepare(work: PrepareMigration, _after: Plan) -> Wording:
+    summary = "Check every VM for the migration, and test a backup."
+    if work.vms_to_remediate:
+        vms = pluralize(len(work.vms_to_remediate), "VM")
+        summary = f"Check every VM, resolve the migration issues of {vms}, and test a backup."
+    return Wording("Prepare", summary)
+
+
+@describe.register
+def _retire(work: RetireHosts, _after: Plan) -> Wording:
+    condition = "a tested restore"
+    if work.rollback_days:
+        condition = f"{pluralize(work.rollback_days, 'day')} and {condition}"
+    action = f"turn off and erase {join_names(work.hosts) if work.hosts else 'the hosts'}"
+    if work.has_source_vms:
+        action = f"delete the source VMs. Then {action}"
+    return Wording(
+        f"Retire {work.name}",
+        f"After {condition}, {action}.",
+        "This is final, because no VM can return to an erased host.",
+        is_reversible=False,
+    )
+
+
+def worded_for_hosts(task: Task) -> Task:
+    """Reword a task that a replacement has too, where it refers to an old cluster."""
+    plan = task.after
+    match task.work:
+        case InstallSwitches():
+            return replace(task, summary="Mount, configure and link each new switch.")
+        case BuildCluster():
+            nodes = pluralize(len(plan.nodes), "node") if plan.nodes else "the nodes"
+            summary = f"Install {nodes}, and test the cluster before any VM moves."
+            return replace(task, summary=summary, way_back="Keep using the existing hosts.")
+        case MoveVms() as wave:
+            vms = describe_vms(plan, wave.vms, MAX_NAMES_IN_SUMMARY) or "the VMs"
+            summary = f"{'Migrate' if wave.needs_shutdown else 'Live migrate'} {vms}."
+            return replace(task, title=wave.title, summary=summary, way_back=_rollback(plan, wave))
+    return task
+
+
+def wave_title(plan: Plan, wave: MoveVms, number: int) -> str:
+    if not wave.vms:
+        return "Migrate the VMs"
+    if wave.name != PILOT and not is_numbered(wave.name):
+        return f"Wave {number}: {wave.name}"
+    return f"Wave {number}: {'pilot' if wave.is_pilot else _contents(plan, wave)}"
+
+
+def _contents(plan: Plan, wave: MoveVms) -> str:
+    """Name a wave's largest applications or VMs, and count the other VMs."""
+    counts: Counter[str] = Counter()
+    for member in sorted(wave.members, key=lambda member: -member.data_gib):
+        row = unnamed_vms(plan).get(member.name)
+        if member.application or row is None:
+            counts[member.application or member.name] += 1
+        elif not has_invented_name(plan, row):
+            counts[row.name] += 1
+    named = dict(counts.most_common(MAX_NAMES_IN_TITLE))
+    names = list(named)
+    if other_count := len(wave.vms) - sum(named.values()):
+        names.append(pluralize(other_count, "more VM" if named else "VM"))
+    return and_list(names)
+
+
+def _rollback(plan: Plan, wave: MoveVms) -> str:
+    if wave.keeps_source:
+        way_back = START_SOURCE if wave.method == "hyper_v" else METHODS[wave.method].rollback
+        removes_tools = any(METHODS[key].removes_tools for key in wave.methods)
+        if removes_tools and source_platform(plan) == "vmware":
+            way_back += " Then reinstall VMware Tools."
+        return way_back
+    way_back = METHODS["hyper_v"].rollback
+    if copied := [member.name for member in wave.members if member.method != "hyper_v"]:
+        way_back += f" For {join_names(copied)}, shut down the new VM and start the source instead."
+    return f"{way_back} Do not update a moved VM's version until the existing hosts are retired."

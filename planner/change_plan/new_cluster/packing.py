@@ -1,0 +1,140 @@
+"""Chooses the pilot, and packs the VMs that move in the same way into waves."""
+
+import math
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import islice
+
+from planner.analysis.waves import (
+    MIB_PER_GIB,
+    ORDER,
+    VMS_IN_WAVE,
+    MoveGroup,
+    MoveRules,
+    Wave,
+    choose_pilot,
+    fill_waves,
+    join_groups,
+    parts_that_fit,
+)
+from planner.change_plan.new_cluster.moves import VmMove, stop_cause
+from planner.change_plan.new_cluster.wave_timing import ROUNDED_TO, WAVE_MINUTES, minutes_per_vm
+from planner.change_plan.timetable import USABLE_SHARE
+from planner.change_plan.work import GB_PER_GIB
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+
+USUAL_WINDOW_HOURS = 8
+MAX_WINDOWS = 100  # about two years of weekends
+
+
+def window_hours(plan: Plan) -> float:
+    return (plan.work.window.hours if plan.work.window else None) or USUAL_WINDOW_HOURS
+
+
+@dataclass(frozen=True)
+class Pace:
+    gb_per_hour: int
+    window_hours: float
+    max_vms: int | None = None
+
+    def rules_for(self, batch: Sequence[VmMove]) -> MoveRules:
+        """Return the limits of a wave. VMs that keep running need no window."""
+        cause = stop_cause(batch)
+        usable_minutes = self.window_hours * 60 * USABLE_SHARE // ROUNDED_TO * ROUNDED_TO
+        rules = MoveRules(
+            mib_per_second=self.gb_per_hour / GB_PER_GIB * MIB_PER_GIB / 3600,
+            window_hours=usable_minutes / 60 if cause else math.inf,
+            most_vms=self.max_vms,
+            fixed_minutes=WAVE_MINUTES["Prepare and check a wave"],
+            minutes_per_vm=minutes_per_vm(cause),
+        )
+        return rules.for_vms(len(batch))
+
+
+def batches(moves: Iterable[VmMove]) -> list[list[VmMove]]:
+    """Group the VMs by the way in which they move, starting with those that keep running.
+
+    VMs with a blocking issue follow the others, and those that the migration itself needs are last.
+    """
+    found: dict[tuple[bool, bool, str, bool], list[VmMove]] = {}
+    for unit in _units(moves):
+        moves_last = any(move.group.moves_last for move in unit)
+        is_blocked = not moves_last and any(move.group.blockers for move in unit)
+        key = moves_last, is_blocked, stop_cause(unit) or "", unit[0].keeps_files
+        found.setdefault(key, []).extend(unit)
+    return [found[key] for key in sorted(found)]
+
+
+def pilot_moves(moves: Sequence[VmMove], pace: Pace) -> list[VmMove]:
+    """Return the applications that are marked as the pilot, or else a few simple VMs."""
+    units = _preferred(_units(moves), lambda move: not move.group.blockers)
+    if marked := [move for unit in units for move in unit if move.group.is_pilot]:
+        return marked
+    units = _preferred(units, lambda move: not move.group.moves_last)
+    units = _preferred(units, lambda move: not move.group.has_domain_controller)
+    units = _preferred(units, lambda move: not move.member.fallback_reason)
+    units = _preferred(units, lambda move: "powered_off" not in move.member.issues)
+    for batch in batches(move for unit in units for move in unit):
+        groups, rules = _groups(batch), pace.rules_for(batch)
+        pieces = [piece for group in groups for piece in group.pieces or (group,)]
+        smallest = min(pieces, key=lambda piece: piece.data_gib)
+        chosen = choose_pilot(groups, rules) or choose_pilot(pieces, rules) or (smallest,)
+        names = {name for group in chosen for name in group.names}
+        return [move for move in batch if move.member.name in names]
+    return []
+
+
+def _preferred(units: list[list[VmMove]], suits: Callable[[VmMove], bool]) -> list[list[VmMove]]:
+    return [unit for unit in units if all(map(suits, unit))] or units
+
+
+def divided(batch: Sequence[VmMove], pace: Pace) -> Iterator[list[VmMove]]:
+    """Yield waves of similar size, with the less critical VMs first."""
+    rules, groups = pace.rules_for(batch), _groups(batch)
+    waves = list(islice(_filled(groups, rules), MAX_WINDOWS + 1))
+    if len(waves) > MAX_WINDOWS:  # The timetable then reports that the waves are too long.
+        waves = list(_filled(groups, replace(rules, window_hours=math.inf)))
+    moves = {move.member.name: move for move in batch}
+    for wave in waves:
+        yield [moves[name] for group in wave.groups for name in group.names]
+
+
+def _filled(groups: Sequence[MoveGroup], rules: MoveRules) -> Iterator[Wave]:
+    parts = [
+        replace(part, criticality=group.criticality) if group.pieces else part
+        for group in groups
+        for part in parts_that_fit(group, rules)
+    ]
+    if all(part.vms == 1 for part in parts):
+        sides = {side for part in parts for _, side in part.apart}
+        wave_count = max(len(sides), math.ceil(len(parts) / (rules.most_vms or VMS_IN_WAVE)))
+        rules = replace(rules, most_vms=math.ceil(len(parts) / wave_count))
+    # VMs that must stay apart are placed first, so that none is left over for a wave of its own.
+    parts.sort(key=lambda part: (not part.apart, ORDER.index(part.criticality)))
+    return fill_waves(parts, rules)
+
+
+def _units(moves: Iterable[VmMove]) -> list[list[VmMove]]:
+    return list(by_key((move.unit or move.member.name, move) for move in moves).values())
+
+
+def _groups(batch: Sequence[VmMove]) -> list[MoveGroup]:
+    """Return a group for each bundle, whose pieces are its units."""
+    bundles: dict[str, list[MoveGroup]] = {}
+    for unit in _units(batch):
+        first = unit[0]
+        piece = first.group
+        if len(unit) > 1:
+            piece = replace(ranked_group(first.unit, [move.group for move in unit]), pieces=())
+        bundles.setdefault(first.bundle or first.member.name, []).append(piece)
+    return [
+        ranked_group(name, pieces) if len(pieces) > 1 else pieces[0]
+        for name, pieces in bundles.items()
+    ]
+
+
+def ranked_group(name: str, pieces: Sequence[MoveGroup]) -> MoveGroup:
+    """Join some groups into one that is as critical as the most critical of them."""
+    criticality = max((piece.criticality for piece in pieces), key=ORDER.index)
+    return replace(join_groups(name, pieces), criticality=criticality, is_pilot=pieces[0].is_pilot)

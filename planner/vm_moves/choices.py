@@ -1,0 +1,54 @@
+"""The choices that apply to a migration, with the defaults for those that nobody has made."""
+
+from typing import Literal
+
+from planner.analysis.waves import usual_wave_size
+from planner.core.caching import once_per_plan
+from planner.core.plan import Plan
+from planner.importers.vms.scenario import HYPER_V_TOOL
+from planner.schema import MigrationChoices
+from planner.schema.migration import Method
+from planner.vm_moves.methods import MoveMethod, method_for
+
+Platform = Literal["vmware", "hyper_v", "other"]
+USUAL_ROLLBACK_DAYS = 14
+METHODS_BY_PLATFORM: dict[Platform, tuple[Method, ...]] = {
+    "vmware": ("backup", "instant_recovery", "scvmm", "starwind", "wac", "guest"),
+    "hyper_v": ("hyper_v", "backup", "instant_recovery", "guest"),
+    "other": ("backup", "instant_recovery", "hyper_v", "guest"),
+}  # The first is the default.
+
+
+def choices_of(plan: Plan) -> MigrationChoices:
+    return plan.migration or MigrationChoices()
+
+
+@once_per_plan
+def source_platform(plan: Plan) -> Platform:
+    """Return where the VMs run today. An export from Hyper-V overrules the scenario."""
+    inventories = {vm.source.inventory for vm in plan.vms if vm.source}
+    if plan.is_hyper_v_migration or inventories == {HYPER_V_TOOL}:
+        return "hyper_v"
+    return "vmware" if plan.is_vmware_migration else "other"
+
+
+def chosen_method(plan: Plan) -> Method:
+    """Return the plan's method, unless that is known not to work on the source platform."""
+    platform, method = source_platform(plan), choices_of(plan).method
+    suitable = METHODS_BY_PLATFORM[platform]
+    return method if method and (method in suitable or platform == "other") else suitable[0]
+
+
+def offered_methods(plan: Plan) -> dict[str, MoveMethod]:
+    platform = source_platform(plan)
+    keys = (*METHODS_BY_PLATFORM[platform], chosen_method(plan))
+    return {key: method_for(key, from_vmware=platform == "vmware") for key in keys}
+
+
+def rollback_days(plan: Plan) -> int:
+    days = choices_of(plan).rollback_days
+    return USUAL_ROLLBACK_DAYS if days is None else days
+
+
+def max_vms_per_wave(plan: Plan) -> int:
+    return choices_of(plan).max_vms_per_wave or usual_wave_size(sum(vm.count for vm in plan.vms))
