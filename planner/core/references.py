@@ -15,11 +15,12 @@ from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
 
 from planner.core.caching import cache_for_process
+from planner.core.closed_dates import calendar_faults
 from planner.core.maintenance_window import window_faults
 from planner.core.paths import Position
 from planner.core.plan import Plan
 from planner.core.structure import KEYS, UNSET, field_annotations, key_fields, part_of
-from planner.schema import MaintenanceWindow, Node
+from planner.schema import Node, OwnWork
 from planner.schema.fields import Ref
 from planner.schema.work import MAX_ITEMS
 
@@ -235,8 +236,8 @@ def _faults(
     refs, nested_fields = references_in(type(part))
     if isinstance(part, Node):
         targets = targets.with_nics_of(part)
-    elif isinstance(part, MaintenanceWindow):
-        yield from (ReferenceFault((*place, name), fault) for name, fault in window_faults(part))
+    elif isinstance(part, OwnWork):
+        yield from _work_faults(part, place)
     for name, ref in refs:
         value = getattr(part, name)
         # Shortcut for the usual case, which large plans have thousands of times.
@@ -253,6 +254,14 @@ def _faults(
             yield from _list_faults(name, value, (*place, name), targets)
         else:
             yield from _faults(value, (*place, name), targets)
+
+
+def _work_faults(work: OwnWork, place: Position) -> Iterator[ReferenceFault]:
+    if work.window:
+        for name, fault in window_faults(work.window):
+            yield ReferenceFault((*place, "window", name), fault)
+    for position, fault in calendar_faults(work):
+        yield ReferenceFault((*place, *position), fault)
 
 
 def _list_faults(

@@ -14,6 +14,7 @@ MAX_STEP_NAME_LENGTH = 100
 MAX_MINUTES = 30 * 24 * 60
 MAX_COPY_RATE = 100_000  # GB per hour
 MAX_ADDITIONS = 50  # own tasks, and as many own steps
+MAX_CLOSED_DATES = 200
 MAX_EDITS = 500  # edited tasks, and as many notes on steps
 
 OwnText = Annotated[str, FreeText(max_length=MAX_TEXT_LENGTH)]
@@ -116,6 +117,7 @@ class FixedWave:
 
 
 MAX_ITEMS: dict[type, int] = {
+    ClosedDates: MAX_CLOSED_DATES,
     TaskEdit: MAX_EDITS,
     OwnTask: MAX_ADDITIONS,
     StepNote: MAX_EDITS,
