@@ -13,10 +13,11 @@ from planner.change_plan.model import DOWNTIME_LABELS, Downtime
 from planner.change_plan.own_edits import STATED_DOWNTIMES, statable_downtimes
 from planner.core.maintenance_window import WEEKDAYS, window_faults
 from planner.core.plan import Plan
+from planner.core.typed_times import read_minutes
 from planner.schema import MaintenanceWindow, OwnTask, OwnWork, TaskEdit
 from planner.schema.fields import normalize_time
 from planner.schema.work import MAX_MINUTES
-from planner.web.forms.fields import DayField, ParsedField, amount_field, integer_field
+from planner.web.forms.fields import DayField, ParsedField, amount_field
 from planner.web.own_work import (
     LIMIT,
     MAX_TITLE_LENGTH,
@@ -27,6 +28,11 @@ from planner.web.own_work import (
 )
 
 TASK_IS_GONE = "That task is no longer in the plan. Select another one."
+SHARED_WINDOWS = (
+    ("", "As calculated"),
+    ("previous", "Keep in the window of the previous task"),
+    ("next", "Keep in the window of the next task"),
+)
 HOURS_PER_WEEK = 168
 
 
@@ -37,12 +43,22 @@ class TaskForm(WorkForm):
 
     def __init__(self, data: QueryDict | None, *, query: QueryDict, plan: Plan) -> None:
         self.task_key = (data or query).get("key", "")
-        self.work, self.change = plan.work, change_plan(plan)
+        self.plan, self.work, self.change = plan, plan.work, change_plan(plan)
         super().__init__(data, initial={"key": self.task_key, "after": query.get("after")})
         self.set_up()
 
     def set_up(self) -> None:
         raise NotImplementedError
+
+    def offer_shared_window(self) -> None:
+        """Ask whether a task stays with its neighbor, if there are windows or an earlier answer."""
+        if self.work.window or self.initial.get("window_of"):
+            self.fields["window_of"] = forms.ChoiceField(
+                label="Maintenance window",
+                required=False,
+                choices=SHARED_WINDOWS,
+                help_text="For example, keep the client's test in the window of the cutover.",
+            )
 
 
 def _task_field(label: str, tasks: Sequence[Task]) -> forms.ChoiceField:
@@ -52,6 +68,22 @@ def _task_field(label: str, tasks: Sequence[Task]) -> forms.ChoiceField:
         choices=[("", "Select a task"), *choices],
         error_messages={"required": "Select a task.", "invalid_choice": TASK_IS_GONE},
     )
+
+
+def _duration_field(*, required: bool) -> ParsedField:
+    return ParsedField(
+        read=_read_duration,
+        label="Duration in minutes",
+        required=required,
+        help_text="Examples: 45 or 1 h 30 min.",
+    )
+
+
+def _read_duration(text: str) -> int:
+    minutes = read_minutes(text)
+    if not 1 <= minutes <= MAX_MINUTES:
+        raise ValueError(f"must be from 1 to {MAX_MINUTES:,}")
+    return minutes
 
 
 def _done_by_field() -> ParsedField:
@@ -69,7 +101,7 @@ class TaskEditForm(TaskForm):
     saved_message = "Task saved."
 
     note = text_field("Note", required=False, help_text=f"It is printed with the task. {LIMIT}")
-    minutes = integer_field("Duration in minutes", None, 1, MAX_MINUTES, required=False)
+    minutes = _duration_field(required=False)
     done_by = _done_by_field()
 
     def set_up(self) -> None:
@@ -92,6 +124,7 @@ class TaskEditForm(TaskForm):
                 self.heading, self.introduction = "Move your edit to another task", ""
             if self.data.get("downtime"):
                 self._offer_downtimes(STATED_DOWNTIMES, "As calculated")
+        self.offer_shared_window()
         if edit not in self.work.edits:
             self.delete_label = ""
 
@@ -137,6 +170,7 @@ class TaskEditForm(TaskForm):
             note=values["note"],
             minutes=values["minutes"],
             downtime=downtime or None,
+            window_of=values.get("window_of") or None,
             done_by=values["done_by"],
         )
         return editing.with_edit(work, edit)
@@ -154,7 +188,7 @@ class OwnTaskForm(TaskForm):
 
     title = line_field("Title")
     text = instructions_field()
-    minutes = integer_field("Duration in minutes", None, 1, MAX_MINUTES)
+    minutes = _duration_field(required=True)
     downtime = forms.ChoiceField(
         label="Downtime",
         choices=[(each, DOWNTIME_LABELS[each]) for each in STATED_DOWNTIMES],
@@ -166,9 +200,11 @@ class OwnTaskForm(TaskForm):
     def set_up(self) -> None:
         others = [task for task in self.change.tasks if task.key != self.task_key]
         self.fields["after"] = _task_field("After", others)
-        own = editing.find_own_task(self.work, self.task_key)
-        if own is None:
-            return
+        if own := editing.find_own_task(self.work, self.task_key):
+            self._show(own)
+        self.offer_shared_window()
+
+    def _show(self, own: OwnTask) -> None:
         self.heading, self.delete_label = "Edit your task", "Delete task"
         self.initial.update(asdict(own) | {"title": own.title or own.name})
         if task := self.change.find(self.task_key):
@@ -185,6 +221,7 @@ class OwnTaskForm(TaskForm):
             text=values["text"],
             minutes=values["minutes"],
             downtime=values["downtime"],
+            window_of=values.get("window_of") or None,
             done_by=values["done_by"],
         )
         if old is None:
