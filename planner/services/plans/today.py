@@ -37,6 +37,7 @@ from planner.services.plans.saving import ClosedOptionError, create_plan
 from planner.services.plans.shared_changes import with_title_of
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import lock_at_version
+from planner.services.teams.holidays import with_project_holidays
 
 SEVERAL_CLUSTERS = (
     "A change cannot be planned in a project with several clusters. Duplicate this cluster's plan "
@@ -145,6 +146,7 @@ def plan_change(*, row: PlanRow, plan: Plan, by: User, summary: str = "Change pl
     if today.project_id != row.project_id:
         plan = _for_project_of(load_stored_plan(today), as_option_of(_running_cluster(row), plan))
     plan = as_option_of(load_stored_plan(today), plan)
+    plan = with_project_holidays(plan, today)
     option = create_plan(team=today.team, plan=plan, by=by, summary=summary)
     copy_imported_vms(row, row.version, option)
     today.project.add_plan(option, letter=letter)

@@ -18,6 +18,7 @@ from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import save_with_others
 from planner.services.plans.shared_changes import SharedChangeError
 from planner.services.plans.today import create_project
+from planner.services.teams.holidays import with_default_holidays
 from planner.web.grid.undo import message_saved, with_changed_options
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan
@@ -46,6 +47,7 @@ class NotSavedError(Exception):
 @transaction.atomic
 def create(request: PageRequest, draft: Draft, plan: Plan, team: Team) -> PlanRow:
     plan = with_known_certifications(plan, team)
+    plan = with_default_holidays(plan, team)
     row = create_project(team=team, plan=plan, by=request.user, summary=f"{WIZARD}Plan created")
     _tell_followed_defaults(request, draft, plan)
     return row

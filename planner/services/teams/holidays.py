@@ -1,0 +1,29 @@
+"""Gives new plans the region of public holidays that their team has chosen."""
+
+from dataclasses import replace
+
+from planner.core.plan import Plan
+from planner.models import CompanyDetails, Plan as PlanRow, Team
+
+
+def default_region(team: Team) -> str | None:
+    regions = CompanyDetails.objects.filter(team=team).values_list("holidays", flat=True)
+    return regions.first() or None
+
+
+def with_default_holidays(plan: Plan, team: Team) -> Plan:
+    """Return a new plan with the team's region. A running cluster has no work to schedule."""
+    if plan.work.holidays or (plan.is_existing and not plan.is_change):
+        return plan
+    region = default_region(team)
+    return replace(plan, work=replace(plan.work, holidays=region)) if region else plan
+
+
+def with_project_holidays(change: Plan, today: PlanRow) -> Plan:
+    """Return a new option with the closed days of the other options, or else the team's region."""
+    other = today.other_plans.filter(deleted_at=None).order_by("letter").first()
+    if other is None:
+        return with_default_holidays(change, today.team)
+    work, shared = change.work, other.document.work
+    closed, holidays = work.closed or shared.closed, work.holidays or shared.holidays
+    return replace(change, work=replace(work, closed=closed, holidays=holidays))
