@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from planner.change_plan.keys import is_own_key, own_key
+from planner.change_plan.keys import is_own_key, is_repair_key, own_key
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.own_order import cannot_overtake
 from planner.change_plan.planning import change_plan
@@ -24,7 +24,7 @@ def move_task(plan: Plan, task: Task, *, is_earlier: bool) -> Plan:
         end = "first" if is_earlier else "last"
         raise ForbiddenMoveError(f"“{task.title}” is already the {end} task.")
     earlier, later = change.tasks[index : index + 2]
-    if earlier.kind == "prepare":
+    if earlier.kind in ("repair", "prepare"):
         raise ForbiddenMoveError(cannot_overtake(later, earlier))
 
     keys = [listed_task.key for listed_task in change.tasks]
@@ -42,7 +42,7 @@ def move_task(plan: Plan, task: Task, *, is_earlier: bool) -> Plan:
 
 def _order_to_store(change: ChangePlan, keys: Sequence[str]) -> tuple[str, ...]:
     """Store no order that equals the suggested one, so that it keeps following the design."""
-    order = tuple(key for key in keys if not is_own_key(key))
+    order = tuple(key for key in keys if not (is_own_key(key) or is_repair_key(key)))
     suggested = tuple(key for key in change.suggested_order if key in order)
     return () if order == suggested else order
 

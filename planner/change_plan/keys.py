@@ -74,5 +74,9 @@ def own_key(task: OwnTask) -> str:
     return f"own.{sha256(task.name.encode()).hexdigest()[:10]}"
 
 
+def is_repair_key(key: str) -> bool:
+    return key.startswith(f"{kinds.Repair.kind}.")
+
+
 def is_own_key(key: str) -> bool:
     return key.startswith("own.")

@@ -7,6 +7,7 @@ from planner.analysis.capacity.saved_state import saved_state_gib
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.model import ChangePlan, Confirmation
 from planner.change_plan.new_cluster.moves import has_guessed_placement
+from planner.change_plan.repairs import prepared_cluster
 from planner.change_plan.work import RetireCluster
 from planner.core.formatting import gib, join_names
 from planner.core.plan import Plan
@@ -21,7 +22,7 @@ def leftover_confirmations(change: ChangePlan) -> Iterator[Confirmation]:
     """Yield a point to confirm for each kind of data that the change would leave behind."""
     if not change.tasks:
         return
-    old, new = change.tasks[0].after, change.tasks[-1].after
+    old, new = prepared_cluster(change.tasks), change.tasks[-1].after
     for array, amount_gib in other_data_gib(old, new):
         yield Confirmation(
             "other-data",

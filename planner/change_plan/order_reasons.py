@@ -20,6 +20,7 @@ ONE_ROUND = "Each task is planned for the functional level that the cluster has 
 
 # Kinds that keep their place: why nothing overtakes them, and why they overtake nothing
 STAYS_AHEAD: dict[Kind, str] = {
+    "repair": "Repairs come first, starting with the most urgent.",
     "prepare": "All work relies on its checks and on the tested backup.",
     "add_domain_controller": "The nodes need a domain controller that keeps running throughout.",
     "manual": UNCHECKED,
@@ -38,7 +39,7 @@ STAYS_BEHIND: dict[Kind, str] = {
     "remove_switch": "Old switches leave last, in turn, because a rollback would need them.",
     "remove_array": "The old array stays until nothing uses it and no rollback needs it.",
     "build_cluster": "The new cluster needs its switches and its storage connections.",
-    "retire_cluster": "The old cluster must stay until all VMs have left it.",
+    "retire_cluster": "The old servers must stay until all VMs have left them.",
 }
 # What the earlier task provides
 PROVIDES: dict[Kind, str] = {

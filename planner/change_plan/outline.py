@@ -73,7 +73,7 @@ def recorded_names(plan: Plan) -> dict[str, str]:
     names = {}
     counts: Counter[str] = Counter()
     for task in rearranged({task.key: task for task in change.tasks}, change.suggested_order):
-        if task.is_own or task.kind == "move_vms":
+        if task.kind in ("own", "move_vms", "repair"):
             names[task.key] = task.key
             continue
         # Stored progress calls all work by hand "manual", whether or not it has a procedure.

@@ -5,7 +5,7 @@ from itertools import combinations
 from typing import TypeVar
 
 from planner.change_plan.approaches import Course
-from planner.change_plan.keys import RENAME, is_own_key
+from planner.change_plan.keys import RENAME, is_own_key, is_repair_key
 from planner.change_plan.model import Task
 from planner.change_plan.order_reasons import reason_to_wait
 from planner.change_plan.ordering import shutdowns
@@ -49,8 +49,8 @@ def permitted_order(
         order.append(operation)
 
     achieved = [operation for operation in order if keys[operation] in wanted]
-    listed_keys = {key for key in wanted if not is_own_key(key)} - FIXED_KEYS
-    is_for_these_tasks = listed_keys == set(keys.values())
+    listed_keys = {key for key in wanted if not (is_own_key(key) or is_repair_key(key))}
+    is_for_these_tasks = listed_keys - FIXED_KEYS == set(keys.values())
     for expected, actual in zip(preferred, achieved, strict=True):
         if expected is not actual:
             return course.order if is_for_these_tasks else order, refusals[expected]

@@ -54,7 +54,7 @@ def change_plan(plan: Plan) -> ChangePlan:
     """Return the tasks of a change, of ``cluster.upgrade_from``, or of a migration."""
     plan = as_change(plan)
     if plan.baseline:
-        change = with_repairs(plan, _from_healthy_cluster(plan, without_health(plan.baseline)))
+        change = _from_healthy_cluster(plan, without_health(plan.baseline))
     elif plan.moves_from_hosts:
         change = _with_own_work(plan, from_hosts(plan))
     else:
@@ -102,7 +102,7 @@ def _with_common_checks(plan: Plan, change: ChangePlan) -> ChangePlan:
 
 
 def _with_new_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: str) -> ChangePlan:
-    change = beside_old_cluster(plan, today, start, reason)
+    change = with_repairs(plan, beside_old_cluster(plan, today, start, reason))
     tasks = tuple(map(TaskKeys(start.cluster, plan).assign, change.tasks))
     return _with_own_work(plan, replace(change, tasks=tasks))
 
@@ -134,12 +134,13 @@ def _in_running_cluster(
     if misplaced := misplaced_task(change.tasks, plan.work.order, movable=suggested):
         change, refusal = _in_order(today, start, target, course, suggested), misplaced
     suggested_order = rearranged({task.key: task.key for task in change.tasks}, list(suggested))
-    change = with_own_edits(change, plan.work)
+    change = with_own_edits(with_repairs(plan, change), plan.work)
+    changing = [task for task in change.calculated_tasks if task.kind not in ("repair", "prepare")]
     return replace(
         change,
         suggested_order=tuple(suggested_order),
         order_refusal=refusal,
-        confirmations=confirmations(start.cluster, target, change.calculated_tasks[1:]),
+        confirmations=confirmations(start.cluster, target, changing),
     )
 
 

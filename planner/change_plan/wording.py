@@ -66,9 +66,6 @@ def _prepare(work: kinds.Prepare, _after: Plan) -> Wording:
         summary += f" The tasks refer to {labels}."
     if work.other_faults:
         summary += f" {summarize_faults(work.other_faults)} The work can start regardless."
-    if work.repairs:
-        repairs = f"{summarize_faults(work.repairs)} Repairs come first, and take extra time."
-        return Wording("Repair and prepare", f"{repairs} {summary}")
     return Wording("Prepare", summary)
 
 

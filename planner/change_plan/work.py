@@ -42,7 +42,7 @@ Kind = Literal[
     "update_vm_versions",
     "install_switches", "install_array", "retire_cluster", "own",
     "expand_array", "mirror_array", "replace_drives", "split_stack", "add_route",
-    "add_witness_site", "move_domain", "adjust_settings",
+    "add_witness_site", "move_domain", "adjust_settings", "repair",
 ]  # fmt: skip
 GB_PER_GIB = 2**30 / 10**9
 
@@ -55,6 +55,15 @@ class Work:
     """The base class of the details of a task."""
 
     kind: ClassVar[Kind]
+
+
+@dataclass(frozen=True)
+class Repair(Work):
+    """Repair the ``faults`` of one kind. With ``holds_up_work``, the later tasks rely on that."""
+
+    kind = "repair"
+    faults: tuple[Observation, ...]
+    holds_up_work: bool
 
 
 @dataclass(frozen=True)

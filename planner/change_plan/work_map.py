@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 
 from planner.change_plan import work as kinds
+from planner.change_plan.keys import is_repair_key
 from planner.change_plan.outline import Outline, TaskOutline
 from planner.core.device_ids import DevicePath, with_ids
 from planner.core.grouping import by_key
@@ -66,7 +67,7 @@ class WorkMap:
     def node(self, name: str, step_key: str) -> str | None:
         """Translate the name of the node on which a step of the old revision is done."""
         task = self._task_of_step(step_key)
-        is_today = task is not None and task.key == kinds.Prepare.kind
+        is_today = task is not None and (task.key == kinds.Prepare.kind or is_repair_key(task.key))
         prefers_new = task is None or name in task.new_nodes
         paths = self._paths_named(name, prefers_new=prefers_new, is_today=is_today)
         if not paths:

@@ -5,13 +5,19 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
+from planner.change_plan.editing import ForbiddenMoveError, move_task
 from planner.core.baseline import start_change
 from planner.core.corrections import apply_corrections
+from planner.core.health import KINDS
 from planner.core.lasting_faults import subject_after
 from planner.core.paths import change_part, with_value
 from planner.core.stored_baseline import starts_from, with_shareable_baseline
 from planner.designer.planned_changes import replace_servers
-from planner.schema import Witness
+from planner.documents.build_progress import Task, step_progress
+from planner.documents.change_steps import task_steps
+from planner.schema import OwnWork, StepNote, Witness
+from planner.services.build_records import attempts, mark_tasks_complete, ticks_of
+from planner.services.plans.saving import create_plan
 from tests.documents.test_change_plan import text_of
 from tests.support.faults import (
     DEAD_NIC,
@@ -29,23 +35,71 @@ def more_memory(*faults):
 
 
 @pytest.mark.parametrize("broken", [WITNESS, NO_STORAGE, DEAD_NIC, NODE_DOWN])
-def test_first_task_repairs_and_the_others_are_those_of_a_healthy_cluster(broken):
+def test_repair_precedes_the_tasks_of_a_healthy_cluster(broken):
     change, healthy = change_plan(more_memory(broken)), change_plan(more_memory())
 
-    assert change.tasks[0].work.repairs == (broken,)
-    assert any(task.drain for task in change.tasks)
-    assert change.tasks[1:] == healthy.tasks[1:]
+    repair, _, *later = change.tasks
+    assert (repair.key, repair.work.faults) == (f"repair.{broken.kind}", (broken,))
+    assert change.minutes >= healthy.minutes + 30
+    assert later == [replace(task, number=task.number + 1) for task in healthy.tasks[1:]]
     assert "repaired first" in change.downtime_statement
     assert "repaired" not in healthy.downtime_statement
 
 
-def test_fault_that_costs_no_redundancy_is_listed_without_holding_up_the_work():
-    full = fault("system_drive_full", "nodes/HV01")
+def test_fault_that_costs_no_redundancy_is_repaired_without_holding_up_the_work():
+    change = change_plan(more_memory(fault("system_drive_full", "nodes/HV01")))
 
-    task = change_plan(more_memory(full)).tasks[0]
+    assert change.tasks[0].key == "repair.system_drive_full"
+    assert "repaired" not in change.downtime_statement
 
-    assert task.work.repairs == ()
-    assert "system drive of HV01" in task.summary
+
+def test_every_repair_is_checked_with_a_command_on_a_node_that_works():
+    plan = more_memory(*(fault(kind, "nodes/HV01") for kind in KINDS))
+
+    steps = {
+        task.key.removeprefix("repair."): task_steps(plan, task)[0]
+        for task in change_plan(plan).tasks
+        if task.kind == "repair"
+    }
+
+    assert set(KINDS) - steps.keys() == {"evaluation_edition", "updates_overdue"}
+    assert all(step.commands and step.result for step in steps.values())
+    assert (steps["node_down"].nodes, steps["path_lost"].nodes) == (("HV02",), ("HV01",))
+
+
+def test_repairs_stay_first_and_out_of_the_stored_order():
+    plan = more_memory(WITNESS)
+    _, preparation, _, second_visit, *_ = change_plan(plan).tasks
+
+    moved = move_task(plan, second_visit, is_earlier=True)
+
+    assert change_plan(moved).tasks[2].key == second_visit.key
+    assert moved.work.order[0] == "prepare"
+    with pytest.raises(ForbiddenMoveError, match="must follow"):
+        move_task(plan, preparation, is_earlier=True)
+
+
+def test_note_on_the_former_common_repair_step_is_printed_once():
+    note = StepNote(name="repair-faults:prepare", note="Call the help desk")
+    plan = replace(more_memory(WITNESS, DEAD_NIC), work=OwnWork(step_notes=(note,)))
+
+    notes = [task_steps(plan, task)[0].note for task in change_plan(plan).tasks[:2]]
+
+    assert notes == [note.note, ""]
+
+
+@pytest.mark.django_db
+def test_progress_on_the_former_common_repair_step_counts_for_its_faults(team, alice):
+    plan = more_memory(WITNESS, DEAD_NIC, fault("system_drive_full", "nodes/HV01"))
+    row = create_plan(team=team, plan=plan, by=alice)
+    key = f"repair-faults:prepare {plan.cluster.name}"
+    former = Task("1.2", key, "Repair the current faults", "", ("HV01",))
+    mark_tasks_complete(row=row, done=[(former, "HV01")], by=alice)
+
+    steps = [group.tasks[0] for group in step_progress(plan, attempts(row))[:3]]
+
+    assert [step.is_done for step in steps] == [True, True, False]
+    assert ticks_of(row, steps).keys() == {"1.1", "2.1"}
 
 
 @pytest.mark.slow
@@ -75,7 +129,7 @@ def test_witness_that_is_replaced_first_needs_no_repair():
 
     change = change_plan(with_value(more_memory(WITNESS, DEAD_NIC), "quorum/witness", share))
 
-    assert change.tasks[1].kind == "set_witness"
+    assert [task.kind for task in change.tasks[:3]] == ["repair", "prepare", "set_witness"]
     assert change.preparation.repairs == (DEAD_NIC,)
 
 

@@ -7,6 +7,7 @@ from planner.analysis.placement.model import vm_instances
 from planner.analysis.placement.processors import Mismatch, processor_mismatches
 from planner.change_plan.guesses.situation import Situation
 from planner.change_plan.live_paths import reached_ports
+from planner.change_plan.repairs import prepared_cluster
 from planner.change_plan.shared_space import space_assumptions
 from planner.change_plan.starting_point import starting_point
 from planner.change_plan.vm_files import unlocated_vms
@@ -185,7 +186,7 @@ def array_free(situation: Situation) -> str:
     for task in situation.tasks:
         if isinstance(task.work, BuildCluster):
             kept = (*task.work.kept_shares, *task.work.handed_over)
-            old, new = situation.tasks[0].after, situation.tasks[-1].after
+            old, new = prepared_cluster(situation.tasks), situation.tasks[-1].after
             return " ".join(space_assumptions(old, new, kept))
     phrases = []
     for array in _kept_arrays(situation):

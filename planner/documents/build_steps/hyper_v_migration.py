@@ -90,7 +90,7 @@ def _prepare(plan: Plan) -> Step:
         "make it static at the next shutdown of any guest that depends on it, such as Linux.",
         "Create a migration share for the VMs' records, which only administrators can access. It "
         "must not be on a VM or a volume that moves.",
-        "Enter its path in the values file of task 1, and copy that to the new nodes."
+        "Enter its path in the values file, and copy that to the new nodes."
         if plan.baseline and not is_2008r2(plan.baseline)
         else "",
         "Keep the new nodes from installing updates and restarting during a wave.",

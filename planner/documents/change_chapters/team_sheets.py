@@ -109,9 +109,12 @@ def team_sheets(plan: Plan, *, own_pages: bool) -> Iterator[Section]:
     if bodies["storage"]:
         bodies["storage"] += _extension_note(plan)
     if parts := [line for line in bill_of_materials(plan) if line.group != OWNED]:
-        lead = "Have these purchases ready before task 1:"
+        first = next((task.number for task in change_plan(plan).tasks if task.needs_delivery), 1)
+        lead = f"Have these purchases ready before task {first}:"
         if not all(is_client_hardware(plan, device) for device in devices(plan)):
-            lead = "Have these purchases on site before task 1, with space and power for them:"
+            lead = (
+                f"Have these purchases on site before task {first}, with space and power for them:"
+            )
         bodies["site"] = (Text(lead), material_table(plan, parts))
     affected_teams = [team for team, body in bodies.items() if body]
     for index, team in enumerate(affected_teams):

@@ -20,6 +20,7 @@ from planner.documents.change_steps.backups import with_backups_paused
 from planner.documents.change_steps.domain_controllers import keep_domain_controller
 from planner.documents.change_steps.own_task import own_task_step
 from planner.documents.change_steps.procedures import procedure, rollback
+from planner.documents.change_steps.repairs import anchor_key
 
 __all__ = ["INTRODUCTION", "location", "task_steps", "way_back_steps"]
 INTRODUCTION = (
@@ -41,9 +42,8 @@ def task_steps(plan: Plan, task: Task) -> tuple[Step, ...]:
         steps = [own_task_step(task, task.work.instructions)]
     else:
         steps = [*keep_domain_controller(task), *procedure(plan, task)]
-    numbered = _finish(
-        steps, recorded_names(plan)[task.key], str(task.number), whole_task_key(task)
-    )
+    lasting_key = anchor_key(plan, task) if task.is_repair else whole_task_key(task)
+    numbered = _finish(steps, recorded_names(plan)[task.key], str(task.number), lasting_key)
     return with_own_steps(numbered, plan.work, task.after.nodes)
 
 

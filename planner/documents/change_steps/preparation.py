@@ -4,8 +4,6 @@ from collections.abc import Iterator
 
 from planner.change_plan.work import ChangeSettings, Prepare, VisitNode
 from planner.core.formatting import and_list
-from planner.core.grouping import by_key
-from planner.core.health import describe_fault, remedy_for
 from planner.core.plan import Plan, at_least
 from planner.core.traffic_classes import has_roce
 from planner.documents.build_steps.hyper_v_migration import check_vms
@@ -24,8 +22,6 @@ MEMBERSHIP_CHANGES = ("add_node", "remove_node", "upgrade_windows")
 def prepare(change: Transition, work: Prepare) -> Iterator[Step]:
     plan = change.before
     yield verify_backups(plan)
-    if work.repairs:
-        yield _repair(change, work)
     yield _record_hardware(plan) if _keeps_connections(change) else _record_settings(change)
     if work.checks_vms:  # The new cluster's build covers certificates and Kerberos.
         yield check_vms(Route(plan, change.overview.tasks[-1].after, name=None))
@@ -37,17 +33,6 @@ def prepare(change: Transition, work: Prepare) -> Iterator[Step]:
         yield from secure_certificates(plan, only_drains=only_drains)
     yield _check_cluster(change, work)
     yield from _use_kerberos(change)
-
-
-def _repair(change: Transition, work: Prepare) -> Step:
-    texts_by_remedy = by_key((remedy_for(fault), describe_fault(fault)) for fault in work.repairs)
-    return on(
-        change.peer,
-        "Repair the current faults",
-        *(" ".join((*texts, remedy)) for remedy, texts in texts_by_remedy.items()),
-        key="repair-faults",
-        expected="Each of these parts works again. Do not drain a node until then.",
-    )
 
 
 def _use_kerberos(change: Transition) -> Iterator[Step]:
@@ -97,7 +82,7 @@ def _keeps_connections(change: Transition) -> bool:
         if isinstance(work, VisitNode):
             if work.ports or work.settings or work.old.interfaces != work.new.interfaces:
                 return False
-        elif task.kind not in ("prepare", "validate", "own"):
+        elif task.kind not in ("repair", "prepare", "validate", "own"):
             return False
     return True
 

@@ -47,6 +47,7 @@ from planner.documents.change_steps.domain_controllers import (
 from planner.documents.change_steps.draining import start_vms, stop_vms
 from planner.documents.change_steps.drive_retirement import restore_drives
 from planner.documents.change_steps.preparation import prepare
+from planner.documents.change_steps.repairs import repair
 from planner.documents.change_steps.retirement import retire_cluster
 from planner.documents.change_steps.storage_migration import move_storage, with_real_vm_path
 from planner.documents.change_steps.transition import Transition
@@ -55,6 +56,7 @@ from planner.schema import Node
 # Each procedure takes the task's transition and its work. The build plan has the steps for a new
 # cluster.
 PROCEDURES: dict[Kind, Callable[[Transition, Any], Iterable[Step]] | None] = {
+    "repair": repair,
     "prepare": prepare,
     "set_witness": witness.set_witness,
     "add_domain_controller": add_domain_controller,

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 
+from planner.change_plan.repairs import prepared_cluster
 from planner.documents.build_steps.guesses import derived
 from planner.documents.change_steps.blanks import individual_vms, with_guesses
 from planner.documents.change_steps.transition import Transition
@@ -9,5 +10,5 @@ from planner.documents.change_steps.transition import Transition
 
 def mark_guessed_names(change: Transition, names: Iterable[str]) -> list[str]:
     # Later states have a row for each remaining VM, which no longer shows that its name is a guess.
-    rows = individual_vms(with_guesses(change.overview.tasks[0].after, change.after))
+    rows = individual_vms(with_guesses(prepared_cluster(change.overview.tasks), change.after))
     return [derived(name, rows[name].name) if name in rows else name for name in names]

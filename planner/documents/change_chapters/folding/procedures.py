@@ -100,7 +100,7 @@ def _similar_turns(turns: Sequence[Turn], likeness: Likeness) -> list[list[Turn]
     contents = {turn: Counter(_contents(turn, likeness)) for turn in turns}
 
     def are_similar(one: Turn, other: Turn) -> bool:
-        if one.task.kind != other.task.kind:
+        if one.task.kind != other.task.kind or one.task.kind == "repair":
             return False
         shared = (contents[one] & contents[other]).total()
         average = (contents[one].total() + contents[other].total()) / 2
