@@ -80,6 +80,17 @@ def estimate_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> int:
     """Return a task's duration. ``cluster`` is the state after it."""
     if isinstance(work, kinds.MoveVms):
         return work.minutes
+    return rounded_minutes(_work_minutes(work, effect, cluster) + unattended_minutes(work, cluster))
+
+
+def attended_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> int:
+    """Return the time that an engineer spends on a task, however much data it copies."""
+    if isinstance(work, kinds.MoveVms):
+        return work.attended_minutes
+    return rounded_minutes(_work_minutes(work, effect, cluster))
+
+
+def _work_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> float:
     activities = _activities(work, cluster) | _new_cluster_activities(work, cluster)
     if work.kind in BASE_ACTIVITIES:
         activities[BASE_ACTIVITIES[work.kind]] = 1
@@ -90,7 +101,7 @@ def estimate_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> int:
     minutes = sum(MINUTES[activity] * times for activity, times in activities.items())
     if effect.drain:
         minutes += effect.drain.minutes or 0
-    return rounded_minutes(minutes + unattended_minutes(work, cluster))
+    return minutes
 
 
 def unattended_minutes(work: kinds.Work, cluster: Plan) -> float:

@@ -5,7 +5,11 @@ from dataclasses import replace
 
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.backlog import cluster_name
-from planner.change_plan.durations import estimate_minutes, is_duration_known, unattended_minutes
+from planner.change_plan.durations import (
+    attended_minutes,
+    estimate_minutes,
+    is_duration_known,
+)
 from planner.change_plan.effect import Effect
 from planner.change_plan.explanations import (
     risk_meanwhile,
@@ -13,7 +17,7 @@ from planner.change_plan.explanations import (
 from planner.change_plan.keys import RENAME
 from planner.change_plan.model import Task
 from planner.change_plan.wording import describe
-from planner.change_plan.work import Kind, Work
+from planner.change_plan.work import Kind, MoveVms, Work
 from planner.core.plan import Plan, at_least
 
 HARMLESS = Effect()
@@ -55,8 +59,8 @@ class TaskList:
             before=self.cluster,
             after=after,
             minutes=minutes,
-            attended_minutes=round(minutes - unattended_minutes(work, after)),
-            downtime_minutes=_downtime_minutes(effect, minutes if is_known else None),
+            attended_minutes=attended_minutes(work, effect, after),
+            downtime_minutes=_downtime_minutes(work, effect, minutes if is_known else None),
             needs_delivery=self._needs_delivery(work, key),
             is_duration_known=is_known,
             downtime=effect.downtime,
@@ -86,10 +90,12 @@ class TaskList:
         return work.kind not in NEEDS_NO_PURCHASE and key != RENAME
 
 
-def _downtime_minutes(effect: Effect, minutes: int | None) -> int | None:
+def _downtime_minutes(work: Work, effect: Effect, minutes: int | None) -> int | None:
     if effect.downtime == "none":
         return 0
-    return None if effect.downtime == "unknown" else minutes
+    if effect.downtime == "unknown" or minutes is None:
+        return None
+    return work.downtime_minutes if isinstance(work, MoveVms) and work.needs_shutdown else minutes
 
 
 def tpm_vms(today: Plan) -> tuple[str, ...]:
