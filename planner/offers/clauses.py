@@ -108,6 +108,10 @@ class Clause(Enum):
         "Your cluster is in working order, matches our records and is compatible with any parts "
         "that we add."
     )
+    NO_OTHER_FAULTS = (
+        "Your cluster has no faults other than those in this proposal, matches our records and is "
+        "compatible with any parts that we add."
+    )
     TWO_CIRCUITS = "Two separate power circuits are available wherever the servers are located."
     CLIENT_HARDWARE = (
         "The hardware marked “provided by you” is available and suitable for this design."

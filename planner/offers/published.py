@@ -6,10 +6,12 @@ must go on agreeing with the signed PDF.
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Literal
 
 from planner.schema.field_info import STRICT
 from planner.schema.fields import Text
+
+FaultOutcome = Literal["replaced", "our_repair", "client_repair", "remains"]  # best first
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -41,6 +43,7 @@ class OfferedWork:
     statement: Text = ""
     warnings: tuple[tuple[Text, Text], ...] = ()
     introduction: Text = ""
+    fault_outcomes: Mapping[str, FaultOutcome] = field(default_factory=dict)  # by kind of fault
     shortfalls: tuple[Text, ...] = ()
     tasks: tuple[OfferedTask, ...] = ()
     confirmations: tuple[Text, ...] = ()

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from planner.core.baseline import retired_devices
+from planner.core.health import serious_faults
 from planner.core.plan import Plan
 from planner.offers.clauses import Clause
 from planner.offers.phases import (
@@ -138,7 +139,9 @@ class Tailoring:
 
 def tailoring_for(offer: Offer, plans: Mapping[str, Plan]) -> Tailoring:
     if are_changes(plans):
-        return Tailoring((*_changes_for_purchases(offer, plans), CHANGE))
+        return Tailoring(
+            (*_changes_for_purchases(offer, plans), CHANGE, *_changes_for_faults(plans))
+        )
     if is_assessment(offer, plans):
         return Tailoring((NO_DELIVERY, ASSESSMENT))
     return Tailoring((*_changes_for_work(offer, plans), *_changes_for_hardware(offer, plans)))
@@ -177,6 +180,11 @@ def _changes_for_hardware(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[C
     yield SOME_HARDWARE_OWNED
     if not sells_hardware(offer, plans):
         yield ALL_HARDWARE_OWNED
+
+
+def _changes_for_faults(plans: Mapping[str, Plan]) -> Iterator[Changes]:
+    if any(plan.baseline and serious_faults(plan.baseline) for plan in plans.values()):
+        yield {Clause.CLUSTER_AS_RECORDED: Clause.NO_OTHER_FAULTS}
 
 
 def _changes_for_purchases(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:

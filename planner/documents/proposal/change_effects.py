@@ -1,18 +1,26 @@
 """Compares a running cluster's failures and findings before and after a planned change."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from enum import IntEnum, auto
 from typing import Literal, NamedTuple
 
 from planner.analysis.failures.effects import OUTAGE
 from planner.change_plan.remaining_findings import after_work
+from planner.core.health import KINDS
+from planner.core.plan import Plan
 from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.facts import UNMET_REQUIREMENT_RULE, Facts
 from planner.documents.proposal.failures import Outcome, Subject, outcomes_of
+from planner.documents.proposal.fault_outcomes import outcomes_by_kind, repair_tasks
+from planner.documents.proposal.proposal import Proposal
+from planner.offers.published import FaultOutcome
 from planner.rules import Level
+from planner.rules.checks.operations.health import HEALTH_RULES
 from planner.rules.problems import Problem, as_problems
 
-Status = Literal["resolved", "unconfirmed", "remains", "new"]
+Status = Literal["resolved", "unconfirmed", "remains", "new"] | FaultOutcome
+OPEN: tuple[Status, ...] = ("unconfirmed", "remains", "new")
 
 SERVERS = (Measure.REPLACE_SERVERS, Measure.ADD_SERVERS, Measure.REMOVE_SERVERS)
 ARRAYS = (Measure.REPLACE_ARRAYS, Measure.ADD_ARRAYS, Measure.REMOVE_ARRAYS)
@@ -88,7 +96,9 @@ def failure_changes(facts: Facts) -> list[FailureChange]:
     """
     changed, unchanged = [], []
     for subject in AFFECTED_BY:
-        row = FailureChange(subject, _impact(facts.before, subject), _impact(facts, subject))
+        row = FailureChange(
+            subject, _impact(facts.before.plan, subject), _impact(facts.plan, subject)
+        )
         if subject in RARELY_SURVIVED and row.today.is_survived == row.afterward.is_survived:
             continue
         if row.today != row.afterward and max(row.today, row.afterward) > Impact.KEEPS_RUNNING:
@@ -107,8 +117,25 @@ def causes(facts: Facts, change: FailureChange) -> tuple[Measure, ...]:
     return AFFECTED_BY[change.subject]
 
 
-def _impact(facts: Facts, subject: Subject) -> Impact:
-    impacts = [_rate(outcome) for outcome in outcomes_of(facts.plan, subject)]
+def offered_outcomes(proposal: Proposal, key: str) -> Mapping[str, FaultOutcome]:
+    """Return what becomes of each kind of fault. Up to 1.4.0, published versions did not say."""
+    if not proposal.is_published:
+        return outcomes_by_kind(proposal.facts[key].plan)
+    work = proposal.offer.published.work.get(key) if proposal.offer.published else None
+    return work.fault_outcomes if work else {}
+
+
+def impacts_after_repairs(facts: Facts) -> dict[Subject, Impact]:
+    """Return the effect of each failure on today's cluster once only the repairs are done."""
+    today = facts.before.plan
+    repaired_kinds = {fault.kind for fault in repair_tasks(facts.plan)}
+    remaining = tuple(fault for fault in today.observed if fault.kind not in repaired_kinds)
+    repaired = replace(today, observed=remaining)
+    return {subject: _impact(repaired, subject) for subject in AFFECTED_BY}
+
+
+def _impact(plan: Plan, subject: Subject) -> Impact:
+    impacts = [_rate(outcome) for outcome in outcomes_of(plan, subject)]
     worst = max(impacts, default=Impact.NO_SUCH_PART)
     return Impact.UNCONFIRMED if Impact.UNCONFIRMED in impacts and not worst.is_outage else worst
 
@@ -127,13 +154,15 @@ def _rate(outcome: Outcome) -> Impact:
     return Impact.SLOWER if outcome.slow else Impact.KEEPS_RUNNING
 
 
-def finding_changes(facts: Facts) -> Iterator[FindingChange]:
+def finding_changes(facts: Facts, outcomes: Mapping[str, FaultOutcome]) -> Iterator[FindingChange]:
     """Yield today's faults with what becomes of them, and then those that the change adds."""
     today, afterward = _faults(facts.before), _faults(facts)
     # A fault is not resolved merely because a value that its rule needs is no longer set.
     undecided = _undecided_rules(facts) - _undecided_rules(facts.before)
     for key, problem in today.items():
-        if key in afterward:
+        if problem.is_observed and (outcome := outcomes.get(KINDS[HEALTH_RULES.index(key)])):
+            yield FindingChange(problem, outcome)
+        elif key in afterward:
             yield FindingChange(afterward[key], "remains")
         elif any(finding.rule.id in undecided for finding in problem.findings):
             yield FindingChange(problem, "unconfirmed")
@@ -162,7 +191,7 @@ def relieves_full_volume(facts: Facts) -> bool:
     """Return whether a volume is running out of space today, and none is after the change."""
     statuses = {
         change.status
-        for change in finding_changes(facts)
+        for change in finding_changes(facts, {})
         if any(finding.rule.id in FULL_VOLUME_RULES for finding in change.problem.findings)
     }
     return statuses == {"resolved"}

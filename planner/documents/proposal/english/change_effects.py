@@ -10,13 +10,17 @@ from planner.documents.content.blocks import Heading, Table, TableCell, Tone
 from planner.documents.proposal.change_effects import (
     AFFECTED_BY,
     ARRAYS,
+    OPEN,
     SERVERS,
+    FailureChange,
     FindingChange,
     Impact,
     Status,
     causes,
     failure_changes,
     finding_changes,
+    impacts_after_repairs,
+    offered_outcomes,
     relieves_full_volume,
 )
 from planner.documents.proposal.change_scope import Measure, measures
@@ -24,6 +28,7 @@ from planner.documents.proposal.english.measures import describe_measures
 from planner.documents.proposal.english.words import count_with_noun, sentence, storage_size
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import Subject
+from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.pieces import has_pool
 from planner.offers.purchases import adds_domain_controller
@@ -60,6 +65,9 @@ IMPACTS: dict[Impact, tuple[str, Tone]] = {
 }
 STATUSES: dict[Status, tuple[str, Tone]] = {
     "resolved": ("Resolved", "good"),
+    "replaced": ("Resolved", "good"),
+    "our_repair": ("Resolved by our repair", "good"),
+    "client_repair": ("For you to repair", "caution"),
     "unconfirmed": ("To be confirmed", ""),
     "remains": ("Remains", "bad"),
     "new": ("New with this design", "bad"),
@@ -71,13 +79,15 @@ def effects_table(proposal: Proposal) -> Table:
     facts = proposal.best
     changed: list[Row] = []
     unchanged: list[Row] = []
+    has_faults = bool(offered_outcomes(proposal, proposal.offer.best))
+    repaired = impacts_after_repairs(facts) if has_faults else {}
     for change in failure_changes(facts):
         subject, today, afterward = change
         label = TableCell(EVENTS[subject].format(site=site_noun(facts.plan)), "strong")
         # Work on the servers may help without ending the outage, or its effect may be unknown.
         has_work = not measures(facts.plan).keys().isdisjoint(AFFECTED_BY[subject])
         if today != afterward or (subject == "server" and has_work and not today.is_survived):
-            work = _work(facts, causes(facts, change))
+            work = _remedy(facts, change, repaired.get(subject, today))
             changed.append((label, _impact(today), work, _impact(afterward)))
         else:
             nothing = TableCell("Nothing in this proposal" if today.is_outage else "No change")
@@ -99,6 +109,15 @@ def _impact(impact: Impact) -> TableCell:
 
 def _work(facts: Facts, selection: Collection[Measure]) -> TableCell:
     return TableCell(sentence(describe_measures(facts.plan, selection)))
+
+
+def _remedy(facts: Facts, change: FailureChange, repaired: Impact) -> TableCell:
+    """Name the work behind a change, so that no purchase is credited with what a repair does."""
+    if repaired == change.today:
+        return _work(facts, causes(facts, change))
+    if repaired == change.afterward:
+        return TableCell("Repairs")
+    return TableCell(f"Repairs and {describe_measures(facts.plan, causes(facts, change))}")
 
 
 def names_full_volume(proposal: Proposal) -> bool:
@@ -196,21 +215,23 @@ def _storage_gib(facts: Facts) -> float:
 
 def remaining_findings(facts: Facts) -> str:
     """Return a sentence that counts the faults left after the change, or "" if there are none."""
-    count = sum(change.status != "resolved" for change in finding_changes(facts))
+    changes = finding_changes(facts, outcomes_by_kind(facts.plan))
+    count = sum(change.status in OPEN for change in changes)
     if not count:
         return ""
     findings = sentence(count_with_noun(count, "technical finding"))
     return f"{findings} will be open afterward (see “{CHANGES}”)."
 
 
-def findings(facts: Facts) -> Table | None:
+def findings(proposal: Proposal, key: str) -> Table | None:
     """Return the technical findings, if any, with their consequences and what becomes of them."""
+    facts = proposal.facts[key]
     rows = tuple(
         (
             TableCell(change.problem.title, note=_evidence(change.problem)),
             _status(facts, change),
         )
-        for change in finding_changes(facts)
+        for change in finding_changes(facts, offered_outcomes(proposal, key))
     )
     headings = (Heading("Finding", 75, "text"), Heading("Afterward", 25, "text"))
     return Table("", headings, rows, dense=True) if rows else None

@@ -100,7 +100,8 @@ def lead(proposal: Proposal) -> tuple[str, ...]:
     work = change_plan(plan)
     if not (work.tasks or work.is_blocked):
         return (f"{situation} No changes to it have been planned yet.",)
-    ending = "." if may_stop_vms(work) else ", with no planned downtime."
+    condition = " once the cluster is repaired" if work.preparation.repairs else ""
+    ending = "." if may_stop_vms(work) else f", with no planned downtime{condition}."
     if work.new_cluster:
         ending += f" We build a new cluster beside the current one, and {_way_across(work)}."
     if method := method_statement(work):

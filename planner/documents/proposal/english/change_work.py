@@ -17,7 +17,7 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
     offer = proposal.offer
     keys = [key for key, facts in proposal.facts.items() if facts.plan.is_change]
     keys.sort(key=lambda key: key != offer.best)
-    for table, alike in by_key((findings(proposal.facts[key]), key) for key in keys).items():
+    for table, alike in by_key((findings(proposal, key), key) for key in keys).items():
         if table:
             options = f" in {options_named(sorted(alike))}" if len(offer.keys) > 1 else ""
             yield from (Text(f"Technical findings{options}", "heading"), table)

@@ -11,8 +11,10 @@ from planner.documents.chapters.own_decisions import omitted_tests, window_state
 from planner.documents.proposal.change_schedule import scheduled_work
 from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.change_effects import CHANGES
+from planner.documents.proposal.english.current_faults import fault_warnings
 from planner.documents.proposal.english.scope import for_options
 from planner.documents.proposal.english.words import sentence
+from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.published import OfferedTask, OfferedWork
 
@@ -42,7 +44,8 @@ def offered_work(proposal: Proposal, key: str) -> OfferedWork:
         downtime=work.downtime,
         stopped_vms=work.stopped_vms,
         statement=client_downtime(work),
-        warnings=tuple(_warnings(work)),
+        warnings=(*fault_warnings(plan), *_warnings(work)),
+        fault_outcomes=outcomes_by_kind(plan),
         introduction=" ".join(_introduction(work)),
         shortfalls=work.shortfalls,
         tasks=tuple(_offered_task(work, task) for task in work.tasks),

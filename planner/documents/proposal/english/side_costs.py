@@ -25,6 +25,7 @@ from planner.core.vms import vms_by_guest
 from planner.documents.proposal.english.recovery import external_recovery
 from planner.documents.proposal.english.site_conditions import join_conditions
 from planner.documents.proposal.failure_lines import assumes_power_feeds
+from planner.documents.proposal.fault_outcomes import fault_outcomes
 from planner.offers.bill_of_materials import bill_of_materials, replication_lines
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
@@ -43,6 +44,9 @@ MORE_CABLES = "Any cables and optical transceivers that you do not already have"
 EXTENDED_SUPPORT = "Hardware support beyond the manufacturer's standard warranty"
 SUPPORT_FOR_OWNED = (
     "Support and repairs for the hardware that you provide, unless listed in the prices"
+)
+FURTHER_REPAIRS = (
+    "Support, spare parts and any repairs beyond the listed tasks for the hardware that you provide"
 )
 CABLING = (
     r"(?<!power )\bcabl(e|es|ing)\b(?! management)"
@@ -88,6 +92,12 @@ class SideCost:
 
 def cluster_plans(plan: Plan) -> list[Plan]:
     return [cluster for _, cluster in clusters_of(plan)]
+
+
+def _support_for_owned(plan: Plan) -> str:
+    if "our_repair" in fault_outcomes(plan).values():
+        return FURTHER_REPAIRS
+    return SUPPORT_FOR_OWNED if owned_pieces(plan) else ""
 
 
 def _has_role(plan: Plan, role: str) -> bool:
@@ -315,7 +325,7 @@ SIDE_COSTS = (
     SUPPORT_COST,
     SideCost(
         r"(support|warranty|maintenance).*(existing|you provide)",
-        lambda plan: SUPPORT_FOR_OWNED if owned_pieces(plan) else "",
+        _support_for_owned,
     ),
     SideCost(AZURE, azure_assumption, is_assumption=True),
     SideCost(

@@ -1,0 +1,35 @@
+"""Tells a buyer on the first page what is broken today, and who repairs it."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.core.formatting import and_list, hours
+from planner.core.grouping import by_key
+from planner.core.health import summarize_faults
+from planner.core.plan import Plan
+from planner.documents.proposal.fault_outcomes import fault_outcomes, repair_tasks
+from planner.offers.published import FaultOutcome
+from planner.schema import Observation
+
+
+def fault_warnings(plan: Plan) -> Iterator[tuple[str, str]]:
+    """Yield the title and the text of a warning if the cluster has any faults."""
+    outcomes = fault_outcomes(plan)
+    sentences: list[str] = []
+    for outcome, faults in by_key((outcome, fault) for fault, outcome in outcomes.items()).items():
+        sentences += (summarize_faults(faults), _consequence(plan, outcome, faults))
+    if sentences:
+        yield "Current fault" if len(outcomes) == 1 else "Current faults", " ".join(sentences)
+
+
+def _consequence(plan: Plan, outcome: FaultOutcome, faults: Sequence[Observation]) -> str:
+    if outcome == "replaced":
+        return "The change replaces or removes what is affected."
+    pronoun = "this" if len(faults) == 1 else "these faults"
+    if outcome == "remains":
+        return f"This proposal does not include a repair for {pronoun}."
+    tasks = {task.key: task for fault, task in repair_tasks(plan).items() if fault in faults}
+    if outcome == "client_repair":
+        names = and_list(dict.fromkeys(task.done_by for task in tasks.values()))
+        return f"You must first have {pronoun} repaired by {names}, which our price does not cover."
+    allowance = hours(sum(task.minutes for task in tasks.values()) / 60)
+    return f"We repair {pronoun} first. The price allows {allowance} for that, but no spare parts."

@@ -1,0 +1,59 @@
+"""A proposal calls a current fault resolved only if it repairs or replaces the part."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.core.paths import with_value
+from planner.documents.proposal.english.change_effects import effects_table
+from planner.documents.proposal.english.change_summary import work_warnings
+from planner.documents.proposal.english.change_work import proposed_changes
+from planner.documents.proposal.english.publishing import offer_to_publish
+from planner.schema import OwnWork, TaskEdit, Witness
+from tests.change_plan.test_repairs import more_memory
+from tests.documents.proposal.test_running_cluster import first_table, prepared
+from tests.support.faults import NODE_DOWN, WITNESS, fault
+
+BY_VENDOR = OwnWork(edits=(TaskEdit(name="repair.node_down", done_by="Acme Support"),))
+SHARE = Witness(type="file_share", path=r"\\FS09\Witness")
+EVALUATION = fault("evaluation_edition", "nodes/HV01")
+
+
+def first_status(proposal):
+    return next(iter(first_table(proposed_changes(proposal)).values()))[0]
+
+
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize(
+    ("plan", "status", "statement"),
+    [
+        (more_memory(NODE_DOWN), "Resolved by our repair", "We repair this first"),
+        (replace(more_memory(NODE_DOWN), work=BY_VENDOR), "For you to repair", "Acme Support"),
+        (with_value(more_memory(WITNESS), "quorum/witness", SHARE), "Resolved", "replaces"),
+        (more_memory(EVALUATION), "Remains", "does not include"),
+    ],
+)
+def test_first_page_and_findings_say_who_repairs_a_fault(plan, status, statement):
+    proposal = prepared(plan).proposal
+
+    (warning,) = work_warnings(proposal)
+    assert "on 23 December 2026" in warning.text
+    assert statement in warning.text
+    assert first_status(proposal) == status
+    assert "Your cluster is in working order" not in " ".join(proposal.offer.assumptions)
+    assert ("spare parts" in " ".join(proposal.offer.exclusions)) == ("our repair" in status)
+
+
+def test_repair_is_credited_with_the_outage_that_it_prevents():
+    rows = first_table([effects_table(prepared(more_memory(WITNESS)).proposal)])
+
+    assert rows["A server fails"] == ["All VMs can stop.", "Repairs", "Affected VMs restart."]
+
+
+def test_proposal_that_was_published_without_repairs_still_agrees_with_its_pdf():
+    proposal = prepared(more_memory(NODE_DOWN)).proposal
+    offer = offer_to_publish(proposal)
+    work = {"A": replace(offer.published.work["A"], fault_outcomes={})}
+    former = replace(offer, published=replace(offer.published, work=work))
+
+    assert first_status(replace(proposal, offer=former, is_published=True)) == "Resolved"
