@@ -23,7 +23,7 @@ from planner.importers.import_report import ImportReport
 from planner.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory
 from planner.importers.vms.scenario import scenario_after_import
 from planner.schema.fields import Version, normalize_line
-from planner.sizing.vms import count_powered_off, running_vms
+from planner.sizing.vms import count_powered_off, imported_plan
 
 PARSERS = {question.key: question.parse for question in QUESTIONS.values() if question.parse}
 JSON_TYPES = {question.key: question.json_type for question in QUESTIONS.values() if question.parse}
@@ -52,6 +52,8 @@ def read_answers(
             file = folder / value.removeprefix("file:").strip()
             version = default_answers(**answers).windows_server
             export = _read_vm_export(file, version, [] if reports is None else reports)
+            if answers.get("scenario") == "existing_cluster":  # Its hosts are its nodes.
+                del export["hosts"]
             answers = export | answers  # An entered scenario overrides that of the export.
         else:
             if key == "hosts":  # The entered hosts replace those of an export.
@@ -264,13 +266,14 @@ def _read_vm_export(file: Path, version: Version, reports: list[ImportReport]) -
     except NotAnExportError as error:
         raise AnswersError("vms", f"{file}: {error}") from None
     reports.append(inventory.report)
-    vms = running_vms(inventory, version)
-    if not vms:
+    imported = imported_plan(inventory, version)
+    if not imported.vms:
         raise AnswersError(
             "vms", f"{file} does not contain any running VMs. Specify a different inventory file."
         )
     return {
-        "vms": vms,
+        "vms": imported.vms,
+        "hosts": imported.migration.hosts if imported.migration else (),
         "powered_off_vms": count_powered_off(inventory),
         "scenario": scenario_after_import(None, inventory),
     }

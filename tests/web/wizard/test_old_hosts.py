@@ -1,13 +1,17 @@
 """The hosts that run a migration's VMs today, on the Nodes step and in answer files."""
 
+import json
 from dataclasses import replace
 
 import pytest
 
+from planner.designer.answering import derive
+from planner.designer.questions.answer_file import read_answers
 from planner.designer.questions.question import AnswersError
 from planner.schema import MigrationChoices, OldHost, Processor
 from planner.sizing import quick_start
 from planner.web.wizard.host_table import MAX_ROWS
+from tests.support.exports import rvtools, vm_row
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
 
@@ -40,6 +44,18 @@ def test_answer_file_describes_hosts():
     assert others[-1].processor == Processor(vendor="amd")
     assert plan.migration.nodes_run_vms is False
     assert quick_start(MIGRATION).migration is None
+
+
+def test_export_gives_the_hosts_unless_the_answer_file_does(tmp_path):
+    (tmp_path / "vms.xlsx").write_bytes(rvtools([vm_row("web")]))
+
+    def migration(**answers):
+        text = json.dumps({"vms": "file:vms.xlsx", **answers})
+        return derive(read_answers(text, tmp_path)).migration
+
+    assert migration().hosts == migration(scenario="new_cluster").hosts != ()
+    assert migration(hosts=[{"name": "OAK"}]).hosts == (OldHost(name="OAK"),)
+    assert migration(scenario="existing_cluster") is None
 
 
 @pytest.mark.parametrize(
