@@ -1,0 +1,54 @@
+"""The waves among a plan's tasks, as the Migration page and its downloads list them."""
+
+import datetime
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from planner.change_plan import ChangePlan, Task
+from planner.change_plan.work import MoveVms
+from planner.core.formatting import hours
+from planner.core.plan import Plan
+from planner.vm_moves.choices import source_platform
+from planner.vm_moves.methods import MoveMethod, method_for
+
+GUESSED_VMS = "The plan only guesses which VMs are on this wave's volumes. Check them on site."
+
+
+@dataclass(frozen=True, slots=True)
+class ListedWave:
+    """``kept_until`` is None if the wave leaves no source VMs behind, or has no date."""
+
+    number: int
+    task: Task
+    work: MoveVms
+    vms: str
+    kept_until: datetime.date | None
+
+    @property
+    def remarks(self) -> tuple[str, ...]:
+        return (*self.work.remarks, GUESSED_VMS) if self.work.has_guessed_vms else self.work.remarks
+
+    @property
+    def downtime(self) -> str:
+        minutes = self.task.downtime_minutes
+        return f"Up to {hours(minutes / 60)}" if minutes else self.task.downtime_label
+
+    @property
+    def copy_hours(self) -> float:
+        """Return the time of all copies before, during and after the cutover."""
+        work = self.work
+        return (work.advance_copy_minutes + work.copy_minutes + work.background_copy_minutes) / 60
+
+
+def listed_waves(change: ChangePlan) -> list[ListedWave]:
+    waves = []
+    for number, (task, work) in enumerate(zip(change.waves, change.vm_moves, strict=True), 1):
+        kept_until = change.rollback_until if work.keeps_source else None
+        waves.append(ListedWave(number, task, work, change.describe_wave(work), kept_until))
+    return waves
+
+
+def used_methods(plan: Plan, waves: Iterable[MoveVms]) -> dict[str, MoveMethod]:
+    from_vmware = source_platform(plan) == "vmware"
+    keys = dict.fromkeys(key for wave in waves for key in wave.methods)
+    return {key: method_for(key, from_vmware=from_vmware) for key in keys}

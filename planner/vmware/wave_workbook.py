@@ -1,0 +1,163 @@
+"""Writes the waves of a plan's dated tasks as a workbook."""
+
+import datetime
+from collections.abc import Iterator
+
+from planner.analysis.placement.model import vm_instances
+from planner.change_plan import ChangePlan, Task
+from planner.change_plan.new_cluster.wave_members import WaveMember
+from planner.change_plan.work import MoveVms
+from planner.core.formatting import hours, join_names
+from planner.core.plan import Plan
+from planner.importers.table_export import ExportTable, write_workbook
+from planner.vm_moves.methods import METHODS
+from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel
+from planner.vmware.listed_waves import ListedWave, listed_waves, used_methods
+
+Row = tuple[str | float, ...]
+WAVE_HEADS = (
+    *("Wave", "Name", "Date", "Start", "End", "Applications", "VMs", "Data GiB"),
+    *("Copying, hours", "Longest downtime, hours", "Before the wave", "Room left GiB"),
+    *("Old VMs kept until", "Go or no-go", "Tested by", "Method", "Downtime", "Rollback"),
+)
+VM_HEADS = (
+    *("Wave", "Date", "Application", "Criticality", "VM", "Guest OS", "vCPUs", "Memory GiB"),
+    *("Data GiB", "Downtime, hours", "Blocked by", "Work before", "Done", "Method"),
+)
+STEP_HEADS = ("Wave", "Date", "Time", "Step", "By", "Done")
+GO_OR_NO_GO = (
+    "Make the go/no-go decision: confirm that the latest backup is valid and the testers are "
+    "available."
+)
+
+
+def wave_workbook(plan: Plan, change: ChangePlan) -> bytes:
+    """Return waves.xlsx. A date, size or downtime that is not known leaves its cell empty."""
+    waves = listed_waves(change)
+    return write_workbook(
+        ExportTable("Waves", WAVE_HEADS, map(_wave_row, waves)),
+        ExportTable("VMs", VM_HEADS, (row for wave in waves for row in _vm_rows(change, wave))),
+        ExportTable("Steps", STEP_HEADS, (row for wave in waves for row in _step_rows(plan, wave))),
+        ExportTable("Method", ("", ""), _method_rows(plan, change)),
+    )
+
+
+def _wave_row(wave: ListedWave) -> Row:
+    task, work = wave.task, wave.work
+    return (
+        wave.number,
+        task.title,
+        _day(task.starts_on),
+        _time(task.starts_at),
+        _time(task.ends_at),
+        ", ".join(dict.fromkeys(member.application or member.name for member in work.members)),
+        len(work.vms),
+        round(work.data_gib, 1) if work.is_size_known else "",
+        round(wave.copy_hours, 2) if work.is_size_known else "",
+        _downtime_hours(task),
+        " ".join(wave.remarks),
+        "" if work.room_gib is None else round(work.room_gib, 1),
+        _day(wave.kept_until),
+        "",
+        "",
+        work.method_label,
+        task.downtime_label,
+        task.way_back,
+    )
+
+
+def _vm_rows(change: ChangePlan, wave: ListedWave) -> Iterator[Row]:
+    instances = vm_instances(change.tasks[0].before)
+    for member in wave.work.members:
+        vm = instances[member.name].vm
+        yield (
+            wave.number,
+            _day(wave.task.starts_on),
+            member.application or member.name,
+            member.criticality,
+            member.name,
+            vm.guest_os or "",
+            vm.vcpus or "",
+            vm.memory_gib or "",
+            round(member.data_gib, 1) if member.is_size_known else "",
+            _downtime_hours(wave.task),
+            *_describe_issues(member),
+            "",
+            METHODS[member.method].title,
+        )
+
+
+def _describe_issues(member: WaveMember) -> tuple[str, str]:
+    """Return one text with a VM's blockers, and one with its other migration issues."""
+    blockers = []
+    others = []
+    for key in member.issues:
+        obstacle = OBSTACLES[key]
+        text = f"{obstacle.title}: {obstacle.remedy}"
+        if obstacle.level is ObstacleLevel.BLOCKED:
+            blockers.append(text)
+        else:
+            others.append(text)
+    return "; ".join(blockers), "; ".join(others)
+
+
+def _step_rows(plan: Plan, wave: ListedWave) -> Iterator[Row]:
+    """Yield a wave's checklist. It has only the dates and times that the task has."""
+    task = wave.task
+    start = (_day(task.starts_on), _time(task.starts_at))
+    end = (_day(task.ends_at.date() if task.ends_at else task.ends_on), _time(task.ends_at))
+    steps = [("", "", f"Before the wave: {text}") for text in _preparations(wave)]
+    steps.append((*start, GO_OR_NO_GO))
+    steps += [(*start, text) for text in _cutover(plan, task, wave.work)]
+    steps.append((*end, "Finish testing the applications on the cluster."))
+    steps.append((*end, f"Rollback, if a test fails: {task.way_back}"))
+    if minutes := wave.work.background_copy_minutes:
+        text = f"Run Migrate to production, and let it finish (about {hours(minutes / 60)})."
+        steps.append((*end, text))
+    if wave.work.keeps_source:
+        text = "Keep the source VMs powered off and unchanged until the existing hosts are retired."
+        steps.append((_day(wave.kept_until), "", text))
+    for step in steps:
+        yield (wave.number, *step, "", "")
+
+
+def _preparations(wave: ListedWave) -> Iterator[str]:
+    subject = "downtime" if wave.work.needs_shutdown else "date"
+    yield f"Agree on the {subject}, and assign a tester to each application."
+    yield from wave.remarks
+    if minutes := wave.work.advance_copy_minutes:
+        yield f"Copy the data while the VMs are running (about {hours(minutes / 60)})."
+
+
+def _cutover(plan: Plan, task: Task, work: MoveVms) -> Iterator[str]:
+    if plan.is_change:
+        yield task.summary
+        return
+    for key, method in used_methods(plan, [work]).items():
+        text = f"{method.last_step}."
+        if key == "hyper_v" and work.needs_shutdown:
+            text = f"{task.outcome} {text}"
+        if len(work.methods) > 1:
+            names = [member.name for member in work.members if member.method == key]
+            text = f"For {join_names(names, len(names))}: {text}"
+        yield text
+
+
+def _method_rows(plan: Plan, change: ChangePlan) -> Iterator[Row]:
+    for method in used_methods(plan, change.vm_moves).values():
+        yield "Method", method.title
+        yield "Downtime", method.downtime
+        yield "Limits", method.limits
+        yield "Warning", method.warning
+
+
+def _downtime_hours(task: Task) -> str | float:
+    return "" if task.downtime_minutes is None else round(task.downtime_minutes / 60, 2)
+
+
+def _day(day: datetime.date | None) -> str:
+    return day.isoformat() if day else ""
+
+
+def _time(moment: datetime.datetime | None) -> str:
+    return f"{moment:%H:%M}" if moment else ""
