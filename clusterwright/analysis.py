@@ -88,7 +88,8 @@ def changes(
     "servers", "array" and "switches", and ``recommended`` adds the recommended changes.
 
     Otherwise, ``plan`` is the changed cluster, and ``today`` is the running one. That is needed
-    only if ``plan`` has no baseline, or to replace that baseline.
+    only if ``plan`` has no baseline, or to replace that baseline. A migration from VMware or from
+    standalone hosts needs neither.
     """
     # These load the designer, the prices and the analysis.
     from planner.change_plan.overview import change_overview

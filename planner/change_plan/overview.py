@@ -1,14 +1,16 @@
 """A change's tasks and purchases, as the command line, REST and Python return them."""
 
-from dataclasses import asdict, dataclass, field
+from collections.abc import Iterator, Mapping
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
-from planner.change_plan import ChangePlan, ProjectDates, Task, dated_tasks
+from planner.change_plan import ChangePlan, ProjectDates, Task, dated_clusters
 from planner.change_plan.deadlines import deadline_warnings
 from planner.change_plan.guesses import open_guesses
 from planner.change_plan.model import Downtime
 from planner.change_plan.unused_edits import own_work_warnings, unknown_keys
 from planner.core.plan import Plan
+from planner.offers.clusters import clusters_of
 from planner.offers.purchases import Purchase, purchases
 from planner.plan_json import InvalidPlanError, PlanError
 
@@ -22,6 +24,7 @@ class ChangeOverview:
     plan: Plan = field(repr=False)
     purchases: tuple[Purchase, ...]
     _change: ChangePlan
+    _warnings: tuple[str, ...]
 
     @property
     def tasks(self) -> tuple[Task, ...]:
@@ -62,11 +65,7 @@ class ChangeOverview:
                 for vlan in change.temporary_vlans
             ],
             "omitted_tests": [asdict(test) for test in change.omissions],
-            "warnings": [
-                *own_work_warnings(change, self.plan.work),
-                *deadline_warnings(self.plan, change),
-                *unknown_keys(change, self.plan.work),
-            ],
+            "warnings": list(self._warnings),
             "assumptions": [*guesses, *checks],
             "purchases": [purchase._asdict() for purchase in self.purchases],
         }
@@ -78,8 +77,47 @@ def has_starting_point(plan: Plan) -> bool:
 
 
 def change_overview(plan: Plan, dates: ProjectDates | None = None) -> ChangeOverview:
-    """Return a change's tasks and purchases, or raise ``InvalidPlanError`` for any other plan."""
+    """Return the tasks and purchases of a change or a migration, or raise ``InvalidPlanError``."""
     if not has_starting_point(plan):
         message = "is missing. Add the plan of the running cluster that the change starts from."
         raise InvalidPlanError([PlanError("baseline", message)])
-    return ChangeOverview(plan, tuple(purchases(plan)), dated_tasks(plan, dates))
+    clusters = dict(clusters_of(plan))
+    changes = dict(zip(clusters, dated_clusters(list(clusters.values()), dates), strict=True))
+    warnings = []
+    for name, cluster in clusters.items():
+        for warning in _warnings(cluster, changes[name]):
+            warnings.append(f"{name}: {warning}" if name else warning)
+    return ChangeOverview(plan, tuple(purchases(plan)), _joined(changes), tuple(warnings))
+
+
+def _warnings(plan: Plan, change: ChangePlan) -> Iterator[str]:
+    yield from own_work_warnings(change, plan.work)
+    yield from deadline_warnings(plan, change)
+    yield from unknown_keys(change, plan.work)
+
+
+def _joined(changes: Mapping[str, ChangePlan]) -> ChangePlan:
+    """List several clusters' tasks. They may share the old hosts, so the retirements come last."""
+    first, *others = changes.values()
+    if not others:
+        return first
+    if reasons := [reason for change in changes.values() for reason in change.blocking_reasons]:
+        return ChangePlan(obstacles=tuple(reasons))
+    tasks: list[Task] = []
+    last_tasks: list[Task] = []
+    for name, change in changes.items():
+        named = [
+            replace(task, key=f"{name}/{task.key}", title=f"{task.title} ({name})")
+            for task in change.tasks
+        ]
+        end = change.retirement.number - 1 if change.retirement else len(named)
+        tasks += named[:end]
+        last_tasks += named[end:]
+    checks = [check for change in changes.values() for check in change.confirmations]
+    return ChangePlan(
+        tasks=tuple(
+            replace(task, number=number) for number, task in enumerate(tasks + last_tasks, 1)
+        ),
+        confirmations=tuple(dict.fromkeys(checks)),
+        new_cluster=first.new_cluster,
+    )

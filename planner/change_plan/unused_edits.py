@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from planner.change_plan.model import ChangePlan
+from planner.change_plan.new_cluster.wave_warnings import migrated_plan, wave_warnings
 from planner.core.formatting import join_names
 from planner.schema import OwnTask, OwnWork, TaskEdit
 
@@ -31,7 +32,7 @@ def own_work_warnings(change: ChangePlan, work: OwnWork) -> Iterator[str]:
         yield "Your order of the tasks can stop more VMs than the suggested one."
     if change.timetable:
         yield from change.timetable.warnings
-    yield from _overruled_waves(change, work)
+    yield from wave_warnings(change, work)
     for edit in work.edits:
         task = change.find(edit.name)
         if task and edit.downtime not in (None, task.downtime):
@@ -41,16 +42,6 @@ def own_work_warnings(change: ChangePlan, work: OwnWork) -> Iterator[str]:
             )
         if task and edit.omitted_because:
             yield f"“{task.title}” is not left out, because the planned cluster needs it."
-
-
-def _overruled_waves(change: ChangePlan, work: OwnWork) -> Iterator[str]:
-    homes = {name.casefold(): wave.name for wave in change.vm_moves for name in wave.vms}
-    for wave in work.waves if homes else ():
-        if elsewhere := [vm for vm in wave.vms if homes.get(vm.casefold(), wave.name) != wave.name]:
-            yield (
-                f"The fixed wave “{wave.name}” no longer moves {join_names(elsewhere)}, because "
-                "another task does. Check where those VMs run before you continue."
-            )
 
 
 def unknown_keys(change: ChangePlan, work: OwnWork) -> Iterator[str]:
@@ -67,10 +58,11 @@ def unknown_keys(change: ChangePlan, work: OwnWork) -> Iterator[str]:
             places[f"order[{index}]"] = key
     for place, key in places.items():
         yield f"work.{place}: No task has the key “{key}”. Use a current key, or delete the entry."
+    origin = "The plan" if migrated_plan(change) else "The running cluster"
     moved_vms = {name.casefold() for wave in change.vm_moves for name in wave.vms}
     for index, wave in enumerate(work.waves if moved_vms else ()):
         if unknown := [name for name in wave.vms if name.casefold() not in moved_vms]:
             yield (
-                f"work.waves[{index}].vms: The running cluster lacks {join_names(unknown)}. Use "
+                f"work.waves[{index}].vms: {origin} lacks {join_names(unknown)}. Use "
                 "the names of single VMs from the tasks, or delete these."
             )

@@ -14,8 +14,9 @@ from planner.core.baseline import without_baseline
 from planner.core.caching import once_per_plan
 from planner.core.paths import names_in, path
 from planner.core.plan import Plan
-from planner.core.rename_detection import follow_path, moved_paths
-from planner.schema import FixedWave, OwnWork
+from planner.core.rename_detection import find_renames, follow_path, moved_paths
+from planner.schema import Application, FixedWave, OwnWork
+from planner.vm_moves.choices import choices_of
 
 WAVE_IN_STEP_KEY = f":{MoveVms.kind}."
 
@@ -63,10 +64,13 @@ def wave_contents(change: Plan) -> dict[str, FixedWave]:
 
 def with_waves_kept(before: Plan, after: Plan, names: Collection[str]) -> Plan:
     """Return an edited change in which the named waves move the same as before the edit."""
-    if not (names or after.work.waves):
+    if not (names or after.work.waves or choices_of(after).applications):
         return after
     renames = _Renames(vm_origin(before), vm_origin(after))
     after = _with_waves(after, map(renames.follow, after.work.waves))
+    after = _with_applications(
+        after, map(renames.follow_application, choices_of(after).applications)
+    )
     if not names:
         return after
     earlier = wave_contents(before) | {wave.name: wave for wave in before.work.waves}
@@ -108,6 +112,11 @@ def _with_waves(plan: Plan, waves: Iterable[FixedWave]) -> Plan:
     return plan if work == plan.work else replace(plan, work=work)
 
 
+def _with_applications(plan: Plan, applications: Iterable[Application]) -> Plan:
+    choices = replace(choices_of(plan), applications=tuple(applications))
+    return plan if choices == choices_of(plan) else replace(plan, migration=choices)
+
+
 def vm_origin(plan: Plan) -> Plan:
     """Return the plan that lists the VMs under the names that the waves use."""
     return _running_cluster(plan) if plan.is_change else plan
@@ -122,12 +131,20 @@ class _Renames:
     """The new names of a running cluster's VMs and volumes after a correction."""
 
     def __init__(self, before: Plan, after: Plan) -> None:
-        self._vms = vm_successors(before, after)
+        names = {rename.old: rename.new for rename in find_renames(before, after, ("vms",))}
+        names |= vm_successors(before, after)
+        self._vms = {old.casefold(): new for old, new in names.items() if old != new}
         self._paths = moved_paths(before, after)
 
     def follow(self, wave: FixedWave) -> FixedWave:
-        vms = tuple(self._vms.get(name, name) for name in wave.vms)
-        return replace(wave, vms=vms, volumes=tuple(map(self._volume, wave.volumes)))
+        volumes = tuple(map(self._volume, wave.volumes))
+        return replace(wave, vms=tuple(map(self._vm, wave.vms)), volumes=volumes)
+
+    def follow_application(self, application: Application) -> Application:
+        return replace(application, vms=tuple(map(self._vm, application.vms)))
+
+    def _vm(self, name: str) -> str:
+        return self._vms.get(name.casefold(), name)
 
     def _volume(self, name: str) -> str:
         return names_in(follow_path(path("storage", "volumes", name), self._paths))[-1]

@@ -22,7 +22,7 @@ from planner.change_plan.vm_versions import (
     knows_all_versions,
 )
 from planner.change_plan.work import MoveVms
-from planner.core.formatting import and_list, hours, join_names, version
+from planner.core.formatting import and_list, hours, join_names, pluralize, version
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.schema import OldHost
@@ -78,6 +78,13 @@ def host_confirmations(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Confirm
             "empty-nodes",
             f"No VM runs on {join_names(owned)}, which the build erases before any VM moves.",
             "List the VMs on each server, and answer the question on the Nodes step.",
+        )
+    if plan.powered_off_vms:
+        yield Confirmation(
+            "powered-off-vms",
+            f"The client no longer needs {pluralize(plan.powered_off_vms, 'powered-off VM')}, "
+            "which no wave moves.",
+            "Archive such VMs or add them to the plan before the existing hosts are erased.",
         )
     if imports := [wave for wave in waves if "hyper_v" in wave.methods and not wave.recreates]:
         yield from _about_imports(plan, _hosts(plan, imports))

@@ -42,7 +42,7 @@ def _retire(work: RetireHosts, _after: Plan) -> Wording:
         action = f"delete the source VMs. Then {action}"
     return Wording(
         f"Retire {work.name}",
-        f"After {condition}, {action}.",
+        f"After {condition}, {action}, once no VM is left there.",
         "This is final, because no VM can return to an erased host.",
         is_reversible=False,
     )
@@ -75,11 +75,14 @@ def wave_title(plan: Plan, wave: MoveVms, number: int) -> str:
 
 def _contents(plan: Plan, wave: MoveVms) -> str:
     """Name a wave's largest applications or VMs, and count the other VMs."""
+    application_sizes = Counter(member.application for member in wave.members)
     counts: Counter[str] = Counter()
     for member in sorted(wave.members, key=lambda member: -member.data_gib):
         row = unnamed_vms(plan).get(member.name)
-        if member.application or row is None:
-            counts[member.application or member.name] += 1
+        if member.application and application_sizes[member.application] > 1:
+            counts[member.application] += 1
+        elif row is None:
+            counts[member.name] += 1
         elif not has_invented_name(plan, row):
             counts[row.name] += 1
     named = dict(counts.most_common(MAX_NAMES_IN_TITLE))

@@ -25,6 +25,7 @@ from planner.core.grouping import by_key
 from planner.core.plan import Plan
 
 USUAL_WINDOW_HOURS = 8
+WORKING_DAYS = 5
 MAX_WINDOWS = 100  # about two years of weekends
 
 
@@ -32,11 +33,20 @@ def window_hours(plan: Plan) -> float:
     return (plan.work.window.hours if plan.work.window else None) or USUAL_WINDOW_HOURS
 
 
+def windows_per_week(plan: Plan) -> int:
+    """Without an agreed window, a wave can take the evening of any working day."""
+    return len(set(plan.work.window.days if plan.work.window else ())) or WORKING_DAYS
+
+
 @dataclass(frozen=True)
 class Pace:
+    """The limits of the waves. A replacement has the defaults, which must not change."""
+
     gb_per_hour: int
     window_hours: float
     max_vms: int | None = None
+    max_windows: int = MAX_WINDOWS
+    is_smallest_first: bool = False
 
     def rules_for(self, batch: Sequence[VmMove]) -> MoveRules:
         """Return the limits of a wave. VMs that keep running need no window."""
@@ -92,26 +102,32 @@ def _preferred(units: list[list[VmMove]], suits: Callable[[VmMove], bool]) -> li
 def divided(batch: Sequence[VmMove], pace: Pace) -> Iterator[list[VmMove]]:
     """Yield waves of similar size, with the less critical VMs first."""
     rules, groups = pace.rules_for(batch), _groups(batch)
-    waves = list(islice(_filled(groups, rules), MAX_WINDOWS + 1))
-    if len(waves) > MAX_WINDOWS:  # The timetable then reports that the waves are too long.
+    groups.sort(key=_by_size if pace.is_smallest_first else _by_criticality)
+    waves = list(islice(_filled(groups, rules), pace.max_windows + 1))
+    if len(waves) > pace.max_windows:  # The timetable then reports that the waves are too long.
         waves = list(_filled(groups, replace(rules, window_hours=math.inf)))
     moves = {move.member.name: move for move in batch}
     for wave in waves:
         yield [moves[name] for group in wave.groups for name in group.names]
 
 
+def _by_criticality(group: MoveGroup) -> tuple[float, ...]:
+    """Place VMs that must stay apart first, so that none is left over for a wave of its own."""
+    return not group.apart, ORDER.index(group.criticality)
+
+
+def _by_size(group: MoveGroup) -> tuple[float, ...]:
+    """Leave the large VMs until the method is routine. Domain controllers fill the first waves."""
+    is_controller = group.vms == 1 and group.has_domain_controller
+    return not is_controller, ORDER.index(group.criticality), group.data_gib / group.vms
+
+
 def _filled(groups: Sequence[MoveGroup], rules: MoveRules) -> Iterator[Wave]:
-    parts = [
-        replace(part, criticality=group.criticality) if group.pieces else part
-        for group in groups
-        for part in parts_that_fit(group, rules)
-    ]
+    parts = [part for group in groups for part in parts_that_fit(group, rules)]
     if all(part.vms == 1 for part in parts):
         sides = {side for part in parts for _, side in part.apart}
         wave_count = max(len(sides), math.ceil(len(parts) / (rules.most_vms or VMS_IN_WAVE)))
         rules = replace(rules, most_vms=math.ceil(len(parts) / wave_count))
-    # VMs that must stay apart are placed first, so that none is left over for a wave of its own.
-    parts.sort(key=lambda part: (not part.apart, ORDER.index(part.criticality)))
     return fill_waves(parts, rules)
 
 

@@ -1,6 +1,7 @@
 """What a wave says about each of its VMs."""
 
 from dataclasses import dataclass
+from typing import Any
 
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.schema.migration import Criticality, Method
@@ -31,3 +32,12 @@ class WaveMember:
     @property
     def cutover_gib(self) -> float:
         return self.data_gib * (CHANGED_SHARE if METHODS[self.method].changes_only else 1)
+
+    def as_json(self) -> dict[str, Any]:
+        return {
+            "name": self.name,
+            "copied_gib": round(self.data_gib) if self.is_size_known else None,
+            "method": self.method,
+            "fallback_reason": self.fallback_reason,
+            "application": self.application,
+        }

@@ -27,6 +27,7 @@ from planner.change_plan.new_cluster.packing import (
     divided,
     pilot_moves,
     window_hours,
+    windows_per_week,
 )
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.new_cluster.wave_names import (
@@ -43,6 +44,8 @@ from planner.core.plan import Plan
 from planner.schema import FixedWave
 from planner.vm_moves.choices import chosen_method, max_vms_per_wave
 
+MAX_PILOT_SHARE = 0.25  # of the VMs of a migration
+
 
 def standalone_waves(plan: Plan) -> tuple[MoveVms, ...]:
     """Return the waves in which a new cluster's VMs arrive from standalone Hyper-V hosts."""
@@ -51,7 +54,7 @@ def standalone_waves(plan: Plan) -> tuple[MoveVms, ...]:
 
 def migration_waves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> tuple[MoveVms, ...]:
     """Return the waves in their suggested order. ``old`` is None for VMware or standalone hosts."""
-    pace = Pace(copy_rate(old, new), window_hours(new), None if old else max_vms_per_wave(new))
+    pace = _pace(old, new)
     # Entering the rate that the pilot has measured must not choose another pilot.
     pilot_pace = replace(pace, gb_per_hour=estimated_rate(old, new))
     moves = tuple(vm_moves(old, new, volumes)) if old else host_moves(new)
@@ -79,6 +82,18 @@ def in_own_order(waves: Sequence[MoveVms], keys: Sequence[str]) -> tuple[MoveVms
     pilot, *later = waves
     wanted = rearranged({wave.key: wave for wave in later}, keys)
     return (pilot, *sorted(wanted, key=lambda wave: bool(wave.volumes)))
+
+
+def _pace(old: Plan | None, new: Plan) -> Pace:
+    pace = Pace(copy_rate(old, new), window_hours(new))
+    if old:
+        return pace
+    return replace(
+        pace,
+        max_vms=max_vms_per_wave(new),
+        max_windows=pace.max_windows * windows_per_week(new),
+        is_smallest_first=True,
+    )
 
 
 def _take_fixed(
@@ -132,6 +147,8 @@ def _numbered(
     """Group a migration's free VMs. If named waves hold most VMs, their first is the pilot."""
     named_count = sum(len(members) for name, members in fixed.items() if not is_numbered(name))
     has_pilot = PILOT in map(str.casefold, fixed) or named_count > len(moves)
+    share = max(1, int(MAX_PILOT_SHARE * len(moves)))
+    pilot_pace = replace(pilot_pace, max_vms=min(share, pace.max_vms or share))
     pilot = [] if has_pilot else pilot_moves(moves, pilot_pace)
     waves = {PILOT: pilot} if pilot else {}
     names = numbered_names(WAVE, fixed)
