@@ -18,7 +18,7 @@ from planner.services.plans.revisions import (
     plan_as_of,
     section_digests,
 )
-from planner.services.plans.stored_plan import Digests, plan_with
+from planner.services.plans.stored_plan import Digests, plan_with, with_stored_move
 
 
 class StaleSaveError(Exception):
@@ -93,11 +93,12 @@ def plan_to_store(
     # refers to fields in every section, so this shortcut needs both sides to have the same list.
     plan = canonical(plan)
     base_digests = digests_of(row, version)
-    merged_plan = _merge_sections(base_digests, plan, current, row.digests)
-    if merged_plan is not None and plan.assumed == current.assumed:
-        return merged_plan
+    if version > row.separate_move_until:  # Earlier digests do not cover the migration.
+        merged_plan = _merge_sections(base_digests, plan, current, row.digests)
+        if merged_plan is not None and plan.assumed == current.assumed:
+            return merged_plan
 
-    base_plan = plan_with(base_digests)
+    base_plan = with_stored_move(row, plan_with(base_digests), version)
     sides = _valid_choices(row, current, plan, base_plan, choices or ConflictChoices())
     merged = merge_edits(base_plan, plan, current, sides)
     if merged.open:

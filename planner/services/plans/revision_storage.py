@@ -47,13 +47,16 @@ def write_revision(
         with_waves = with_started_waves(row, old, new, is_restored=restores is not None)
         if with_waves is not new:
             new, texts = with_waves, None
+    saved = old
+    if old is not None and row.version == row.separate_move_until:
+        saved, texts = row.document, None  # ``old`` has a migration that is yet to be stored.
     columns = write_searchable(row=row, old=old, new=new)
     if old is not None:
         comments.follow_renames(row=row, old=old, new=new)
     changed = [
         section
         for section in sections.TOP_KEYS
-        if old is None or sections.section_differs(old, new, section)
+        if saved is None or sections.section_differs(saved, new, section)
     ]
     documents = texts or {section: packed_section(new, section) for section in changed}
     store_section_documents(documents.values())

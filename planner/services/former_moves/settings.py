@@ -1,0 +1,32 @@
+"""The wave settings that earlier versions stored in ``Move.settings``."""
+
+import datetime
+from dataclasses import dataclass, field
+
+from planner import plan_json
+from planner.analysis.waves import MoveRules
+from planner.models import Plan as PlanRow
+from planner.schema.migration import Method
+from planner.services.moves import settings_document
+from planner.vm_moves.groups import Application
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WaveSettings:
+    """Only the values that differ from these defaults were stored."""
+
+    first_day: datetime.date | None = None
+    vmware_ends: datetime.date | None = None
+    start_hour: int = 20
+    days_between: int = 7
+    days_to_return: int = 14
+    method: Method = "backup"
+    rules: MoveRules = field(default_factory=MoveRules)
+    applications: tuple[Application, ...] = ()
+
+
+USUAL = WaveSettings()
+
+
+def wave_settings(row: PlanRow) -> WaveSettings:
+    return plan_json.part_from_document(WaveSettings, settings_document(row).get("waves", {}))

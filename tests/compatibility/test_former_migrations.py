@@ -1,0 +1,187 @@
+"""Tests that the migrations of version 1.4.0 keep their waves, dates, progress and totals.
+
+``tests/data/release-1.4.0/README.md`` describes the data.
+"""
+
+import gzip
+import json
+from dataclasses import replace
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+import time_machine
+from django.apps import apps
+from django.core import serializers
+from django.core.management.color import no_style
+from django.db import connection
+
+from planner import plan_json
+from planner.change_plan import dated_tasks
+from planner.core.paths import change_part
+from planner.models import Plan as PlanRow, Revision, User
+from planner.offers.prices import total
+from planner.schema import Application, MaintenanceWindow, MigrationChoices
+from planner.services.documents.production import revision_content
+from planner.services.moves import stored_move
+from planner.services.offers.drafts import draft
+from planner.services.offers.options import add_option
+from planner.services.offers.released import released_calendar
+from planner.services.offers.storing import current_offer, read_offer
+from planner.services.plans.comparison import compare_revisions
+from planner.services.plans.saving import save_plan
+from planner.services.plans.undo import restore_plan, restore_revision, revision_like, undo_save
+from planner.services.plans.verdicts import report_of
+from planner.services.project_dates import project_dates
+from tests.support.progress import open_progress
+from tests.support.projects import release, reloaded
+from tests.support.stored import now
+from tests.support.vm_imports import add_export
+
+DATA = Path(__file__).resolve().parent.parent / "data/release-1.4.0/recorded.json.gz"
+RECORDED = json.loads(gzip.decompress(DATA.read_bytes()))
+PLANS = RECORDED["plans"]
+
+
+@pytest.fixture
+def rows(db):
+    """Load and upgrade the recorded plans, and return them by title and option."""
+    for record in serializers.deserialize("json", RECORDED["rows"]):
+        record.save()
+    with connection.cursor() as cursor:
+        for statement in connection.ops.sequence_reset_sql(no_style(), apps.get_models()):
+            cursor.execute(statement)
+    import_module("planner.migrations.0097_mark_separate_moves").mark_plans(apps, None)
+    with time_machine.travel(RECORDED["time"]):
+        yield {f"{row.title} {row.letter or 'A'}": row for row in PlanRow.objects.all()}
+
+
+@pytest.fixture
+def ann(rows):
+    return User.objects.get()
+
+
+def waves_of(row):
+    """Return the dated waves as they were recorded, with one name for a row of identical VMs."""
+    waves = []
+    for task in dated_tasks(now(row), project_dates(reloaded(row))).tasks:
+        if task.kind == "move_vms":
+            wave = task.work
+            names = sorted({name.rsplit("-", 1)[0] for name in wave.vms})
+            name = "Pilot" if wave.name == "pilot" else wave.name
+            waves.append([name, str(task.starts_on), len(wave.vms), names])
+    return waves
+
+
+def draft_of(row, user):
+    return draft(reloaded(row).proposal_plan, read_offer(current_offer(row)), user)
+
+
+def edit(row, user, plan):
+    return save_plan(row=row, plan=plan, version=row.version, by=user)
+
+
+def test_waves_that_somebody_relies_on_are_kept_without_a_revision(rows):
+    revision_count = Revision.objects.count()
+
+    for name in sorted(PLANS.keys() - {"Draft A"}):
+        assert waves_of(rows[name]) == PLANS[name]["waves"], name
+
+    assert Revision.objects.count() == revision_count
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("name", [name for name in PLANS if PLANS[name]["total"]])
+def test_totals_and_published_phases_are_kept(rows, ann, name):
+    offer = draft_of(rows[name], ann).prepared.proposal.offer
+    dates = released_calendar(rows[name])
+
+    phases = dates and [[str(phase.start), str(phase.end)] for phase in dates.phases]
+    assert (total(offer, name[-1]), phases) == (PLANS[name]["total"], PLANS[name]["phases"])
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("name", ["Published A", "List A"])
+def test_progress_is_kept(rows, ann, sign_in, name):
+    steps = open_progress(sign_in(ann), rows[name]).steps
+
+    assert sorted(task.step.key for task in steps if task.is_done) == PLANS[name]["done"]
+
+
+def test_settings_and_export_fill_in_the_plan(rows):
+    plan = now(rows["Settings A"])
+
+    office = Application(name="Office", vms=("Files", "Pr*"), criticality="medium", pilot=True)
+    assert replace(plan.migration, hosts=()) == MigrationChoices(
+        method="wac",
+        applications=(office,),
+        max_vms_per_wave=4,
+        rollback_days=21,
+        vmware_ends_on="2027-09-30",
+    )
+    assert plan.work.window == MaintenanceWindow(
+        days=("saturday",), starts="07:00", hours=12, first_day="2027-02-06"
+    )
+    assert plan.work.copy_gb_per_hour == 755
+    assert [host.name for host in plan.migration.hosts] == ["old1", "old2"]
+    assert (plan.vms[4].source.used_gib, plan.vms[4].source.together) == (360, ("disk quorum",))
+
+
+def test_publishing_does_not_bring_the_former_waves_back(rows, ann):
+    row = rows["Draft A"]
+    assert now(row).moves_from_hosts
+    assert now(row).work == row.document.work
+
+    release(row, ann)
+
+    assert now(row).work == row.document.work
+
+
+def test_pages_documents_and_new_options_get_the_same_plan(rows, ann):
+    row = rows["Confirmed A"]
+    plan = now(row)
+    text, _ = revision_content(row, row.version)
+
+    assert plan != row.document
+    assert plan_json.loads(text) == report_of(row, plan).plan == plan
+    assert revision_like(row, plan_json.fingerprint(json.loads(text))) == row.version
+    assert now(add_option(row=row, by=ann)).work == plan.work
+
+
+def test_first_edit_stores_the_waves_but_shows_only_itself(rows, ann):
+    row = rows["Published A"]
+    edited = replace(now(row), notes="Use the loading dock.")
+
+    saved = edit(row, ann, edited)
+
+    assert reloaded(saved).document == edited
+    assert len(compare_revisions(saved, row.version, saved.version).lines) == 1
+    assert reloaded(rows["Published B"]).version == rows["Published B"].version
+
+
+def test_waves_survive_an_outdated_page_an_undo_and_a_restore(rows, ann):
+    row = rows["Confirmed A"]
+    plan = now(row)
+    edit(row, ann, replace(plan, migration=replace(plan.migration, rollback_days=5)))
+    saved = edit(row, ann, change_part(plan, "vms/Files", memory_gib=12))
+    assert now(row).migration.rollback_days == 5
+
+    saved = undo_save(row=saved, by=ann, number=row.version + 1).row
+    assert (now(row).work, now(row).migration) == (plan.work, plan.migration)
+    saved = restore_revision(row=saved, number=row.version, version=saved.version, by=ann)
+    assert saved.document == plan
+    restore_plan(row=saved, plan=row.document, version=saved.version, by=ann, source="a PDF")
+    assert now(row) == plan
+
+
+def test_second_import_keeps_the_waves_of_every_option(rows, ann):
+    inventory = stored_move(rows["Published A"]).inventory
+    grown = replace(
+        inventory, machines=tuple(replace(vm, used_gib=190) for vm in inventory.machines)
+    )
+
+    add_export(row=rows["Published A"], by=ann, inventory=grown, file_name="new.xlsx")
+
+    for name in ("Published A", "Published B"):
+        assert {vm.source.used_gib for vm in reloaded(rows[name]).document.vms} == {190}
+        assert waves_of(rows[name]) == PLANS[name]["waves"]
