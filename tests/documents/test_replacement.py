@@ -185,7 +185,7 @@ def test_proposal_names_the_method_and_charges_for_every_task(name, method):
     days = sum(phase.days.get("A", 0) for phase in suggested_phases({"A": plan}))
 
     assert method in proposal.text_of(chapters[""][0])
-    assert days * 8 * 60 >= sum(task.minutes for task in change_plan(plan).tasks)
+    assert days * 6 * 60 >= sum(task.attended_minutes for task in change_plan(plan).tasks)
     assert not re.search(r"build plan|its own names|\w+ing step|wizard", text)
 
 

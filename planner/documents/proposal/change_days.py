@@ -1,19 +1,21 @@
-"""Suggests the days of work for a planned change from the tasks in its change plan."""
+"""Suggests the days of work for a change or a migration from its tasks."""
 
-import math
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from planner.change_plan import change_plan
-from planner.change_plan.windows import TASK_MINUTES_PER_DAY
+from planner.change_plan import Task, change_plan
 from planner.core.plan import Plan
+from planner.documents.proposal.visits import Visit, visits_for
 from planner.offers.clauses import Clause
+from planner.offers.clusters import clusters_of
 from planner.offers.phases import CHANGE_PHASES
+from planner.offers.pieces import buys_hardware
 from planner.offers.schema import Offer, Phase
 from planner.offers.stored_texts import phase_clause
 
 CHANGE_PLAN = "Change plan"  # the ``source`` of days that follow the tasks
 HANDOVER_DAYS = 0.5
+BUILD_KINDS = ("install_switches", "install_array", "build_cluster")
 
 
 def suggested_phases(plans: Mapping[str, Plan]) -> tuple[Phase, ...]:
@@ -43,19 +45,46 @@ def with_edited_days_kept(before: Offer, after: Offer) -> Offer:
 
 def suggested_days(phase: Phase, plan: Plan) -> float | None:
     """Return the days for a standard phase, or None if there are no tasks to estimate from."""
-    tasks = change_plan(plan).tasks if plan.is_change else ()
-    if not tasks:
-        return None
-    billed = [task for task in tasks if not task.done_by]
-    preparation = sum(task.minutes for task in billed if task.kind == "prepare")
+    if plan.is_change and phase_clause(phase) in (Clause.HANDOVER, Clause.HANDED_OVER):
+        return HANDOVER_DAYS if change_plan(plan).tasks else None
+    visits = phase_visits(phase, plan)
+    return None if visits is None else sum(visit.days for visit in visits)
+
+
+def phase_visits(phase: Phase, plan: Plan) -> list[Visit] | None:
+    """Return the visits that a phase bills, or None if its days do not come from tasks."""
+    visits = []
+    for _, cluster in clusters_of(plan):
+        tasks = _tasks_of_phase(phase, cluster)
+        if not tasks:
+            return None
+        visits += visits_for(change_plan(cluster), tasks)
+    return visits
+
+
+def _tasks_of_phase(phase: Phase, plan: Plan) -> Sequence[Task]:
+    """Return a phase's tasks. A migration's build is estimated like that of any new cluster."""
     match phase_clause(phase):
-        case Clause.PREPARATION | Clause.PREPARED:
-            return as_days(preparation)
-        case Clause.IMPLEMENTATION | Clause.CHANGED:
-            return as_days(sum(task.minutes for task in billed) - preparation)
-        case Clause.HANDOVER | Clause.HANDED_OVER:
-            return HANDOVER_DAYS
-    return None
+        case Clause.PREPARATION | Clause.PREPARED if plan.is_change:
+            return change_plan(plan).tasks[: _preparation_count(plan)]
+        case Clause.IMPLEMENTATION | Clause.CHANGED if plan.is_change:
+            return change_plan(plan).tasks[_preparation_count(plan) :]
+        case Clause.MIGRATION | Clause.MIGRATED | Clause.MIGRATED_TO_CLUSTER if (
+            plan.moves_from_hosts
+        ):
+            return [task for task in change_plan(plan).tasks if task.kind not in BUILD_KINDS]
+    return ()
+
+
+def _preparation_count(plan: Plan) -> int:
+    """Count the repairs, the preparation, and the tasks that join them ahead of a delivery."""
+    tasks = change_plan(plan).tasks
+    count = next((task.number for task in tasks if task.kind == "prepare"), 0)
+    if buys_hardware(plan):
+        for task in tasks[count:]:
+            if task.needs_delivery or task.needs_window:
+                return task.number - 1
+    return count
 
 
 def _with_suggested_days(phase: Phase, plans: Mapping[str, Plan]) -> Phase:
@@ -64,7 +93,3 @@ def _with_suggested_days(phase: Phase, plans: Mapping[str, Plan]) -> Phase:
         if (suggestion := suggested_days(phase, plan)) is not None:
             days[key] = suggestion
     return replace(phase, days=days, source=CHANGE_PLAN)
-
-
-def as_days(minutes: float) -> float:
-    return math.ceil(2 * minutes / TASK_MINUTES_PER_DAY) / 2

@@ -9,7 +9,8 @@ from planner.change_plan import ChangePlan, change_plan
 from planner.change_plan.waits import planned_waits
 from planner.change_plan.windows import with_windows
 from planner.core.plan import Plan
-from planner.documents.proposal.change_days import as_days, suggested_days
+from planner.documents.proposal.change_days import suggested_days
+from planner.documents.proposal.visits import as_days
 from planner.offers.clauses import Clause
 from planner.offers.schedule import (
     DAY,

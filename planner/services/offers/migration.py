@@ -30,14 +30,6 @@ from planner.vmware.move_overview import MoveOverview
 MAX_NAMES = 6  # VM names listed per issue
 
 
-def wave_sizes(row: PlanRow) -> list[int]:
-    """Return the number of VMs in each wave that the Migration page plans for a project."""
-    if not (load_stored_plan(row).is_vmware_migration or has_export(row)):
-        return []
-    overviews = _overviews_by_cluster(row).values()
-    return [scheduled.wave.vms for overview in overviews for scheduled in overview.waves]
-
-
 def project_calendar(row: PlanRow) -> Calendar | None:
     """Return the schedule that the client has, or else the draft's, or None without a proposal."""
     return released_calendar(row) or calendar_of_draft(row)

@@ -108,7 +108,8 @@ def test_title_schedule_and_downtime_follow_the_change(change, expected_title, h
     assert ("Removal and disposal" in whole(chapters)) == expected_title.startswith("Replacing")
     assert not re.search(NEW_CLUSTER_PHRASES, whole(chapters))
     days = sum(phase.days.get("A", 0) for phase in proposal.offer.phases)
-    assert work.minutes / 480 < days <= work.minutes / 360 + 1.5
+    attended = sum(task.attended_minutes for task in work.tasks)
+    assert attended / 360 < days <= attended / 360 + 2
 
 
 def test_partial_repair_names_the_faults_that_remain():

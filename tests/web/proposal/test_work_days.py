@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.build_days import build_days
+from planner.documents.proposal.build_days import build_days, missing_days
 from planner.offers.phases import DEPLOYMENT, MIGRATION
 from planner.offers.schema import Offer
 from planner.services.offers.first_offer import create_first_offer
@@ -68,16 +68,11 @@ def test_days_of_an_earlier_migration_are_only_shown(web, team, alice, moving):
     assert days_by_phase(offer)["Migration"] >= len(offer.migration.waves) > 1
 
 
-@pytest.mark.parametrize(("sizes", "days"), [([4] * 14, 14), ([56], 5.5), ([2, 12], 2.5)])
-def test_migration_takes_at_least_a_day_for_each_wave(sizes, days):
-    assert build_days(MIGRATION, JOBS["migration"], sizes) == days
-
-
 @pytest.mark.parametrize("scenario", ["vmware_migration", "hyper_v_migration"])
 def test_migration_without_an_inventory_takes_longer_than_creating_the_vms(scenario):
     plan = replace(NEW, scenario=scenario)
 
-    assert build_days(MIGRATION, plan, ()) > build_days(DEPLOYMENT, plan, ()) > 0
+    assert missing_days(MIGRATION, {"A": plan})["A"] > build_days(DEPLOYMENT, plan) > 0
 
 
 @pytest.mark.slow

@@ -1,0 +1,56 @@
+"""The same work costs the same days: attended time, with at least half a day for each visit."""
+
+from dataclasses import replace
+
+import pytest
+
+import clusterwright
+from planner.change_plan import change_plan
+from planner.documents.proposal.change_days import suggested_days
+from planner.offers.phases import CHANGE_PHASES, MIGRATION
+from planner.schema import MaintenanceWindow, OwnWork, TaskEdit
+from tests.change_plan.test_repairs import more_memory
+from tests.support.faults import NODE_DOWN
+
+PREPARATION, _, IMPLEMENTATION, _ = CHANGE_PHASES
+
+
+def in_windows(day="saturday", starts="20:00", hours=2):
+    """Return a change with two tasks that each fill a short window, and a validation."""
+    window = MaintenanceWindow(days=(day,), starts=starts, hours=hours)
+    return replace(more_memory(), work=OwnWork(window=window))
+
+
+@pytest.mark.parametrize(("hours", "days"), [(2, 1.5), (8, 1)])
+def test_each_visit_costs_at_least_half_a_day(hours, days):
+    assert suggested_days(IMPLEMENTATION, in_windows(hours=hours)) == days
+
+
+@pytest.mark.parametrize(("done_by", "days"), [(None, 1), ("The vendor", 0.5)])
+def test_repair_is_billed_with_the_preparation_unless_others_do_it(done_by, days):
+    edit = TaskEdit(name="repair.node_down", done_by=done_by)
+    plan = replace(more_memory(NODE_DOWN), work=OwnWork(edits=(edit,)))
+
+    assert suggested_days(PREPARATION, plan) == days
+
+
+@pytest.mark.slow
+def test_waves_cost_the_same_in_a_replacement_and_a_migration_however_long_they_copy():
+    days, minutes = [], []
+    for size_gib in (150, 1200):
+        answers = {"nodes": 2, "vms": f"16 x 2/8/{size_gib}"}
+        running = {"scenario": "existing_cluster", "windows_server": "2019", "nics": "4 x 1"}
+        today = clusterwright.quick_start(answers | running)
+        replacement = clusterwright.changes(
+            today, replace=["servers", "array"], windows_server="2025"
+        ).plan
+        migration = clusterwright.quick_start(answers | {"scenario": "hyper_v_migration"})
+        for phase, plan in ((IMPLEMENTATION, replacement), (MIGRATION, migration)):
+            tasks = change_plan(plan).tasks
+            others = [task.key for task in tasks if task.kind != "move_vms"]
+            edits = tuple(TaskEdit(name=key, done_by="The client") for key in others)
+            days.append(suggested_days(phase, replace(plan, work=OwnWork(edits=edits))))
+        minutes.append(change_plan(replacement).minutes)
+
+    assert days == [1] * 4
+    assert minutes[1] > 2 * minutes[0]
