@@ -1,5 +1,7 @@
 """Keeps a save from regrouping the waves on which somebody has already worked."""
 
+from django.db.models import Q
+
 from planner.change_plan.new_cluster.dropped_vms import with_retirement_decided
 from planner.change_plan.new_cluster.fixed_waves import (
     WAVE_IN_STEP_KEY,
@@ -8,14 +10,17 @@ from planner.change_plan.new_cluster.fixed_waves import (
     waves_in_keys,
     with_waves_kept,
 )
+from planner.change_plan.new_cluster.wave_names import MIGRATION_STEP
 from planner.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.services.clients.client_change import since_client_change
 from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.stored_plan import load_stored_plan
 
 
 def started_waves(row: PlanRow) -> set[str]:
-    records = since_client_change(row.step_records.filter(key__contains=WAVE_IN_STEP_KEY), row)
+    is_for_wave = Q(key__contains=WAVE_IN_STEP_KEY) | Q(key__startswith=MIGRATION_STEP)
+    records = since_client_change(row.step_records.filter(is_for_wave), row)
     return waves_in_keys(records.values_list("key", flat=True))
 
 
@@ -28,7 +33,7 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
     if new == old:
         return new
     new = with_retirement_decided(new)
-    if not (old.is_change and new.is_change):
+    if not old.has_tasks or old.is_change != new.is_change:
         return new
     names = started_waves(row)
     if not is_restored:
@@ -39,7 +44,7 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
 
 def was_regrouped(row: PlanRow) -> bool:
     """Return whether the latest save has changed any waves beside the fixed ones."""
-    plan = row.document
+    plan = load_stored_plan(row)
     if not plan.work.waves or row.version <= row.history_from:
         return False
     before, after = wave_contents(plan_as_of(row, row.version - 1, plan)), wave_contents(plan)

@@ -1,0 +1,85 @@
+"""A migration's wave keeps its VMs once it has progress or edits."""
+
+from dataclasses import replace
+from functools import cache
+
+import pytest
+from django.utils import timezone
+
+from clusterwright import quick_start
+from planner.change_plan.new_cluster.fixed_waves import wave_contents
+from planner.importers.vms.inventory import Inventory, SourceVm
+from planner.models import StepRecord
+from planner.schema import MigrationChoices, OwnWork, StepNote
+from planner.services.plans.saving import create_plan
+from planner.services.plans.started_waves import started_waves
+from tests.support.projects import save
+from tests.support.stored import now
+from tests.support.vm_imports import add_export
+
+
+@cache
+def migration():
+    plan = quick_start({"scenario": "vmware_migration", "nodes": 2, "vms": "9 x 2/4/100"})
+    return replace(plan, migration=MigrationChoices(max_vms_per_wave=4))
+
+
+@pytest.fixture
+def row(team, alice):
+    return create_plan(team=team, plan=migration(), by=alice)
+
+
+def tick(row, *keys):
+    times = dict.fromkeys(("added_at", "started_at", "ended_at"), timezone.now())
+    for key in keys:
+        StepRecord.objects.create(plan=row, plan_version=1, key=key, result="done", **times)
+
+
+def with_smaller_waves(plan):
+    return replace(plan, migration=MigrationChoices(max_vms_per_wave=2))
+
+
+def wave_of(row, name):
+    return wave_contents(now(row))[name].vms
+
+
+def test_smaller_waves_leave_a_started_one_alone(row, alice):
+    tick(row, "migrate:wave-2", "prepare-migration")
+    before = wave_of(row, "wave-2")
+
+    save(row, alice, with_smaller_waves)
+
+    assert started_waves(row) == {"wave-2"}
+    assert (wave_of(row, "wave-2"), len(before), len(wave_of(row, "wave-3"))) == (before, 4, 2)
+
+
+def test_note_on_a_step_keeps_its_wave(row, alice):
+    work = OwnWork(step_notes=(StepNote(name="migrate:wave-3", note="Call the warehouse."),))
+    save(row, alice, lambda plan: replace(plan, work=work))
+    before = wave_of(row, "wave-3")
+
+    save(row, alice, with_smaller_waves)
+
+    assert wave_of(row, "wave-3") == before
+
+
+def test_import_of_a_smaller_vm_chooses_no_other_pilot(row, alice):
+    tick(row, "migrate:the pilot")
+    before = wave_of(row, "pilot")
+    tiny = SourceVm(
+        2, "Tiny", vcpus=1, memory_gib=1, together_gib=5, guest_os="Windows Server 2025"
+    )
+
+    add_export(row=row, by=alice, inventory=Inventory("RVTools", (tiny,)), file_name="vms.xlsx")
+
+    assert wave_of(row, "pilot") == before
+
+
+def test_started_wave_outlasts_another_scenario(row, alice):
+    tick(row, "migrate:wave-2")
+    before = wave_of(row, "wave-2")
+
+    save(row, alice, lambda plan: replace(with_smaller_waves(plan), scenario="new_cluster"))
+    save(row, alice, lambda plan: replace(plan, scenario="vmware_migration"))
+
+    assert wave_of(row, "wave-2") == before
