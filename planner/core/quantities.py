@@ -15,6 +15,7 @@ from planner.core.amounts import (
 from planner.core.formatting import GIB_PER_TIB, and_list, number
 from planner.core.limits import MAX_VMS
 from planner.core.units import SIZES, VENDOR_SIZES
+from planner.schema.migration import MAX_ROLLBACK_DAYS
 from planner.schema.work import MAX_COPY_RATE
 
 GIB_PER_TB = 1e12 / 2**30
@@ -423,4 +424,7 @@ PRICE_PERCENT = Percentage(
 WORK_DAYS = _duration("days", "(?:(?:person|man|working|work)[ -]?)?days?|p?d")
 WEEKS = _duration("weeks", "weeks?|wks?|w")
 HOURS = _duration("hours", "hours?|hrs?|h")
+ROLLBACK_DAYS = Quantity(
+    _count("days?|d"), (0, MAX_ROLLBACK_DAYS), 14, "calendar", "the number of days"
+)
 PAYMENT_DAYS = Quantity(_count("days?"), (0, 10_000), 30, "net", "the number of days")

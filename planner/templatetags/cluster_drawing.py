@@ -1,5 +1,6 @@
 """The template tag that draws a plan's cluster: ``{% cluster_drawing plan %}``."""
 
+from collections.abc import Set
 from dataclasses import replace
 from typing import Any
 
@@ -7,6 +8,7 @@ from django import template
 
 from planner.core.plan import Plan
 from planner.diagrams.cluster import Drawing, DrawingOptions, draw_cluster, page_svg
+from planner.diagrams.cluster.old_hosts import draw_old_hosts
 from planner.diagrams.cluster.svg import key_symbol_svg
 from planner.diagrams.cluster.widths import format_of
 
@@ -34,6 +36,14 @@ def cluster_drawing(
         "variants": [_variant("wide", wide), _variant("narrow", narrow)],
         "caption": caption,
     }
+
+
+@register.inclusion_tag("diagrams/_cluster.html")
+def old_hosts_drawing(plan: Plan, moved: Set[str]) -> dict[str, object]:
+    """Render the hosts that a migration empties, without the VMs that have ``moved``."""
+    wide, narrow = draw_old_hosts(plan, moved), draw_old_hosts(plan, moved, narrow=True)
+    variants = [_variant("wide", wide), _variant("narrow", narrow)]
+    return {"thumbnail": "", "variants": variants, "caption": ""}
 
 
 def _variant(name: str, drawing: Drawing) -> dict[str, object]:

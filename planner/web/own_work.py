@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from dataclasses import replace
-from functools import partial
 from typing import Any, ClassVar
 
 from django import forms
@@ -10,6 +9,7 @@ from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import render
 
+from planner.core.plan import Plan
 from planner.schema import OwnWork
 from planner.schema.fields import normalize_line, normalize_text
 from planner.schema.work import MAX_TEXT_LENGTH
@@ -37,12 +37,13 @@ class WorkForm(forms.Form):
     """
 
     key_fields: ClassVar[tuple[str, ...]] = ()
+    page_template = "plan/work_form.html"
     heading: str
     introduction = ""
     save_label: str
     delete_label = ""
     saved_message: str
-    deleted_message: str
+    deleted_message = ""
     submission_id: str
     seen_work: OwnWork
     is_held_back = False
@@ -51,6 +52,9 @@ class WorkForm(forms.Form):
         """Neither save nor delete anything until the user has read a message."""
         self.is_held_back = True
         self.add_error(None, message)
+
+    def apply_to(self, plan: Plan) -> Plan:
+        return replace(plan, work=self.save_in(plan.work))
 
     def save_in(self, work: OwnWork) -> OwnWork:
         raise NotImplementedError
@@ -100,15 +104,20 @@ def render_form(
         "restored": is_restored,
         "back_url": back_url,
     }
-    return render(request, "plan/work_form.html", context)
+    return render(request, form.page_template, context)
 
 
 def save_form(request: PageRequest, opened: OpenedPlan, form: WorkForm) -> bool:
     """Save a form that ``current_form`` has brought up to date."""
-    save = partial(save_work, request, opened, form, version=opened.row.version)
-    if "delete" in request.POST:
-        return not form.is_held_back and save(form.delete_from, form.deleted_message)
-    return form.is_valid() and save(form.save_in, form.saved_message)
+    version = opened.row.version
+    if "delete" in request.POST and form.deleted_message:
+        return not form.is_held_back and save_work(
+            request, opened, form, form.delete_from, form.deleted_message, version=version
+        )
+    if not form.is_valid():
+        return False
+    edited = form.apply_to(plan_as_of(opened.row, version, opened.plan))
+    return _save_plan(request, opened, form, edited, version, form.saved_message)
 
 
 def save_work(
@@ -128,6 +137,18 @@ def save_work(
     version = version or read_version(request, opened.row)
     seen = plan_as_of(opened.row, version, opened.plan)
     edited = replace(seen, work=edit(seen.work))
+    return _save_plan(request, opened, form, edited, version, message, level)
+
+
+def _save_plan(
+    request: PageRequest,
+    opened: OpenedPlan,
+    form: forms.BaseForm,
+    edited: Plan,
+    version: int,
+    message: str,
+    level: int = messages.SUCCESS,
+) -> bool:
     try:
         saved = save_with_others(
             row=opened.row, plan=edited, version=version, by=request.user, is_derived=True

@@ -5,7 +5,6 @@ from typing import Any, NamedTuple
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.states import clusters_after
-from planner.change_plan.work import MoveVms
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.core.quantities import COPY_RATE
@@ -55,14 +54,13 @@ def board_context(change: ChangePlan, task: Task) -> dict[str, Any]:
         drawn.append(
             DrawnCluster(planned.cluster.name or "The new cluster", "is not built yet", planned)
         )
-    wave = task.work if isinstance(task.work, MoveVms) else None
-    return {"clusters": drawn, "wave": wave, "wave_vms": wave and change.describe_wave(wave)}
+    return {"clusters": drawn}
 
 
 class CopyRateForm(TaskForm):
-    heading = "The pilot's copy rate"
+    heading = "The measured copy rate"
     introduction = (
-        "The rate determines how long each wave takes, and how many VMs can stop and move in one "
+        "The rate determines how long each copy takes, and how many VMs can stop and move in one "
         "maintenance window. Waves with progress or edits keep their VMs."
     )
     save_label = "Save rate"
@@ -72,7 +70,7 @@ class CopyRateForm(TaskForm):
     rate = ParsedField(
         read=read_count(COPY_RATE),
         label="Copy rate in GB per hour",
-        help_text="Divide the data that the pilot copied by the hours that the copying took. "
+        help_text="Divide the data that a pilot or a test copied by the hours that it took. "
         "Examples: 400 GB/h or 110 MB/s.",
     )
 

@@ -13,7 +13,6 @@ from planner.designer.running_cluster import is_description
 from planner.documents.chapters.room_failures import room_conditions, room_outcomes
 from planner.rules.problems import problems
 from planner.services.offers.storing import current_offer
-from planner.services.plans.started_waves import has_waves_to_free
 from planner.web.build.own_steps import misplaced_entries
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
@@ -48,6 +47,8 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if is_description(plan):
         context |= assessment_context(request, opened)
         return _render(request, opened, "wizard/assessment.html", context)
+    if plan.moves_from_hosts:
+        return _migration_page(request, opened, context)
     wants_recommendations = "recommended" in request.GET or "selected" in request.GET
     if wants_recommendations or not plan.is_change:
         context |= recommended_context(request, opened)
@@ -55,13 +56,32 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context["misplaced_entries"] = list(misplaced_entries(opened))
     if not plan.is_change or context.get("lines"):
         return _render(request, opened, "wizard/build_plan.html", context)
-    can_regroup = has_waves_to_free(opened.row, plan)
-    context |= tasks_context(opened.report, request.GET.get("task", ""), can_regroup=can_regroup)
+    context |= tasks_context(request, opened)
     context["missing_values"] = list(missing_values(request, opened))
     if not request.htmx:
         context |= upgrade_context(plan)
     context["has_no_fix"] = wants_recommendations
     return _render(request, opened, "wizard/change_plan.html", context)
+
+
+def _migration_page(
+    request: PageRequest, opened: OpenedPlan, context: dict[str, Any]
+) -> HttpResponse:
+    """Show the tasks above the design. A live update gets only the half that it changes."""
+    context["has_steps"] = True
+    context["is_task_update"] = bool(request.htmx) and "task" in request.GET
+    if not context["is_task_update"]:
+        context |= recommended_context(request, opened)
+        context["misplaced_entries"] = list(misplaced_entries(opened))
+    if request.htmx and "selected" in request.GET:
+        return _render(request, opened, "wizard/build_plan.html", context)
+    change = change_plan(opened.plan)
+    if not any(wave.vms for wave in change.vm_moves):
+        context["migration_obstacles"] = change.blocking_reasons
+        return _render(request, opened, "wizard/build_plan.html", context)
+    context |= tasks_context(request, opened)
+    context["missing_values"] = list(missing_values(request, opened))
+    return _render(request, opened, "wizard/migration.html", context)
 
 
 def _render(
@@ -109,7 +129,8 @@ def changes(request: PageRequest, code: UUID) -> HttpResponse:
         query = {"recommended": 1} if opened.plan.is_change else {}
         return redirect(reverse("plan-wizard-result", args=[code], query=query))
     if "preview" in request.POST:
-        return redirect(selection_url(request, opened))
+        fragment = "#design" if opened.plan.moves_from_hosts else ""
+        return redirect(selection_url(request, opened) + fragment)
     if is_description(opened.plan):
         return start_option(request, open_plan(request, code, for_team=True))
     saved = apply_selection(request, opened)

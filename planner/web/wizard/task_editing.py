@@ -28,7 +28,8 @@ from planner.web.plan_access import (
     recoverable_form_page,
 )
 from planner.web.stale_work import SeenRevision, current_form
-from planner.web.wizard.task_forms import TaskForm
+from planner.web.wizard.migration_form import MigrationForm
+from planner.web.wizard.task_forms import TaskForm, WindowForm
 
 NEIGHBOR_CHANGED = (
     "The task was not moved, because the tasks changed after you opened the page. Check their "
@@ -36,7 +37,7 @@ NEIGHBOR_CHANGED = (
 )
 
 
-def _tasks_url(code: UUID, **query: str) -> str:
+def tasks_url(code: UUID, **query: str) -> str:
     given = {name: value for name, value in query.items() if value}
     return reverse("plan-wizard-result", args=[code], query=given)
 
@@ -48,19 +49,31 @@ def page(request: PageRequest, code: UUID, form_class: type[TaskForm]) -> HttpRe
     is_post = request.method == "POST"
     if not is_post and not opened.editable:
         raise Http404
-    if not opened.plan.is_change:
-        return redirect(_tasks_url(code))
+    if not _applies(form_class, opened.plan):
+        return redirect(tasks_url(code))
 
     def build_form(data: QueryDict | None, *, query: QueryDict, plan: Plan) -> TaskForm:
         return form_class(data, query=query, plan=plan)
 
     form = current_form(request, opened, build_form)
     if form is None:
-        return redirect(_tasks_url(code))
+        return redirect(tasks_url(code))
     if is_post and save_form(request, opened, form):
-        return redirect(_tasks_url(code, task=form.task_key))
-    back_url = _tasks_url(code, task=form.task_key or form.initial["after"] or "")
+        return redirect(_back_url(request, code, form.task_key))
+    back_url = _back_url(request, code, form.task_key or form.initial["after"] or "")
     return render_form(request, opened, form, back_url)
+
+
+def _applies(form_class: type[TaskForm], plan: Plan) -> bool:
+    if form_class is MigrationForm:
+        return plan.moves_from_hosts
+    return plan.has_tasks or (form_class is WindowForm and not plan.is_existing)
+
+
+def _back_url(request: PageRequest, code: UUID, task_key: str) -> str:
+    if request.GET.get("from") == "move":
+        return reverse("plan-move", args=[code])
+    return tasks_url(code, task=task_key)
 
 
 @plan_page
@@ -78,7 +91,7 @@ def order(request: PageRequest, code: UUID) -> HttpResponse:
         _regroup(request, opened, seen.plan.work)
     elif (direction := request.POST.get("move", "")) in ("earlier", "later"):
         return _move(request, opened, seen, direction)
-    return redirect(_tasks_url(code))
+    return redirect(tasks_url(code))
 
 
 def _regroup(request: PageRequest, opened: OpenedPlan, work: OwnWork) -> None:
@@ -100,16 +113,16 @@ def _move(
     task = change.find(seen.follow(seen_key) or "")
     if task is None:
         messages.error(request, f"Nothing was moved. {seen.loss(seen_key)}")
-        return redirect(_tasks_url(code))
+        return redirect(tasks_url(code))
     seen_neighbor = _neighbor_key(change_plan(seen.plan), seen_key, direction)
     if seen.follow(seen_neighbor) != _neighbor_key(change, task.key, direction):
         messages.error(request, NEIGHBOR_CHANGED)
-        return redirect(_tasks_url(code, task=task.key))
+        return redirect(tasks_url(code, task=task.key))
     try:
         moved = move_task(opened.plan, task, is_earlier=direction == "earlier")
     except ForbiddenMoveError as error:
         messages.error(request, f"The task was not moved. {error}")
-        return redirect(_tasks_url(code, task=task.key))
+        return redirect(tasks_url(code, task=task.key))
     message, level = f"“{task.title}” was moved {direction}.", messages.SUCCESS
     if worse := _with_more_downtime(change, change_plan(moved)):
         message += f" {ChangePlan(tasks=worse).downtime_statement}"
@@ -118,8 +131,8 @@ def _move(
     if (stored := snapshot(opened.row)) == moved:  # The next page needs the same simulation.
         copy_cached(change_plan, moved, stored)
     if worse:
-        return redirect(_tasks_url(code, task=worse[0].key))
-    return redirect(_tasks_url(code, task=task.key, moved=direction if is_saved else ""))
+        return redirect(tasks_url(code, task=worse[0].key))
+    return redirect(tasks_url(code, task=task.key, moved=direction if is_saved else ""))
 
 
 def _neighbor_key(change: ChangePlan, key: str, direction: str) -> str:

@@ -1,73 +1,130 @@
 """The change plan as the wizard's last step: its tasks, and the cluster during one of them."""
 
+from collections.abc import Iterator
 from typing import Any
+from urllib.parse import urlencode
+
+from django.http import QueryDict
 
 from planner.analysis.new_cluster import SEPARATE_STORAGE, new_cluster_cause
-from planner.change_plan import ChangePlan, Task, change_plan
+from planner.change_plan import ChangePlan, ProjectDates, Task, dated_tasks
+from planner.change_plan.deadlines import deadline_warnings
 from planner.change_plan.drawing import task_drawing
 from planner.change_plan.editing import with_suggestions
 from planner.change_plan.keys import own_key
+from planner.change_plan.new_cluster.copying import estimated_storage_rate
 from planner.change_plan.remaining_findings import after_work
-from planner.change_plan.timetable import Period
 from planner.change_plan.unused_edits import own_work_warnings, stray_edits, stray_tasks
 from planner.change_plan.waits import wait_statements
-from planner.change_plan.work import Own
+from planner.change_plan.work import MoveVms, Own
 from planner.core.formatting import hours
+from planner.core.plan import Plan
 from planner.documents.chapters.resilience import capitalize, in_words
-from planner.rules import Report
 from planner.rules.problems import problems
+from planner.services.plans.started_waves import has_waves_to_free, started_waves
+from planner.services.project_dates import project_dates
+from planner.web.http import PageRequest
+from planner.web.plan_access import OpenedPlan
+from planner.web.wizard.migration import migration_context, migration_headline
 from planner.web.wizard.new_cluster import board_context, new_cluster_headline
+from planner.web.wizard.task_list import (
+    done_tasks,
+    find_task,
+    hidden_waves,
+    shortened_groups,
+    task_groups,
+)
+from planner.web.wizard.wave_form import WaveForm
 
 MAX_NAMED_VMS = 12
 
 
-def tasks_context(report: Report, selection: str, *, can_regroup: bool) -> dict[str, Any]:
-    work = change_plan(report.plan)
-    own_work = report.plan.work
+def tasks_context(request: PageRequest, opened: OpenedPlan) -> dict[str, Any]:
+    plan, own_work = opened.plan, opened.plan.work
+    dates = project_dates(opened.row)
+    work = dated_tasks(plan, dates)
     has_own_values = with_suggestions(own_work).edits != own_work.edits
+    can_regroup = has_waves_to_free(opened.row, plan)
     context: dict[str, Any] = {
         "work": work,
-        "headline": _headline(work),
-        "task_warnings": list(own_work_warnings(work, own_work)),
+        "headline": migration_headline(work) if plan.moves_from_hosts else _headline(work),
+        "task_warnings": [*deadline_warnings(plan, work), *own_work_warnings(work, own_work)],
         "stray_edits": stray_edits(work, own_work),
         "stray_tasks": [(own_key(own), own) for own in stray_tasks(work, own_work)],
         "has_own_values": has_own_values,
         "can_regroup": can_regroup,
         "has_resets": bool(own_work.order) or has_own_values or can_regroup,
-        "remaining": [
-            problem for problem in problems(report.plan, after_work(report)) if problem.is_fault
-        ],
     }
+    if plan.is_change:
+        remaining = problems(plan, after_work(opened.report))
+        context["remaining"] = [problem for problem in remaining if problem.is_fault]
     if not work.tasks:
         return context
-    task = _selected_task(work, selection)
-    if work.new_cluster:
-        context |= board_context(work, task)
-        context["new_cluster_cause"] = new_cluster_cause(report.plan) or SEPARATE_STORAGE
-    else:
-        context["cluster"], context["drawing"] = task_drawing(task)
+    search = request.GET.get("find", "").strip()
+    found = find_task(work, search) if search else None
+    task = found or _selected_task(work, request.GET.get("task", ""))
+    hidden = hidden_waves(work, task)
+    if isinstance(task.work, MoveVms):
+        context |= _wave_context(opened, dates, task.work)
     return context | {
+        **_drawing_context(plan, work, task),
         "duration": in_words(round(work.minutes / 60) or 1, "hour"),
         "wait_statements": wait_statements(work),
-        "task_groups": _groups(work),
+        "task_groups": list(shortened_groups(task_groups(plan, work, dates), hidden, task)),
+        "done_tasks": done_tasks(opened.row, plan, work),
+        "is_list_shortened": bool(hidden),
+        "search": search,
+        "is_search_missed": bool(search) and found is None,
         "selected": task,
         "task_duration": hours(task.minutes / 60) if task.is_duration_known else "Unknown",
+        "copy_rate": _copy_rate(plan, task),
         "task_details": _details(task),
         "stopped_vms": work.describe_vms(task.stopped_vms, MAX_NAMED_VMS),
     }
 
 
-def _groups(work: ChangePlan) -> list[tuple[Period | None, list[Task]]]:
-    if work.timetable is None:
-        return [(None, list(work.tasks))]
-    return [
-        (period, [work.tasks[number - 1] for number in period.task_numbers])
-        for period in work.timetable.periods
-    ]
+def _drawing_context(plan: Plan, work: ChangePlan, task: Task) -> dict[str, Any]:
+    if plan.moves_from_hosts:
+        return migration_context(plan, work, task)
+    if work.new_cluster:
+        cause = new_cluster_cause(plan) or SEPARATE_STORAGE
+        return board_context(work, task) | {"new_cluster_cause": cause}
+    cluster, drawing = task_drawing(task)
+    return {"cluster": cluster, "drawing": drawing}
+
+
+def _wave_context(opened: OpenedPlan, dates: ProjectDates | None, wave: MoveVms) -> dict[str, Any]:
+    query = QueryDict(urlencode({"key": wave.key}))
+    started = started_waves(opened.row)
+    form = WaveForm(None, query=query, plan=opened.plan, dates=dates, started=started)
+    return {
+        "wave": wave,
+        "wave_vms": form.change.describe_wave(wave),
+        "wave_form": form,
+        "other_copies": list(_other_copies(wave)),
+    }
+
+
+def _other_copies(wave: MoveVms) -> Iterator[str]:
+    """Describe the copying that lies outside the cutover."""
+    if minutes := wave.advance_copy_minutes:
+        yield f"Before that, the running VMs are copied for about {hours(minutes / 60)}."
+    if minutes := wave.background_copy_minutes:
+        duration = hours(minutes / 60)
+        yield f"The VMs then run from the backup for about {duration}, until they are copied."
+
+
+def _copy_rate(plan: Plan, task: Task) -> int | None:
+    if isinstance(task.work, MoveVms) and task.work.data_gib:
+        return task.work.gb_per_hour
+    if task.kind == "move_storage":
+        return plan.work.copy_gb_per_hour or estimated_storage_rate(task.before)
+    return None
 
 
 def _details(task: Task) -> list[tuple[str, str]]:
     details = {
+        "Date": task.when,
         "Done by": task.done_by,
         "Instructions": task.work.instructions if isinstance(task.work, Own) else "",
         "Your note": task.note,

@@ -3,6 +3,7 @@
 from django.urls import path
 
 from planner.web.wizard import (
+    migration_form,
     new_cluster,
     result,
     task_editing,
@@ -10,6 +11,7 @@ from planner.web.wizard import (
     upgrade_method,
     views,
     vm_volumes,
+    wave_editing,
 )
 
 urlpatterns = [
@@ -50,5 +52,12 @@ urlpatterns = [
         {"form_class": new_cluster.CopyRateForm},
         name="plan-tasks-rate",
     ),
+    path(
+        "tasks/migration/",
+        task_editing.page,
+        {"form_class": migration_form.MigrationForm},
+        name="plan-tasks-migration",
+    ),
+    path("tasks/wave/", wave_editing.page, name="plan-tasks-wave"),
     path("wizard/<slug:slug>/", views.step, name="plan-wizard"),
 ]

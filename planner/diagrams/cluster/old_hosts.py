@@ -1,0 +1,98 @@
+"""Draws the hosts that a migration empties, with the VMs that have not left them yet.
+
+They are not a cluster, and often overcommit their memory, so the placement analysis does not apply.
+"""
+
+from collections.abc import Mapping, Sequence, Set
+from dataclasses import replace
+
+from planner.analysis.failures import Component
+from planner.analysis.placement.model import vm_instances
+from planner.core.formatting import gib, join_names, pluralize
+from planner.core.plan import Plan
+from planner.diagrams.cluster.drawing import Drawing
+from planner.diagrams.cluster.key import KeyEntry
+from planner.diagrams.cluster.layout import Layout
+from planner.diagrams.cluster.model import Cluster, Server, Site, Vm
+from planner.diagrams.cluster.options import DrawingOptions
+from planner.diagrams.cluster.widths import format_of
+from planner.diagrams.text import clean_text
+from planner.schema import OldHost
+
+ALL_HOSTS = OldHost(name="All hosts")
+EXAMPLE = KeyEntry("d-vm is-running", "VMs whose host is not known are placed as an example")
+MAX_NAMED_HOSTS = 8
+
+
+def draw_old_hosts(plan: Plan, moved: Set[str], *, narrow: bool = False) -> Drawing:
+    options = DrawingOptions(focus="nodes", narrow=narrow)
+    hosts = (plan.migration.hosts if plan.migration else ()) or (ALL_HOSTS,)
+    vms_by_host, has_guesses = _vms_by_host(plan, hosts)
+    servers = [_server(host, vms_by_host[host.name.casefold()], moved) for host in hosts]
+    columns = _folded(servers, format_of(options).columns)
+    site = Site(part=None, servers=columns, switches=(), client_network=None, stores=())
+    layout = Layout(Cluster((site,), cables=(), shared=(), notice="", is_placed=True), options)
+    shapes = layout.shapes()
+    loads = (f"{server.title} ({pluralize(len(server.vms), 'VM')})" for server in servers)
+    return Drawing(
+        width=layout.width,
+        height=layout.height,
+        title="Existing hosts",
+        description=clean_text(f"The drawing shows {join_names(loads, MAX_NAMED_HOSTS)}."),
+        shapes=shapes,
+        key=(EXAMPLE,) if has_guesses and len(hosts) > 1 else (),
+        options=options,
+        has_nodes=True,
+    )
+
+
+def _vms_by_host(plan: Plan, hosts: Sequence[OldHost]) -> tuple[Mapping[str, list[Vm]], bool]:
+    """Return each host's VMs before the first wave, and whether any VM's host is a guess."""
+    vms_by_host: dict[str, list[Vm]] = {host.name.casefold(): [] for host in hosts}
+    unplaced: list[Vm] = []
+    for name, instance in vm_instances(plan).items():
+        source = instance.vm.source
+        host_name = (source.host or "").casefold() if source else ""
+        tile = Vm(name, instance.vm.memory_gib or 0, "running")
+        vms_by_host.get(host_name, unplaced).append(tile)
+    for tile in unplaced:
+        min(vms_by_host.values(), key=len).append(tile)
+    return vms_by_host, bool(unplaced)
+
+
+def _server(host: OldHost, vms: Sequence[Vm], moved: Set[str]) -> Server:
+    facts = []
+    if host.processor and host.processor.cores:
+        facts.append(pluralize(host.processor.cores, "core"))
+    if host.memory_gib:
+        facts.append(gib(host.memory_gib))
+    label = host.name.partition(".")[0]
+    return Server(
+        id="",
+        title=label if label and not label.isdigit() else host.name,  # An address stays whole.
+        facts=tuple(facts) or ("Size not known",),
+        count=1,
+        state="",
+        component=Component("node", (host.name,)),
+        ports=(),
+        usable_gib=max(host.memory_gib or 0, sum(vm.memory_gib for vm in vms)),
+        vms=tuple(vm for vm in vms if vm.name not in moved),
+        pooled=False,
+    )
+
+
+def _folded(servers: Sequence[Server], columns: int) -> tuple[Server, ...]:
+    """Let the last column stand for all hosts that have none of their own."""
+    if len(servers) <= columns:
+        return tuple(servers)
+    rest = servers[columns - 1 :]
+    vms = tuple(vm for server in rest for vm in server.vms)
+    stack = replace(
+        rest[0],
+        title=f"{len(rest):,} more hosts",
+        facts=(f"{pluralize(len(vms), 'VM')} in total",),
+        count=len(rest),
+        usable_gib=sum(server.usable_gib for server in rest),
+        vms=vms,
+    )
+    return (*servers[: columns - 1], stack)

@@ -1,0 +1,87 @@
+"""The form for a migration's method, wave size, rollback period and end of subscription."""
+
+from dataclasses import replace
+
+from django import forms
+
+from planner.core.formatting import plain_text
+from planner.core.plan import Plan
+from planner.core.quantities import ROLLBACK_DAYS, VM_COUNT
+from planner.schema import MigrationChoices
+from planner.vm_moves.choices import (
+    USUAL_ROLLBACK_DAYS,
+    choices_of,
+    chosen_method,
+    max_vms_per_wave,
+    offered_methods,
+    source_platform,
+)
+from planner.web.forms.fields import ParsedField, read_count
+from planner.web.wizard.planned_day import PlannedDayField
+from planner.web.wizard.task_forms import TaskForm
+
+NO_METHOD = "Select one of the listed methods."
+
+
+class MigrationForm(TaskForm):
+    page_template = "wizard/migration_form.html"
+    heading = "Migration settings"
+    introduction = (
+        "The waves, their downtime and the dates follow these settings. Waves with progress or "
+        "edits keep their VMs."
+    )
+    save_label = "Save settings"
+    saved_message = "Migration settings saved."
+
+    max_vms_per_wave = ParsedField(
+        read=read_count(VM_COUNT), label="Maximum VMs per wave", required=False
+    )
+    rollback_days = ParsedField(
+        read=read_count(ROLLBACK_DAYS),
+        label="Rollback period in days",
+        required=False,
+        help_text="The existing hosts are kept this long after the last wave. Leave this empty "
+        f"for {USUAL_ROLLBACK_DAYS} days.",
+    )
+    vmware_ends_on = PlannedDayField(
+        label="Last day of the VMware subscription",
+        required=False,
+        help_text="If VMware is retired later, the plan and the proposal point that out.",
+    )
+
+    def set_up(self) -> None:
+        self.methods = offered_methods(self.plan)
+        choices = choices_of(self.plan)
+        self.initial.update(
+            method=chosen_method(self.plan),
+            max_vms_per_wave=plain_text(choices.max_vms_per_wave),
+            rollback_days=plain_text(choices.rollback_days),
+            vmware_ends_on=choices.vmware_ends_on,
+        )
+        self.fields["method"] = forms.ChoiceField(
+            label="Method",
+            choices=[(key, method.title) for key, method in self.methods.items()],
+            error_messages={"required": NO_METHOD, "invalid_choice": NO_METHOD},
+        )
+        self.order_fields(["method"])
+        usual_size = max_vms_per_wave(replace(self.plan, migration=None))
+        self.fields[
+            "max_vms_per_wave"
+        ].help_text = (
+            f"Leave this empty for {usual_size:,}. The maintenance window can make a wave smaller."
+        )
+        if source_platform(self.plan) != "vmware" and not choices.vmware_ends_on:
+            del self.fields["vmware_ends_on"]
+
+    def apply_to(self, plan: Plan) -> Plan:
+        values = self.cleaned_data
+        last_day = values.get("vmware_ends_on")
+        choices = replace(
+            choices_of(plan),
+            max_vms_per_wave=values["max_vms_per_wave"],
+            rollback_days=values["rollback_days"],
+            vmware_ends_on=last_day.isoformat() if last_day else None,
+        )
+        if "method" in self.changed_data:  # The default keeps following the source platform.
+            choices = replace(choices, method=values["method"])
+        return replace(plan, migration=None if choices == MigrationChoices() else choices)

@@ -1,0 +1,65 @@
+"""The request that saves a wave's VMs and date, or shows them again with what to correct."""
+
+from functools import partial
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
+from django.views.decorators.http import require_http_methods
+
+from planner.change_plan.new_cluster.fixed_waves import is_regrouped, planned_waves
+from planner.models import Action
+from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.started_waves import started_waves
+from planner.services.project_dates import project_dates
+from planner.web.http import PageRequest
+from planner.web.own_work import render_form, save_form
+from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page, version_seen
+from planner.web.stale_work import current_form
+from planner.web.wizard.task_editing import tasks_url
+from planner.web.wizard.wave_form import WaveForm
+
+WAVES_CHANGED = (
+    "Nothing was saved, because the waves changed after you opened the page. Check your choices "
+    "below, and save again."
+)
+
+
+@recoverable_form_page
+@require_http_methods(["GET", "HEAD", "POST"])
+def page(request: PageRequest, code: UUID) -> HttpResponse:
+    opened = open_plan(request, code, Action.EDIT)
+    is_post = request.method == "POST"
+    if not is_post and not opened.editable:
+        raise Http404
+    if not opened.plan.has_tasks:
+        return redirect(tasks_url(code))
+    build = partial(WaveForm, dates=project_dates(opened.row), started=started_waves(opened.row))
+    form = current_form(request, opened, build)
+    if form is None or not form.is_bound:
+        return redirect(tasks_url(code, task=request.GET.get("key", "")))
+    if _is_outdated(request, opened, form) and not form.is_held_back:
+        form.hold_back(WAVES_CHANGED)
+    if is_post and save_form(request, opened, form):
+        if form.edited_plan == opened.plan:
+            messages.info(request, "Nothing was changed. Select another wave or date first.")
+        return redirect(tasks_url(code, task=_wave_to_show(form)))
+    return render_form(request, opened, form, tasks_url(code, task=form.task_key))
+
+
+def _is_outdated(request: PageRequest, opened: OpenedPlan, form: WaveForm) -> bool:
+    """Return whether a wave that the form changes has had other VMs since it was opened."""
+    version = version_seen(request, opened.row, form.data.get("version", ""))
+    seen = plan_as_of(opened.row, version, opened.plan)
+    keys = {form.task_key, *form.targets.values()}
+    return any(is_regrouped(key, seen, opened.plan) for key in keys)
+
+
+def _wave_to_show(form: WaveForm) -> str:
+    """Return the key of the edited wave, or of one that its VMs went to if it is now empty."""
+    waves = planned_waves(form.edited_plan)
+    if any(wave.key == form.task_key for wave in waves):
+        return form.task_key
+    moved = set(form.targets)
+    return next((wave.key for wave in waves if not moved.isdisjoint(wave.vms)), "")
