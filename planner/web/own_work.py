@@ -10,6 +10,7 @@ from django.http import HttpResponse
 from django.shortcuts import render
 
 from planner.core.plan import Plan
+from planner.models import Team
 from planner.schema import OwnWork
 from planner.schema.fields import normalize_line, normalize_text
 from planner.schema.work import MAX_TEXT_LENGTH
@@ -47,6 +48,10 @@ class WorkForm(forms.Form):
     submission_id: str
     seen_work: OwnWork
     is_held_back = False
+    warning = ""  # about valid input, which is saved nonetheless
+
+    def suggest_defaults(self, team: Team) -> None:
+        """Fill in the team's defaults before a new form is shown."""
 
     def hold_back(self, message: str) -> None:
         """Neither save nor delete anything until the user has read a message."""
@@ -96,6 +101,8 @@ def _limited(normalize: Callable[[str], str], max_length: int) -> Callable[[str]
 def render_form(
     request: PageRequest, opened: OpenedPlan, form: WorkForm, back_url: str
 ) -> HttpResponse:
+    if not form.is_bound:
+        form.suggest_defaults(opened.row.team)
     is_restored = bool(form.data) and request.method != "POST"
     context = {
         "row": opened.row,
@@ -117,7 +124,10 @@ def save_form(request: PageRequest, opened: OpenedPlan, form: WorkForm) -> bool:
     if not form.is_valid():
         return False
     edited = form.apply_to(plan_as_of(opened.row, version, opened.plan))
-    return _save_plan(request, opened, form, edited, version, form.saved_message)
+    is_saved = _save_plan(request, opened, form, edited, version, form.saved_message)
+    if is_saved and form.warning:
+        messages.warning(request, form.warning)
+    return is_saved
 
 
 def save_work(

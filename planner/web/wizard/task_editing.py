@@ -29,7 +29,8 @@ from planner.web.plan_access import (
 )
 from planner.web.stale_work import SeenRevision, current_form
 from planner.web.wizard.migration_form import MigrationForm
-from planner.web.wizard.task_forms import TaskForm, WindowForm
+from planner.web.wizard.task_forms import TaskForm
+from planner.web.wizard.window_form import WindowForm
 
 NEIGHBOR_CHANGED = (
     "The task was not moved, because the tasks changed after you opened the page. Check their "

@@ -1,4 +1,4 @@
-"""The forms for a task's values, an own task, a test to leave out, and the maintenance window."""
+"""The forms for a task's values, an own task, and a test to leave out."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict, replace
@@ -11,13 +11,11 @@ from planner.change_plan import Task, change_plan, editing
 from planner.change_plan.keys import own_key
 from planner.change_plan.model import DOWNTIME_LABELS, Downtime
 from planner.change_plan.own_edits import STATED_DOWNTIMES, statable_downtimes
-from planner.core.maintenance_window import WEEKDAYS, window_faults
 from planner.core.plan import Plan
 from planner.core.typed_times import read_minutes
-from planner.schema import MaintenanceWindow, OwnTask, OwnWork, TaskEdit
-from planner.schema.fields import normalize_time
+from planner.schema import OwnTask, OwnWork, TaskEdit
 from planner.schema.work import MAX_MINUTES
-from planner.web.forms.fields import DayField, ParsedField, amount_field
+from planner.web.forms.fields import ParsedField
 from planner.web.own_work import (
     LIMIT,
     MAX_TITLE_LENGTH,
@@ -33,7 +31,6 @@ SHARED_WINDOWS = (
     ("previous", "Keep in the window of the previous task"),
     ("next", "Keep in the window of the next task"),
 )
-HOURS_PER_WEEK = 168
 
 
 class TaskForm(WorkForm):
@@ -287,57 +284,3 @@ class OmissionForm(TaskForm):
     def delete_from(self, work: OwnWork) -> OwnWork:
         edit = editing.find_edit(work, self.task_key)
         return editing.with_edit(work, replace(edit, omitted_because=None))
-
-
-class WindowForm(TaskForm):
-    heading = "The client's maintenance window"
-    introduction = (
-        "Tasks that stop VMs or reduce redundancy are grouped into these windows, in their order."
-    )
-    save_label = "Save window"
-    saved_message = "Maintenance window saved."
-    deleted_message = "Maintenance window removed."
-
-    days = forms.MultipleChoiceField(
-        label="Days",
-        choices=[(day, day.capitalize()) for day in WEEKDAYS],
-        widget=forms.CheckboxSelectMultiple,
-        error_messages={"required": "Select at least one day."},
-    )
-    starts = ParsedField(read=normalize_time, label="Start time", help_text="Example: 22:00.")
-    hours = amount_field(
-        "Length in hours",
-        None,
-        maximum=HOURS_PER_WEEK,
-        help_text="A quarter of each window stays free for a rollback.",
-    )
-    first_day = DayField(
-        label="Earliest date",
-        required=False,
-        help_text="The first window is on or after this date. Without it, windows are numbered.",
-    )
-
-    def set_up(self) -> None:
-        if window := self.work.window:
-            self.initial.update(asdict(window) | {"hours": f"{window.hours:g}"})
-            self.delete_label = "Remove window"
-
-    def clean(self) -> None:
-        if not self.errors:
-            for name, fault in window_faults(self._window()):
-                self.add_error(name, f"{self.fields[name].label} {fault}.")
-
-    def _window(self) -> MaintenanceWindow:
-        values = self.cleaned_data
-        return MaintenanceWindow(
-            days=tuple(day for day in WEEKDAYS if day in values["days"]),
-            starts=values["starts"],
-            hours=values["hours"],
-            first_day=values["first_day"] and values["first_day"].isoformat(),
-        )
-
-    def save_in(self, work: OwnWork) -> OwnWork:
-        return replace(work, window=self._window())
-
-    def delete_from(self, work: OwnWork) -> OwnWork:
-        return replace(work, window=None)

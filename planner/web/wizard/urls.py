@@ -13,6 +13,7 @@ from planner.web.wizard import (
     vm_volumes,
     wave_editing,
 )
+from planner.web.wizard.window_form import WindowForm
 
 urlpatterns = [
     path("wizard/", views.all_steps, name="plan-wizard-all"),
@@ -43,7 +44,7 @@ urlpatterns = [
     path(
         "tasks/window/",
         task_editing.page,
-        {"form_class": task_forms.WindowForm},
+        {"form_class": WindowForm},
         name="plan-tasks-window",
     ),
     path(

@@ -1,0 +1,153 @@
+"""Entering the client's window, closed dates and holidays, and keeping a task in a window."""
+
+import pytest
+import time_machine
+from django import forms
+from django.http import QueryDict
+
+from planner.change_plan import change_plan
+from planner.models import CompanyDetails
+from planner.schema import ClosedDates, OwnWork
+from planner.services.offers.options import add_option
+from planner.services.plans.today import create_project, plan_change
+from planner.web.teams.company import CompanyForm
+from planner.web.wizard.task_forms import OwnTaskForm, TaskEditForm
+from planner.web.wizard.window_form import WindowForm
+from tests.change_plan.own_work import with_work
+from tests.change_plan.test_tasks import more_memory, sound
+from tests.web.wizard.test_task_editing import messages, open_form, press, stored
+
+WINDOW = {"days": "sunday", "starts": "6:00", "hours": "4", "first_day": "2027-03-01"}
+
+
+@pytest.fixture(scope="module")
+def plan():
+    return more_memory(sound())
+
+
+def filled(form_class, plan, **typed):
+    data = QueryDict(mutable=True)
+    data.update(typed)
+    form = form_class(data, query=QueryDict(), plan=plan)
+    form.seen_work = plan.work
+    return form
+
+
+def saved(form):
+    assert form.errors == {}
+    return form.save_in(form.work)
+
+
+@pytest.mark.parametrize(
+    ("field", "text", "value"),
+    [
+        ("starts", "10 PM", "22:00"),
+        ("starts", "12:30 a.m.", "00:30"),
+        ("starts", "12pm", "12:00"),
+        ("starts", "22.00", "22:00"),
+        ("hours", "4 hours", 4),
+        ("hours", "1,5h", 1.5),
+        ("hours", "90 min", 1.5),
+        ("hours", "2\u00a0h 30\u00a0min", 2.5),
+        ("hours", "2:30", 2.5),
+        ("hours", "2 days", 48),
+    ],
+)
+def test_window_reads_times_and_units(plan, field, text, value):
+    work = saved(filled(WindowForm, plan, **WINDOW | {field: text}))
+
+    assert getattr(work.window, field) == value
+
+
+@pytest.mark.parametrize("form_class", [TaskEditForm, OwnTaskForm, WindowForm])
+def test_every_duration_field_reads_the_printed_form(plan, form_class):
+    expected = {"minutes": 90, "hours": 1.5}
+    fields = filled(form_class, plan, key="prepare").fields.values()
+    durations = [field for field in fields if str(field.label).split()[-1] in expected]
+
+    assert durations
+    for field in durations:
+        assert field.clean("1 h 30 min") == expected[field.label.split()[-1]]
+        with pytest.raises(forms.ValidationError):
+            field.clean("2 (days)")
+
+
+@pytest.mark.parametrize(
+    ("field", "text", "message"),
+    [
+        ("starts", "13 PM", "such as 22:00"),
+        ("starts", "", "Enter"),
+        ("hours", "long", "such as 4 "),
+        ("hours", "1 h 2 h", "such as 4 "),
+        ("holidays", "Bavaria", "DE-BY"),
+        ("holidays", "DE-XX", "BW, BY"),
+        ("closed", "Audit: 2027-03-09 to 2027-03-02", "“Audit” must not be before"),
+        ("closed", "2027-01-01 to 2099-12-31", "no maintenance window"),
+        ("closed", "2027-01-01 to 9999-12-31", "years"),
+        ("closed", "24 to 31 December 2027", "line 1"),
+        ("closed", "2027-03-01\n2027-03-05 to Friday", "line 2"),
+        ("closed", "2027-03-01, 2027-03-08", "line 1"),
+        ("closed", "3/4/2027", "could mean"),
+    ],
+)
+def test_bad_input_gets_a_message_at_its_field(plan, field, text, message):
+    form = filled(WindowForm, plan, **WINDOW | {field: text})
+
+    assert list(form.errors) == [field]
+    assert message in form.errors[field][0]
+    assert form[field].value() == text
+
+
+def test_closed_dates_need_no_window_and_are_shown_as_they_can_be_read(plan):
+    text = "Audit: 1.3.2027 - 5 March 2027\n\n2028-03-01 Audit\n2027-12-24"
+
+    work = saved(filled(WindowForm, plan, closed=text, holidays="de-by"))
+
+    closed = (
+        ClosedDates(name="Audit", first_day="2027-03-01", last_day="2027-03-05"),
+        ClosedDates(name="Audit (2)", first_day="2028-03-01"),
+        ClosedDates(name="Closed", first_day="2027-12-24"),
+    )
+    assert work == OwnWork(closed=closed, holidays="DE-BY")
+    shown = filled(WindowForm, with_work(plan, closed=closed)).initial["closed"]
+    assert saved(filled(WindowForm, plan, closed=shown)).closed == closed
+
+
+def test_forms_keep_tasks_in_a_neighbors_window(plan):
+    plan = with_work(plan, window=saved(filled(WindowForm, plan, **WINDOW)).window)
+    test = {"title": "Test", "minutes": "30", "downtime": "none", "after": "visit_node.node-2"}
+    additions = saved(filled(OwnTaskForm, plan, **test, window_of="previous")).additions
+    edits = saved(filled(TaskEditForm, plan, key="prepare", window_of="next")).edits
+
+    tasks = change_plan(with_work(plan, additions=additions, edits=edits)).tasks
+
+    assert [bool(task.window) for task in tasks] == [True, True, True, True, False]
+
+
+@pytest.mark.slow
+def test_saving_says_that_the_earliest_date_is_in_the_past(web, team, alice, plan):
+    row = create_project(team=team, plan=plan, by=alice)
+
+    page = press(open_form(web, row, "window"), "Save", **WINDOW | {"first_day": "2020-01-10"})
+
+    assert "in the past" in messages(page, "warning")
+    assert stored(row).work.window.first_day == "2020-01-10"
+    with time_machine.travel("2027-03-01 12:00"):
+        form = filled(WindowForm, plan, **WINDOW)
+        assert form.is_valid()
+        assert form.warning == ""
+
+
+@pytest.mark.slow
+def test_team_region_reaches_new_changes_and_is_suggested_for_older_ones(web, team, alice, plan):
+    older = create_project(team=team, plan=plan, by=alice)
+    assert "holidays" in CompanyForm({"holidays": "Zurich"}).errors
+    CompanyDetails.objects.create(team=team, holidays="CH-ZH")
+
+    first, second = (create_project(team=team, plan=plan.baseline, by=alice) for _ in range(2))
+
+    assert stored(plan_change(row=first, plan=plan, by=alice)).work.holidays == "CH-ZH"
+    assert stored(add_option(row=second, by=alice)).work.holidays == "CH-ZH"
+    assert stored(older).work.holidays is None
+    press(open_form(web, older, "window"), "Save")
+    assert stored(older).work == OwnWork(holidays="CH-ZH")
