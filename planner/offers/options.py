@@ -1,11 +1,11 @@
 """Removes options from an offer."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from planner.core.pending_purchases import has_pending_purchases
 from planner.core.plan import Plan
-from planner.offers.schema import Offer
+from planner.offers.schema import Amounts, Offer, Phase
 
 
 def unchanged_options(plans: Mapping[str, Plan]) -> set[str]:
@@ -17,6 +17,12 @@ def unchanged_options(plans: Mapping[str, Plan]) -> set[str]:
         for key, plan in plans.items()
         if plan.is_existing and not plan.is_change and not has_pending_purchases(plan)
     }
+
+
+def with_mapped_days(phase: Phase, change: Callable[[Amounts], Amounts]) -> Phase:
+    """Apply the same change to both of a phase's amounts by option."""
+    after_hours_days = change(phase.after_hours_days or {}) or None
+    return replace(phase, days=change(phase.days), after_hours_days=after_hours_days)
 
 
 def without_options(offer: Offer, keys: set[str]) -> Offer:
@@ -33,7 +39,7 @@ def without_options(offer: Offer, keys: set[str]) -> Offer:
         prices = tuple(replace(price, quantity=drop_options(price.quantity)) for price in prices)
     phases = offer.phases
     if phases:
-        phases = tuple(replace(phase, days=drop_options(phase.days)) for phase in phases)
+        phases = tuple(with_mapped_days(phase, drop_options) for phase in phases)
     options = tuple(option for option in offer.options if option.key not in keys)
     featured = offer.featured
     if len(options) < 2:

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.change_plan import Task, change_plan
 from planner.core.plan import Plan
-from planner.documents.proposal.visits import Visit, visits_for
+from planner.documents.proposal.visits import Visit, after_hours_days, visits_for
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.phases import CHANGE_PHASES
@@ -31,6 +31,20 @@ def with_current_days(phases: tuple[Phase, ...], plans: Mapping[str, Plan]) -> t
         _with_suggested_days(phase, plans) if phase.source == CHANGE_PLAN else phase
         for phase in phases
     )
+
+
+def with_after_hours_days(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
+    """Fill in the days at the rate for nights and weekends, where nobody has entered them."""
+    if offer.after_hours_rate_cents is None or not offer.phases:
+        return offer
+    phases = []
+    for phase in offer.phases:
+        days = dict(phase.after_hours_days or {})
+        for key, plan in plans.items():
+            if key not in days and (visits := phase_visits(phase, plan)):
+                days[key] = after_hours_days(visits)
+        phases.append(replace(phase, after_hours_days=days or None))
+    return replace(offer, phases=tuple(phases))
 
 
 def with_edited_days_kept(before: Offer, after: Offer) -> Offer:

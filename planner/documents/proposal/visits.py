@@ -41,6 +41,10 @@ def as_days(minutes: float) -> float:
     return math.ceil(2 * minutes / TASK_MINUTES_PER_DAY) / 2
 
 
+def after_hours_days(visits: Sequence[Visit]) -> float:
+    return sum(visit.days for visit in visits if visit.kind == "after_hours")
+
+
 def visits_for(change: ChangePlan, tasks: Sequence[Task]) -> list[Visit]:
     """Return the visits for some of a change's tasks, without the work that others do.
 

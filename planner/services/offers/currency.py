@@ -41,6 +41,10 @@ def follow_currency(
         else:
             has_unconverted_prices = True
 
+    after_hours_rate = after.after_hours_rate_cents
+    if after_hours_rate and after_hours_rate == before.after_hours_rate_cents:
+        has_unconverted_prices = True
+
     offer = replace(after, prices=after.prices and tuple(lines), day_rate_cents=day_rate)
     offer = with_known_prices(offer, row.team, entered)
     return CurrencyChange(offer, has_cleared_prices, has_unconverted_prices)

@@ -53,6 +53,8 @@ def price_changes(before: Offer, after: Offer) -> list[PriceChange]:
 def _rates(offer: Offer) -> Iterator[tuple[str, str]]:
     if offer.day_rate_cents is not None:
         yield "Day rate", money(offer.day_rate_cents, offer.currency)
+    if offer.after_hours_rate_cents is not None:
+        yield "Night and weekend rate", money(offer.after_hours_rate_cents, offer.currency)
     if offer.discount_percent is not None:
         yield "Discount", discount_rate(offer)
     if offer.vat_percent is not None:
@@ -71,6 +73,8 @@ def _lines(offer: Offer, suffixes: dict[str, str]) -> Iterator[tuple[str, str]]:
             yield from _by_option(f"{price.name}, quantity", price.quantity, suffixes)
     for phase in offer.phases or ():
         yield from _by_option(f"{phase.name}, days", phase.days, suffixes)
+        label = f"{phase.name}, days at the night and weekend rate"
+        yield from _by_option(label, phase.after_hours_days or {}, suffixes)
 
 
 def _by_option(label: str, amounts: Amounts, suffixes: dict[str, str]) -> Iterator[tuple[str, str]]:

@@ -22,6 +22,7 @@ from planner.core.purchase_marks import as_delivered
 from planner.core.stored_baseline import starts_from
 from planner.models import Plan as PlanRow, Release, User
 from planner.offers.offer_json import MAX_OPTIONS
+from planner.offers.options import with_mapped_days
 from planner.offers.phases import ASSESSMENT_PHASES, default_phases
 from planner.offers.pieces import pieces
 from planner.offers.schema import Offer, Piece
@@ -130,7 +131,7 @@ def _with_next_letters(offer: Offer) -> Offer:
         return {next_key(key): amount for key, amount in amounts.items()}
 
     prices = tuple(replace(line, quantity=move(line.quantity)) for line in offer.prices or ())
-    phases = tuple(replace(phase, days=move(phase.days)) for phase in offer.phases or ())
+    phases = tuple(with_mapped_days(phase, move) for phase in offer.phases or ())
     return replace(
         offer,
         options=tuple(replace(option, key=next_key(option.key)) for option in offer.options),

@@ -1,18 +1,25 @@
 """The same work costs the same days: attended time, with at least half a day for each visit."""
 
 from dataclasses import replace
+from datetime import date
 
 import pytest
 
 import clusterwright
 from planner.change_plan import change_plan
 from planner.documents.proposal.change_days import suggested_days
+from planner.documents.proposal.languages import LANGUAGES
+from planner.documents.proposal.proposal import complete_offer
+from planner.offers import offer_json
 from planner.offers.phases import CHANGE_PHASES, MIGRATION
+from planner.offers.prices import total
+from planner.offers.schema import Offer
 from planner.schema import MaintenanceWindow, OwnWork, TaskEdit
 from tests.change_plan.test_repairs import more_memory
 from tests.support.faults import NODE_DOWN
 
 PREPARATION, _, IMPLEMENTATION, _ = CHANGE_PHASES
+TODAY = date(2026, 12, 28)
 
 
 def in_windows(day="saturday", starts="20:00", hours=2):
@@ -32,6 +39,37 @@ def test_repair_is_billed_with_the_preparation_unless_others_do_it(done_by, days
     plan = replace(more_memory(NODE_DOWN), work=OwnWork(edits=(edit,)))
 
     assert suggested_days(PREPARATION, plan) == days
+
+
+@pytest.mark.parametrize(
+    ("day", "starts", "rate", "cents"),
+    [
+        ("saturday", "10:00", None, 2500),
+        ("saturday", "10:00", 1600, 3100),
+        ("tuesday", "17:00", 1600, 3100),
+        ("tuesday", "10:00", 1600, 2500),
+    ],
+)
+def test_second_rate_applies_only_to_nights_and_weekends(day, starts, rate, cents):
+    offer = Offer(prices=(), day_rate_cents=1000, after_hours_rate_cents=rate)
+
+    offer = complete_offer(offer, {"A": in_windows(day, starts)}, TODAY, LANGUAGES["en"].texts)
+
+    stored = offer_json.dumps(offer)
+    assert total(offer_json.loads(stored), "A") == cents
+    assert ("after_hours" in stored) == bool(rate)
+
+
+@pytest.mark.parametrize(
+    ("days", "entered", "cents"), [(4, None, 4600), (4, {"A": 0}, 4000), (0.5, None, 800)]
+)
+def test_entered_days_stay_and_limit_those_at_the_second_rate(days, entered, cents):
+    phase = replace(IMPLEMENTATION, days={"A": days}, after_hours_days=entered)
+    offer = Offer(prices=(), phases=(phase,), day_rate_cents=1000, after_hours_rate_cents=1600)
+
+    offer = complete_offer(offer, {"A": in_windows()}, TODAY, LANGUAGES["en"].texts)
+
+    assert total(offer, "A") == cents
 
 
 @pytest.mark.slow
