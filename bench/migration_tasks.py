@@ -1,0 +1,126 @@
+"""Benchmark of a migration's tasks: ``.venv/bin/python -m bench.migration_tasks``.
+
+Calculates and dates the tasks for 10,000 imported VMs. Then starts the service as ``bin/serve``
+does, and compares the wizard's last step for a migration of 200 VMs with that for a new cluster.
+No plan is opened twice, so none comes from a cache. The exit code is 1 if a goal is missed.
+"""
+
+import os
+import resource
+import sys
+import time
+from dataclasses import replace
+from functools import partial
+from statistics import median
+
+from bench.serving import Browser, Service, installation
+from bench.wizard import Workload, create_plans
+from planner.change_plan import change_plan
+from planner.core.plan import Plan
+from planner.schema import (
+    MaintenanceWindow,
+    MigrationChoices,
+    OldHost,
+    OwnWork,
+    Vm,
+    VmDisk,
+    VmSource,
+)
+
+PAGE_VMS, PAGES, MAX_ADDED_MS = 200, 7, 200
+MANY_VMS, MAX_SECONDS, MAX_MIB = 10_000, 3, 300
+VMS_PER_HOST = 50
+SYSTEMS = ("Windows Server 2022", "Windows Server 2012", "Ubuntu 22.04", "Windows Server 2019")
+WINDOW = MaintenanceWindow(
+    days=("tuesday", "thursday", "saturday"), starts="20:00", hours=8, first_day="2040-03-01"
+)
+
+
+def different_vms(count: int, variant: int = 0) -> list[Vm]:
+    return [
+        Vm(
+            name=f"SRV{variant}-{number:05}",
+            vcpus=2,
+            memory_gib=4 + number % 13,
+            guest_os=SYSTEMS[number % len(SYSTEMS)],
+            disks=(VmDisk(name="System", size_gib=100 + number % 400),),
+        )
+        for number in range(count)
+    ]
+
+
+class Migration(Workload):
+    def plan(self) -> Plan:
+        plan = super().plan()
+        hosts = tuple(
+            OldHost(name=f"OLD{number}") for number in range(len(plan.vms) // VMS_PER_HOST)
+        )
+        vms = []
+        for number, vm in enumerate(plan.vms):
+            source = VmSource(
+                host=hosts[number % len(hosts)].name,
+                used_gib=30 + number % 300,
+                folder=f"Application {number // 8}" if number % 2 else None,
+                apart=(f"Pair {number // 20}",) if number % 10 == 0 else (),
+            )
+            vms.append(replace(vm, source=source))
+        return replace(
+            plan,
+            scenario="vmware_migration",
+            vms=tuple(vms),
+            migration=MigrationChoices(hosts=hosts),
+            work=OwnWork(window=WINDOW),
+        )
+
+
+def many_vms_meet_goals() -> bool:
+    plan = Migration("Large", partial(different_vms, MANY_VMS), 64, 0).plan()
+    variants = {
+        "VMware": plan,
+        "Hyper-V hosts": replace(plan, scenario="hyper_v_migration"),
+        "VMware, 10 VMs per wave": replace(plan, migration=MigrationChoices(max_vms_per_wave=10)),
+    }
+    seconds = []
+    for name, variant in variants.items():
+        start = time.process_time()
+        waves = change_plan(variant).waves
+        seconds.append(time.process_time() - start)
+        print(f"{MANY_VMS:,} VMs from {name}: {len(waves):,} waves in {seconds[-1]:.2f} s of CPU")
+    peak_mib = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
+    print(f"Peak of the process: {peak_mib:.0f} MiB (goals: {MAX_SECONDS} s and {MAX_MIB} MiB)")
+    return max(seconds) <= MAX_SECONDS and peak_mib <= MAX_MIB
+
+
+def last_step_ms(browser: Browser, plan_url: str) -> float:
+    start = time.perf_counter()
+    browser.page(f"{plan_url}wizard/build-plan/")
+    return 1000 * (time.perf_counter() - start)
+
+
+def last_step_meets_goal() -> bool:
+    load = os.getloadavg()[0]
+    workloads = [
+        kind("Plan", partial(different_vms, PAGE_VMS, variant), 4, 0)
+        for variant, kind in enumerate([Workload, Migration] * PAGES)
+    ]
+    with installation():
+        cookies, urls = create_plans(workloads)
+        service = Service()
+        browser = Browser(service.port, cookies)
+        service.start()
+        try:
+            service.wait(browser, urls[0])
+            took_ms = [last_step_ms(browser, url) for url in urls]
+        finally:
+            browser.close()
+            service.end()
+    without_tasks, with_tasks = median(took_ms[::2]), median(took_ms[1::2])
+    print(
+        f"Last step for {PAGE_VMS} VMs: {without_tasks:.0f} ms without tasks, {with_tasks:.0f} ms "
+        f"with them (goal: {MAX_ADDED_MS} ms more, load at the start: {load:.1f})"
+    )
+    return with_tasks - without_tasks <= MAX_ADDED_MS
+
+
+if __name__ == "__main__":
+    sys.exit(not all([many_vms_meet_goals(), last_step_meets_goal()]))
