@@ -6,10 +6,12 @@ from planner.core.guest_os import WINDOWS_10, WINDOWS_2012_R2, parse_guest_os
 from planner.importers.vms.inventory import SourceVm
 from planner.schema.migration import Method
 from planner.vm_moves.choices import Platform
+from planner.vm_moves.groups import BACKUP
 from planner.vm_moves.methods import METHODS
 
 BSD = re.compile(r"bsd|pfsense|opnsense|freenas|truenas core", re.IGNORECASE)
 OTHER_SYSTEMS = re.compile(r"solaris|netware|mac ?os|os/2|\bsco\b|\bdos\b", re.IGNORECASE)
+FROM_BACKUP = ("backup", "instant_recovery")
 MAX_BIOS_DISKS_IN_VMM = 4
 
 
@@ -18,7 +20,9 @@ def method_for_vm(vm: SourceVm, wanted: Method, platform: Platform) -> tuple[Met
     unsupported = _unsupported(vm, wanted, platform)
     if not unsupported:
         return wanted, ""
-    fallback: Method = "starwind" if _unsupported(vm, "backup", platform) else "backup"
+    fallback: Method = "backup"
+    if _unsupported(vm, fallback, platform):
+        fallback = "hyper_v" if platform == "hyper_v" else "starwind"
     tool = "backup software such as Veeam" if wanted == "backup" else METHODS[wanted].title
     return fallback, f"{unsupported} cannot be migrated with {tool}."
 
@@ -33,11 +37,13 @@ def _unsupported(vm: SourceVm, method: Method, platform: Platform) -> str:
         return "A physical server" if method in ("hyper_v", "scvmm", "wac") else ""
     if method in ("scvmm", "wac") and "vsan" in vm.traits:
         return "A VM on vSAN"
+    if method in FROM_BACKUP and BACKUP.search(vm.name):
+        return "A VM that may be the backup server itself"
     lacks_snapshots = "shared_disk" in vm.traits or "physical_raw_disk" in vm.traits
     if method in ("instant_recovery", "wac") and lacks_snapshots:
         return "A shared or physical disk"
     is_converted = platform != "hyper_v"
-    if is_converted and method in ("backup", "instant_recovery", "wac") and BSD.search(vm.guest_os):
+    if is_converted and method in (*FROM_BACKUP, "wac") and BSD.search(vm.guest_os):
         return "A BSD guest"
     return _guest_unsupported_by_wac(vm.guest_os) if method == "wac" else ""
 

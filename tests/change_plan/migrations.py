@@ -33,8 +33,9 @@ def _designed(scenario):
 
 def migration(vms=None, scenario="vmware_migration", **choices):
     plan = _designed(scenario)
-    vms = plan.vms if vms is None else tuple(vms)
-    return replace(plan, vms=vms, migration=MigrationChoices(**choices))
+    if vms is not None:
+        plan = replace(plan, vms=tuple(vms), assumed=())
+    return replace(plan, migration=MigrationChoices(**choices))
 
 
 def with_work(plan, **values):

@@ -178,3 +178,16 @@ def test_generated_migration_moves_each_vm_once_within_its_limits(seed):
     assert "RIGHT" in wave_with(plan, "LEFT").vms
     assert "DC02" not in wave_with(plan, "DC01").vms
     assert waves(with_work(plan, copy_gb_per_hour=50))[0].vms == waves(plan)[0].vms
+
+
+def test_second_domain_controller_does_not_get_a_night_to_itself():
+    names = ["WIKI", "DC01", "DC02", "ERP1", "ERP2", "WEB1", "WEB2", "RDS1", "RDS2"]
+    assert sorted(len(wave.vms) for wave in waves(migration(map(vm, names)))) == [1, 3, 5]
+
+
+@pytest.mark.parametrize(("kind", "fallback"), [(KINDS[0], "starwind"), (KINDS[1], "hyper_v")])
+def test_backup_server_moves_last_and_does_not_restore_itself(kind, fallback):
+    plan = migration([vm("VEEAM01"), *servers(4)], kind, method="instant_recovery")
+    assert (waves(plan)[-1].vms, waves(plan)[-1].method) == (("VEEAM01",), fallback)
+    mixed = wave_with(with_vms_moved(plan, {"VEEAM01": "wave-2"}), "VEEAM01")
+    assert any("need VEEAM01" in remark for remark in mixed.remarks)

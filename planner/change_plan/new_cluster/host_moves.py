@@ -138,7 +138,7 @@ def _move(plan: Plan, vm: Vm, row: SourceVm, place: _Place, apart: Halves) -> Vm
         blockers=tuple(key for key in issues if OBSTACLES[key].level is BLOCKED),
         complications=remediation_count + bool(DATABASE.search(row.name)),
         apart=apart,
-        moves_last=method != "hyper_v" and moves_last([row]),
+        moves_last=chosen_method(plan) != "hyper_v" and moves_last([row]),
     )
     return VmMove(member, group, row.name, own_cause, unit=place.unit, bundle=place.bundle)
 

@@ -26,6 +26,7 @@ from planner.core.plan import Plan
 
 USUAL_WINDOW_HOURS = 8
 WORKING_DAYS = 5
+MAX_BALANCED_GROUPS = 100  # With more, one small wave at the end hardly matters.
 MAX_WINDOWS = 100  # about two years of weekends
 
 
@@ -128,7 +129,22 @@ def _filled(groups: Sequence[MoveGroup], rules: MoveRules) -> Iterator[Wave]:
         sides = {side for part in parts for _, side in part.apart}
         wave_count = max(len(sides), math.ceil(len(parts) / (rules.most_vms or VMS_IN_WAVE)))
         rules = replace(rules, most_vms=math.ceil(len(parts) / wave_count))
+    elif len(parts) <= MAX_BALANCED_GROUPS:
+        rules = _balanced(parts, rules)
     return fill_waves(parts, rules)
+
+
+def _balanced(groups: Sequence[MoveGroup], rules: MoveRules) -> MoveRules:
+    """Lower the limit on VMs as far as that adds no wave."""
+    waves = list(fill_waves(groups, rules))
+    sizes = [wave.vms for wave in waves]
+    for limit in range(
+        math.ceil(sum(sizes) / len(waves)), min(max(sizes), rules.most_vms or VMS_IN_WAVE)
+    ):
+        lowered = replace(rules, most_vms=limit)
+        if len(list(fill_waves(groups, lowered))) <= len(waves):
+            return lowered
+    return rules
 
 
 def _units(moves: Iterable[VmMove]) -> list[list[VmMove]]:

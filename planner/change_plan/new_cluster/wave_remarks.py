@@ -13,6 +13,8 @@ from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.sizing.counted_vms import VMWARE_OWN
 from planner.vm_moves.choices import choices_of, chosen_method, source_platform
+from planner.vm_moves.groups import BACKUP
+from planner.vm_moves.method_limits import FROM_BACKUP
 from planner.vm_moves.methods import METHODS
 from planner.vm_moves.obstacles import BLOCKED, OBSTACLES
 
@@ -57,6 +59,15 @@ def _about_members(wave: MoveVms) -> Iterator[str]:
 def _about_downtime(plan: Plan, wave: MoveVms) -> Iterator[str]:
     if names := [vm.name for vm in wave.members if not vm.cause]:
         yield f"This wave stops as a whole. In another one, {join_names(names)} could keep running."
+    backup_servers = [name for name in wave.vms if BACKUP.search(name)]
+    restored = [
+        vm for vm in wave.members if vm.method in FROM_BACKUP and not VMWARE_OWN.search(vm.name)
+    ]
+    if backup_servers and restored:
+        yield (
+            f"If the restores need {join_names(backup_servers)}, they must finish first. Move the "
+            "backup server to a later wave."
+        )
     stopped = set(wave.vms)
     for rule, names in _redundant_vms(plan).items():
         if stopped.issuperset(names):
