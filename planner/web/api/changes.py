@@ -11,8 +11,10 @@ from ninja.errors import HttpError, ValidationError
 
 import clusterwright
 from planner import plan_json
+from planner.change_plan.overview import change_overview
 from planner.core.faults import ArgumentError
 from planner.core.plan import Plan
+from planner.core.project_dates import ProjectDates
 from planner.designer.change_request import read_request
 from planner.designer.planned_changes import ChangeError
 from planner.recommendation import Recommendation, recommend
@@ -20,6 +22,7 @@ from planner.recommendation.requested_change import Advisor, plan_request
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
+from planner.services.project_dates import project_dates
 from planner.web.api.access import find_plan, log_api_download, user_of
 from planner.web.api.plans import TAKES_PLAN
 
@@ -40,7 +43,7 @@ def get_change_plan(request: HttpRequest, code: UUID, wishes: Query[Wishes]) -> 
     """List the tasks and purchases that lead from a plan's baseline to its design.
 
     The response is that of `clusterwright changes --format json`. If the parameters request a
-    change, it also has the changed `plan`. Nothing is saved.
+    change, it also has the changed `plan`. The dates follow the proposal. Nothing is saved.
     """
     row = find_plan(request, code)
     plan = load_stored_plan(row)
@@ -49,7 +52,7 @@ def get_change_plan(request: HttpRequest, code: UUID, wishes: Query[Wishes]) -> 
     def advise(changed: Plan) -> Recommendation:
         return recommend(changed, *verdict_terms(row, plan), others)
 
-    response = _response(plan, wishes, advise, others)
+    response = _response(plan, wishes, advise, others, project_dates(row))
     log_api_download(request, "changes.json", row.team, row)
     return response
 
@@ -61,15 +64,19 @@ def plan_changes(request: HttpRequest, wishes: Query[Wishes]) -> dict[str, Any]:
 
 
 def _response(
-    plan: Plan, wishes: Wishes, advise: Advisor, others: Sequence[Plan] = ()
+    plan: Plan,
+    wishes: Wishes,
+    advise: Advisor,
+    others: Sequence[Plan] = (),
+    dates: ProjectDates | None = None,
 ) -> dict[str, Any]:
     try:
         request = read_request(wishes.replace, wishes.windows_server, wishes.add_nodes)
         if not (request or wishes.recommended):
-            return clusterwright.changes(plan).as_json()
+            return change_overview(plan, dates).as_json()
         plan = plan_request(plan, request, advise, None if wishes.recommended else (), others).plan
     except ArgumentError as error:
         raise ValidationError([{"loc": ("query", error.argument), "msg": error.message}]) from None
     except ChangeError as error:
         raise HttpError(422, str(error)) from None
-    return {**clusterwright.changes(plan).as_json(), "plan": json.loads(plan_json.dumps(plan))}
+    return {**change_overview(plan, dates).as_json(), "plan": json.loads(plan_json.dumps(plan))}
