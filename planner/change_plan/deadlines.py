@@ -10,6 +10,7 @@ from planner.core.labels import version_name
 from planner.core.lifecycle import SUPPORT
 from planner.core.plan import Plan
 from planner.schema.fields import Version
+from planner.vm_moves.choices import source_platform
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +62,12 @@ def missed_deadlines(
     deadlines = []
     subscription_end = plan.migration.vmware_ends_on if plan.migration else None
     retired_on = change.retirement.ends_on if change.retirement else None
-    if subscription_end and retired_on and plan.moves_from_hosts and not plan.is_hyper_v_migration:
+    if (
+        subscription_end
+        and retired_on
+        and plan.moves_from_hosts
+        and source_platform(plan) != "hyper_v"
+    ):
         last_day = datetime.date.fromisoformat(subscription_end)
         deadlines.append(MissedDeadline("vmware", "VMware", last_day, retired_on))
 

@@ -121,12 +121,12 @@ class Task:
     @property
     def advance_copy_minutes(self) -> int:
         """Return the length of an unattended copy that must end before the task starts."""
-        return 0
+        return self.work.advance_copy_minutes if isinstance(self.work, MoveVms) else 0
 
     @property
     def background_copy_minutes(self) -> int:
         """Return the length of an unattended copy that follows the task."""
-        return 0
+        return self.work.background_copy_minutes if isinstance(self.work, MoveVms) else 0
 
     @property
     def has_guessed_vms(self) -> bool:
@@ -263,7 +263,6 @@ class ChangePlan:
     order_adds_downtime: bool = False
     omissions: tuple[OptionalTest, ...] = ()
     timetable: Timetable | None = None
-    rollback_days: int | None = None  # after the last wave of a migration
 
     def find(self, key: str) -> Task | None:
         return next((task for task in self.tasks if task.key == key), None)

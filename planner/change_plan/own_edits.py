@@ -17,7 +17,7 @@ from planner.change_plan.optional_tests import (
     optional_tests,
 )
 from planner.change_plan.task_list import TaskList
-from planner.change_plan.work import Own, Validate
+from planner.change_plan.work import MoveVms, Own, Validate
 from planner.core.formatting import shortened
 from planner.core.grouping import by_key
 from planner.schema import OwnTask, OwnWork, TaskEdit
@@ -128,12 +128,7 @@ def _edited(task: Task, edit: TaskEdit) -> Task:
 
 
 def _with_duration(task: Task, minutes: int) -> Task:
-    """Apply a stated duration. In a task with unattended copying, it corrects the copy time."""
-    attended, downtime = task.attended_minutes, task.downtime_minutes
-    if attended is not None and attended >= task.minutes:
-        attended += minutes - task.minutes
-    elif attended is not None:
-        attended = min(attended, minutes)
+    downtime = task.downtime_minutes
     if downtime:
         downtime = ceil(downtime * minutes / task.minutes)
     elif task.downtime in ("some", "all"):
@@ -142,9 +137,21 @@ def _with_duration(task: Task, minutes: int) -> Task:
         task,
         minutes=minutes,
         is_duration_known=True,
-        attended_minutes=attended,
+        attended_minutes=_attended_minutes(task, minutes),
         downtime_minutes=downtime,
     )
+
+
+def _attended_minutes(task: Task, stated_minutes: int) -> int | None:
+    """Follow a stated duration. If the task copies data, that corrects the copy time instead."""
+    work, attended = task.work, task.attended_minutes
+    if attended is None:
+        return None
+    if isinstance(work, MoveVms) and not (work.volumes or work.keeps_files):
+        return min(attended, stated_minutes + work.preparation_minutes)
+    if task.kind == "move_storage" or attended < task.minutes:
+        return min(attended, stated_minutes)
+    return stated_minutes
 
 
 def statable_downtimes(task: Task) -> tuple[StatedDowntime, ...]:

@@ -22,26 +22,32 @@ EVENINGS = MaintenanceWindow(days=WEEKDAYS[:SATURDAY], starts="18:00", hours=1)
 
 
 class Scheduler:
+    """Groups the tasks once, and can then place them on any calendar."""
+
     def __init__(self, change: ChangePlan, plan: Plan) -> None:
         window = plan.work.window
         self.window = window if window and not any(window_faults(window)) else None
         self.window_minutes = round(60 * (self.window.hours or 0)) if self.window else 0
         self._waits = by_key((wait.task_number, wait) for wait in planned_waits(change))
         self._not_before: dict[int, date] = {}
-        self.agreed_days: dict[int, date] = {}
-        self._read_wave_dates(change, plan)
+        self._agreed_days: dict[int, date] = {}
+        self._single_waves: set[int] = set()
+        self._read_waves(change, plan)
         self.groups = self._grouped(change.tasks)
         if self.window and self.window.first_day:
             self._hold_first_window(date.fromisoformat(self.window.first_day), plan)
 
-    def _read_wave_dates(self, change: ChangePlan, plan: Plan) -> None:
+    def _read_waves(self, change: ChangePlan, plan: Plan) -> None:
         fixed_waves = {wave.name: wave for wave in plan.work.waves}
-        for task in change.tasks:
-            wave = fixed_waves.get(task.work.name) if isinstance(task.work, MoveVms) else None
+        for task, work in zip(change.waves, change.vm_moves, strict=True):
+            wave = fixed_waves.get(work.name)
+            # A fixed wave may be over, and a migration limits the VMs that move in one window.
+            if wave or plan.moves_from_hosts:
+                self._single_waves.add(task.number)
             if wave and wave.not_before:
                 self._not_before[task.number] = date.fromisoformat(wave.not_before)
                 if wave.keeps_date:
-                    self.agreed_days[task.number] = self._not_before[task.number]
+                    self._agreed_days[task.number] = self._not_before[task.number]
 
     def _grouped(self, tasks: Sequence[Task]) -> list[Group]:
         if self.window is None:
@@ -52,7 +58,7 @@ class Scheduler:
             starts_window = task.number in self._not_before or task.advance_copy_minutes
             if starts_window and task.number not in kept_before and task.window_of != "previous":
                 waiting.add(task.number)
-        return window_groups(tasks, waiting, USABLE_SHARE * self.window_minutes)
+        return window_groups(tasks, waiting, self._single_waves, USABLE_SHARE * self.window_minutes)
 
     def _hold_first_window(self, first_day: date, plan: Plan) -> None:
         """Apply the window's earliest date. It also holds back a migration that stops no VM."""
@@ -62,8 +68,8 @@ class Scheduler:
         first = min(numbers, default=1)
         self._not_before[first] = max(first_day, self._not_before.get(first, first_day))
 
-    def latest_start(self, days: WorkingDays) -> date | None:
-        """Return the last start that does not delay the first task with a date, if there is one."""
+    def own_start(self, days: WorkingDays) -> date | None:
+        """Return the first earliest date, brought forward as far as the preceding tasks need."""
         if not self._not_before:
             return None
         number = min(self._not_before)
@@ -73,7 +79,10 @@ class Scheduler:
 
         def is_in_time(lead_days: int) -> bool:
             spans = self._spans(groups, days, ProjectDates(day - lead_days * DAY), {})
-            return spans[groups[-1].tasks[0].number - 1].start <= target
+            index = groups[-1].tasks[0].number - 1
+            if number in self._agreed_days:
+                return all(span.end.date() < day for span in spans[:index])
+            return spans[index].start <= target
 
         enough_days = 1
         while not is_in_time(enough_days):
@@ -82,7 +91,7 @@ class Scheduler:
 
     def spans(self, days: WorkingDays, dates: ProjectDates) -> list[Span]:
         """Return the time of each task. Only a wave that keeps its date overlaps earlier work."""
-        return self._spans(self.groups, days, dates, self.agreed_days)
+        return self._spans(self.groups, days, dates, self._agreed_days)
 
     def _spans(
         self,
@@ -95,7 +104,12 @@ class Scheduler:
         spans: list[Span] = []
         last_wave = Span(clock.now, clock.now)
         copied_at = clock.now
+        preparation = WorkClock(days, dates.start)  # Later waves are prepared between cutovers.
+        has_moved_vms = False
         for group in groups:
+            if not has_moved_vms:
+                preparation.wait_until(clock.now)
+            prepared_at = _prepare_conversions(group, preparation, dates)
             agreed = _agreed_day(group, agreed_days)
             if agreed and self._can_keep(agreed, last_wave, days, dates):
                 start = clock.take_window_on(agreed, self.window or EVENINGS, group.minutes)
@@ -103,9 +117,11 @@ class Scheduler:
             else:
                 clock.wait_until(copied_at)
                 self._wait(group, clock, dates, last_wave)
+                clock.wait_until(prepared_at)
                 spans += self._take(group, clock)
             for task in group.tasks:
                 if task.kind == "move_vms":
+                    has_moved_vms = True
                     last_wave = spans[task.number - 1]
                     copied_at = last_wave.end + task.background_copy_minutes * MINUTE
         return spans
@@ -137,6 +153,16 @@ class Scheduler:
             return list(_in_sequence(group.tasks, start))
         attended = task.minutes if task.attended_minutes is None else task.attended_minutes
         return [clock.take_business_hours(attended, max(task.minutes - attended, 0))]
+
+
+def _prepare_conversions(group: Group, clock: WorkClock, dates: ProjectDates) -> datetime:
+    """Spend the business hours that precede a cutover, and return when they end."""
+    prepared_at = datetime.combine(dates.start, time.min)
+    for task in group.tasks:
+        if isinstance(task.work, MoveVms) and task.work.preparation_minutes:
+            clock.wait_for_day(max(_project_limits(task, dates)))
+            prepared_at = clock.take_business_hours(task.work.preparation_minutes, 0).end
+    return prepared_at
 
 
 def _agreed_day(group: Group, agreed_days: dict[int, date]) -> date | None:

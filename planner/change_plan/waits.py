@@ -5,12 +5,9 @@ from itertools import takewhile
 
 from planner.analysis.placement.live_migration import can_live_migrate
 from planner.change_plan.model import ChangePlan, Task, task_numbers
-from planner.change_plan.work import RemoveNode
+from planner.change_plan.work import RemoveNode, RetireHosts
 from planner.core.formatting import pluralize
 from planner.core.grouping import by_key
-from planner.core.plan import Plan
-
-DEFAULT_ROLLBACK_DAYS = 14
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,15 +27,6 @@ class Rebalancing:
     task_number: int
     business_days: int = 3
     days_after_waves: int = 0
-
-
-def rollback_days(plan: Plan) -> int | None:
-    """Return how long a migration keeps its old hosts after the last wave. A change has None."""
-    if not plan.moves_from_hosts:
-        return None
-    if plan.migration and plan.migration.rollback_days is not None:
-        return plan.migration.rollback_days
-    return DEFAULT_ROLLBACK_DAYS
 
 
 def removals_after_trial(change: ChangePlan) -> tuple[Task, ...]:
@@ -64,11 +52,11 @@ def planned_trials(change: ChangePlan) -> tuple[Trial, ...]:
     for task in change.tasks:
         if task.kind == "raise_functional_level":
             trials.append(Trial(task.number, 3, "a few days"))
-        elif task.kind == "retire_cluster" and change.rollback_days is None:
+        elif isinstance(task.work, RetireHosts):
+            if days := task.work.rollback_days:
+                trials.append(Trial(task.number, 0, pluralize(days, "day"), days_after_waves=days))
+        elif task.kind == "retire_cluster":
             trials.append(Trial(task.number, 10, "two weeks"))
-        elif task.kind == "retire_cluster" and change.rollback_days:
-            length = pluralize(change.rollback_days, "day")
-            trials.append(Trial(task.number, 0, length, change.rollback_days))
     return tuple(trials)
 
 

@@ -22,10 +22,13 @@ class Group:
         return sum(task.minutes for task in self.tasks)
 
 
-def window_groups(tasks: Sequence[Task], waiting: Collection[int], capacity: float) -> list[Group]:
+def window_groups(
+    tasks: Sequence[Task], waiting: Collection[int], single_waves: Collection[int], capacity: float
+) -> list[Group]:
     """Group the tasks. One that needs no window joins one if that saves waiting for the next.
 
-    ``waiting`` has the numbers of the tasks that cannot directly follow the previous one.
+    ``waiting`` has the numbers of the tasks that cannot directly follow the previous one, and
+    ``single_waves`` those of the waves that share no window with another wave.
     """
     groups: list[Group] = []
     between: list[Task] = []
@@ -33,8 +36,11 @@ def window_groups(tasks: Sequence[Task], waiting: Collection[int], capacity: flo
         if not any(task.needs_window for task in chain):
             between += chain
             continue
-        if groups and _fit_together([*groups[-1].tasks, *between, *chain], waiting, capacity):
-            groups[-1].tasks += (*between, *chain)
+        joined = [*groups[-1].tasks, *between, *chain] if groups else []
+        waves = [task.number for task in joined if task.kind == "move_vms"]
+        mixes_waves = len(waves) > 1 and any(number in single_waves for number in waves)
+        if joined and not mixes_waves and _fit_together(joined, waiting, capacity):
+            groups[-1].tasks = joined
         else:
             groups += (*one_by_one(between), Group(chain, is_in_window=True))
         between = []

@@ -8,7 +8,6 @@ from itertools import groupby
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.scheduler import Scheduler
 from planner.change_plan.timetable import Period, Timetable
-from planner.change_plan.waits import rollback_days
 from planner.change_plan.window_warnings import window_warnings
 from planner.change_plan.work_clock import MINUTE, TASK_MINUTES_PER_DAY, Span
 from planner.core.plan import Plan
@@ -24,15 +23,21 @@ ANY_MONDAY = date(2001, 1, 1)  # Without any date, only the distances matter.
 def dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None = None) -> ChangePlan:
     """Return the tasks of ``plan`` with their dates and windows, in their order and never split.
 
-    Without ``dates``, the work starts just in time for the earliest date of the window or of a
+    Without ``dates``, the work starts in time for the earliest date of the window or of a
     wave. Without that too, the windows are only numbered. The result never depends on today.
     """
     if not change.tasks:
         return change
-    change = replace(change, rollback_days=rollback_days(plan))
+    try:
+        return _dated(change, plan, dates)
+    except OverflowError:  # No date exists outside the years 1 to 9999, so they stay unknown.
+        return change
+
+
+def _dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None) -> ChangePlan:
     scheduler = Scheduler(change, plan)
     days = working_days(plan.work)
-    if dates is None and (start := scheduler.latest_start(days)):
+    if dates is None and (start := scheduler.own_start(days)):
         dates = ProjectDates(start)
     if dates:
         spans = scheduler.spans(days, dates)
