@@ -39,18 +39,29 @@ def dated_clusters(plans: Sequence[Plan], dates: ProjectDates | None) -> list[Ch
 
 
 def cluster_dates(plans: Sequence[Plan], dates: ProjectDates | None) -> list[ProjectDates | None]:
-    """Return dates with which each cluster's build and waves follow those of the previous one."""
-    all_dates = [dates]
-    for plan in plans[:-1]:
+    """Return dates with which each cluster's build and waves follow those of the previous one.
+
+    The clusters may take their VMs from the same hosts, so those are retired only at the end.
+    """
+    if len(plans) == 1:
+        return [dates]
+    all_dates = []
+    retirement_days = []
+    for plan in plans:
         change = dated_tasks(plan, dates)
-        if change.waves and change.starts_on:
+        if dates is None and change.starts_on:
+            dates = ProjectDates(change.starts_on)
+        all_dates.append(dates)
+        if change.rollback_until:
+            retirement_days.append(change.rollback_until)
+        if dates and change.waves:
             dates = replace(
-                dates or ProjectDates(change.starts_on),
+                dates,
                 work_from=_day_after(change, change.waves[0].number - 1),
                 waves_from=_day_after(change, change.waves[-1].number),
             )
-        all_dates.append(dates)
-    return all_dates
+    retire_from = max(retirement_days, default=None)
+    return [replace(own, retire_from=retire_from) if own else None for own in all_dates]
 
 
 def _day_after(change: ChangePlan, task_number: int) -> date | None:

@@ -101,6 +101,7 @@ class Scheduler:
         agreed_days: dict[int, date],
     ) -> list[Span]:
         clock = WorkClock(days, dates.start)
+        window = self.window or EVENINGS
         spans: list[Span] = []
         last_wave = Span(clock.now, clock.now)
         copied_at = clock.now
@@ -111,8 +112,12 @@ class Scheduler:
                 preparation.wait_until(clock.now)
             prepared_at = _prepare_conversions(group, preparation, dates)
             agreed = _agreed_day(group, agreed_days)
-            if agreed and self._can_keep(agreed, last_wave, days, dates):
-                start = clock.take_window_on(agreed, self.window or EVENINGS, group.minutes)
+            if (
+                agreed
+                and _is_reachable(agreed, last_wave, dates)
+                and is_open(window, days, agreed, group.minutes)
+            ):
+                start = clock.take_window_on(agreed, window, group.minutes)
                 spans += _in_sequence(group.tasks, start)
             else:
                 clock.wait_until(copied_at)
@@ -125,11 +130,6 @@ class Scheduler:
                     last_wave = spans[task.number - 1]
                     copied_at = last_wave.end + task.background_copy_minutes * MINUTE
         return spans
-
-    def _can_keep(self, day: date, last_wave: Span, days: WorkingDays, dates: ProjectDates) -> bool:
-        is_delivered = dates.delivery is None or dates.delivery < day
-        is_in_order = last_wave.start.date() <= day
-        return is_delivered and is_in_order and is_open(self.window or EVENINGS, days, day)
 
     def _wait(self, group: Group, clock: WorkClock, dates: ProjectDates, last_wave: Span) -> None:
         """Let the time pass until a group can begin. A copy in advance can run during a trial."""
@@ -170,6 +170,11 @@ def _agreed_day(group: Group, agreed_days: dict[int, date]) -> date | None:
     return max(days, default=None)
 
 
+def _is_reachable(day: date, last_wave: Span, dates: ProjectDates) -> bool:
+    is_delivered = dates.delivery is None or dates.delivery < day
+    return is_delivered and last_wave.start.date() <= day
+
+
 def _has_wave(group: Group) -> bool:
     return any(task.kind == "move_vms" for task in group.tasks)
 
@@ -182,6 +187,8 @@ def _project_limits(task: Task, dates: ProjectDates) -> Iterator[date]:
         yield dates.work_from
     if dates.waves_from and task.kind == "move_vms":
         yield dates.waves_from
+    if dates.retire_from and task.kind == "retire_cluster":
+        yield dates.retire_from
 
 
 def _in_sequence(tasks: Sequence[Task], start: datetime) -> Iterator[Span]:

@@ -154,12 +154,13 @@ def test_conversions_are_prepared_before_their_cutover():
     assert wave_days(plan, replace(MARCH, waves_from=date(2027, 4, 5))) == ["2027-04-07"]
 
 
-def test_clusters_never_share_a_cutover():
+def test_clusters_take_turns_and_keep_the_old_hosts_until_the_end():
     plan = migration(window=SATURDAYS)
 
     first, second = dated_clusters([plan, plan], MARCH)
 
     assert second.waves[0].starts_on == first.waves[-1].starts_on + 7 * DAY
+    assert first.rollback_until == second.rollback_until
 
 
 def test_own_test_stays_in_the_last_waves_window():
@@ -274,7 +275,7 @@ def test_any_schedule_keeps_its_order_purchases_and_closed_days(kind):
         original = memory_upgrade()
     else:
         original = migration(scenario, MigrationChoices(method=kind), copy_gb_per_hour=5)
-    for seed in range(25):
+    for seed in (*range(25), 336):
         chance = seeded(f"{kind} {seed}")
         plan, change, closed_days = any_schedule(chance, original)
         first_start, delivery_time = any_day(chance), chance.randrange(20) * DAY
