@@ -203,6 +203,13 @@ def _wave_json(wave: MoveVms) -> dict[str, Any]:
         "copied_gib": round(wave.data_gib) if wave.is_size_known else None,
         "gb_per_hour": wave.gb_per_hour,
         "handed_over_volumes": [volume.name for volume, _ in wave.volumes],
+        "name": wave.name,
+        "method": wave.method,
+        "live": not wave.needs_shutdown,
+        "advance_copy_minutes": wave.advance_copy_minutes,
+        "background_copy_minutes": wave.background_copy_minutes,
+        "remarks": list(wave.remarks),
+        "members": [member.as_json() for member in wave.members],
     }
 
 
