@@ -30,7 +30,7 @@ from planner.designer.questions.answers import default_answers
 from planner.designer.stages.vms import vm_row
 from planner.importers.vms.files import read_inventory
 from planner.schema import Vm
-from planner.sizing.vms import running_vms
+from planner.sizing.vms import imported_plan
 from tests.support.pages import form_data
 
 REQUESTS = 40
@@ -49,7 +49,7 @@ def imported(count: int) -> tuple[Vm, ...]:
     """Return the VMs of an imported list in which no two VMs have the same size."""
     rows = (f"SRV-{n:04},{2 + n % 3 * 2},{4 + n % 13},{60 + n / 10:g}" for n in range(count))
     text = "\n".join(["Name,vCPUs,Memory (GiB),Disk (GiB)", *rows])
-    return running_vms(read_inventory(text.encode()), "2025")
+    return imported_plan(read_inventory(text.encode()), "2025").vms
 
 
 @dataclass(frozen=True, slots=True)

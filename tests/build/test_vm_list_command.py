@@ -8,7 +8,7 @@ from django.template.loader import render_to_string
 from lxml import html
 
 from planner.importers.vms.files import read_inventory
-from planner.sizing.vms import running_vms
+from planner.sizing.vms import imported_plan
 from tests.build.simulated_cluster import PWSH, SETTINGS, powershell
 
 pytestmark = [
@@ -55,6 +55,6 @@ def test_files_of_two_hosts_import_with_every_readable_disk(tmp_path):
     inventory = read_inventory(*(file.read_bytes() for file in sorted(tmp_path.glob("*.csv"))))
     sizes = {
         vm.name: (vm.vcpus, vm.memory_gib, [disk.size_gib for disk in vm.disks if disk.size_gib])
-        for vm in running_vms(inventory, "2025")
+        for vm in imported_plan(inventory, "2025").vms
     }
     assert sizes == {"Büro": (2, 6, [127]), "SQL": (2, 4, [127, 2048, 500]), "Locked": (2, 4, [])}

@@ -6,7 +6,7 @@ import pytest
 
 from planner.importers.left_out import IS_NAMELESS, IS_TOTAL
 from planner.importers.vms.row_groups import IS_EMPTY_DRIVE
-from planner.sizing.vms import running_vms
+from planner.sizing.vms import imported_plan
 from tests.importers.test_vm_exports import read
 from tests.importers.test_vm_lists import disks
 
@@ -55,7 +55,7 @@ def test_every_layout_gives_the_same_vms_and_accounts_for_each_row(layout, total
 
         assert [
             (vm.name, vm.vcpus, vm.memory_gib, [disk.size_gib for disk in vm.disks])
-            for vm in running_vms(found, "2025")
+            for vm in imported_plan(found, "2025").vms
         ] == vms
         numbers = [row for vm in found.machines for row in (vm.row, *vm.disk_rows)]
         assert sorted(numbers) == [*range(2, len(lines) + 1)]

@@ -6,14 +6,14 @@ from planner.designer.answering import derive
 from planner.designer.questions.question import AnswersError
 from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.rules import check
-from planner.sizing.vms import running_vms, unset_sizes
+from planner.sizing.vms import imported_plan, unset_sizes
 from tests.sizing.answer_sets import THREE_NODES
 
 WEB = SourceVm(row=2, name="WEB01", power="on", vcpus=2, memory_gib=8, together_gib=80)
 
 
 def vms_of(*machines):
-    return running_vms(Inventory(source="List", machines=machines), "2022")
+    return imported_plan(Inventory(source="List", machines=machines), "2022").vms
 
 
 def test_running_vms_exclude_only_powered_off_vms():
