@@ -29,7 +29,7 @@ DNS_RANGE = re.compile(r"(?P<first>[\w-]+)(?P<domain>\.\S+) to (?P<last>[\w-]+)(
 
 
 class HostEntry(NamedTuple):
-    """The texts in an entry of the key ``hosts``. Its ``name`` can list several like hosts."""
+    """The texts in an entry of the key ``hosts``. Its ``name`` can list identical hosts."""
 
     name: str = ""
     server: str = ""
@@ -69,11 +69,19 @@ def split_host_names(text: str, known_names: Collection[str] = ()) -> list[str]:
         if entry in known_names or NUMBERED_NAME.fullmatch(entry):
             names.append(entry)
         elif match := DNS_RANGE.fullmatch(entry):
-            short_names = split_names(f"{match['first']} to {match['last']}")
+            short_names = _split_entry(f"{match['first']} to {match['last']}")
             names += [name + match["domain"] for name in short_names]
         else:
-            names += split_names(entry)
+            names += _split_entry(entry)
         _check_count(len(names))
+    return names
+
+
+def _split_entry(text: str) -> tuple[str, ...]:
+    names = split_names(text)
+    if " to " in text and len(names) == 1:
+        message = f"“{text}” is not a range. Use the format “HOST1 to HOST3”, or list the names."
+        raise AnswersError("hosts", message)
     return names
 
 

@@ -4,16 +4,19 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
+from planner.change_plan.new_cluster.old_hosts import cause_on_hosts
+from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.core import quantities
 from planner.core.formatting import pluralize
 from planner.core.grouping import by_key
 from planner.core.labels import SHORT_VERSIONS
 from planner.core.name_ranges import name_ranges, natural_sorted
-from planner.core.plan import VERSIONS
+from planner.core.plan import VERSIONS, Plan
 from planner.designer.questions import old_hosts
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
-from planner.schema import OldHost, Processor
+from planner.schema import MigrationChoices, OldHost, Processor
+from planner.vm_moves.choices import chosen_method, source_platform
 from planner.web.wizard.fields import AmountField, TextField, select
 from planner.web.wizard.row_table import Column, RowTable, Values
 from planner.web.wizard.server_cells import (
@@ -42,18 +45,19 @@ HYPER_V_COLUMNS = (
 
 
 class HostTable(RowTable):
-    """One row for each group of like hosts. Groups beyond ``MAX_ROWS`` stay as they are."""
+    """One row for each group of identical hosts. Groups beyond ``MAX_ROWS`` stay as they are."""
 
     def __init__(self, form: StepForm) -> None:
         self.hosts = form.answers.hosts
         groups = list(by_key((tuple(_cells(host).values()), host) for host in self.hosts).values())
         self.hosts_by_row = dict(enumerate(groups[:MAX_ROWS], 1))
+        self.entered_by_row = self.hosts_by_row
         self.unlisted_hosts = [host for group in groups[MAX_ROWS:] for host in group]
-        self.is_hyper_v = not form.plan.is_vmware_migration
+        is_esxi = source_platform(form.plan) == "vmware"
         stored_rows = [
             {"names": _names_cell(group), **_cells(group[0])} for group in groups[:MAX_ROWS]
         ]
-        columns = (*COLUMNS, *HYPER_V_COLUMNS) if self.is_hyper_v else COLUMNS
+        columns = COLUMNS if is_esxi else (*COLUMNS, *HYPER_V_COLUMNS)
         super().__init__(form, "host", columns, stored_rows, max_rows=MAX_ROWS)
 
     @property
@@ -74,8 +78,20 @@ class HostTable(RowTable):
             except AnswersError as error:
                 self.form.add_error(self.field(key, "names"), error.message)
             checked_hosts += hosts_by_row[key]
+        self.entered_by_row = hosts_by_row
         listed = [host for group in hosts_by_row.values() for host in group]
         self.hosts = old_hosts.with_default_names([*listed, *self.unlisted_hosts])
+
+    def write_notes(self, result: Plan) -> None:
+        """Say how many hosts each row has, and what rules out a live migration from them."""
+        for key in self.keys:
+            hosts = self.entered_by_row.get(key, []) if self.form.is_valid() else []
+            sentences = [f"This row describes {len(hosts):,} hosts."] if len(hosts) > 1 else []
+            if hosts and chosen_method(result) == "hyper_v":
+                from_row = replace(result, migration=MigrationChoices(hosts=(hosts[0],)))
+                if cause := cause_on_hosts(from_row):
+                    sentences.append(STOP_REASONS[cause])
+            self.notes[key] = " ".join(sentences)
 
     def _read_row(self, key: int) -> list[OldHost]:
         """Return a row's hosts. An untouched cell keeps each host's exact value."""
@@ -147,7 +163,7 @@ def _names_cell(hosts: Sequence[OldHost]) -> str:
     with_ranges = ", ".join(name_ranges(names))
     try:
         is_readable = old_hosts.split_host_names(with_ranges, names) == names
-    except AnswersError:  # A plan file can list more hosts than a user may enter.
+    except AnswersError:  # An import can bring more or other names than a user may enter.
         is_readable = False
     return with_ranges if is_readable else ", ".join(names)
 

@@ -5,6 +5,7 @@ from typing import Any, cast
 
 from crispy_forms.layout import Div, Layout
 
+from planner.change_plan.new_cluster.old_hosts import erasing_obstacle
 from planner.core import quantities
 from planner.core.assumptions import assumed_fields
 from planner.core.formatting import pluralize
@@ -48,7 +49,7 @@ GUESS_HINT = (
     "Gray values are guesses, unless a known model supplies them. Their checks stay open until you "
     "enter the real ones."
 )
-HOSTS_HINT = "Enter like hosts together, such as “HOST1 to HOST3” with “2 x Xeon Silver 4310”."
+HOSTS_HINT = "Identical hosts share a row, such as “HOST1 to HOST3” with “2 x Xeon Silver 4310”."
 MIGRATION_HINT = (
     "Live migration between old and new servers is checked by the processor models here and in "
     "Today."
@@ -65,6 +66,7 @@ class NodesForm(StepForm):
     """
 
     device_kinds = (Node,)
+    obstacle = ""
 
     def questions(self) -> None:
         self.table = ServerTable(self)
@@ -134,9 +136,11 @@ class NodesForm(StepForm):
             features = MoreOptions(side_by_side(*map(choice, FEATURES)))
             return stacked(table, Include("wizard/_hint.html", text=text), features)
         hint = Include("wizard/_hint.html", text=SUGGESTION_HINT)
-        ownership = stacked(
-            checkbox("owns_servers"), choice("nodes_run_vms") if self.host_table else None
-        )
+        run_vms = obstacle = None
+        if self.host_table:
+            run_vms = side_by_side(choice("nodes_run_vms"), only="if-owned")
+            obstacle = Live("erased-hosts", Include("wizard/_erased_hosts.html"))
+        ownership = stacked(checkbox("owns_servers"), run_vms)
         return stacked(
             self._hosts_layout(),
             choice("servers"),
@@ -146,6 +150,7 @@ class NodesForm(StepForm):
                 css_class="if-sized",
             ),
             Div(table, hint, ownership, css_class="if-known"),
+            obstacle,
             MoreOptions(
                 side_by_side(*map(choice, FEATURES), only="if-known"),
                 Div(*self.suggest_fields, css_class="if-sized"),
@@ -271,6 +276,9 @@ class NodesForm(StepForm):
 
     def show_result(self, result: Plan) -> None:
         super().show_result(result)
+        if self.host_table:
+            self.host_table.write_notes(result)
+            self.obstacle = erasing_obstacle(result)
         self.table.notes = dict.fromkeys(self.table.keys, "")
         if self.is_valid():
             for key, nodes in self._nodes_by_key(result).items():

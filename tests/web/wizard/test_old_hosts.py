@@ -62,6 +62,7 @@ def test_export_gives_the_hosts_unless_the_answer_file_does(tmp_path):
     ("answers", "message"),
     [
         ({"hosts": [{"name": "A"}, {"name": "a"}]}, "Host 2: a is listed twice"),
+        ({"hosts": [{"name": "HV3 to HV1"}]}, "is not a range"),
         ({"hosts": [{"becomes_node": True}]}, "Host 1: The key “becomes_node”"),
         ({"hosts": [{"windows_server": 2018}]}, "Host 1: “2018”"),
         ({"hosts": [{"in_domain": "perhaps"}]}, "Use yes or no"),
@@ -155,3 +156,29 @@ class TestNodesStep:
 
         open_step(web, row, "nodes").apply(owns_servers="")
         assert now(row).migration.nodes_run_vms is None
+
+    def test_rows_say_why_their_vms_must_stop(self, web, store):
+        row = store(quick_start({**MIGRATION, "server": "AMD", "hosts": ["AMD", "Intel"]}))
+
+        page = open_step(web, row, "nodes").type(host_1_names="OLD1 to OLD4")
+
+        assert page.texts("//*[@id='host_1_note' or @id='host_2_note']") == [
+            "This row describes 4 hosts.",
+            "A running VM cannot move between Intel and AMD processors.",
+        ]
+
+    def test_step_warns_at_once_if_the_build_would_erase_a_host(self, web, store):
+        page = open_step(web, store(with_hosts()), "nodes")
+
+        assert "erase" not in page.text
+        assert "erase" in page.type(servers="known", owns_servers="on", nodes_run_vms="yes").text
+
+    def test_exported_processor_can_be_corrected(self, web, store):
+        model = "Intel(R) Xeon(R) CPU E5-2680 0 @ 2.70GHz"
+        processor = Processor(vendor="intel", model=model, sockets=2, cores_per_socket=8)
+        row = store(with_hosts(replace(OAK, processor=processor)))
+        page = open_step(web, row, "nodes")
+
+        page.apply(host_1_processor=page.values["host_1_processor"].replace("2 x", "1 x"))
+
+        assert now(row).migration.hosts[0].processor == replace(processor, sockets=1)
