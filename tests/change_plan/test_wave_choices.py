@@ -191,3 +191,13 @@ def test_backup_server_moves_last_and_does_not_restore_itself(kind, fallback):
     assert (waves(plan)[-1].vms, waves(plan)[-1].method) == (("VEEAM01",), fallback)
     mixed = wave_with(with_vms_moved(plan, {"VEEAM01": "wave-2"}), "VEEAM01")
     assert any("need VEEAM01" in remark for remark in mixed.remarks)
+
+
+@pytest.mark.parametrize("names", [("pilot",), ("pilot", "Web", "Accounts")])
+def test_regrouping_keeps_the_order_and_dates_of_started_waves(names):
+    fixed = tuple(
+        FixedWave(name=name, vms=(f"SRV00{number}",), not_before=f"2040-03-0{number}")
+        for number, name in enumerate(names, start=1)
+    )
+    plan = with_work(migration(servers(5)), waves=fixed)
+    assert with_waves_kept(plan, with_work(plan, waves=()), set(names)).work.waves == fixed

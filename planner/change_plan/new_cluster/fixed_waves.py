@@ -8,6 +8,7 @@ from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.new_cluster.volumes import ReusedVolumes, reused_volumes
 from planner.change_plan.new_cluster.wave_names import MIGRATION_STEP, PILOT, PILOT_STEP
 from planner.change_plan.new_cluster.waves import migration_waves
+from planner.change_plan.own_order import rearranged
 from planner.change_plan.starting_point import starting_point
 from planner.change_plan.work import MoveVms
 from planner.core.baseline import without_baseline
@@ -75,9 +76,15 @@ def with_waves_kept(before: Plan, after: Plan, names: Collection[str]) -> Plan:
         return after
     earlier = wave_contents(before) | {wave.name: wave for wave in before.work.waves}
     # A wave that is gone keeps its name, so that no other VMs inherit its progress.
-    kept = [renames.follow(earlier.get(name, FixedWave(name=name))) for name in sorted(names)]
-    current = wave_contents(after) | {wave.name: wave for wave in after.work.waves}
-    if all(_moves_same(wave, current.get(wave.name, FixedWave(name=wave.name))) for wave in kept):
+    earlier |= {name: FixedWave(name=name) for name in sorted(names) if name not in earlier}
+    kept = [renames.follow(wave) for name, wave in earlier.items() if name in names]
+    fixed = {wave.name: wave for wave in after.work.waves}
+    current = wave_contents(after) | fixed
+    loses_date = any(wave.not_before and wave.name not in fixed for wave in kept)
+    has_same_vms = all(
+        _moves_same(wave, current.get(wave.name, FixedWave(name=wave.name))) for wave in kept
+    )
+    if has_same_vms and not loses_date:
         return after
 
     kept_vms = {name for wave in kept for name in wave.vms}
@@ -90,7 +97,9 @@ def with_waves_kept(before: Plan, after: Plan, names: Collection[str]) -> Plan:
         waves[wave.name.casefold()] = replace(
             stored, name=wave.name, vms=wave.vms, volumes=wave.volumes
         )
-    return _with_waves(after, waves.values())
+    if all(wave.name in fixed for wave in kept):
+        return _with_waves(after, waves.values())
+    return _with_waves(after, rearranged(waves, [name.casefold() for name in earlier]))
 
 
 def is_regrouped(key: str, before: Plan, after: Plan) -> bool:
