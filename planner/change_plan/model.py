@@ -205,6 +205,7 @@ def _wave_json(wave: MoveVms) -> dict[str, Any]:
         "handed_over_volumes": [volume.name for volume, _ in wave.volumes],
         "name": wave.name,
         "method": wave.method,
+        "method_label": wave.method_label,
         "live": not wave.needs_shutdown,
         "advance_copy_minutes": wave.advance_copy_minutes,
         "background_copy_minutes": wave.background_copy_minutes,

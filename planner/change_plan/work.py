@@ -534,6 +534,8 @@ class MoveVms(Work):
 
     @property
     def method_label(self) -> str:
+        if self.volumes:
+            return "Volume handover"
         own_tools = "Offline move with Hyper-V" if self.needs_shutdown else "Live migration"
         return and_list(
             own_tools if key == "hyper_v" else METHODS[key].title for key in self.methods

@@ -18,7 +18,7 @@ NO_BASELINE = (
 
 
 def run_changes(options: argparse.Namespace) -> int:
-    """List the tasks and purchases that lead from a running cluster to the planned one."""
+    """List the tasks and purchases of a change to a running cluster, or of a migration."""
     # Imported here, so that the other commands start without it.
     from planner.change_plan.overview import has_starting_point
 
@@ -112,6 +112,7 @@ def _task_lines(task: Mapping[str, Any]) -> Iterator[str]:
     yield f"   {task['instructions'] or task['summary']}"
     is_partial = task["downtime"] == "some"
     are_vms_guessed = task["wave"] and task["wave"]["vms_guessed"]
+    days = dict.fromkeys(filter(None, (task["starts_on"], task["ends_on"])))
     details = {
         "Downtime": f"{task['downtime']}. {task['outcome']}".strip(),
         ("VMs that could stop" if task["memory_to_free_gib"] else "VMs that stop"): ", ".join(
@@ -121,10 +122,13 @@ def _task_lines(task: Mapping[str, Any]) -> Iterator[str]:
         else "",
         "VMs that move": ", ".join(task["wave"]["vms"]) if task["wave"] and not is_partial else "",
         "VMs to retire": ", ".join(task["retired_vms"]),
+        "Method": task["wave"] and task["wave"]["method_label"],
+        "Remarks": task["wave"] and " ".join(task["wave"]["remarks"]),
         "Order": task["reason"],
         "Risk": task["risk"],
         "Rollback": task["rollback"],
         "Maintenance window": task["window"],
+        "Dates": "" if task["window"] else " to ".join(days),
         "Done by": task["done_by"],
         "Note": task["note"],
     }

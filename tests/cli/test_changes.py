@@ -2,11 +2,14 @@
 
 import json
 from dataclasses import replace
+from datetime import date
 
 import pytest
 
 import clusterwright
 from planner import cli, plan_json
+from planner.change_plan.new_cluster.wave_editing import with_earliest_date
+from tests.change_plan.migrations import migration, vm
 from tests.support.running import running_cluster
 
 
@@ -86,3 +89,20 @@ def test_flags_plan_one_change_from_today(write, capsys):
     plan = plan_json.loads(capsys.readouterr().out)
     assert (code, plan.windows_server, len(plan.switches)) == (0, "2022", 2)
     assert [*plan.node_by_name, *plan.array_by_name] == ["hd-hv3", "hd-hv4", "hd-hv5", "san02"]
+
+
+def test_migration_lists_each_waves_method_remarks_and_date(write, capsys):
+    plan = migration([vm("PROXY", guest_os="FreeBSD 14")], method="wac")
+    file = write("migration", with_earliest_date(plan, "pilot", date(2040, 3, 1)))
+
+    assert cli.main(["changes", file, "--format", "json"]) == 0
+    wave = json.loads(capsys.readouterr().out)["tasks"][-2]["wave"]
+    assert (wave["method"], wave["live"], wave["members"][0]["name"]) == (
+        "starwind",
+        False,
+        "PROXY",
+    )
+
+    assert cli.main(["changes", file]) == 0
+    text = capsys.readouterr().out
+    assert all(words in text for words in ("Method: StarWind", wave["remarks"][0], "2040-03-01"))
