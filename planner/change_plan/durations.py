@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from planner.change_plan import work as kinds
 from planner.change_plan.effect import Effect
-from planner.change_plan.new_cluster.copying import copy_minutes, data_gib, estimated_storage_rate
+from planner.change_plan.new_cluster.copying import data_gib, estimated_storage_rate
 from planner.change_plan.new_cluster.wave_timing import WAVE_MINUTES, rounded_minutes
 from planner.change_plan.routines import MoveDomain, Routine
 from planner.change_plan.upgrade_methods import teams_to_remove
@@ -111,7 +111,8 @@ def unattended_minutes(work: kinds.Work, cluster: Plan) -> float:
     size_gib = sum(filter(None, _copied_gib(work, cluster)))
     if not size_gib:
         return 0
-    return copy_minutes(size_gib, cluster.work.copy_gb_per_hour or estimated_storage_rate(cluster))
+    gb_per_hour = cluster.work.copy_gb_per_hour or estimated_storage_rate(cluster)
+    return kinds.copy_minutes(size_gib, gb_per_hour)
 
 
 def is_duration_known(work: kinds.Work, cluster: Plan) -> bool:

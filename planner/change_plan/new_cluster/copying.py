@@ -4,7 +4,6 @@ from collections.abc import Iterable
 
 from planner.analysis.connections.switch_networks import network_nics
 from planner.change_plan.new_cluster.methods import cause_for_all
-from planner.change_plan.work import GB_PER_GIB
 from planner.core.caching import once_per_plan
 from planner.core.link_speeds import link_gbps
 from planner.core.plan import Plan
@@ -15,10 +14,6 @@ from planner.schema import Vm, VmDisk
 SLOW_GB_PER_HOUR = 330
 FAST_GB_PER_HOUR = 770
 FAST_LINK_GBPS = 10
-
-
-def copy_minutes(size_gib: float, gb_per_hour: float) -> float:
-    return 60 * size_gib * GB_PER_GIB / gb_per_hour
 
 
 def copy_rate(old: Plan | None, new: Plan) -> int:
