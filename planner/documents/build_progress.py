@@ -12,10 +12,10 @@ from typing import NamedTuple
 
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
+from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
-from planner.documents.build_steps import BUILD_LETTER, Step
+from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
 from planner.documents.build_steps.beside_cluster import built_plan, replaces_cluster
-from planner.documents.build_steps.model import Moves
 from planner.documents.build_steps.own_steps import logged_title
 from planner.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.documents.content.document_info import Attempt
@@ -109,14 +109,17 @@ def element_id(step_number: str) -> str:
 
 
 def step_progress(
-    plan: Plan, attempts: Iterable[Attempt], *, moves: Moves = None
+    plan: Plan, attempts: Iterable[Attempt], *, dates: ProjectDates | None = None
 ) -> tuple[TaskGroup, ...]:
-    """Return one group of build steps per stage, with the latest recorded attempts at each step.
+    """Return one group of build steps per stage, with the latest attempts at each step."""
+    return stage_progress(plan, work_stages(plan, dates=dates), attempts)
 
-    ``moves`` are the waves in which VMs migrate from another platform, or None if no VMs do.
-    """
+
+def stage_progress(
+    plan: Plan, stages: Iterable[BuildStage], attempts: Iterable[Attempt]
+) -> tuple[TaskGroup, ...]:
     groups = []
-    for number, stage in enumerate(work_stages(plan, moves=moves), start=1):
+    for number, stage in enumerate(stages, start=1):
         tasks = tuple(
             Task(
                 step.number,
@@ -169,12 +172,7 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
 def all_tasks(plan: Plan) -> tuple[Task, ...]:
     """Return every build step and acceptance test for which a result can be recorded."""
     groups = (*step_progress(plan, ()), *acceptance_progress(plan, ()))
-    tasks = [task for group in groups for task in group.tasks]
-    keys = {task.key for task in tasks}
-    # A migration without any waves adds the steps that all waves share.
-    for group in step_progress(plan, attempts=(), moves=()):
-        tasks += [task for task in group.tasks if task.key not in keys]
-    return tuple(tasks)
+    return tuple(task for group in groups for task in group.tasks)
 
 
 def earlier_attempts(groups: Iterable[TaskGroup], attempts: Iterable[Attempt]) -> list[Attempt]:

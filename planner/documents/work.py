@@ -3,16 +3,16 @@
 from planner.change_plan import change_plan
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
+from planner.core.project_dates import ProjectDates
 from planner.documents.build_steps import BuildStage, steps
-from planner.documents.build_steps.model import Moves
 from planner.documents.change_steps import task_steps
 
 
-def work_stages(plan: Plan, *, moves: Moves = None) -> tuple[BuildStage, ...]:
+def work_stages(plan: Plan, *, dates: ProjectDates | None = None) -> tuple[BuildStage, ...]:
     """Return the stages of a build, or one stage for each task of a change."""
     if plan.is_change:
         return _task_stages(plan)
-    return steps(plan, moves=moves)
+    return steps(plan, dates=dates)
 
 
 @once_per_plan

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.documents.build_steps.beside_cluster import built_plan
-from planner.documents.build_steps.move import FIRST_STEP
+from planner.documents.build_steps.hyper_v_migration import FIRST_STEP
 from planner.documents.build_steps.plan_terms import BLOCK
 from planner.documents.build_steps.psd1 import Shown, write
 from planner.documents.content.steps import Commands

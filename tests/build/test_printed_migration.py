@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.build_steps.command_line import wrapped
-from planner.documents.build_steps.move import FIRST_STEP
+from planner.documents.build_steps.hyper_v_migration import FIRST_STEP
 from planner.documents.build_steps.psd1 import Shown, write
 from planner.documents.build_steps.waves.route import EXISTING_HOSTS
 from planner.documents.content.steps import Commands

@@ -3,18 +3,11 @@
 import re
 from dataclasses import replace
 
-from planner.documents.build_steps.move import move
 from planner.documents.build_steps.preparation import rack_and_cables
 from planner.documents.prerequisites import prerequisites
 from planner.documents.prerequisites.storage import storage
 from planner.offers.bill_of_materials import bill_of_materials
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
-
-
-def test_restored_backup_is_taken_after_the_shutdown():
-    plan = replace(plan_named("example:article-fc"), scenario="vmware_migration")
-    steps = {step.key: step.how for step in move(plan, None)}
-    assert "back up the VM after you shut it down" in steps["convert-vms"]
 
 
 def test_new_hardware_is_set_up_during_the_build():

@@ -3,9 +3,11 @@
 from collections.abc import Iterator
 
 from planner.analysis.network_atc import uses_network_atc
+from planner.change_plan import dated_tasks
 from planner.core.formatting import and_list
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.plan import Plan
+from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.conditions import has_cno
 from planner.documents.build_steps.address_steps import (
     joins_with_temporary_addresses,
@@ -23,13 +25,12 @@ from planner.documents.build_steps.hosts import (
     updates_and_activation,
 )
 from planner.documents.build_steps.hyper_v_migration import (
-    migrate_from_hyper_v,
     prepare_replacement,
 )
 from planner.documents.build_steps.hyper_v_settings import host_settings
 from planner.documents.build_steps.identity import finish_directory, join_domain
-from planner.documents.build_steps.model import BuildStage, Moves
-from planner.documents.build_steps.move import move
+from planner.documents.build_steps.model import BuildStage
+from planner.documents.build_steps.move import migration_steps, review_vms
 from planner.documents.build_steps.preparation import paper_check, rack_and_cables
 from planner.documents.build_steps.rdma_steps import rdma_steps
 from planner.documents.build_steps.recovery import other_site
@@ -42,7 +43,7 @@ from planner.documents.build_steps.vms import create_test_vm, virtual_machines
 from planner.documents.build_steps.volumes import cluster_volumes
 
 
-def new_cluster(plan: Plan, moves: Moves) -> Iterator[BuildStage]:
+def new_cluster(plan: Plan, dates: ProjectDates | None) -> Iterator[BuildStage]:
     yield _cable_stage(plan)
     yield install_stage(plan)
     yield network_stage(plan)
@@ -50,9 +51,9 @@ def new_cluster(plan: Plan, moves: Moves) -> Iterator[BuildStage]:
     yield _cluster_stage(plan)
     yield _test_stage(plan)
     if plan.is_hyper_v_migration:
-        yield from _hyper_v_migration_stages(plan, moves)
+        yield from _hyper_v_migration_stages(plan, dates)
     else:
-        yield _vm_stage(plan, moves)
+        yield _vm_stage(plan, dates)
 
 
 def _cable_stage(plan: Plan) -> BuildStage:
@@ -61,6 +62,7 @@ def _cable_stage(plan: Plan) -> BuildStage:
         goal="the hardware is cabled and powered on",
         steps=(
             *paper_check(plan),
+            *([review_vms(plan)] if plan.moves_from_hosts else []),
             *protect_existing_data(plan),
             *install_parts(plan),
             *rack_and_cables(plan),
@@ -139,7 +141,7 @@ def _test_stage(plan: Plan) -> BuildStage:
     )
 
 
-def _hyper_v_migration_stages(plan: Plan, moves: Moves) -> Iterator[BuildStage]:
+def _hyper_v_migration_stages(plan: Plan, dates: ProjectDates | None) -> Iterator[BuildStage]:
     yield BuildStage(
         "Handover",
         goal="the cluster is ready for production",
@@ -156,16 +158,20 @@ def _hyper_v_migration_stages(plan: Plan, moves: Moves) -> Iterator[BuildStage]:
     yield BuildStage(
         "Migration",
         goal="the VMs run on the new cluster",
-        steps=(*migrate_from_hyper_v(plan, moves), *other_site(plan)),
+        steps=(*migration_steps(plan, dated_tasks(plan, dates)), *other_site(plan)),
         needs="administrator access to the existing hosts",
     )
 
 
-def _vm_stage(plan: Plan, moves: Moves) -> BuildStage:
+def _vm_stage(plan: Plan, dates: ProjectDates | None) -> BuildStage:
     steps = list(share_certificates(plan))
-    if migration_steps := list(move(plan, moves)):
+    if plan.moves_from_hosts:
         # A migration takes weeks, so the handover comes first. Replication must wait for the VMs.
-        steps += [hand_over(plan), *migration_steps, *other_site(plan)]
+        steps += [
+            hand_over(plan),
+            *migration_steps(plan, dated_tasks(plan, dates)),
+            *other_site(plan),
+        ]
     else:
         steps += [*virtual_machines(plan), *other_site(plan), hand_over(plan)]
     return BuildStage("VMs", goal="the cluster is in service", steps=tuple(steps))

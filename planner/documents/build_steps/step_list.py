@@ -7,8 +7,8 @@ from planner import plan_json
 from planner.core.plan import Plan
 from planner.documents.build_steps import Step, steps
 from planner.documents.build_steps.beside_cluster import built_plan
+from planner.documents.build_steps.hyper_v_migration import FIRST_STEP
 from planner.documents.build_steps.model import EVERY_NODE, ONE_NODE
-from planner.documents.build_steps.move import FIRST_STEP
 from planner.documents.build_steps.own_steps import logged_title
 from planner.documents.build_steps.psd1 import Data, Shown, omit_empty, write
 from planner.documents.build_steps.script_files import BUILD_NODE
@@ -23,21 +23,17 @@ REMOVE_NODE = "Remove-node.ps1"
 ADD_NODE = "Add-node.ps1"
 
 
-def step_list(plan: Plan, *, moves: bool) -> str:
-    """Return the text of ``steps.psd1``, which lists the build steps for Build-node.ps1.
-
-    ``moves`` is true if VMs are migrated from another platform.
-    """
+def step_list(plan: Plan) -> str:
+    """Return the text of ``steps.psd1``, which lists the build steps for Build-node.ps1."""
     data: dict[str, Data] = {
         "Plan": plan_json.fingerprint(plan_json.document(plan)),
-        "Steps": list(step_data(built_plan(plan), moves=moves)),
+        "Steps": list(step_data(built_plan(plan))),
     }
     return f"{HEAD}{write(data)}\n"
 
 
-def step_data(plan: Plan, *, moves: bool = False) -> Iterator[dict[str, Data]]:
-    waves = () if moves else None  # a migration reorders the steps, but its waves do not matter
-    all_steps = [step for stage in steps(plan, moves=waves) for step in stage.steps]
+def step_data(plan: Plan) -> Iterator[dict[str, Data]]:
+    all_steps = [step for stage in steps(plan) for step in stage.steps]
     # The migration takes weeks, so Build-node.ps1 ends before its first step.
     listed_steps = list(takewhile(lambda step: step.key != FIRST_STEP, all_steps))
     # A node's log has only the steps that are done on that node.

@@ -2,14 +2,13 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.change_plan import ChangePlan, Task, change_plan
+from planner.change_plan import ChangePlan, change_plan, dated_tasks
 from planner.change_plan.domain_outages import domain_condition
 from planner.change_plan.guesses import open_guesses
 from planner.change_plan.model import Confirmation, task_numbers
 from planner.change_plan.remaining_findings import after_work
 from planner.change_plan.upgrade_summary import method_statement
 from planner.change_plan.waits import wait_statements
-from planner.core.formatting import hours
 from planner.core.plan import Plan
 from planner.documents.change_chapters.phrases import describe_change
 from planner.documents.chapters.conditions import conditions
@@ -23,18 +22,16 @@ from planner.documents.chapters.own_decisions import (
 )
 from planner.documents.chapters.resilience import in_words
 from planner.documents.chapters.summary_tables import what_remains
+from planner.documents.chapters.task_table import deadline_notices, task_table
 from planner.documents.confirmed_values import confirmed_cluster_name
 from planner.documents.content.blocks import (
     BLANK,
     Block,
     Bullets,
     Callout,
-    Heading,
     Strong,
     Table,
-    TableCell,
     Text,
-    Tone,
 )
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.drawn import fitted_drawings
@@ -42,13 +39,6 @@ from planner.documents.content.one_page import height_mm, page_height_mm
 from planner.rules import Report
 
 UNTESTED = "The commands have not been run on Windows. Try them in a lab first."
-HEADINGS = (
-    Heading("No.", 4, "text"),
-    Heading("Task", 34, "text"),
-    Heading("VMs", 18, "text"),
-    Heading("Time", 12, "text"),
-    Heading("Rollback", 32, "text"),
-)
 
 
 def change_title(plan: Plan) -> str:
@@ -63,7 +53,7 @@ def change_subtitle(plan: Plan) -> str:
 
 def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block, ...]:
     """Return the page. It has drawings only if the tasks and assumptions leave room for them."""
-    change = change_plan(plan)
+    change = dated_tasks(plan, info.dates)
     opening = [Callout("Not chosen", NOT_CHOSEN, is_warning=True)] if info.is_not_chosen else []
     page_mm = page_height_mm(info, change_title(plan), change_subtitle(plan))
     states = {"Today": plan.baseline or plan, "Afterward": plan}
@@ -73,6 +63,7 @@ def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block
     opening.append(_downtime(change, len(open_guesses(plan))))
     for shortfall in change.shortfalls:
         opening.append(Callout("Not enough storage for the migration", shortfall, is_warning=True))
+    opening += deadline_notices(plan, change)
     signature = rows_table("", ("Approved by", "Date", "Signature"), [(BLANK, BLANK, BLANK)])
     closing: tuple[Text | Table, ...] = (
         *conditions(open_guesses(plan)),
@@ -80,7 +71,7 @@ def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block
         *omitted_tests(change),
         *signature,
     )
-    tasks = grouped_by_period(change, _task_table(change))
+    tasks = grouped_by_period(change, task_table(change, UNTESTED))
     free_mm = page_mm - height_mm((*opening, tasks, *closing))
     checks: tuple[Text | Table, ...] = check_table(CHECKS, change.confirmations)
     if checks and height_mm(checks) > free_mm:
@@ -133,33 +124,3 @@ def _downtime(change: ChangePlan, guess_count: int) -> Callout:
         sentences.append(f"Confirm the {in_words(count, 'assumption')} first.")
     is_warning = change.downtime != "none" or bool(exposed)
     return Callout(change.downtime_statement, " ".join(sentences), is_warning=is_warning)
-
-
-def _task_table(change: ChangePlan) -> Table:
-    rows = tuple(
-        (
-            TableCell(str(task.number), "strong"),
-            TableCell(task.title, "strong", note=task.done_by and f"Done by: {task.done_by}"),
-            TableCell(task.downtime_label, tone=_tone(task)),
-            TableCell(hours(task.minutes / 60) if task.is_duration_known else "Unknown"),
-            TableCell(_rollback(change, task)),
-        )
-        for task in change.tasks
-    )
-    total = f"The work takes about {hours(change.minutes / 60)}."
-    note = " ".join(filter(None, (total, change.duration_caveat, UNTESTED)))
-    return Table("Order of work", HEADINGS, rows, note=note, dense=True)
-
-
-def _rollback(change: ChangePlan, task: Task) -> str:
-    if not task.is_reversible:
-        return "Not possible"
-    first = next(other for other in change.tasks if other.way_back == task.way_back)
-    return f"As for task {first.number}" if task.way_back and first is not task else task.way_back
-
-
-def _tone(task: Task) -> Tone:
-    if task.downtime in ("some", "all"):
-        return "bad"
-    is_failure_test = task.kind == "validate" and task.needs_window
-    return "caution" if task.downtime == "unknown" or is_failure_test else "good"

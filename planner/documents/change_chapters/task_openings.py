@@ -133,7 +133,7 @@ def _beside_drawing(
     change: ChangePlan, task: Task, blocks: Sequence[Block], title: str
 ) -> Sequence[Block]:
     """Put blocks beside the nodes as they are while one is drained, if any VMs move."""
-    if task.drain is None or any(task is other for other in removals_after_trial(change)):
+    if task.drain is None or any(task.key == other.key for other in removals_after_trial(change)):
         return blocks
     cluster, options = task_drawing(task)
     options = replace(options, focus="nodes", narrow=True)

@@ -16,9 +16,9 @@ from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.own_steps import with_own_steps
+from planner.documents.build_steps.own_task import own_task_step
+from planner.documents.build_steps.temporary_controller import keep_domain_controller
 from planner.documents.change_steps.backups import with_backups_paused
-from planner.documents.change_steps.domain_controllers import keep_domain_controller
-from planner.documents.change_steps.own_task import own_task_step
 from planner.documents.change_steps.procedures import procedure, rollback
 from planner.documents.change_steps.repairs import anchor_key
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan.model import ChangePlan, Task
+from planner.change_plan.model import ChangePlan
 from planner.change_plan.work import AddDomainController, AddTemporaryController
 from planner.core.formatting import and_list
 from planner.core.name_resolution import dns_servers
@@ -11,6 +11,7 @@ from planner.core.paths import find_item
 from planner.core.plan import Plan
 from planner.documents.build_steps.guesses import guess
 from planner.documents.build_steps.model import Step, once
+from planner.documents.build_steps.temporary_controller import add_temporary_controller
 from planner.documents.change_steps.transition import Transition, on
 from planner.schema import Network
 
@@ -20,7 +21,7 @@ RECORDED_SERVERS = "recorded DNS servers"
 
 def add_domain_controller(change: Transition, work: AddDomainController) -> Iterator[Step]:
     if isinstance(work, AddTemporaryController):
-        yield from _add_temporary_controller()
+        yield from add_temporary_controller()
         return
     yield once(
         "Promote the domain controller",
@@ -34,62 +35,6 @@ def add_domain_controller(change: Transition, work: AddDomainController) -> Iter
         expected="It shares SYSVOL, and dcdiag and repadmin /replsummary report no errors.",
     )
     yield _extend_dns_lists(change)
-
-
-def _add_temporary_controller() -> Iterator[Step]:
-    yield once(
-        "Promote a temporary domain controller",
-        "with the directory team",
-        key="promote-temporary-controller",
-        how=(
-            "Install a VM with a static address on a new node's local disk, and do not make it a "
-            "clustered role. If that disk has less than 60 GiB free, use any other host.",
-            "Promote it in the existing domain, with DNS and the global catalog.",
-            "Add it to the DNS servers of every old and new node.",
-        ),
-        expected="It shares SYSVOL, dcdiag reports no errors, and every node resolves the domain "
-        "through it.",
-    )
-
-
-def remove_temporary_controller(overview: ChangePlan) -> Iterator[Step]:
-    if any(isinstance(task.work, AddTemporaryController) for task in overview.tasks):
-        yield once(
-            "Remove the temporary domain controller",
-            "with the directory team",
-            key="remove-temporary-controller",
-            how=(
-                "Offer to keep it, because it is the only one that starts without the cluster.",
-                "Otherwise, remove it from the nodes' DNS servers, demote it and delete its VM.",
-            ),
-            expected="dcdiag and repadmin /replsummary report no errors.",
-        )
-
-
-def keep_domain_controller(task: Task) -> Iterator[Step]:
-    """Yield the step that keeps the domain available while the task's VMs are off."""
-    if task.domain_outage is None:
-        return
-    opening = "Check that one can stay on throughout, and leave it on. If none can,"
-    if task.domain_outage == "certain":
-        opening = "It stops all of them, so"
-    otherwise = "If that is not possible, do not start this task."
-    if task.kind == "full_validation":
-        otherwise = (
-            "If that is not possible, skip the rest of this task. Tell the client in writing that "
-            "only a spare LUN has been tested, and that the full validation is still to be done."
-        )
-    yield once(
-        "Keep a domain controller running",
-        "with the directory team",
-        key="keep-domain-controller",
-        how=(
-            f"This task needs a domain controller. {opening} promote one outside the cluster, or "
-            "move one with its disks to a host outside it. Add it to every node's DNS servers.",
-            otherwise,
-        ),
-        expected="Every node resolves the domain through a domain controller that will stay on.",
-    )
 
 
 def with_new_dns_servers(state: Plan, overview: ChangePlan) -> Plan:

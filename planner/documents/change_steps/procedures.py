@@ -24,6 +24,7 @@ from planner.change_plan.work import (
 from planner.core.plan import Plan
 from planner.documents.build_steps.beside_cluster import printed_plan
 from planner.documents.build_steps.model import Step
+from planner.documents.build_steps.temporary_controller import remove_temporary_controller
 from planner.documents.build_steps.temporary_vlans import allow_temporary_vlans
 from planner.documents.change_steps import (
     arrays,
@@ -42,7 +43,6 @@ from planner.documents.change_steps import (
 from planner.documents.change_steps.blanks import with_guesses
 from planner.documents.change_steps.domain_controllers import (
     add_domain_controller,
-    remove_temporary_controller,
 )
 from planner.documents.change_steps.draining import start_vms, stop_vms
 from planner.documents.change_steps.drive_retirement import restore_drives

@@ -66,7 +66,7 @@ def erased_servers(plan: Plan) -> tuple[str, ...]:
 def erasure_warning(plan: Plan) -> str:
     if not erased_servers(plan):
         return ""
-    return ERASES_HOSTS if plan.is_migration else ERASES_SERVERS
+    return ERASES_HOSTS if plan.is_migration or plan.moves_from_hosts else ERASES_SERVERS
 
 
 def _reuse_warnings(plan: Plan) -> Iterator[str]:

@@ -12,8 +12,14 @@ from planner.documents.content.groups import join_groups
 
 def arrangements(change: ChangePlan, task: Task) -> Iterator[Text]:
     """Yield when a task is done and by whom, and the note on it."""
+    when = change.tasks[task.number - 1].when  # ``task`` itself may lack the project's dates.
     if change.timetable:
-        yield Text((Strong("When: "), change.timetable.period_of(task.number).title))
+        period = change.timetable.period_of(task.number)
+        when = (
+            period.title if period.window_number or not when else f"{when}, during business hours"
+        )
+    if when:
+        yield Text((Strong("When: "), when))
     if task.done_by:
         yield Text((Strong("Done by: "), task.done_by))
     if task.note:

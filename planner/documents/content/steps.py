@@ -140,6 +140,7 @@ class StepBlock:
     result: str = ""
     boxes: tuple[Checkbox, ...] = ()
     note: str = ""
+    facts: tuple[tuple[str, str], ...] = ()
 
     @property
     def is_short(self) -> bool:

@@ -63,6 +63,8 @@ def write_step(lines: Lines, container: BlockContainer, block: StepBlock, width:
     for note in filter(None, (*block.tags, block.script)):
         title.add_run(f" · {note}").bold = False
     paragraphs = [title]
+    for label, value in block.facts:
+        paragraphs.append(lines.add(container, "Step", (Strong(f"{label}: "), value)))
     if block.note:
         paragraphs.append(lines.add(container, "Step", (Strong("Note: "), block.note)))
     for part in block.parts:

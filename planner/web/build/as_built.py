@@ -19,7 +19,6 @@ from planner.documents.cluster_report_script import report_script
 from planner.models import Action, ClusterReport
 from planner.services import cluster_reports
 from planner.services.jobs import live_workers
-from planner.services.move_overview import migration_waves
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_plan
 from planner.web.build.report_upload import take_report
@@ -144,7 +143,7 @@ def _scripts(opened: OpenedPlan, deviations: Sequence[Deviation]) -> dict[str, s
     """
     if not any(deviation.script for deviation in deviations):
         return {}
-    phases = steps(opened.plan, moves=migration_waves(opened.row, opened.plan))
+    phases = steps(opened.plan)
     names = (step.script for phase in phases for step in phase.steps if step.script)
     return {name.partition("-")[2]: name for name in names}
 

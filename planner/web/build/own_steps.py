@@ -11,12 +11,10 @@ from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
 from planner.documents.build_progress import element_id
-from planner.documents.build_steps import BuildStage
 from planner.documents.build_steps.own_steps import misplaced
 from planner.documents.work import work_stages
-from planner.models import Action, Plan as PlanRow
+from planner.models import Action
 from planner.schema import StepNote
-from planner.services.move_overview import migration_waves
 from planner.web.build.own_step_forms import StepEntryForm
 from planner.web.http import PageRequest
 from planner.web.own_work import render_form, save_form
@@ -39,7 +37,7 @@ def page(request: PageRequest, code: UUID, form_class: type[StepEntryForm]) -> H
         raise Http404
 
     def build_form(data: QueryDict | None, *, query: QueryDict, plan: Plan) -> StepEntryForm:
-        return form_class(data, query=query, work=plan.work, stages=_stages(opened.row, plan))
+        return form_class(data, query=query, work=plan.work, stages=work_stages(plan))
 
     form = current_form(request, opened, build_form)
     if form is None:
@@ -61,7 +59,7 @@ def misplaced_entries(opened: OpenedPlan) -> Iterator[MisplacedEntry]:
     work = opened.plan.work
     if not work.step_notes and not work.steps:
         return
-    steps = [step for stage in _stages(opened.row, opened.plan) for step in stage.steps]
+    steps = [step for stage in work_stages(opened.plan) for step in stage.steps]
     for entry in misplaced(opened.plan, steps):
         title = entry.title or entry.name
         if isinstance(entry, StepNote):
@@ -70,7 +68,3 @@ def misplaced_entries(opened: OpenedPlan) -> Iterator[MisplacedEntry]:
             text, route = entry.text, "plan-documents-step"
         url = reverse(route, args=[opened.row.code], query={"name": entry.name})
         yield MisplacedEntry(title, text or "", url)
-
-
-def _stages(row: PlanRow, plan: Plan) -> tuple[BuildStage, ...]:
-    return work_stages(plan, moves=migration_waves(row, plan))

@@ -17,9 +17,7 @@ from planner.documents.build_progress import (
     step_progress,
 )
 from planner.documents.content.document_info import Attempt
-from planner.models import Plan as PlanRow
 from planner.services import build_records
-from planner.services.move_overview import migration_waves
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.work_history import work_map_since
 from planner.web.http import PageRequest
@@ -62,10 +60,10 @@ class SeenSteps:
         self.row, self._plan = opened.row, opened.plan
         self._seen_plan = plan_as_of(self.row, version, self._plan)
         self._work_map = work_map_since(self.row, version)
-        groups = _groups(self.row, self._plan, build_records.attempts(self.row))
+        groups = _groups(self._plan, build_records.attempts(self.row))
         self.current_tasks = [task for group in groups for task in group.tasks]
         if version != self.row.version:
-            groups = _groups(self.row, self._seen_plan, [])
+            groups = _groups(self._seen_plan, [])
         self._seen_tasks = [task for group in groups for task in group.tasks]
         self._group_titles = {task.number: group.title for group in groups for task in group.tasks}
 
@@ -91,8 +89,8 @@ class SeenSteps:
         return task, places
 
 
-def _groups(row: PlanRow, plan: Plan, attempts: list[Attempt]) -> tuple[TaskGroup, ...]:
-    stages = step_progress(plan, attempts, moves=migration_waves(row, plan))
+def _groups(plan: Plan, attempts: list[Attempt]) -> tuple[TaskGroup, ...]:
+    stages = step_progress(plan, attempts)
     return (*stages, *acceptance_progress(plan, attempts))
 
 

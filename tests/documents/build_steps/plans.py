@@ -19,12 +19,12 @@ def read(name):
     return example(name)
 
 
-def listed(plan, moves=None):
-    return [step for phase in steps(plan, moves=moves) for step in phase.steps]
+def listed(plan):
+    return [step for phase in steps(plan) for step in phase.steps]
 
 
-def by_key(plan, moves=None):
-    return {step.key: step for step in listed(plan, moves)}
+def by_key(plan):
+    return {step.key: step for step in listed(plan)}
 
 
 def of_version(plan, version):

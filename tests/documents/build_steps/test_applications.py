@@ -4,8 +4,8 @@ from planner.documents.build_steps import steps
 from tests.documents.build_steps.plans import read
 
 
-def step(plan, title, *, moves=None):
-    found = [s for phase in steps(plan, moves=moves) for s in phase.steps if s.title == title]
+def step(plan, title):
+    found = [s for phase in steps(plan) for s in phase.steps if s.title == title]
     return found[0] if found else None
 
 
@@ -27,7 +27,7 @@ def test_backup_step_adds_instructions_for_sharepoint_vms():
 def test_migration_step_includes_settings_for_exchange_vms():
     plan = with_first_vm(guest_os="Windows Server 2022 with Exchange Server 2019", roles=())
 
-    how = step(plan, "Configure the migrated VMs", moves=()).how
+    how = step(replace(plan, scenario="vmware_migration"), "Configure the migrated VMs").how
 
     assert "Disable checkpoints for VM1." in how
     assert "stop action and the cluster's offline action to “Shut down” for VM1." in how

@@ -139,7 +139,7 @@ def test_build_node_script_includes_disaster_recovery_steps():
 def test_existing_cluster_has_no_steps_and_only_the_report_script():
     plan = plan_named("existing_cluster:example:iscsi-2node-2025")
 
-    assert steps(plan) == steps(plan, moves=()) == ()
+    assert steps(plan) == ()
     assert set(script_folder(plan)) == {"README.txt", "Get-ClusterReport.ps1"}
     assert b"Build-node" not in script_folder(plan)["README.txt"]
 

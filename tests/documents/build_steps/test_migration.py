@@ -3,22 +3,17 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.build_steps import steps
-from planner.documents.build_steps.model import PlannedWave
-from planner.documents.build_steps.move import IN_GUEST, TRANSFERS
 from planner.documents.build_steps.script_folder import script_folder
-from planner.schema import RecoveryGroup
-from planner.vm_moves.methods import METHODS, methods_for
+from planner.schema import MigrationChoices, RecoveryGroup, VmSource
 from tests.documents.build_steps.plans import by_key, printed, read
 
 NEW = read("iscsi-6node-2022")
 FROM_VMWARE = replace(NEW, scenario="vmware_migration")
-PILOT = PlannedWave(
-    "the pilot", "2027-01-21T20:00", "2027-01-22T04:00", 3, "web01 to web03", "", "2027-02-04"
-)
+IMPORTED = replace(NEW, vms=tuple(replace(vm, source=VmSource(used_gib=9)) for vm in NEW.vms))
 
 
-def text(plan, moves=None):
-    return " ".join(f"{s.title} {s.how} {s.expected}" for s in by_key(plan, moves).values())
+def with_method(method, plan=FROM_VMWARE):
+    return by_key(replace(plan, migration=MigrationChoices(method=method)))
 
 
 def is_in_order(found, *keys):
@@ -47,11 +42,11 @@ def test_vmware_migration_converts_vms_after_cluster_is_accepted_with_test_vm():
     assert "prepare-migration" not in by_key(NEW)
 
 
-@pytest.mark.parametrize(("plan", "moves"), [(FROM_VMWARE, None), (NEW, ()), (NEW, [PILOT])])
-def test_migration_kit_has_scripts_of_its_steps_and_none_that_creates_vms(plan, moves):
-    found = [step for phase in steps(plan, moves=moves) for step in phase.steps]
+@pytest.mark.parametrize("plan", [FROM_VMWARE, IMPORTED])
+def test_migration_kit_has_scripts_of_its_steps_and_none_that_creates_vms(plan):
+    found = [step for phase in steps(plan) for step in phase.steps]
 
-    scripts = {name for name in script_folder(plan, moves=moves) if name[0].isdigit()}
+    scripts = {name for name in script_folder(plan) if name[0].isdigit()}
 
     assert scripts == {step.script for step in found if step.script}
     assert not [name for name in scripts if name.endswith("Create-VMs.ps1")]
@@ -59,14 +54,7 @@ def test_migration_kit_has_scripts_of_its_steps_and_none_that_creates_vms(plan, 
     assert disks == ["create-test-vm"]
 
 
-def test_every_migration_method_has_instructions():
-    assert {*TRANSFERS, IN_GUEST} == set(methods_for("backup", from_vmware=True))
-
-
 def test_vmware_tools_are_removed_when_the_method_allows_it():
-    def with_method(method):
-        return by_key(FROM_VMWARE, [PILOT._replace(method=method)])
-
     assert is_in_order(with_method("scvmm"), "remove-vmware-tools", "convert-vms")
     assert is_in_order(with_method("wac"), "convert-vms", "cut-over", "remove-vmware-tools")
     assert not {"remove-vmware-tools", "convert-vms"} & set(with_method("guest"))
@@ -74,22 +62,9 @@ def test_vmware_tools_are_removed_when_the_method_allows_it():
     assert "VMware Tools" not in with_method("wac")["roll-back-migration"].how
 
 
-@pytest.mark.parametrize("method", METHODS)
+@pytest.mark.parametrize("method", ["backup", "instant_recovery", "hyper_v", "guest"])
 def test_migration_from_another_platform_does_not_mention_vmware(method):
-    assert "VMware" not in text(NEW, [PILOT._replace(method=method)])
-
-
-def test_waves_workbook_is_mentioned_only_if_there_are_waves():
-    assert "waves.xlsx" in text(FROM_VMWARE, [PILOT])
-    assert "waves.xlsx" not in text(FROM_VMWARE) + text(FROM_VMWARE, ())
-
-
-def test_wave_step_shows_date_vms_and_rollback_deadline():
-    assert by_key(NEW, [PILOT])["migrate:the pilot"].how == (
-        "Migrate 3 VMs (web01 to web03) on 21 January 2027 from 20:00 to 04:00. Keep the "
-        "source VMs until 4 February 2027."
-    )
-    assert "migrate:the pilot" not in by_key(NEW, [PILOT] * 61)
+    assert "VMware" not in str(with_method(method, IMPORTED))
 
 
 def test_migrated_vms_are_replicated_only_after_they_have_arrived():
@@ -100,7 +75,7 @@ def test_migrated_vms_are_replicated_only_after_they_have_arrived():
 
 @pytest.mark.parametrize("key", ["verify-migrated-vms", "roll-back-migration"])
 def test_encryption_is_enabled_again_only_if_it_was_suspended(key):
-    rebuilt = by_key(FROM_VMWARE, [PILOT._replace(method=IN_GUEST)])
+    rebuilt = with_method("guest")
 
     assert "Re-enable any disk encryption" in by_key(FROM_VMWARE)[key].how
     assert "encryption" not in rebuilt[key].how

@@ -1,5 +1,7 @@
 """Tests for the list of build steps that ``Build-node.ps1`` runs."""
 
+from dataclasses import replace
+
 import pytest
 
 from planner import plan_json
@@ -19,9 +21,7 @@ def test_step_list_matches_build_plan_steps_in_order():
     assert [(step["Number"], step["Title"].text) for step in step_data(plan)] == [
         (step.number, step.title) for phase in steps(plan) for step in phase.steps
     ]
-    assert f"Plan = '{plan_json.fingerprint(plan_json.document(plan))}'" in step_list(
-        plan, moves=False
-    )
+    assert f"Plan = '{plan_json.fingerprint(plan_json.document(plan))}'" in step_list(plan)
 
 
 @pytest.mark.slow
@@ -61,8 +61,8 @@ def test_step_list_of_migration_has_test_vm_instead_of_planned_vms():
     plan = KITS["smb"]()
 
     new, moved = (
-        {step["Title"].text: step for step in step_data(plan, moves=moves)}
-        for moves in (False, True)
+        {step["Title"].text: step for step in step_data(replace(plan, scenario=scenario))}
+        for scenario in (plan.scenario, "vmware_migration")
     )
 
     assert "ByHand" not in new["Create the VMs"]

@@ -71,7 +71,7 @@ def test_vlan_command_selects_one_nic_if_any_migrated_vm_has_several():
     second = replace(vm, name="Two", nics=(nic, replace(nic, name="Second", vlan=103)))
     plan = replace(plan, vms=(replace(vm, nics=(nic,)), second))
 
-    commands = by_key(plan, moves=())["configure-migrated-vms"].commands
+    commands = by_key(replace(plan, scenario="vmware_migration"))["configure-migrated-vms"].commands
 
     assert "Set-VMNetworkAdapterVlan -VMNetworkAdapter $nic -Access -VlanId <VLAN>" in commands
 

@@ -1,5 +1,6 @@
 """Steps that are done once, so that the existing hosts and the new nodes can exchange VMs."""
 
+import re
 from collections.abc import Iterator
 
 from planner.analysis.network_atc import uses_network_atc
@@ -11,16 +12,19 @@ from planner.documents.build_steps.identity import DOMAIN_CONTROLLER
 from planner.documents.build_steps.model import Step, as_unit, each_node, once, run
 from planner.documents.build_steps.plan_terms import hyper_v_switch_name
 from planner.documents.build_steps.repetition import for_each
-from planner.documents.build_steps.waves.route import EXISTING_HOSTS
+from planner.documents.build_steps.waves.route import existing_hosts
 from planner.documents.content.steps import Caution
+from planner.vm_moves.choices import choices_of
 
 OLD_HOSTS = "$old = <names of the existing hosts>"
+# An inventory may list a host by its address, which is not the name of its computer account.
+COMPUTER_NAME = re.compile(r"(?!\d+$)[A-Za-z0-9-]{1,15}")
 SERVICES = 'ForEach-Object { "cifs/$_"; "Microsoft Virtual System Migration Service/$_" }'
 BOTH_NAMES = "ForEach-Object { $_; (Get-ADComputer -Identity $_).DNSHostName }"
 
 
 def _old_hosts(plan: Plan) -> str:
-    return "each old node" if plan.is_change else EXISTING_HOSTS
+    return "each old node" if plan.is_change else existing_hosts(plan)
 
 
 def copy_certificates(plan: Plan) -> Iterator[Step]:
@@ -95,7 +99,17 @@ def allow_migration(plan: Plan) -> Iterator[Step]:
 
 
 def _select_hosts(plan: Plan) -> tuple[str, str]:
-    return OLD_HOSTS, f"$new = {literal([node.name for node in plan.nodes], 'new nodes')}"
+    return _select_old_hosts(
+        plan
+    ), f"$new = {literal([node.name for node in plan.nodes], 'new nodes')}"
+
+
+def _select_old_hosts(plan: Plan) -> str:
+    hosts = choices_of(plan).hosts if plan.moves_from_hosts else ()
+    names = [host.name.partition(".")[0] for host in hosts if host.in_domain is not False]
+    if names and all(map(COMPUTER_NAME.fullmatch, names)):
+        return f"$old = {literal(names, 'names of the existing hosts')}"
+    return OLD_HOSTS
 
 
 def _delegate(plan: Plan) -> Step:

@@ -4,14 +4,18 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from planner.change_plan.confirmations import ALL_VMS
+from planner.change_plan.new_cluster.old_hosts import hosts_of
+from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import Code, Value, block, literal
 from planner.documents.build_steps.model import EVERY_NODE, Step, once
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.content.steps import Instruction
+from planner.vm_moves.choices import choices_of
 
 EXISTING_HOSTS = "each existing host"
+MAX_PLACE_CHARACTERS = 40
 # Import-Clixml refuses a wildcard that matches several files, so the files are piped into it.
 RECORD_FILES = "Get-ChildItem -LiteralPath $wave -Filter '*.xml'"
 VOLUME_FILE = '"$wave\\volumes.clixml"'
@@ -34,6 +38,8 @@ class Route:
 
     @property
     def has_cmdlets(self) -> bool:
+        if not self.old and all(host.windows_server == "2008r2" for host in hosts_of(self.new)):
+            return False
         return not any(is_2008r2(plan) for plan in (self.old, self.new) if plan)
 
     @property
@@ -85,12 +91,18 @@ class Route:
         )
 
     def on_old(self, title: str, *how: Instruction, key: str, expected: str) -> Step:
-        step = once(title, EXISTING_HOSTS, key=key, how=how, expected=expected)
+        step = once(title, existing_hosts(self.new), key=key, how=how, expected=expected)
         return _on_first_node(step, self.old) if self.old else step
 
     def on_new(self, title: str, *how: Instruction, key: str, expected: str) -> Step:
         step = once(title, key=key, how=how, expected=expected)
         return _on_first_node(step, self.new) if self.old else step
+
+
+def existing_hosts(plan: Plan) -> str:
+    """Return the place of a step on each standalone host, with the names if they fit beside it."""
+    names = and_list(host.name for host in choices_of(plan).hosts)
+    return names if 0 < len(names) <= MAX_PLACE_CHARACTERS else EXISTING_HOSTS
 
 
 def _on_first_node(step: Step, cluster: Plan) -> Step:

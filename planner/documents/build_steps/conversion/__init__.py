@@ -1,0 +1,1 @@
+"""Steps that migrate VMs with a conversion tool, a backup, or from within their guest OS."""

@@ -1,0 +1,194 @@
+"""What the guest systems, disks and firmware of the VMs mean for their conversion."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.core.formatting import and_list, join_names
+from planner.core.guest_os import (
+    WINDOWS_8,
+    WINDOWS_2008,
+    Numbers,
+    is_linux,
+    parse_guest_os,
+)
+from planner.core.host_ports import vm_switches
+from planner.core.labels import version_name
+from planner.core.plan import Plan, at_least
+from planner.documents.build_steps.model import Step, once
+from planner.documents.build_steps.name_lists import MAX_NAMES
+from planner.documents.build_steps.vm_commands import (
+    configure_commands,
+)
+from planner.documents.build_steps.vm_data import vm_groups
+from planner.rules.checks.vms.vms import is_too_old_for_generation_2
+from planner.schema import Vm
+from planner.vm_moves.choices import source_platform
+
+SOURCE_VLAN = (
+    "If the source VM uses a different VLAN, keep that VLAN and make sure that the physical "
+    "switches carry it."
+)
+
+
+def source_notes(plan: Plan) -> Iterator[str]:
+    yield (
+        "Verify the latest backup of each VM, and delete its snapshots. Record its IP settings, "
+        "VLANs, MAC addresses, volumes and firmware type, and make sure that you can sign in "
+        "with a local account that has administrative rights."
+    )
+    if unsupported := _unsupported_vms(plan):
+        yield (
+            f"Do not migrate {join_names((vm.name for vm in unsupported), MAX_NAMES)} until the "
+            f"guest OS has been upgraded. Hyper-V in {version_name(plan.oldest_version)} has no "
+            "drivers for Windows Server 2003, Windows XP or earlier versions."
+        )
+    elif without_drivers := _windows_before(plan, WINDOWS_2008):
+        names = join_names((vm.name for vm in without_drivers), MAX_NAMES)
+        yield f"On {names}, enable the IDE drivers, or Windows may not start on Hyper-V."
+    if old_windows_vms := _old_windows_names(plan):
+        yield f"Install the latest Windows service pack on {old_windows_vms}."
+    if source_platform(plan) != "hyper_v" and any(is_linux(vm.guest_os or "") for vm in plan.vms):
+        yield (
+            "On Linux VMs, make sure that the initramfs includes the Hyper-V drivers hv_vmbus, "
+            "hv_storvsc and hv_netvsc, and that the configuration does not depend on the names or "
+            "IDs of NICs and disks, which can change."
+        )
+    yield (
+        "If a VM uses disk encryption, record its recovery keys and suspend or remove the "
+        "encryption, because keys held in a virtual TPM might not survive the migration."
+    )
+
+
+def _windows_before(plan: Plan, version: Numbers) -> list[Vm]:
+    """Return the VMs whose guest OS is known to be a Windows version older than ``version``."""
+    vms = []
+    for vm in plan.vms:
+        guest = parse_guest_os(vm.guest_os or "")
+        if guest.is_windows and guest.is_before(version):
+            vms.append(vm)
+    return vms
+
+
+def _unsupported_vms(plan: Plan) -> list[Vm]:
+    """Return the VMs for whose Windows version the hosts have no integration services."""
+    return _windows_before(plan, WINDOWS_2008) if at_least(plan.oldest_version, "2016") else []
+
+
+def _old_windows_names(plan: Plan) -> str:
+    """Return the names of the supported VMs that predate Windows 8 and Windows Server 2012."""
+    unsupported = {vm.name for vm in _unsupported_vms(plan)}
+    names = [vm.name for vm in _windows_before(plan, WINDOWS_8) if vm.name not in unsupported]
+    if len(names) > MAX_NAMES:
+        return f"the {len(names):,} VMs whose Windows version is older than Windows Server 2012"
+    return join_names(names, MAX_NAMES)
+
+
+def _bios_only_names(plan: Plan) -> str:
+    """Return the names of the VMs whose guest OS cannot boot in a generation 2 VM."""
+    unsupported = {vm.name for vm in _unsupported_vms(plan)}
+    names = []
+    for vm in plan.vms:
+        guest = parse_guest_os(vm.guest_os or "")
+        if is_too_old_for_generation_2(guest) and vm.name not in unsupported:
+            names.append(vm.name)
+    return join_names(names, MAX_NAMES)
+
+
+def disk_notes(plan: Plan) -> Iterator[str]:
+    """Yield which volumes and disk types to use, citing the chapter only for what it lists."""
+    disks = [disk for vm in plan.vms for disk in vm.disks]
+    volumes = [disk.volume for disk in disks]
+    kinds = [disk.kind for disk in disks if disk.format != "pass_through"]
+    columns = []
+    if any(volumes):
+        columns.append("volumes")
+    if any(kinds):
+        columns.append("disk types")
+    if columns:
+        yield f"Use the {and_list(columns)} listed in “Virtual machines”."
+    if not any(volumes):
+        yield "Put the disks on cluster volumes that have enough free space."
+    elif not all(volumes):
+        yield "If a disk has no volume listed, choose one that has enough free space."
+    if not any(kinds):
+        yield "Use dynamically expanding disks."
+    elif not all(kinds):
+        yield "If a disk has no type listed, make it dynamically expanding."
+
+
+def firmware_notes(plan: Plan) -> Iterator[str]:
+    if not at_least(plan.oldest_version, "2012r2"):
+        yield "This Windows Server version can start only VMs with BIOS firmware."
+        return
+    yield "Use generation 1 for a VM with BIOS firmware and generation 2 for one with UEFI."
+    if bios_only := _bios_only_names(plan):
+        yield (
+            f"The guest OS of {bios_only} always requires generation 1, so if the source VM uses "
+            "UEFI, convert the boot disk to MBR on the Hyper-V copy."
+        )
+
+
+def driver_note(plan: Plan) -> str:
+    if not at_least(plan.oldest_version, "2016"):
+        return "Install Integration Services."
+    names = _old_windows_names(plan)
+    return f"Update the Hyper-V integration services on {names}." if names else ""
+
+
+def configure(plan: Plan, title: str, opening: str, notes: Sequence[str]) -> Step:
+    """Return the step that applies the VM settings. Its first sentence starts with ``opening``."""
+    if any(vm.nics for vm in plan.vms):
+        settings = "processors, memory, virtual switch and VLAN"
+        network_note = SOURCE_VLAN
+    else:
+        settings = "processors and memory"
+        network_note = _source_networks(plan)
+    if len(plan.nodes) > 1:
+        notes = [*notes, "Spread the VMs across the nodes."]
+    expected = "Each VM has its planned settings"
+    if all(vm.highly_available for vm in plan.vms):
+        expected += ", and all of its files are on cluster storage"
+    action = f"{opening} its {settings} {_source_of_values(plan)}. {network_note}"
+    return once(
+        title,
+        "the VM's node",
+        key="configure-migrated-vms",
+        how=(action, *configure_commands(plan), *notes),
+        expected=f"{expected}.",
+    )
+
+
+def _source_of_values(plan: Plan) -> str:
+    if not any(vm.vcpus or vm.memory_gib for vm in plan.vms):
+        return "to match the source VM"
+    if all(vm.vcpus and vm.memory_gib for vm in plan.vms):
+        return "as listed in “Virtual machines”"
+    return "as listed in “Virtual machines”. Take any missing value from the source VM"
+
+
+def converted_vm_notes(plan: Plan) -> Iterator[str]:
+    if linux_vms := [vm for vm in plan.vms if is_linux(vm.guest_os or "")]:
+        yield from _secure_boot_note(plan, linux_vms)
+        yield "On Linux VMs, set each NIC's recorded MAC address as a static address."
+    else:
+        yield "Reuse any MAC address that a license or DHCP reservation depends on."
+
+
+def _secure_boot_note(plan: Plan, linux_vms: Sequence[Vm]) -> Iterator[str]:
+    """Yield how to make a Linux VM boot if it was not planned as generation 2 but uses UEFI."""
+    if not at_least(plan.oldest_version, "2012r2") or all(vm.generation == 2 for vm in linux_vms):
+        return
+    template = "MicrosoftUEFICertificateAuthority"
+    if not at_least(plan.oldest_version, "2016"):
+        yield "If a Linux VM turns out to use UEFI, disable Secure Boot."
+    elif any(group.get("SecureBoot") == template for group in vm_groups(plan)):
+        yield "If another Linux VM turns out to use UEFI, give it the same Secure Boot template."
+    else:
+        yield f"If a Linux VM turns out to use UEFI, set its Secure Boot template to {template}."
+
+
+def _source_networks(plan: Plan) -> str:
+    switches = [switch.name for switch in vm_switches(plan)]
+    return (
+        f"Connect each of its NICs to {switches[0] if len(switches) == 1 else 'a virtual switch'} "
+        "with the VLAN ID that the source VM uses. The physical switches must carry these VLANs."
+    )

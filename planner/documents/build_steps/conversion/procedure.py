@@ -1,0 +1,196 @@
+"""Combines the steps of the methods that a migration uses into one procedure."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.core.plan import Plan, at_least
+from planner.documents.build_steps.conversion import tools
+from planner.documents.build_steps.conversion.notes import (
+    configure,
+    converted_vm_notes,
+    disk_notes,
+    driver_note,
+    source_notes,
+)
+from planner.documents.build_steps.model import Step, once
+from planner.documents.build_steps.plan_terms import hyper_v_manager
+from planner.documents.build_steps.vm_commands import (
+    special_settings,
+)
+from planner.documents.build_steps.vms import assign_gpus
+from planner.documents.content.steps import Caution
+from planner.schema.migration import Method
+from planner.vm_moves.choices import chosen_method, source_platform
+from planner.vm_moves.methods import METHODS
+
+SOURCE = "the existing platform"
+GUEST = "each guest OS"
+REMOVE_TOOLS = "remove-vmware-tools"
+ROLL_BACK = "roll-back-migration"
+ENCRYPT_AGAIN = "Re-enable any disk encryption that you suspended or removed."
+
+
+def conversion_steps(plan: Plan, methods: Sequence[Method]) -> Iterator[Step]:
+    """Yield the steps of some methods. A step has the same key in every combination of them."""
+    if "guest" in methods:  # It can move every VM, so it has no fallback beside it.
+        yield from _rebuild(plan)
+    else:
+        yield from _convert(plan, methods)
+    yield _verify(plan, methods)
+
+
+def _convert(plan: Plan, methods: Sequence[Method]) -> Iterator[Step]:
+    yield once(
+        "Prepare the source VMs",
+        SOURCE,
+        key="prepare-source-vms",
+        how=source_notes(plan),
+        expected="Each VM has a valid backup and no snapshots, and its settings are recorded.",
+    )
+    for method in methods:
+        yield from tools.before_cutover(plan, method)
+    if any(method != "wac" for method in methods):
+        yield _shut_down(plan)
+    for method in methods:
+        yield tools.transfer(plan, method)
+    # A converted VM already has MAC addresses, so it gets its own note about them.
+    notes = [*special_settings(plan, without="StaticMac"), *converted_vm_notes(plan)]
+    yield configure(plan, "Configure the migrated VMs", "While each VM is off, set", notes)
+    yield from assign_gpus(plan)
+    yield _cut_over(plan)
+    if "wac" in methods:
+        yield once(
+            "Remove VMware Tools",
+            GUEST,
+            key=REMOVE_TOOLS,
+            how="If VMware Tools is still installed, remove it and restart the VM.",
+            expected="No VMware services are running in the guest OS.",
+        )
+    if "instant_recovery" in methods:
+        yield tools.migrate_to_production()
+
+
+def _shut_down(plan: Plan) -> Step:
+    if source_platform(plan) != "vmware":
+        return once(
+            "Shut down the source VMs",
+            SOURCE,
+            key="shut-down-source-vms",
+            how=(
+                "In the downtime window, stop the applications.",
+                "If a VM does not run on Hyper-V, uninstall its hypervisor's guest tools."
+                if source_platform(plan) != "hyper_v"
+                else "",
+                "Shut down each VM.",
+            ),
+            expected="The VMs are powered off.",
+        )
+    return once(
+        "Remove VMware Tools and shut down the source VMs",
+        GUEST,
+        # Windows Admin Center removes the tools in a later step, which then has this key.
+        key="shut-down-source-vms" if chosen_method(plan) == "wac" else REMOVE_TOOLS,
+        how=(
+            "In the downtime window, stop the applications.",
+            "Uninstall VMware Tools before the conversion, because the uninstaller can fail "
+            "on Hyper-V. Use the VM console, since the VM may lose its network connection.",
+            "Shut down the guest OS.",
+        ),
+        expected="VMware Tools is uninstalled, and the VMs are powered off.",
+    )
+
+
+def _cut_over(plan: Plan) -> Step:
+    return once(
+        "Cut over to the cluster",
+        GUEST,
+        key="cut-over",
+        how=(
+            "Start each new VM after you confirm that its source VM is off.",
+            "If the guest OS detects a new NIC, remove the old one and enter the recorded IP "
+            "settings.",
+            "Bring any offline data disks online.",
+            driver_note(plan),
+        ),
+        expected="Each VM is reachable on the network, and all of its volumes are online.",
+    )
+
+
+def _rebuild(plan: Plan) -> Iterator[Step]:
+    """Yield the steps of an in-guest migration, which moves each application to a new VM."""
+    yield once(
+        "Create the replacement VMs",
+        key="create-replacement-vms",
+        how=(
+            f"In {hyper_v_manager(plan)}, create a VM and its disks for each source VM.",
+            f"{' '.join(disk_notes(plan))} Install the guest OS, and give it an unused "
+            "computer name and IP address.",
+        ),
+        expected="Each replacement VM starts, and its source VM is still running.",
+    )
+    notes = list(special_settings(plan))
+    yield configure(plan, "Configure the replacement VMs", "Shut down each new VM, and set", notes)
+    yield from assign_gpus(plan)
+    yield once(
+        "Cut over to the cluster",
+        GUEST,
+        key="cut-over",
+        how=(
+            "Install each application on its new VM and synchronize its data.",
+            "In the downtime window, switch the application over and shut down the source VM.",
+        ),
+        expected="Each application runs on its new VM with current data.",
+    )
+
+
+def _verify(plan: Plan, methods: Sequence[Method]) -> Step:
+    encrypt = "" if "guest" in methods else ENCRYPT_AGAIN
+    if encrypt and at_least(plan.oldest_version, "2016") and len(plan.nodes) > 1:
+        encrypt += " If you add a virtual TPM, import its certificates on every node"
+        encrypt += " and on every recovery host." if plan.recovery else "."
+    return once(
+        "Verify the migrated VMs",
+        GUEST,
+        key="verify-migrated-vms",
+        how=(
+            "If Veeam recovered a VM, check that Migrate to production has finished. A VM that "
+            "still runs from the backup also passes its tests, so do not accept it yet."
+            if any(tools.may_run_from_backup(plan, method) for method in methods)
+            else "",
+            "Have the testers check each application, and confirm that licenses are still "
+            "activated.",
+            encrypt,
+            "Add each VM to backup and monitoring, and run its first backup.",
+        ),
+        expected="The testers have approved every application, and the first backup succeeds.",
+    )
+
+
+def roll_back(plan: Plan, methods: Sequence[Method]) -> Step:
+    return once(
+        "Roll back if a VM fails its tests",
+        SOURCE,
+        key=ROLL_BACK,
+        how=_rollback_actions(plan, methods),
+        expected="After a rollback, the application is running on its source VM again.",
+        optional=True,
+    )
+
+
+def _rollback_actions(plan: Plan, methods: Sequence[Method]) -> Iterator[str | Caution]:
+    if "guest" in methods:
+        yield Caution("Any newer data that you do not copy back is lost.")
+        yield "If a new VM has taken over its source VM's name or address, change that first."
+        yield METHODS["guest"].rollback
+        return
+    yield Caution(
+        "If the VM is a domain controller, never roll it back. Build a new one instead. Any "
+        "changes made after the cutover are lost."
+    )
+    yield "Shut down the new VM and disconnect its NICs."
+    if source_platform(plan) == "vmware" and any(METHODS[key].removes_tools for key in methods):
+        yield "Start the source VM, reinstall VMware Tools and check its IP settings."
+    else:
+        yield "Start the source VM."
+    yield f"If the source VM does not start, restore it from its backup. {ENCRYPT_AGAIN}"
+    if "instant_recovery" in methods:
+        yield "If the VM's recovery is still open, save any newer data and select Stop publishing."

@@ -1,0 +1,147 @@
+"""The steps that differ from one migration tool to another.
+
+They follow the Veeam 13 user guide, and Microsoft's pages on converting VMware VMs with Virtual
+Machine Manager and with Windows Admin Center.
+"""
+
+from collections.abc import Iterator
+
+from planner.core.plan import Plan
+from planner.documents.build_steps.conversion.notes import disk_notes, firmware_notes
+from planner.documents.build_steps.model import Step, once
+from planner.documents.content.steps import Caution, Instruction
+from planner.schema.migration import Method
+from planner.vm_moves.choices import chosen_method, source_platform
+
+TOOL = "the migration tool"
+KEEP_SOURCE = Caution("Keep the source VMs powered off after the transfer, and do not delete them.")
+KEEP_PUBLISHING = Caution(
+    "Until Migrate to production has finished, the VM runs from the backup. Never select Stop "
+    "publishing, which deletes the VM and its changes, and do not restart its node or the backup "
+    "repository."
+)
+TITLES: dict[Method, str] = {
+    "backup": "Restore the VMs from backup",
+    "instant_recovery": "Start Instant Recovery",
+    "scvmm": "Convert the VMs with VMM",
+    "starwind": "Convert the VMs with StarWind V2V Converter",
+    "wac": "Migrate the VMs with Windows Admin Center",
+}
+
+
+def may_run_from_backup(plan: Plan, method: Method) -> bool:
+    """Return whether a method may use Instant Recovery, which Veeam needs to change hypervisors."""
+    if method == "backup":
+        return source_platform(plan) != "hyper_v"
+    return method == "instant_recovery"
+
+
+def before_cutover(plan: Plan, method: Method) -> Iterator[Step]:
+    if method == "instant_recovery":
+        yield once(
+            "Back up the VMs and rehearse the recovery",
+            TOOL,
+            key="rehearse-instant-recovery",
+            how=(
+                "Before the first wave, add the new cluster to Veeam's backup infrastructure.",
+                "Linux VMs must mount their file systems by UUID. Their recovery uses a helper "
+                "appliance, which the backup server must be able to reach."
+                if source_platform(plan) != "hyper_v"
+                else "",
+                "Take a full backup in advance, and an incremental one on the day of the wave.",
+                "Rehearse Instant Recovery without a network, and then discard the test VMs.",
+            ),
+            expected="Each VM has started from its backup, and no rehearsal is still running.",
+        )
+    elif method == "scvmm":
+        yield once(
+            "Prepare the conversion with VMM",
+            TOOL,
+            key="prepare-vmm",
+            how=(
+                "Before the first wave, add the new cluster, vCenter and then the ESXi hosts to "
+                "Virtual Machine Manager (VMM), with Run As accounts.",
+                "Move any VM off vSAN and IDE disks, which VMM cannot convert.",
+                "To keep data disks online, run Set-StorageSetting -NewDiskPolicy OnlineAll in "
+                "each Windows guest that has the cmdlet and no shared disks.",
+            ),
+            expected="VMM lists the wave's VMs and the new nodes.",
+        )
+    elif method == "wac":
+        yield once(
+            "Synchronize the running VMs",
+            TOOL,
+            key="synchronize-vms",
+            how=(
+                "Before the first wave, install the VM Conversion extension, PowerCLI, the VMware "
+                "VDDK and the Visual C++ runtimes on the Windows Admin Center gateway.",
+                "Enable Changed Block Tracking, and leave VMware Tools running until the cutover.",
+                "Synchronize up to 10 VMs at a time to cluster storage, where they take up space "
+                f"from then on. {' '.join(disk_notes(plan))}",
+            ),
+            expected="Every VM is fully synchronized before the downtime starts.",
+        )
+
+
+def transfer(plan: Plan, method: Method) -> Step:
+    disks = () if method in ("wac", "instant_recovery") else disk_notes(plan)
+    return once(
+        TITLES[method],
+        TOOL,
+        key="convert-vms" if method == chosen_method(plan) else f"convert-vms-with-{method}",
+        how=(KEEP_SOURCE, *_actions(plan, method), " ".join((*disks, *firmware_notes(plan)))),
+        expected="Hyper-V Manager lists each VM with all of its disks.",
+    )
+
+
+def _actions(plan: Plan, method: Method) -> Iterator[Instruction]:
+    match method:
+        case "backup":
+            yield "Take a final backup of each powered-off VM, and restore it to a cluster node."
+            if may_run_from_backup(plan, method):
+                yield (
+                    "With Veeam, use Instant Recovery to Hyper-V, and leave the VM off. Then "
+                    "select Migrate to production, and wait for it to finish. Do not select Stop "
+                    "publishing, which deletes the VM. Disks become dynamically expanding."
+                )
+        case "instant_recovery":
+            yield "Run a Quick Backup of each powered-off VM."
+            yield KEEP_PUBLISHING
+            yield (
+                "Start Instant Recovery to Hyper-V from that restore point. Choose the cluster, "
+                "registration as a cluster resource, a folder on the VM's volume and the virtual "
+                "switch. Leave the VM off for now."
+            )
+            yield (
+                "Check the options for the BIOS UUID, on which licenses can depend, and for "
+                "preallocated space. Disks become dynamically expanding."
+            )
+        case "scvmm":
+            yield (
+                "In Virtual Machine Manager, select Convert Virtual Machine for each powered-off "
+                "VM, and choose its generation, node, path and VLAN."
+            )
+            yield "If a VM with BIOS firmware has more than four disks, attach the rest afterward."
+        case "starwind":
+            yield "Convert each powered-off VM to a cluster node with StarWind V2V Converter."
+        case "wac":
+            yield (
+                "In the downtime window, stop the applications and select Migrate. This shuts "
+                "down the source VM, copies the final changes and imports the VM."
+            )
+            yield "Keep the browser signed in until it has finished, or the migration can stall."
+
+
+def migrate_to_production() -> Step:
+    return once(
+        "Migrate the VMs to production",
+        TOOL,
+        key="migrate-to-production",
+        how=(
+            KEEP_PUBLISHING,
+            "As soon as a VM has passed a first test, select Migrate to production for it in "
+            "Veeam. The VM keeps running while it is copied, but is slower than usual.",
+        ),
+        expected="Migrate to production has succeeded for every VM, and no Instant Recovery "
+        "session is left.",
+    )

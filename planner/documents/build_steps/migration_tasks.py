@@ -1,0 +1,79 @@
+"""Links the build steps of a migration to its tasks, and adds the consultant's own tasks."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from planner.change_plan import ChangePlan, Task
+from planner.change_plan.work import BuildCluster, InstallArray, InstallSwitches, Own, Prepare
+from planner.documents.build_steps.hyper_v_migration import FIRST_STEP
+from planner.documents.build_steps.model import BuildStage, Step
+from planner.documents.build_steps.own_task import own_task_step
+
+REVIEW_VMS = "review-source-vms"
+# Every other step before the migration belongs to the build.
+TASK_KINDS = {
+    "resolve-findings": Prepare.kind,
+    "check-certifications": Prepare.kind,
+    "check-free-names": Prepare.kind,
+    "check-storage-networks": Prepare.kind,
+    REVIEW_VMS: Prepare.kind,
+    "connect-switches": InstallSwitches.kind,
+    "rack-storage": InstallArray.kind,
+}
+
+
+def task_facts(change: ChangePlan, task: Task) -> Iterator[tuple[str, str]]:
+    if when := _when(change, task):
+        yield "When", when
+    if task.done_by:
+        yield "Done by", task.done_by
+    if task.note:
+        yield "Note", task.note
+
+
+def _when(change: ChangePlan, task: Task) -> str:
+    if task.starts_at and task.ends_at:
+        return f"{task.when}, from {task.starts_at:%H:%M} to {task.ends_at:%H:%M}"
+    if change.timetable:
+        return task.when or change.timetable.period_of(task.number).title
+    if task.needs_window:
+        return f"{task.when}, outside business hours" if task.when else "Outside business hours"
+    return task.when
+
+
+def with_tasks(stages: Sequence[BuildStage], change: ChangePlan) -> Iterator[BuildStage]:
+    """Yield the stages, with each own task after the last step of the task that precedes it."""
+    stages = list(_with_task_keys(stages, change))
+    last_steps = {step.task_key: step.key for stage in stages for step in stage.steps}
+    followers: dict[str | None, list[Step]] = {}
+    previous_step = None
+    for task in change.tasks:
+        if isinstance(task.work, Own):
+            followers.setdefault(previous_step, []).append(_own_step(change, task, task.work))
+        else:
+            previous_step = last_steps.get(task.key, previous_step)
+    for stage in stages:
+        steps = followers.pop(None, [])
+        for step in stage.steps:
+            steps += [step, *followers.pop(step.key, ())]
+        yield replace(stage, steps=tuple(steps))
+
+
+def _with_task_keys(stages: Sequence[BuildStage], change: ChangePlan) -> Iterator[BuildStage]:
+    first_keys: dict[str | None, str] = {task.kind: task.key for task in reversed(change.tasks)}
+    is_built = False
+    for stage in stages:
+        steps = []
+        for step in stage.steps:
+            is_built = is_built or step.key == FIRST_STEP
+            key = first_keys.get(TASK_KINDS.get(step.key), BuildCluster.kind)
+            steps.append(step if is_built else replace(step, task_key=key))
+        yield replace(stage, steps=tuple(steps))
+
+
+def _own_step(change: ChangePlan, task: Task, work: Own) -> Step:
+    step = own_task_step(task, work.instructions)
+    facts = list(task_facts(change, task))
+    if task.way_back:
+        facts.append(("Rollback", task.way_back))
+    return replace(step, key=f"{step.key}:{task.key}", task_key=task.key, facts=tuple(facts))

@@ -1,0 +1,98 @@
+"""The step of each wave in a migration, with its date, VMs, method, downtime and rollback."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from planner.analysis.placement.model import vm_instances
+from planner.analysis.unnamed_vms import describe_vms
+from planner.change_plan import ChangePlan, Task
+from planner.change_plan.work import MoveVms
+from planner.core.formatting import date, hours, pluralize, storage_size
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.documents.build_steps.conversion.tools import may_run_from_backup
+from planner.documents.build_steps.migration_tasks import task_facts
+from planner.documents.build_steps.model import DESK, Reference, Step, once
+from planner.documents.build_steps.plan_terms import volume_folder
+from planner.documents.build_steps.temporary_controller import keep_domain_controller
+from planner.documents.build_steps.waves import records
+from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.vm_moves.choices import choices_of
+from planner.vm_moves.methods import METHODS
+
+ACCEPTED = "Every VM in the wave runs on the cluster and has been approved by its tester."
+
+
+def wave_step(
+    change: ChangePlan, task: Task, wave: MoveVms, references: Sequence[Reference]
+) -> Step:
+    plan = task.after
+    expected = ACCEPTED
+    if "instant_recovery" in wave.methods:
+        expected = f"Migrate to production has finished. {ACCEPTED}"
+    elif any(may_run_from_backup(plan, method) for method in wave.methods):
+        expected = f"No VM still runs from its backup. {ACCEPTED}"
+    step = once(task.title, DESK, key=wave.step_key, how=_actions(task, wave), expected=expected)
+    return replace(
+        step,
+        task_key=task.key,
+        facts=(*task_facts(change, task), *_facts(change, task, wave)),
+        references=tuple(references),
+    )
+
+
+def _facts(change: ChangePlan, task: Task, wave: MoveVms) -> Iterator[tuple[str, str]]:
+    yield "VMs", describe_vms(task.after, wave.vms) or "All VMs"
+    if wave.vms and wave.is_size_known:
+        yield "Data", f"{storage_size(wave.data_gib)} in {pluralize(len(wave.vms), 'VM')}"
+    yield "Method", wave.method_label
+    yield "Downtime", _downtime(task, wave)
+    deadline = f" This is possible until {date(day)}." if (day := change.rollback_until) else ""
+    yield "Rollback", task.way_back + deadline
+
+
+def _downtime(task: Task, wave: MoveVms) -> str:
+    if task.downtime == "none":
+        return "None"
+    if task.downtime == "unknown" and not wave.needs_shutdown:
+        return "Unknown until live migration is confirmed"
+    return f"Up to {hours(task.downtime_minutes / 60)}" if task.downtime_minutes else "Unknown"
+
+
+def _actions(task: Task, wave: MoveVms) -> Iterator[Instruction]:
+    plan = task.after
+    yield from map(Caution, wave.remarks)
+    for step in keep_domain_controller(task):
+        yield Caution(step.how)
+    if minutes := wave.advance_copy_minutes:
+        yield f"Start copying at least {hours(minutes / 60)} ahead, while the VMs run."
+    if minutes := wave.background_copy_minutes:
+        yield f"Allow another {hours(minutes / 60)} after the downtime for Migrate to production."
+    if "hyper_v" in wave.methods or len(wave.methods) > 1:
+        yield _routes(plan, wave)
+    if "hyper_v" in wave.methods:
+        yield records.spanning_note(plan, wave.vms)
+
+
+def _routes(plan: Plan, wave: MoveVms) -> Checklist:
+    """Return a row for the VMs of each host, method and destination, as far as those matter."""
+    folders = {}
+    for volume, names in records.vms_by_volume(plan, wave).items():
+        folders |= dict.fromkeys(names, volume_folder(plan, volume) or "Cluster storage")
+    columns = {}
+    hosts = {name: _host_name(plan, name) for name in wave.vms}
+    if any(hosts.values()):
+        columns["Old host"] = {name: host or "Unknown" for name, host in hosts.items()}
+    if len(wave.methods) > 1:
+        columns["Method"] = {vm.name: METHODS[vm.method].title for vm in wave.members}
+    columns["Destination"] = folders
+    groups = by_key((tuple(cells[name] for cells in columns.values()), name) for name in wave.vms)
+    rows = ((describe_vms(plan, names), *cells) for cells, names in sorted(groups.items()))
+    return Checklist(("VMs", *columns), tuple(rows))
+
+
+def _host_name(plan: Plan, vm: str) -> str:
+    source, hosts = vm_instances(plan)[vm].vm.source, choices_of(plan).hosts
+    if source and source.host:
+        return source.host
+    return hosts[0].name if len(hosts) == 1 else ""

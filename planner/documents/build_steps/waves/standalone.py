@@ -1,0 +1,147 @@
+"""The steps that move VMs from standalone hosts with Hyper-V's own tools, for all waves.
+
+Each step passes over the VMs that have already left their host. While something is unknown about a
+host, the steps that its VMs may need instead are optional.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from planner.analysis.placement.model import vm_instances
+from planner.change_plan.new_cluster.old_hosts import hosts_of, missing_answers
+from planner.change_plan.work import MoveVms
+from planner.core.plan import Plan
+from planner.documents.build_steps.command_line import placeholder
+from planner.documents.build_steps.model import DESK, Step, once
+from planner.documents.build_steps.waves import arrival, attached_disks, records, transfer
+from planner.documents.build_steps.waves.methods import transfer_steps, uses_move_vm
+from planner.documents.build_steps.waves.route import Route
+from planner.documents.content.steps import Caution, Instruction
+
+ROLL_BACK = "return-to-hosts"
+
+
+def route_from_hosts(plan: Plan) -> Route:
+    return Route(None, plan, placeholder("wave"))
+
+
+def planned_steps(plan: Plan, wave: MoveVms) -> Iterator[Step]:
+    """Yield the steps that one wave follows if the plan's assumptions hold."""
+    route = route_from_hosts(plan)
+    if route.has_cmdlets:
+        yield _record(route, with_hardware=wave.recreates)
+        yield from transfer_steps(route, wave, is_last=False)
+        yield arrival.add_roles(route)
+    if not route.has_cmdlets or _has_2008r2_host(plan, wave):
+        yield _by_hand(route)
+    yield arrival.accept(are_recreated=wave.recreates)
+
+
+def shared_steps(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Step]:
+    route = route_from_hosts(plan)
+    planned = {step.key for wave in waves for step in planned_steps(plan, wave)}
+    conditions = dict(_fallbacks(route)) if route.has_cmdlets else {}
+    may_recreate = arrival.recreate(route).key in (*planned, *conditions)
+    for step in _all_steps(route, may_recreate=may_recreate):
+        if step.key in planned:
+            yield step
+        elif step.key in conditions:
+            condition = conditions[step.key]
+            body = (f"Do this only {condition}.", *step.body) if condition else step.body
+            yield replace(step, optional=True, body=body)
+    may_copy = may_recreate or transfer.export(route).key in (*planned, *conditions)
+    yield _roll_back(route, may_move=any(map(uses_move_vm, waves)), may_copy=may_copy)
+
+
+def _all_steps(route: Route, *, may_recreate: bool) -> Iterator[Step]:
+    if route.has_cmdlets:
+        yield _record(route, with_hardware=may_recreate)
+        yield transfer.migrate(route, is_live=True)
+        yield transfer.shut_down(route)
+        yield attached_disks.detach(route)
+        yield transfer.migrate(route, is_live=False)
+        yield transfer.export(route)
+        yield arrival.register(route)
+        yield transfer.copy_disks(route)
+        yield arrival.recreate(route)
+        yield attached_disks.attach(route)
+        yield arrival.add_roles(route)
+    yield _by_hand(route)
+    yield arrival.accept(are_recreated=may_recreate)
+
+
+def _fallbacks(route: Route) -> Iterator[tuple[str, str]]:
+    """Yield the key of each step that a wrong assumption would call for, and its condition."""
+    plan = route.new
+    missing = {answer for host in hosts_of(plan) for answer in missing_answers(plan, host)}
+    yield (
+        transfer.shut_down(route).key,
+        "for VMs that could not be live migrated. Once they are off and any shared disks are "
+        "detached, repeat the previous step",
+    )
+    yield attached_disks.detach(route).key, ""
+    yield attached_disks.attach(route).key, ""
+    if "domain" in missing:
+        yield transfer.export(route).key, "if the host is not in a trusted domain"
+        yield arrival.register(route).key, "after an export"
+    if "version" in missing:
+        yield (
+            transfer.copy_disks(route).key,
+            "if the new nodes cannot run the VMs' configuration version",
+        )
+        yield arrival.recreate(route).key, "after copying the disks"
+
+
+def _record(route: Route, *, with_hardware: bool) -> Step:
+    return records.record_wave(
+        route,
+        ["RecordVMs -Folder <destination> -Names <VMs on this host>"],
+        "The wave's own step lists the VMs of each destination. Record them with one line each, "
+        "and use the wave's number for its blank in every step.",
+        with_hardware=with_hardware,
+    )
+
+
+def _has_2008r2_host(plan: Plan, wave: MoveVms) -> bool:
+    vms = (vm_instances(plan)[name].vm for name in wave.vms)
+    return any(host.windows_server == "2008r2" for vm in vms for host in hosts_of(plan, vm))
+
+
+def _by_hand(route: Route) -> Step:
+    if not route.has_cmdlets:
+        return arrival.recreate_by_hand()
+    step = arrival.recreate_by_hand(
+        "Use this step instead of the commands for the VMs of any host with Windows Server 2008 "
+        "R2, which has no Hyper-V cmdlets."
+    )
+    return replace(step, key="recreate-vms-by-hand", title="Move the VMs of older hosts manually")
+
+
+def _roll_back(route: Route, *, may_move: bool, may_copy: bool) -> Step:
+    how: list[Instruction] = []
+    if may_move:
+        how += [
+            Caution("A VM that was moved has no copy on its old host, so never delete it."),
+            "To return a moved VM, remove its role in Failover Cluster Manager. In Hyper-V "
+            "Manager, select Move, and move it to its old host with all of its files. If that host "
+            "refuses its processor features, shut it down first.",
+        ]
+    if may_copy:
+        how += [
+            Caution(
+                "The original of a copied VM lacks any newer data. Never start an outdated domain "
+                "controller without the directory team."
+            ),
+            "To roll back a copied VM, shut down and delete the new VM, and start the original.",
+            "Before you copy it again, delete its .copied file in the wave's folder."
+            if route.has_cmdlets
+            else "",
+        ]
+    return once(
+        "Return a VM to its old host",
+        DESK,
+        key=ROLL_BACK,
+        how=how,
+        expected="After a rollback, the VM runs only on its old host.",
+        optional=True,
+    )

@@ -1,0 +1,73 @@
+"""The chapter of a build plan that lists a migration's tasks, with their dates and conditions."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from planner.change_plan import ChangePlan, dated_tasks
+from planner.change_plan.domain_outages import domain_condition
+from planner.change_plan.new_cluster.old_hosts import erasing_obstacle
+from planner.change_plan.waits import wait_statements
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.documents.build_steps import steps
+from planner.documents.build_steps.name_lists import all_names
+from planner.documents.build_steps.step_references import step_numbers
+from planner.documents.chapters.confirmation_tables import confirmations
+from planner.documents.chapters.own_decisions import window_statements
+from planner.documents.chapters.resilience import capitalize
+from planner.documents.chapters.task_table import deadline_notices, task_table
+from planner.documents.content.blocks import Block, Callout, Strong, Table, Text
+from planner.documents.content.document_info import DocumentInfo
+from planner.vm_moves.choices import choices_of
+
+
+def obstacle_notice(plan: Plan) -> Iterator[Callout]:
+    if obstacle := erasing_obstacle(plan):
+        yield Callout("This cluster cannot be built as planned", obstacle, is_warning=True)
+
+
+def migration_notices(plan: Plan, info: DocumentInfo) -> Iterator[Callout]:
+    """Yield what someone who reads only the summary must know before approving a migration."""
+    if plan.moves_from_hosts and not info.moves:
+        yield from obstacle_notice(plan)
+        yield from deadline_notices(plan, dated_tasks(plan, info.dates))
+
+
+def migration_schedule(plan: Plan, info: DocumentInfo) -> Iterator[Block]:
+    if not plan.moves_from_hosts or info.moves:
+        return
+    change = dated_tasks(plan, info.dates)
+    yield _downtime(plan, change)
+    yield from deadline_notices(plan, change)
+    # Most waves have a window to themselves, so a heading for each would double the table.
+    table = task_table(replace(change, timetable=None))
+    yield table if "steps" in info.left_out else _with_step_numbers(plan, change, table)
+    for task in change.tasks:
+        if task.note:
+            first, *others = task.note.splitlines()
+            yield Text((Strong(f"Note on task {task.number}: "), first))
+            yield from map(Text, filter(None, others))
+    yield from confirmations(plan)
+
+
+def _downtime(plan: Plan, change: ChangePlan) -> Callout:
+    hosts = all_names(host.name for host in choices_of(plan).hosts)
+    sentences = (
+        f"The VMs run on {hosts} today." if hosts else "",
+        domain_condition(change),
+        *window_statements(change),
+        *wait_statements(change),
+    )
+    text = " ".join(filter(None, sentences))
+    return Callout(change.downtime_statement, text, is_warning=change.downtime != "none")
+
+
+def _with_step_numbers(plan: Plan, change: ChangePlan, table: Table) -> Table:
+    all_steps = [step for stage in steps(plan) for step in stage.steps if not step.is_own]
+    positions = by_key((step.task_key, position) for position, step in enumerate(all_steps))
+    rows = []
+    for task, (number, title, *cells) in zip(change.tasks, table.rows, strict=True):
+        place = step_numbers(all_steps, positions[task.key]) if task.key in positions else ""
+        note = " · ".join(filter(None, (title.note, capitalize(place))))
+        rows.append((number, replace(title, note=note), *cells))
+    return replace(table, rows=tuple(rows))
