@@ -14,7 +14,7 @@ from planner.schema.fields import normalize_line
 from planner.schema.work import MAX_CLOSED_DATES
 from planner.web.forms.fields import ParsedField
 
-EXAMPLE = "Year-end freeze: 2027-12-20 to 2028-01-07"
+EXAMPLE = "Freeze: 2027-12-20 to 2028-01-07"
 MAX_NAME_LENGTH = 190  # which leaves room for the number of a repeated name
 DATE = (
     r"\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.](?:\d{4}|\d\d)"

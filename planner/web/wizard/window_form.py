@@ -36,7 +36,7 @@ class WindowForm(TaskForm):
     deleted_message = "Maintenance window removed."
 
     days = forms.MultipleChoiceField(
-        label="Days",
+        label="Days of the window",
         required=False,
         choices=[(day, day.capitalize()) for day in WEEKDAYS],
         widget=forms.CheckboxSelectMultiple,
