@@ -161,7 +161,7 @@ class NodesForm(StepForm):
         if self.host_table is None:
             return None
         return Include(
-            "wizard/_old_hosts.html",
+            "wizard/_host_table.html",
             *self.host_table.names,
             table=self.host_table,
             title="Existing hosts (optional)",
