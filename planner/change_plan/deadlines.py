@@ -33,8 +33,8 @@ class MissedDeadline:
         later = f"{pluralize(self.days_late, 'day')} later, on {date(self.needed_until)}"
         if self.kind == "vmware":
             return (
-                f"The last day of the VMware subscription is {date(self.last_day)}, but the old "
-                f"hosts are retired {later}."
+                f"The last day of the VMware subscription is {date(self.last_day)}, but the "
+                f"existing hosts are retired {later}."
             )
         return (
             f"The last day of support for {self.product} is {date(self.last_day)}, but the work "
