@@ -46,7 +46,7 @@ def _dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None) -> Change
         spans = scheduler.spans(WorkingDays(), ProjectDates(ANY_MONDAY))
     if scheduler.window is None:
         return change
-    periods = tuple(_periods(scheduler, change.tasks))
+    periods = tuple(_periods(scheduler, change.tasks, dates.delivery if dates else None))
     warnings = tuple(window_warnings(scheduler.groups, spans, scheduler.window_minutes))
     firsts = [spans[period.task_numbers[0] - 1].start for period in periods if period.window_number]
     calendar_days = (spans[-1].end.date() - firsts[0].date()).days + 1 if firsts else 0
@@ -82,11 +82,15 @@ def _with_dates(scheduler: Scheduler, spans: Sequence[Span], days: WorkingDays) 
     return tuple(reversed(tasks))
 
 
-def _periods(scheduler: Scheduler, tasks: Sequence[Task]) -> Iterator[Period]:
+def _periods(
+    scheduler: Scheduler, tasks: Sequence[Task], delivery: date | None
+) -> Iterator[Period]:
     window_count = 0
     for is_in_window, groups in groupby(scheduler.groups, lambda group: group.is_in_window):
         if not is_in_window:
-            yield _period([tasks[group.tasks[0].number - 1] for group in groups])
+            between = [tasks[group.tasks[0].number - 1] for group in groups]
+            for _, run in groupby(between, lambda task: delivery and task.needs_delivery):
+                yield _period(list(run))
             continue
         for group in groups:
             window_count += 1

@@ -180,6 +180,12 @@ def test_task_cannot_share_a_window_across_a_trial():
     assert "cannot share a window" in change.timetable.warnings[0]
 
 
+def test_work_before_the_delivery_has_its_own_period():
+    periods = dated_tasks(migration(window=SATURDAYS), MARCH).timetable.periods
+
+    assert [period.day.day for period in periods[:2]] == [1, 15]
+
+
 def test_monday_to_friday_are_called_weekdays():
     plan = migration(window=replace(SATURDAYS, days=WEEKDAYS[:5]))
 
