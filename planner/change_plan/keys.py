@@ -17,6 +17,7 @@ from planner.core.plan import Plan
 from planner.schema import OwnTask
 
 RENAME = "rename"
+TYPED_REPAIR = "repair.other"  # for the fault that a user has described
 
 
 class TaskKeys:

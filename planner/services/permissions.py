@@ -50,6 +50,11 @@ def allowed_actions(row: PlanRow, *, for_team: bool = False) -> frozenset[Action
     return actions_for_roles(roles["member_role"], None if for_team else roles["guest_role"])
 
 
+def is_known_member(row: PlanRow) -> bool:
+    """Return ``is_member``, or False for a plan that a share link or a worker has loaded."""
+    return "member_role" in vars(row) and is_member(row)
+
+
 def is_member(row: PlanRow) -> bool:
     """Return whether the user is a member of the team of a plan returned by ``authorize``."""
     return vars(row)["member_role"] is not None

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from planner.change_plan import change_plan, dated_tasks
+from planner.change_plan.keys import TYPED_REPAIR
 from planner.change_plan.model import task_numbers
 from planner.core.grouping import by_key
 from planner.core.plan import Plan, at_least
@@ -44,6 +45,8 @@ def task_sections(plan: Plan, info: DocumentInfo, checks: Sequence[Block]) -> It
     for procedure, turns in _sequences(procedures):
         rollback = procedure.undo_steps[0].number if has_steps and procedure.undo_steps else ""
         body = list(opening(dated_tasks(plan, info.dates), turns, rollback))
+        if info.typed_fault and turns[0].task.key == TYPED_REPAIR:
+            body.insert(1, Text((Strong("Reported fault: "), info.typed_fault)))
         is_first = turns[0].task is change.tasks[0]
         if is_first:
             body += (*introduction, *checks)

@@ -11,7 +11,7 @@ from planner.change_plan import ChangePlan, ProjectDates, Task, dated_tasks
 from planner.change_plan.deadlines import deadline_warnings
 from planner.change_plan.drawing import task_drawing
 from planner.change_plan.editing import with_suggestions
-from planner.change_plan.keys import own_key
+from planner.change_plan.keys import TYPED_REPAIR, own_key
 from planner.change_plan.new_cluster.copying import estimated_storage_rate
 from planner.change_plan.remaining_findings import after_work
 from planner.change_plan.unused_edits import own_work_warnings, stray_edits, stray_tasks
@@ -22,6 +22,7 @@ from planner.core.plan import Plan
 from planner.documents.chapters.resilience import capitalize, in_words
 from planner.rules.problems import problems
 from planner.services.plans.started_waves import has_waves_to_free, started_waves
+from planner.services.plans.typed_fault import typed_fault
 from planner.services.project_dates import project_dates
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
@@ -78,7 +79,7 @@ def tasks_context(request: PageRequest, opened: OpenedPlan) -> dict[str, Any]:
         "selected": task,
         "task_duration": hours(task.minutes / 60) if task.is_duration_known else "Unknown",
         "copy_rate": _copy_rate(plan, task),
-        "task_details": _details(task),
+        "task_details": _details(task, opened),
         "stopped_vms": work.describe_vms(task.stopped_vms, MAX_NAMED_VMS),
     }
 
@@ -122,8 +123,9 @@ def _copy_rate(plan: Plan, task: Task) -> int | None:
     return None
 
 
-def _details(task: Task) -> list[tuple[str, str]]:
+def _details(task: Task, opened: OpenedPlan) -> list[tuple[str, str]]:
     details = {
+        "Reported fault": typed_fault(opened.row) if task.key == TYPED_REPAIR else "",
         "Date": task.when,
         "Done by": task.done_by,
         "Instructions": task.work.instructions if isinstance(task.work, Own) else "",
