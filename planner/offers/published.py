@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, Literal
 
+from planner.core.project_dates import ProjectDates
 from planner.schema.field_info import STRICT
 from planner.schema.fields import Text
 
@@ -16,7 +17,11 @@ FaultOutcome = Literal["replaced", "our_repair", "client_repair", "remains"]  # 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OfferedTask:
-    """A task as a buyer reads it. ``effect`` is its downtime, and ``affected`` names the VMs."""
+    """A task as a buyer reads it. ``effect`` is its downtime, and ``affected`` names the VMs.
+
+    ``period`` is the heading above it: a change's maintenance window, or a migration's cluster.
+    Only the waves of a migration have a ``method``.
+    """
 
     __pydantic_config__: ClassVar[dict[str, Any]] = STRICT
 
@@ -26,6 +31,24 @@ class OfferedTask:
     affected: Text = ""
     may_stop_vms: bool = False
     period: Text = ""
+    when: Text = ""
+    vm_count: int = 0
+    method: Text = ""
+    overrun: Text = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OfferedIssue:
+    """Work that some VMs need before they can be migrated."""
+
+    __pydantic_config__: ClassVar[dict[str, Any]] = STRICT
+
+    title: Text
+    remedy: Text
+    vm_count: int
+    names: Text
+    is_blocking: bool
+    is_client_duty: bool
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -49,13 +72,22 @@ class OfferedWork:
     confirmations: tuple[Text, ...] = ()
     client_duties: tuple[Text, ...] = ()
     omitted_tests: tuple[Text, ...] = ()
+    support_gaps: tuple[Text, ...] = ()
+    issues: tuple[OfferedIssue, ...] = ()
+    rollback: Text = ""
+    is_provisional: bool = False
+
+    @property
+    def is_migration(self) -> bool:
+        return any(task.method for task in self.tasks)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PublishedTexts:
-    """The suggested opening, and the work of each option that changes a running cluster."""
+    """The suggested opening, the work of each option with tasks, and the days that they follow."""
 
     __pydantic_config__: ClassVar[dict[str, Any]] = STRICT
 
     opening: Text
     work: Mapping[str, OfferedWork] = field(default_factory=dict)
+    task_dates: ProjectDates | None = None

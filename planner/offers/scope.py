@@ -30,4 +30,6 @@ def vm_work(offer: Offer, plans: Mapping[str, Plan]) -> VmWork:
 
 def is_planned_as_migration(offer: Offer, plans: Mapping[str, Plan]) -> bool:
     clusters = (cluster for plan in plans.values() for _, cluster in clusters_of(plan))
-    return offer.migration is not None or any(cluster.is_migration for cluster in clusters)
+    return offer.migration is not None or any(
+        cluster.is_migration or cluster.moves_from_hosts for cluster in clusters
+    )

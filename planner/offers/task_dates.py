@@ -1,24 +1,167 @@
-"""Takes the dates that the tasks depend on from an offer's schedule."""
+"""Connects an offer's phases with the tasks of its plans.
+
+The entered durations give the earliest days for the tasks (``task_dates``). The dated tasks can
+then make a phase longer (``dated_phases``), which never changes those days.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from typing import NamedTuple
 
 from planner.core.project_dates import ProjectDates
+from planner.core.working_days import DAY, WorkingDays
 from planner.offers.clauses import Clause
-from planner.offers.schedule import Calendar
+from planner.offers.schedule import PlannedPhase, calendar, migration_phase_index, weeks_of
+from planner.offers.schema import CHANGE_PLAN, Offer, Phase
 from planner.offers.stored_texts import phase_clause
 
-IMPLEMENTATION = (Clause.IMPLEMENTATION, Clause.CHANGED)
+WEEKDAYS = WorkingDays()
+MAIN_WORK = (Clause.BUILD, Clause.TESTED, Clause.IMPLEMENTATION, Clause.CHANGED)
 
 
-def task_dates(schedule: Calendar) -> ProjectDates:
-    """Return the dates. Work that needs no purchase can begin during the delivery phase."""
-    work_starts = []
-    for planned in schedule.phases:
-        phase = planned.phase
-        is_work = phase.is_for("testing") or phase_clause(phase) in IMPLEMENTATION
-        if is_work or phase.is_for("delivery"):
-            work_starts.append(planned.start)
-    return ProjectDates(
-        start=schedule.start,
-        delivery=schedule.delivery.end if schedule.delivery else None,
-        work_from=min(work_starts, default=None),
-        waves_from=schedule.move_from if schedule.move_until else None,
+class TaskDays(NamedTuple):
+    """A task's first and last day. ``is_migration`` marks the first wave and all that follows."""
+
+    first: date
+    last: date
+    is_migration: bool = False
+
+
+def task_dates(offer: Offer, days: WorkingDays) -> ProjectDates:
+    """Return the earliest days for the tasks of an offer whose dates were set by ``with_dates``."""
+    return _earliest_days(_start(offer, days), _in_sequence(offer, days, {}))
+
+
+def published_task_dates(offer: Offer) -> ProjectDates | None:
+    """Return the days that the tasks of a published offer followed, or None without a schedule."""
+    if offer.published and offer.published.task_dates:
+        return offer.published.task_dates
+    if not (offer.start_on and offer.valid_until):
+        return None
+    schedule = calendar(offer)
+    dates = _earliest_days(schedule.start, schedule.phases)
+    if dates.delivery:  # Until version 1.4.0, no work was offered before the delivery.
+        return replace(dates, work_from=dates.delivery + DAY)
+    return dates
+
+
+def dated_phases(offer: Offer, days: WorkingDays, tasks: Iterable[TaskDays]) -> tuple[Phase, ...]:
+    """Return the offer's phases with dates that include all of the tasks."""
+    if not offer.phases:
+        return ()
+    work_index, waves_index = _work_indexes(offer.phases)
+    work_start = _in_sequence(offer, days, {})[work_index].start
+    tasks_by_phase: dict[int, list[TaskDays]] = {}
+    for task in tasks:
+        index = waves_index if task.is_migration else work_index
+        if task.first < work_start and not task.is_migration:
+            index = _preparation_index(offer.phases, work_index)
+        tasks_by_phase.setdefault(index, []).append(task)
+    return tuple(
+        replace(planned.phase, starts_on=planned.start.isoformat(), ends_on=planned.end.isoformat())
+        for planned in _in_sequence(offer, days, tasks_by_phase)
     )
+
+
+def usual_end(phase: Phase, first_day: date, days: WorkingDays) -> date:
+    """Return a phase's last day if no task extends it. A closed day does not count as work."""
+    weekday_count = 0
+    for offset in range(_calendar_days(phase)):
+        weekday_count += WEEKDAYS.is_working_day(first_day + offset * DAY)
+    return _open_days(phase, days).last_of(weekday_count, first_day)
+
+
+def _calendar_days(phase: Phase) -> int:
+    if phase.source == CHANGE_PLAN:  # Its days of work may be outdated, and its tasks extend it.
+        phase = replace(phase, days={})
+    return round(7 * weeks_of(phase))
+
+
+def _open_days(phase: Phase, days: WorkingDays) -> WorkingDays:
+    """Return the days that count. Suppliers keep working while the client is closed."""
+    return WEEKDAYS if phase.kinds == ("delivery",) else days
+
+
+def _start(offer: Offer, days: WorkingDays) -> date:
+    return days.on_or_after(date.fromisoformat(offer.start_on or ""))
+
+
+def _in_sequence(
+    offer: Offer, days: WorkingDays, tasks_by_phase: Mapping[int, Sequence[TaskDays]]
+) -> list[PlannedPhase]:
+    """Date the phases in turn. They overlap only if their tasks do, or during the delivery."""
+    if not offer.phases:
+        return []
+    work_index, waves_index = _work_indexes(offer.phases)
+    planned = []
+    next_start = _start(offer, days)
+    for index, phase in enumerate(offer.phases):
+        tasks = tasks_by_phase.get(index, ())
+        start = _open_days(phase, days).on_or_after(next_start)
+        start = min([start, *(task.first for task in tasks)])
+        earliest_end = usual_end(phase, start, days)
+        if tasks and index == waves_index and not _has_own_length(phase):
+            earliest_end = start
+        end = max([earliest_end, *(task.last for task in tasks)])
+        planned.append(PlannedPhase(phase, start, end))
+        if tasks and index >= work_index:
+            next_start = max(earlier.end for earlier in planned) + DAY
+        elif _calendar_days(phase):  # An early task does not hold up the order or the delivery.
+            next_start = earliest_end + DAY
+    return planned
+
+
+def _has_own_length(phase: Phase) -> bool:
+    has_own_days = phase.source != CHANGE_PLAN and any(phase.days.values())
+    return phase.weeks is not None or has_own_days
+
+
+def _earliest_days(start: date, planned: Sequence[PlannedPhase]) -> ProjectDates:
+    """Return the days for the tasks. Work that needs no purchase can begin during the delivery."""
+    if not planned:
+        return ProjectDates(start)
+    work_index, waves_index = _work_indexes([entry.phase for entry in planned])
+    deliveries = [entry for entry in planned[:work_index] if entry.phase.is_for("delivery")]
+    return ProjectDates(
+        start=start,
+        delivery=planned[work_index - 1].end if deliveries else None,
+        work_from=deliveries[0].start if deliveries else planned[work_index].start,
+        waves_from=planned[waves_index].start if waves_index > work_index else None,
+    )
+
+
+def _work_indexes(phases: Sequence[Phase]) -> tuple[int, int]:
+    """Return the positions of the phases for the build or change, and for the waves."""
+    migrations = [index for index, phase in enumerate(phases) if phase.is_for("migration")]
+    if not migrations:
+        index = _main_phase_index(phases)
+        if index is None:
+            index = len(phases) - 1
+        return index, index
+    waves_index = migration_phase_index(phases)
+    if waves_index not in migrations:
+        waves_index = migrations[-1]
+    index = _main_phase_index(phases[:waves_index])
+    return (waves_index if index is None else index), waves_index
+
+
+def _main_phase_index(phases: Sequence[Phase]) -> int | None:
+    """Find the standard phase for the work, or else the user's largest one after the delivery."""
+    candidates: list[int] = []
+    for index, phase in enumerate(phases):
+        clause = phase_clause(phase)
+        if clause in MAIN_WORK:
+            return index
+        if phase.kinds == ("delivery",) and not any(phase.days.values()):
+            candidates = []
+        elif clause is None:
+            candidates.append(index)
+    return max(candidates, key=lambda index: sum(phases[index].days.values()), default=None)
+
+
+def _preparation_index(phases: Sequence[Phase], work_index: int) -> int:
+    for index, phase in enumerate(phases[:work_index]):
+        if not phase.is_for("delivery"):
+            return index
+    return work_index

@@ -24,7 +24,7 @@ from planner.offers.phases import (
     job_kind,
     with_vm_phase,
 )
-from planner.offers.schedule import scale_migration
+from planner.offers.schedule import with_default_weeks
 from planner.offers.schema import (
     Migration,
     Offer,
@@ -67,7 +67,7 @@ def estimate_phases(
     empty = Offer(migration=migration)
     phases = with_vm_phase(default_phases(empty, plans), empty, plans)
     phases = tuple(_with_delivery_time(phase, last_offer) for phase in phases)
-    return scale_migration(phases, next(iter(plans.values())))
+    return with_default_weeks(phases, next(iter(plans.values())))
 
 
 def _with_delivery_time(phase: Phase, last_offer: Offer) -> Phase:

@@ -12,6 +12,7 @@ from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.chapters import TITLES, chapter_titles
 from planner.documents.proposal.english.failure_table import promised_tests
 from planner.documents.proposal.english.migration import approach
+from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.order import terms
 from planner.documents.proposal.english.prices import payment_name
 from planner.documents.proposal.english.scope import scope_conflicts
@@ -21,7 +22,6 @@ from planner.offers.clusters import clusters_of
 from planner.offers.placeholders import standard_fields
 from planner.offers.schema import Duties, Offer
 from planner.offers.scope import vm_work
-from planner.services.moves import has_export
 from planner.services.offers.drafts import Draft
 from planner.sizing.vms import lacks_disk_size
 from planner.web.proposal.obstacles import Hurdle
@@ -47,11 +47,14 @@ def default_commitments(draft: Draft) -> list[Commitments]:
 
     goals = [goal.proof or goal.goal for goal in offer.goals or ()]
     work = [*only_defaults(duties.provider), *only_defaults(goals), *_promised_methods(draft)]
+    issues = offered_work(draft.prepared.proposal, offer.best).issues
+    work += (f"Resolves: {issue.title}" for issue in issues if not issue.is_client_duty)
+    remediation = [f"Resolves: {issue.title}" for issue in issues if issue.is_client_duty]
     groups: list[tuple[str, str, list[Line]]] = [
         ("Your work", "texts", work),
         ("Terms and payments", "terms", list(_default_terms(offer, defaults))),
         ("Schedule", "schedule", list(_default_dates(draft, defaults))),
-        ("Client responsibilities", "texts", only_defaults(duties.client)),
+        ("Client responsibilities", "texts", [*only_defaults(duties.client), *remediation]),
         ("Assumptions", "texts", only_defaults(offer.assumptions)),
         ("Exclusions", "texts", only_defaults(offer.exclusions)),
     ]
@@ -107,7 +110,7 @@ def unplanned_migrations(draft: Draft) -> Iterator[Hurdle]:
     for key, option in draft.plans.items():
         for name, plan in clusters_of(option):
             row = draft.clusters.get(name) or draft.rows[key]
-            if not (plan.is_existing or plan.is_migration or has_export(row)):
+            if not (plan.is_existing or plan.moves_from_hosts):
                 yield Hurdle(
                     "The proposal includes a migration, but the build plan creates empty VMs. "
                     "Select a migration on the wizard's Project step, or remove it from the "

@@ -5,15 +5,19 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from django.http import QueryDict
+from django.utils import timezone
 
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
+from planner.documents.proposal.dated_work import option_work
 from planner.documents.proposal.hardware_prices import as_planned, with_pieces
 from planner.documents.proposal.languages import LANGUAGES
+from planner.documents.proposal.proposal import earliest_dates
 from planner.models import Plan as PlanRow
 from planner.offers.move_costs import OFFERED, move_costs, pays_off_in_month, totals
 from planner.offers.phases import is_needed
 from planner.offers.schema import MoveCost, Offer
+from planner.offers.task_dates import published_task_dates
 from planner.services.move_overview import is_from_vmware
 from planner.services.moves import stored_move
 from planner.services.offer_defaults import new_offer
@@ -88,7 +92,11 @@ class Comparison:
         if has_options and not opened.row.cluster:
             overview = replace(overview, plan=plans.get(self.offer.best, overview.plan))
 
-        costs = costs_in(opened.row, overview, self.offer.currency)
+        plans = {self.offer.best: overview.plan} | plans
+        agreed_dates = published_task_dates(self.offer) if self.order else None
+        dates = agreed_dates or earliest_dates(self.offer, plans, timezone.localdate())
+        work = option_work(plans[self.offer.best], dates)
+        costs = costs_in(opened.row, overview, self.offer.currency, work)
         self.form = CostForm(cost_input(request), overview, costs)
         self.vmware_cores = overview.vmware_cores
         self.has_yearly_total = costs.has_yearly_total

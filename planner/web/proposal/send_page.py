@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from planner.core.formatting import pluralize
 from planner.documents.proposal.english.measures import describe_scope
-from planner.documents.proposal.english.migration import wave_schedule
+from planner.documents.proposal.english.migration_schedule import migration_schedule
 from planner.documents.proposal.english.opening import (
     is_opening_outdated,
     suggested_opening,
@@ -23,8 +23,8 @@ from planner.documents.proposal.english.words import (
 from planner.documents.proposal.preparation import (
     missing_days_remarks,
     unpriced_purchase_remarks,
-    window_remarks,
 )
+from planner.documents.proposal.schedule_remarks import schedule_remarks
 from planner.models import Action, Offer, OfferRevision, Plan as PlanRow, Review, Revision, User
 from planner.offers.clusters import clusters_of
 from planner.offers.prices import total
@@ -133,9 +133,12 @@ def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
     if is_reviewer or needs_sending:
         context |= _proofreading(request, row, proposal.draft)
         context["corrections"] = find_corrections(proposal.stored, proposal.draft)
-    migration = proposal.draft.prepared.proposal.offer.migration
-    if migration and migration.waves and not is_accepted:
-        context["waves"] = tuple(wave_schedule(migration))
+    if not is_accepted:
+        prepared = proposal.draft.prepared.proposal
+        context["waves"] = tuple(migration_schedule(prepared))
+        context["waves_digest"] = prepared.waves_digest
+        context["has_confirmed_waves"] = prepared.has_confirmed_waves
+        context["best_row"] = proposal.draft.rows[prepared.offer.best]
     return context
 
 
@@ -151,7 +154,7 @@ def _proofreading(request: PageRequest, row: PlanRow, draft: Draft) -> dict[str,
         context["best_row"] = draft.rows[offer.best]
         context["missing_days"] = list(missing_days_remarks(draft.prepared.proposal))
         context["unpriced"] = list(unpriced_purchase_remarks(draft.prepared.proposal))
-        context["windows"] = list(window_remarks(draft.prepared.proposal))
+        context["schedule_remarks"] = list(schedule_remarks(draft.prepared.proposal))
         if is_opening_outdated(draft.prepared.proposal):
             context["own_opening"] = offer.opening
             context["suggested_opening"] = suggested_opening(draft.prepared.proposal)

@@ -18,8 +18,8 @@ from planner.offers.pieces import pieces, with_times_sign
 from planner.offers.purchases import Purchase, purchases
 from planner.offers.schema import Offer, Piece
 from planner.services.offer_defaults import find_list_price
-from planner.services.offers.migration import calendar_of_draft
 from planner.services.offers.released import released_calendar
+from planner.services.offers.schedule import calendar_of_draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.prices import price_list
 from planner.services.projects.status_cache import status_of

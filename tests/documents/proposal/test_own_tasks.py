@@ -9,7 +9,6 @@ from planner.change_plan import change_plan
 from planner.documents.content.blocks import Signatures
 from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.publishing import offer_to_publish
-from planner.documents.proposal.preparation import window_remarks
 from planner.documents.proposal.proposal import Proposal
 from planner.importers.dates import read_date
 from planner.offers import offer_json
@@ -102,11 +101,5 @@ def test_every_window_is_within_the_implementation(first_day, is_moved):
 
     planned = implementation(plan)
     assert len(days) == len(change_plan(plan).timetable.windows) > 1
-    assert str(planned.start) < days[0] < days[-1] < str(planned.end)
-    assert (days[0] != first_day) == any(window_remarks(proposal)) == is_moved
-
-
-def test_undated_windows_take_a_week_each():
-    plan = with_work(window=SUNDAYS)
-
-    assert implementation(plan).phase.weeks == len(change_plan(plan).timetable.windows) + 1
+    assert str(planned.start) < days[0] < days[-1] <= str(planned.end)
+    assert (days[0] != first_day) == is_moved

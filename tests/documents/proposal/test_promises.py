@@ -14,8 +14,8 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.preparation import document, prepare
 from planner.offers.move_costs import YEARLY, move_costs
-from planner.offers.schedule import scale_migration
-from planner.offers.schema import Migration, MoveWave, Offer, Phase, Price, Situation
+from planner.offers.schedule import with_default_weeks
+from planner.offers.schema import Migration, MoveWave, Offer, Price, Situation
 from planner.schema import Quorum, Witness
 from planner.sizing import quick_start
 from planner.vm_moves.methods import METHODS
@@ -188,10 +188,10 @@ def test_vmware_proposal_says_how_the_vms_are_migrated():
     plan = example("iscsi-2node-2025")
     waves = (MoveWave(name="All", day="2027-04-01", systems=11),)
 
-    converted = sections(replace(plan, scenario="vmware_migration"))["Project plan"]
+    planned = sections(replace(plan, scenario="vmware_migration"))["Migration from VMware"]
     restored = sections(plan, migration=Migration(waves=waves, method=METHODS["backup"].title))
 
-    assert "converting each VM to the Hyper-V format" in text_of(*converted)
+    assert "back up each VM and restore it" in text_of(*planned)
     assert "back up each VM and restore it" in text_of(*restored["Migration from VMware"])
     assert "to replace your VMware environment" in text_of(*restored[""])
 
@@ -202,9 +202,9 @@ def test_vmware_proposal_says_how_the_vms_are_migrated():
         ("2026-10-13", "ended on 13 October 2026. Your existing servers will remain in use until"),
         (
             "2027-01-12",
-            "ends on 12 January 2027, about ten weeks before the planned end of the migration",
+            "ends on 12 January 2027, about twelve weeks before the planned end of the migration",
         ),
-        ("2027-03-26", None),
+        ("2027-04-30", None),
     ],
 )
 def test_gap_between_end_of_support_and_migration_is_named(ends_on, said):
@@ -215,19 +215,12 @@ def test_gap_between_end_of_support_and_migration_is_named(ends_on, said):
     assert said in text if said else "Gap in security updates" not in text
 
 
-def test_default_migration_phase_grows_with_the_vms_but_entered_phases_stay():
-    plans, entered = (
-        {"A": replace(sixty_vms(), scenario="vmware_migration")},
-        (Phase(name="Migration"),),
-    )
+def test_default_migration_phase_grows_with_the_vms_unless_tasks_determine_it():
+    with_tasks = replace(sixty_vms(), scenario="vmware_migration")
 
-    def migration_days(phases):
-        proposal = prepare(replace(offer_for(plans), phases=phases), plans, INFO).proposal
-        (phase,) = (each for each in proposal.phases if each.phase.name == "Migration")
-        return (phase.end - phase.start).days + 1
-
-    assert (migration_days(None), migration_days(entered)) == (19, 5)
-    assert scale_migration(TEXTS.phases, example("iscsi-2node-2025")) == TEXTS.phases
+    assert with_default_weeks(TEXTS.phases, sixty_vms())[3].weeks == 3
+    assert with_default_weeks(TEXTS.phases, with_tasks) == TEXTS.phases
+    assert with_default_weeks(TEXTS.phases, example("iscsi-2node-2025")) == TEXTS.phases
 
 
 def test_cost_comparison_includes_annual_costs_unless_they_are_optional():

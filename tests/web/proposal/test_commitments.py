@@ -10,18 +10,15 @@ from planner.documents.proposal.english.summary import lead
 from planner.importers.vms.files import read_inventory
 from planner.offers.clauses import Clause
 from planner.offers.schema import Phase, Provider, Scope, Term
-from planner.services.move_overview import migration_waves
 from planner.services.moves import change_settings
 from planner.services.offers.drafts import draft
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import current_offer, read_offer, save_offer
-from planner.services.plans.saving import create_plan
 from planner.services.teams.teams import document_branding
 from planner.vmware.existing_vms import CountRules
 from planner.web.proposal.commitments import unplanned_migrations
 from planner.web.sharing.proposal_content import ProposalContent
 from tests.documents.proposal.test_promises import text_of
-from tests.support.builders import a_plan
 from tests.support.exports import rvtools, vm_row
 from tests.support.pages import form_data
 from tests.support.vm_imports import add_export
@@ -55,10 +52,10 @@ def test_send_page_lists_default_commitments_but_not_entered_ones(sign_in, alice
 
 
 @pytest.mark.slow
-def test_waves_are_printed_only_while_they_are_as_confirmed(sign_in, alice, moving):
+def test_waves_are_provisional_unless_they_are_as_confirmed(sign_in, alice, moving):
     web, url = sign_in(alice), reverse("plan-proposal-send-waves", args=[moving.code])
     before = edited(moving, alice)
-    seen = {"waves": before.offer.migration.waves_digest}
+    seen = {"waves": before.prepared.proposal.waves_digest}
     assert seen["waves"] in web.get(reverse("plan-proposal-send", args=[moving.code])).text
 
     web.post(url, seen)
@@ -68,10 +65,9 @@ def test_waves_are_printed_only_while_they_are_as_confirmed(sign_in, alice, movi
     web.post(url, seen)
 
     for each in (before, confirmed, postponed):
-        downtime = text_of(each.offer.migration.waves[0].downtime)
         page = ProposalContent(each.prepared.proposal).migration
         for blocks in (each.document().sections, page):
-            assert (downtime in text_of(*blocks)) == (each is confirmed)
+            assert ("provisional" in text_of(*blocks)) == (each is not confirmed)
     assert before.prepared.proposal.calendar == confirmed.prepared.proposal.calendar
     assert edited(moving, alice).offer.confirmed_waves is None
 
@@ -98,19 +94,6 @@ def test_migration_in_the_scope_of_a_new_cluster_links_to_the_job(sign_in, alice
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("hosts", [2, 0])
-def test_migration_phase_outlasts_the_last_rollback_deadline(alice, team, hosts):
-    row = create_plan(team=team, plan=replace(a_plan(), scenario="vmware_migration"), by=alice)
-    inventory = read_inventory(rvtools([vm_row(f"web{n}") for n in range(30)], hosts=hosts))
-    row = add_export(row=row, by=alice, inventory=inventory, file_name="a.xlsx")
-    proposal = edited(row, alice).prepared.proposal
-
-    last_wave = migration_waves(row, proposal.best.plan)[-1]
-
-    assert proposal.calendar.move_until.isoformat() > last_wave.kept_until
-
-
-@pytest.mark.slow
 def test_proposal_does_not_call_the_planned_method_undecided(alice, moving):
     assert "still to be agreed" not in text_of(*edited(moving, alice).document().sections)
 
@@ -120,7 +103,7 @@ def test_proposal_does_not_call_the_planned_method_undecided(alice, moving):
 def test_proposal_counts_the_vms_that_need_remediation(alice, moving, hosts):
     old = [vm_row(f"old{n}", guest="Microsoft Windows XP (32-bit)") for n in range(13)]
     inventory = read_inventory(rvtools([*old, vm_row("web00")], hosts=hosts))
-    assert edited(moving, alice).offer.vms_to_remediate is None
+    assert edited(moving, alice).prepared.proposal.offer.vms_to_remediate is None
 
     row = add_export(row=moving, by=alice, inventory=inventory, file_name="b.xlsx")
 

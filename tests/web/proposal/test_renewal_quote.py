@@ -1,11 +1,15 @@
 """Tests for comparing a migration with the client's yearly total for renewing VMware."""
 
+import datetime
 from dataclasses import replace
 
 import pytest
 from django.urls import reverse
 
-from planner.services.plans.saving import create_plan
+from planner.core.formatting import date
+from planner.schema import MigrationChoices
+from planner.services.plans.saving import create_plan, save_plan
+from planner.services.plans.stored_plan import load_stored_plan
 from tests.documents.proposal.reading import plain
 from tests.documents.proposal.test_promises import text_of
 from tests.support.builders import example
@@ -54,3 +58,24 @@ def test_last_step_links_to_the_costs_and_the_waves(web, row):
         url = reverse(route, args=[row.code])
         assert f'href="{url}"' in page.text
         assert web.get(url).status_code == 200
+
+
+@pytest.mark.parametrize("days_late", [0, 1])
+def test_retirement_decides_the_renewal_and_both_warnings(web, row, alice, days_late):
+    url = reverse("plan-proposal-costs", args=[row.code])
+    create(web, row)
+    web.post(url, form_data(web.get(url), "inputs") | {"vmware_total": "41,000"})
+    retired_on = draft_of(row, alice).prepared.proposal.calendar.move_until
+    last_day = retired_on - datetime.timedelta(days=days_late)
+    plan = replace(load_stored_plan(row), migration=MigrationChoices(vmware_ends_on=str(last_day)))
+    save_plan(row=row, plan=plan, version=row.version, by=alice)
+    row.refresh_from_db()
+
+    draft = draft_of(row, alice)
+
+    (cost,) = (cost for cost in draft.offer.migration.costs if cost.item == "VMware")
+    assert cost.amounts_cents[1] == days_late * 4_100_000
+    assert web.get(url).context["costs"].form.costs.renewed_years == days_late
+    assert (f"subscription ends on {date(last_day)}" in first_page(draft)) == bool(days_late)
+    send_page = web.get(reverse("plan-proposal-send", args=[row.code]))
+    assert len(send_page.context["schedule_remarks"]) == days_late

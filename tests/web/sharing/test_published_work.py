@@ -4,9 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
+from planner.change_plan import change_plan, dating
 from planner.designer.planned_changes import add_node
-from planner.documents.proposal import change_schedule
 from planner.documents.proposal.english import change_summary
 from planner.documents.proposal.preparation import prepare
 from planner.services.plans.stored_plan import load_stored_plan
@@ -34,7 +33,7 @@ def plan_differently(monkeypatch):
         first, *others = change_plan(plan).tasks
         return replace(change_plan(plan), tasks=(replace(first, downtime="all"), *others))
 
-    for module in (change_schedule, change_summary):
+    for module in (dating, change_summary):
         monkeypatch.setattr(module, "change_plan", with_outage)
 
 
@@ -47,7 +46,8 @@ def test_page_keeps_the_tasks_and_downtime_that_were_published(option, alice, mo
 
     assert page_of(release) == sent
     assert change_plan(plans["A"]).tasks[1].title in str(sent)
-    assert "All VMs stop" in str(page_of(release_offer(rows, plans, alice)))
+    later = release_offer(rows, {"A": replace(plans["A"])}, alice)  # without the cached tasks
+    assert "All VMs stop" in str(page_of(later))
 
 
 def test_version_without_stored_tasks_refers_to_its_pdf(option, alice, monkeypatch):

@@ -35,6 +35,7 @@ from planner.documents.proposal.english.summary import (
     total_figures,
     warning,
     why_now,
+    work_warnings,
 )
 from planner.documents.proposal.english.words import (
     ONE_LINE,
@@ -145,11 +146,6 @@ def _worst_weakness(facts: Facts, vms: str) -> str:
     return ""
 
 
-def work_warnings(proposal: Proposal) -> Iterator[Callout]:
-    for heading, text in offered_work(proposal, proposal.offer.best).warnings:
-        yield Callout(heading, text, is_warning=True)
-
-
 def summary(proposal: Proposal, paper: str) -> Iterator[Block]:
     facts = proposal.best
     if reason := why_now(proposal):
@@ -225,6 +221,8 @@ def _cost_notes(proposal: Proposal) -> Iterator[str]:
     yield from offer.price_notes or ()
     if proposal.phases:
         yield f"We plan to finish by {date(proposal.calendar.end)}."
+    if offered_work(proposal, offer.best).support_gaps:
+        yield "See “Project plan” for the gap in security updates until then."
 
 
 def _may_need_licenses(offer: Offer, key: str, facts: Facts) -> bool:

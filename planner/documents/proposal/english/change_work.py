@@ -36,6 +36,8 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
 
 
 def _tasks(work: OfferedWork) -> Table:
+    if any(task.when and not task.period for task in work.tasks):
+        return _tasks_with_dates(work)
     rows: list[tuple[TableCell, ...]] = []
     period_indexes = set()
     for period, tasks in groupby(work.tasks, key=lambda task: task.period):
@@ -45,6 +47,19 @@ def _tasks(work: OfferedWork) -> Table:
         rows += map(_row, tasks)
     headings = (Heading("Task", 75, "text"), Heading("Effect on VMs", 25, "text"))
     return Table("", headings, tuple(rows), groups=frozenset(period_indexes), dense=True)
+
+
+def _tasks_with_dates(work: OfferedWork) -> Table:
+    headings = (
+        Heading("Task", 57, "text"),
+        Heading("Date", 22, "text"),
+        Heading("Effect on VMs", 21, "text"),
+    )
+    rows = []
+    for task in work.tasks:
+        title, effect = _row(task)
+        rows.append((title, TableCell(task.when), effect))
+    return Table("", headings, tuple(rows), dense=True)
 
 
 def _row(task: OfferedTask) -> tuple[TableCell, ...]:

@@ -1,17 +1,21 @@
 """Words a change plan for a buyer. The chapters take everything about the tasks from here."""
 
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.model import task_numbers
 from planner.change_plan.waits import planned_trials, wait_statements
 from planner.core.formatting import gib
 from planner.core.grouping import by_key
+from planner.core.plan import Plan
 from planner.documents.chapters.own_decisions import omitted_tests, window_statements
-from planner.documents.proposal.change_schedule import scheduled_work
+from planner.documents.proposal.dated_work import deadlines_of
 from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.change_effects import CHANGES
 from planner.documents.proposal.english.current_faults import fault_warnings
+from planner.documents.proposal.english.deadlines import describe_support_gap
+from planner.documents.proposal.english.migration_work import migration_work, with_arrangements
 from planner.documents.proposal.english.scope import for_options
 from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.fault_outcomes import outcomes_by_kind
@@ -34,12 +38,36 @@ def offered_work(proposal: Proposal, key: str) -> OfferedWork:
     """Return the work in option ``key`` as it was published, or else as it is planned now."""
     if proposal.is_published and proposal.offer.published:
         return proposal.offer.published.work.get(key, OfferedWork())
-    plan = proposal.facts[key].plan if key in proposal.facts else None
-    if plan is None or not plan.is_change:
-        return OfferedWork()
-    if proposal.lacks_published_texts:
-        return ONLY_IN_PDF
-    work = scheduled_work(proposal.offer, plan)
+    if key not in proposal.work:
+        is_change = key in proposal.facts and proposal.facts[key].plan.is_change
+        return ONLY_IN_PDF if is_change and proposal.lacks_published_texts else OfferedWork()
+    if key not in proposal.worded_work:
+        proposal.worded_work[key] = _planned_work(proposal, key)
+    return proposal.worded_work[key]
+
+
+def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
+    plan = proposal.plans[key]
+    changes = [cluster.change for cluster in proposal.work[key]]
+    work = _change_work(plan, changes[0]) if plan.is_change else migration_work(proposal, key)
+    confirmations = (point.statement for change in changes for point in change.confirmations)
+    omissions = (paragraph for change in changes for paragraph in omitted_tests(change))
+    duties = (
+        f"Is responsible for the task “{task.title}” (done by {task.done_by})"
+        for change in changes
+        for task in change.tasks
+        if task.done_by
+    )
+    return replace(
+        work,
+        confirmations=tuple(dict.fromkeys(confirmations)),
+        client_duties=(*work.client_duties, *duties),
+        omitted_tests=tuple("".join(paragraph.text) for paragraph in omissions),
+        support_gaps=tuple(_support_gaps(proposal, key)),
+    )
+
+
+def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
     return OfferedWork(
         downtime=work.downtime,
         stopped_vms=work.stopped_vms,
@@ -49,14 +77,14 @@ def offered_work(proposal: Proposal, key: str) -> OfferedWork:
         introduction=" ".join(_introduction(work)),
         shortfalls=work.shortfalls,
         tasks=tuple(_offered_task(work, task) for task in work.tasks),
-        confirmations=tuple(confirmation.statement for confirmation in work.confirmations),
-        client_duties=tuple(
-            f"Is responsible for the task “{task.title}” (done by {task.done_by})"
-            for task in work.tasks
-            if task.done_by
-        ),
-        omitted_tests=tuple("".join(paragraph.text) for paragraph in omitted_tests(work)),
     )
+
+
+def _support_gaps(proposal: Proposal, key: str) -> Iterator[str]:
+    for deadline in deadlines_of(proposal.offer, proposal.work[key]):
+        # The first page already warns of a version that stays.
+        if deadline.kind == "windows" and deadline.last_day != proposal.facts[key].updates_until:
+            yield describe_support_gap(proposal, deadline)
 
 
 def client_duties(proposal: Proposal) -> tuple[str, ...]:
@@ -118,15 +146,14 @@ def _introduction(work: ChangePlan) -> Iterator[str]:
 
 
 def _offered_task(work: ChangePlan, task: Task) -> OfferedTask:
-    done_by = f"Done by {task.done_by}, and not included in our price." if task.done_by else ""
-    note = f"Note: {task.note}" if task.note else ""
     return OfferedTask(
         title=f"{task.number} {task.title}",
-        summary="\n".join(filter(None, (task.summary, done_by, note))),
+        summary=with_arrangements(task.summary, task),
         effect=task.downtime_label,
         affected=_affected_vms(work, task),
         may_stop_vms=task.downtime != "none",
         period=work.timetable.period_of(task.number).title if work.timetable else "",
+        when=task.when,
     )
 
 

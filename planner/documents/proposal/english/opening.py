@@ -40,7 +40,7 @@ def _suggested_lead(proposal: Proposal) -> tuple[str, ...]:
 def warnings(proposal: Proposal) -> list[Callout]:
     if proposal.is_assessment:
         return []
-    return [*change_summary.work_warnings(proposal), *summary.warning(proposal.best)]
+    return [*summary.work_warnings(proposal), *summary.warning(proposal.best)]
 
 
 def first_page(proposal: Proposal, accent: str, info: DocumentInfo) -> tuple[Block, ...]:

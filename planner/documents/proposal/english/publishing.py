@@ -10,9 +10,9 @@ from planner.offers.schema import Offer
 
 
 def offer_to_publish(proposal: Proposal) -> Offer:
-    changes = [key for key, facts in proposal.facts.items() if facts.plan.is_change]
     texts = PublishedTexts(
         opening=suggested_opening(proposal),
-        work={key: offered_work(proposal, key) for key in changes},
+        work={key: offered_work(proposal, key) for key in proposal.work},
+        task_dates=proposal.task_dates,
     )
     return replace(proposal.offer, published=texts)

@@ -1,0 +1,65 @@
+"""The proposal's table of a migration's tasks and waves."""
+
+from collections.abc import Iterator
+from itertools import groupby
+
+from planner.core.grouping import by_key
+from planner.documents.content.blocks import Block, Callout, Heading, Strong, Table, TableCell, Text
+from planner.documents.proposal.english.offered_work import offered_work
+from planner.documents.proposal.english.words import options_named
+from planner.documents.proposal.proposal import Proposal
+from planner.offers.published import OfferedTask, OfferedWork
+
+PROVISIONAL = "These waves are provisional. We will agree on their method and dates with you."
+HEADINGS = (
+    Heading("Task", 36, "text"),
+    Heading("Date", 22, "text"),
+    Heading("VMs", 6, "text"),
+    Heading("Method", 19, "text"),
+    Heading("Downtime", 17, "text"),
+)
+
+
+def migration_schedule(proposal: Proposal) -> Iterator[Block]:
+    """Yield the tasks of each option that migrates VMs, once for options that are alike."""
+    offer = proposal.offer
+    keys = sorted(offer.keys, key=lambda key: key != offer.best)
+    work = {key: offered_work(proposal, key) for key in keys}
+    schedules = by_key((tuple(_schedule(work[key])), key) for key in keys if work[key].is_migration)
+    for blocks, alike in schedules.items():
+        options = "" if len(alike) == len(keys) else f" for {options_named(sorted(alike))}"
+        yield Text(f"Migration schedule{options}", "heading")
+        yield from blocks
+
+
+def _schedule(work: OfferedWork) -> Iterator[Block]:
+    yield Text((Strong(work.statement), f" {PROVISIONAL}" if work.is_provisional else ""))
+    yield Text(work.introduction)
+    for shortfall in work.shortfalls:
+        yield Callout("", shortfall, is_warning=True)
+    yield _table(work)
+    yield Text(work.rollback)
+    if work.confirmations:
+        lead = "We confirm the following before we start."
+        yield Text(" ".join((lead, *work.confirmations)), "small")
+
+
+def _table(work: OfferedWork) -> Table:
+    rows: list[tuple[TableCell, ...]] = []
+    heading_indexes = set()
+    for cluster, tasks in groupby(work.tasks, key=lambda task: task.period):
+        if cluster:
+            heading_indexes.add(len(rows))
+            rows.append((TableCell(cluster), *(TableCell("") for _ in HEADINGS[1:])))
+        rows += map(_row, tasks)
+    return Table("", HEADINGS, tuple(rows), groups=frozenset(heading_indexes), dense=True)
+
+
+def _row(task: OfferedTask) -> tuple[TableCell, ...]:
+    return (
+        TableCell(task.title, note=task.summary),
+        TableCell(task.when),
+        TableCell(f"{task.vm_count:,}" if task.vm_count else ""),
+        TableCell(task.method),
+        TableCell(task.effect, note=task.overrun, tone="bad" if task.overrun else ""),
+    )

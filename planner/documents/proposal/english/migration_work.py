@@ -1,0 +1,219 @@
+"""Words the dated tasks of a migration for a buyer."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from itertools import groupby
+
+from planner.change_plan import Task
+from planner.change_plan.model import DOWNTIME_LABELS
+from planner.change_plan.timetable import date_range
+from planner.change_plan.work import MoveVms
+from planner.core.formatting import and_list, date, hours
+from planner.documents.proposal.dated_work import ClusterWork, OptionWork, deadlines_of
+from planner.documents.proposal.english.deadlines import describe_renewal
+from planner.documents.proposal.english.remediation import CLIENT_DUTY, offered_issues
+from planner.documents.proposal.english.words import count_with_noun, sentence, vms
+from planner.documents.proposal.proposal import Proposal
+from planner.documents.proposal.wave_summary import waves_of
+from planner.offers.published import OfferedTask, OfferedWork
+from planner.vm_moves.choices import source_platform
+
+MAX_DESCRIBED_WAVES = 16  # With more, the table does not name each wave's VMs.
+MAX_LISTED_WAVES = 120  # With more, the table summarizes them by month.
+OFFLINE = "A VM is offline while its data is transferred."
+# How each method works and what it means for users.
+APPROACHES = {
+    "hyper_v": "We will move the VMs with Hyper-V's own tools, so they need no conversion.",
+    "backup": "We will back up each VM and restore it to Hyper-V. A VM is offline during its "
+    "final backup and restore.",
+    "instant_recovery": "We will start each VM on Hyper-V directly from its backup, with Veeam "
+    "Instant Recovery. A VM is offline for its final backup and conversion, and then runs more "
+    "slowly until its data has been copied.",
+    "scvmm": f"We will convert the VMs with System Center Virtual Machine Manager. {OFFLINE}",
+    "starwind": f"We will convert the VMs with StarWind V2V Converter. {OFFLINE}",
+    "wac": "We will convert the VMs with Windows Admin Center. Most of the data is copied "
+    "while a VM is running, so it is offline only for the final cutover.",
+    "guest": "We will migrate each application to a new VM on Hyper-V, together with its "
+    "owner. An application is offline only while it is switched over.",
+}
+PILOT_PURPOSE = "The first wave is a pilot that confirms the procedure and the downtime."
+NEW_BACKUPS = (
+    "Backup jobs that rely on VMware will no longer protect a VM after its cutover, so backups "
+    "for Hyper-V must be working beforehand."
+)
+# Any other calculated task needs no more than its title.
+SUMMARIES = {
+    "prepare": "Check every VM for the migration, and test a backup.",
+    "add_domain_controller": "It keeps your domain available while the existing ones move.",
+    "retire_cluster": "After a tested restore, turn off and erase the existing hosts.",
+}
+
+
+def migration_work(proposal: Proposal, key: str) -> OfferedWork:
+    """Return the work in option ``key``, or none if any of its clusters cannot be planned yet."""
+    work = proposal.work[key]
+    if not all(cluster.change.waves for cluster in work):
+        return OfferedWork()
+    issues = tuple(offered_issues(proposal.plans[key]))
+    downtimes = [cluster.change.downtime for cluster in work]
+    return OfferedWork(
+        downtime=max(downtimes, key=list(DOWNTIME_LABELS).index),
+        statement=f"{_overview(work)} {_downtime(work)}",
+        warnings=tuple(_warnings(proposal, work)),
+        introduction=" ".join(dict.fromkeys(_introduction(work))),
+        shortfalls=tuple(_window_warnings(work)),
+        tasks=tuple(task for cluster in work for task in _tasks(cluster)),
+        client_duties=(CLIENT_DUTY,) if any(issue.is_client_duty for issue in issues) else (),
+        issues=issues,
+        rollback=" ".join(_rollback(proposal, work)),
+        is_provisional=not proposal.has_confirmed_waves,
+    )
+
+
+def with_arrangements(summary: str, task: Task) -> str:
+    done_by = f"Done by {task.done_by}, and not included in our price." if task.done_by else ""
+    note = f"Note: {task.note}" if task.note else ""
+    return "\n".join(filter(None, (summary, done_by, note)))
+
+
+def _dates(tasks: Sequence[Task]) -> str:
+    days = [day for task in tasks for day in (task.starts_on, task.ends_on) if day]
+    return date_range(min(days), max(days))
+
+
+def _overview(work: OptionWork) -> str:
+    tasks = [task for _, task, _ in waves_of(work)]
+    vm_count = sum(len(wave.vms) for _, _, wave in waves_of(work))
+    workload = vms(vm_count) if vm_count else "your VMs"
+    waves = count_with_noun(len(tasks), "wave")
+    return f"We plan to migrate {workload} in {waves} ({_dates(tasks)})."
+
+
+def _downtime(work: OptionWork) -> str:
+    tasks = [task for _, task, _ in waves_of(work)]
+    stopping = [task for task in tasks if task.downtime in ("some", "all")]
+    others = (task for cluster in work for task in cluster.change.tasks if task.kind != "move_vms")
+    caveat = " Other tasks may stop VMs." if any(task.downtime != "none" for task in others) else ""
+    if not stopping:
+        if any(task.downtime == "unknown" for task in tasks):
+            return f"We expect the VMs to keep running, but must check your hosts first.{caveat}"
+        return f"We plan no downtime for the waves.{caveat}"
+    subject = "Each VM is" if len(stopping) == len(tasks) else "Some VMs are"
+    if longest := _longest_downtime(stopping):
+        return f"{subject} offline once, for up to {longest}.{caveat}"
+    return f"{subject} offline once, for a time that we cannot estimate yet.{caveat}"
+
+
+def _longest_downtime(tasks: Sequence[Task]) -> str:
+    """Return the longest downtime of tasks that stop VMs, or "" if any is unknown."""
+    minutes = [task.downtime_minutes or 0 for task in tasks]
+    is_known = all(minutes) and all(task.is_duration_known for task in tasks)
+    return hours(max(minutes) / 60) if is_known else ""
+
+
+def _introduction(work: OptionWork) -> Iterator[str]:
+    waves = [wave for _, _, wave in waves_of(work)]
+    counts = Counter(member.method for wave in waves for member in wave.members)
+    method = max(counts, key=counts.__getitem__, default=waves[0].method)
+    yield APPROACHES[method]
+    if other_count := counts.total() - counts[method]:
+        yield f"We will use another method for {vms(other_count)}, as the table shows."
+    if len(waves) > 1 and waves[0].is_pilot:
+        yield PILOT_PURPOSE
+    for cluster in work:
+        change = cluster.change
+        if change.processor_caveat:
+            yield change.processor_caveat
+        if change.timetable and change.timetable.windows:
+            yield f"The cutovers take place in your maintenance window ({change.timetable.times})."
+        elif change.window_tasks:
+            yield "The cutovers take place outside business hours, at times agreed with you."
+
+
+def _rollback(proposal: Proposal, work: OptionWork) -> Iterator[str]:
+    if days := [day for cluster in work if (day := cluster.change.rollback_until)]:
+        yield f"A wave can be rolled back until we retire the existing hosts on {date(min(days))}."
+    if any(wave.keeps_source for _, _, wave in waves_of(work)):
+        yield "A rollback starts the original VM, which lacks any data written since its cutover."
+    is_vmware = any(source_platform(cluster.plan) == "vmware" for cluster in work)
+    if is_vmware or (proposal.offer.migration and proposal.offer.migration.platform == "VMware"):
+        yield "Keep your VMware licenses active until the hosts are retired."
+        yield NEW_BACKUPS
+
+
+def _warnings(proposal: Proposal, work: OptionWork) -> Iterator[tuple[str, str]]:
+    """Yield at most one warning, because the first page has no room for more."""
+    texts = {}
+    for deadline in deadlines_of(proposal.offer, work):
+        if deadline.kind == "vmware":
+            texts["VMware renewal"] = describe_renewal(deadline, proposal.best.today)
+    count = 0
+    for cluster in work:
+        count += len(_overruns(cluster) & {task.number for task in cluster.change.waves})
+    if count:
+        waves = sentence(count_with_noun(count, "wave does", "waves do"))
+        texts["longer maintenance window"] = f"{waves} not fit in your maintenance window."
+    if texts:
+        yield f"{sentence(and_list(texts))} needed", " ".join(texts.values())
+
+
+def _window_warnings(work: OptionWork) -> Iterator[str]:
+    for cluster in work:
+        timetable = cluster.change.timetable
+        if timetable and timetable.warnings:
+            text = " ".join(timetable.warnings)
+            yield f"{cluster.name}: {text}" if cluster.name else text
+
+
+def _overruns(cluster: ClusterWork) -> set[int]:
+    """Return the numbers of the tasks that outlast their maintenance window."""
+    timetable = cluster.change.timetable
+    numbers: set[int] = set()
+    for period in timetable.windows if timetable else ():
+        if period.minutes > period.window_minutes:
+            numbers.update(period.task_numbers)
+    return numbers
+
+
+def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
+    wave_count = len(cluster.change.waves)
+    overruns = _overruns(cluster)
+
+    def row_key(task: Task) -> int | str:
+        stands_out = task.kind != "move_vms" or task.note or task.done_by
+        if wave_count <= MAX_LISTED_WAVES or stands_out:
+            return task.number
+        return f"{task.starts_on:%Y-%m}"
+
+    for _, group in groupby(cluster.change.tasks, row_key):
+        tasks = list(group)
+        first = tasks[0]
+        waves = [task.work for task in tasks if isinstance(task.work, MoveVms)]
+        overrun_count = sum(task.number in overruns for task in tasks)
+        title, overrun = f"{first.number} {first.title}", "Exceeds the window"
+        if len(tasks) > 1:
+            title = f"{first.number} to {tasks[-1].number}: {len(tasks)} waves"
+            overrun += f" in {count_with_noun(overrun_count, 'wave')}"
+        summary = SUMMARIES.get(first.kind, "")
+        if first.is_own or (waves and (wave_count <= MAX_DESCRIBED_WAVES)):
+            summary = first.summary
+        yield OfferedTask(
+            title=title,
+            summary=with_arrangements(summary, first),
+            effect=_effect(tasks),
+            may_stop_vms=any(task.downtime != "none" for task in tasks),
+            period=cluster.name,
+            when=_dates(tasks),
+            vm_count=sum(len(wave.vms) for wave in waves),
+            method="; ".join(dict.fromkeys(wave.method_label for wave in waves)),
+            overrun=overrun if overrun_count else "",
+        )
+
+
+def _effect(tasks: Sequence[Task]) -> str:
+    if tasks[0].kind != "move_vms":
+        return "None" if tasks[0].downtime == "none" else tasks[0].downtime_label
+    if stopping := [task for task in tasks if task.downtime in ("some", "all")]:
+        longest = _longest_downtime(stopping)
+        return f"Up to {longest}" if longest else "Length not known yet"
+    return "None" if all(task.downtime == "none" for task in tasks) else "None expected"

@@ -1,0 +1,52 @@
+"""Tells the author what the dated tasks mean for a proposal's schedule."""
+
+from collections.abc import Iterator
+
+from planner.core.formatting import date, number
+from planner.core.grouping import by_key
+from planner.documents.proposal.dated_work import deadlines_of, open_days
+from planner.documents.proposal.english.words import options_named, sentence
+from planner.documents.proposal.proposal import Proposal
+from planner.offers.task_dates import usual_end
+
+
+def schedule_remarks(proposal: Proposal) -> Iterator[str]:
+    """Yield notes on missed deadlines, and on work that exceeds its window or its phase."""
+    keys_by_text = by_key((text, key) for key in proposal.work for text in _problems(proposal, key))
+    for text, keys in keys_by_text.items():
+        options = "" if len(keys) == len(proposal.facts) else f"{sentence(options_named(keys))}: "
+        yield options + text.removesuffix(".")
+    if proposal.work:
+        yield from _extended_phases(proposal)
+    if proposal.offer.has_own_waves and proposal.best.plan.moves_from_hosts:
+        yield (
+            "The proposal follows the waves in the offer file, which may differ from the plan's "
+            "tasks. Remove “migration.waves” to use the tasks"
+        )
+
+
+def _problems(proposal: Proposal, key: str) -> Iterator[str]:
+    for deadline in deadlines_of(proposal.offer, proposal.work[key]):
+        yield f"{deadline.statement} {deadline.remedy}"
+    for cluster in proposal.work[key]:
+        change = cluster.change
+        problems = list(change.timetable.warnings if change.timetable else ())
+        if cluster.plan.moves_from_hosts:
+            problems += (f"No waves can be offered yet. {text}" for text in change.obstacles)
+        for problem in problems:
+            yield f"{cluster.name}: {problem}" if cluster.name else problem
+
+
+def _extended_phases(proposal: Proposal) -> Iterator[str]:
+    days = open_days(proposal.plans)
+    for planned in proposal.phases:
+        phase = planned.phase
+        if phase.weeks is None:
+            continue
+        # A window on the weekend still belongs to the phase's last week.
+        if days.on_or_before(planned.end) > usual_end(phase, planned.start, days):
+            weeks = f"{number(phase.weeks)} {'week' if phase.weeks == 1 else 'weeks'}"
+            yield (
+                f"“{phase.name}” was extended to {date(planned.end)}, because its tasks take "
+                f"longer than the {weeks} on the Schedule tab"
+            )

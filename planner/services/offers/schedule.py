@@ -1,0 +1,59 @@
+"""Reads the schedule of a project's proposal, whoever asks."""
+
+from dataclasses import replace
+
+from django.utils import timezone
+
+from planner.core.plan import Plan
+from planner.core.project_dates import ProjectDates
+from planner.documents.proposal.dated_work import with_dated_phases
+from planner.documents.proposal.proposal import earliest_dates, with_schedule
+from planner.models import Plan as PlanRow
+from planner.offers.options import without_options
+from planner.offers.schedule import Calendar, calendar
+from planner.offers.schema import Offer
+from planner.offers.task_dates import published_task_dates
+from planner.services.offers.options import plan_for_offer
+from planner.services.offers.released import released_calendar, released_offer
+from planner.services.offers.storing import current_offer, read_offer
+from planner.services.plans.linked_options import codes_by_letter
+
+
+def offered_dates(row: PlanRow) -> ProjectDates | None:
+    """Return the earliest days for the tasks, from the published proposal or else the draft."""
+    published = released_offer(row)
+    if published and (dates := published_task_dates(published)):
+        return dates
+    stored = current_offer(row)
+    if stored is None:
+        return None
+    offer, plans = with_plans(row, read_offer(stored))
+    return earliest_dates(offer, plans, timezone.localdate())
+
+
+def project_calendar(row: PlanRow) -> Calendar | None:
+    """Return the schedule that the client has, or else the draft's, or None without a proposal."""
+    return released_calendar(row) or calendar_of_draft(row)
+
+
+def calendar_of_draft(row: PlanRow) -> Calendar | None:
+    """Return the schedule that the proposal would have if released today, or None without one."""
+    stored = current_offer(row)
+    if stored is None:
+        return None
+    offer, plans = with_plans(row, read_offer(stored))
+    today = timezone.localdate()
+    dates = earliest_dates(offer, plans, today)
+    if offer.migration:  # A draft's stored waves are only those of its last save.
+        offer = replace(offer, migration=replace(offer.migration, waves=()))
+    return calendar(with_dated_phases(with_schedule(offer, plans, today), plans, dates))
+
+
+def with_plans(row: PlanRow, offer: Offer) -> tuple[Offer, dict[str, Plan]]:
+    """Return an offer without the options whose plans were deleted, and the others' plans."""
+    codes = codes_by_letter(offer)
+    offered = PlanRow.objects.filter(team=row.team_id, code__in=codes.values(), deleted_at=None)
+    rows = {option.code: option for option in offered}
+    plans = {key: plan_for_offer(rows[code]) for key, code in codes.items() if code in rows}
+    offer = without_options(offer, {option.key for option in offer.options} - plans.keys())
+    return offer, plans or {offer.best: plan_for_offer(row.proposal_plan)}

@@ -1,0 +1,129 @@
+"""Tests that the proposal for a migration shows the dated tasks of its plans."""
+
+from dataclasses import replace
+from functools import cache
+
+import pytest
+
+from planner.change_plan import dated_clusters, dated_tasks
+from planner.core.formatting import hours
+from planner.documents.content.blocks import Table
+from planner.documents.proposal.english.migration import migration
+from planner.documents.proposal.preparation import prepare, remarks
+from planner.offers.clusters import plan_of_clusters
+from planner.offers.schema import Migration, MoveWave, Offer, Scope
+from planner.schema import MaintenanceWindow, MigrationChoices, OwnWork
+from planner.sizing import quick_start
+from tests.documents.proposal.test_own_tasks import client_page
+from tests.documents.proposal.test_promises import INFO, sections, text_of
+from tests.documents.proposal.test_running_cluster import prepared
+from tests.support.offers import offer_for
+
+pytestmark = pytest.mark.slow
+
+SATURDAYS = OwnWork(window=MaintenanceWindow(days=("saturday",), starts="20:00", hours=4))
+
+
+@cache
+def moving(scenario="vmware_migration", vms="12 x 2/8/200"):
+    return quick_start({"scenario": scenario, "nodes": 3, "storage": "iSCSI, 30 TB", "vms": vms})
+
+
+def task_tables(proposal):
+    return [block for block in migration(proposal) if isinstance(block, Table)]
+
+
+def rows_of(table):
+    return [[cell.text for cell in row] for row in table.rows]
+
+
+@pytest.mark.parametrize(
+    ("scenario", "method"),
+    [("vmware_migration", "Restore from backup"), ("hyper_v_migration", "Live migration")],
+)
+def test_every_wave_has_its_date_method_and_downtime(scenario, method):
+    plan = moving(scenario)
+    proposal = prepared(plan).proposal
+    change = dated_tasks(plan, proposal.task_dates)
+
+    (table,) = task_tables(proposal)
+
+    assert len(table.rows) == len(change.tasks)
+    for task in change.waves:
+        minutes = task.downtime_minutes
+        downtime = f"Up to {hours(minutes / 60)}" if minutes else "None expected"
+        expected = [task.when, str(len(task.work.vms)), method, downtime]
+        assert rows_of(table)[task.number - 1][1:] == expected
+    phase = proposal.phases[-2]
+    assert phase.start <= change.waves[0].starts_on
+    assert phase.end == change.retirement.ends_on
+    assert task_tables(client_page(plan).proposal) == [table]
+
+
+def test_overrun_unsupported_guests_and_who_remediates_are_named():
+    plan = moving(vms="4 x 2/8/100, 1 x 4/16/4000")
+    small, large = plan.vms
+    vms = (
+        replace(small, name="Till", guest_os="Red Hat Enterprise Linux 5 (64-bit)"),
+        large,
+    )
+    plan = replace(plan, vms=vms, work=SATURDAYS)
+
+    found = sections(plan)
+
+    (table,) = task_tables(prepared(plan).proposal)
+    (overlong,) = (row for row in table.rows if row[-1].tone == "bad")
+    assert overlong[2].text == "1"
+    assert "One wave does not fit" in text_of(*found[""])
+    for blocks in (found["Project plan"], client_page(plan).schedule_notes):
+        rows = [row for block in blocks if isinstance(block, Table) for row in rows_of(block)]
+        (row,) = (row for row in rows if "Red Hat Enterprise Linux 5" in row[0])
+        assert row[1:] == ["4", "You"]
+
+
+def test_options_share_a_table_only_if_their_tasks_are_alike():
+    plans = {"A": moving(), "B": moving(), "C": replace(moving(), work=SATURDAYS)}
+
+    proposal = prepare(offer_for(plans), plans, INFO).proposal
+
+    assert len(task_tables(proposal)) == 2
+    assert proposal.phases[-2].end == dated_tasks(plans["C"], proposal.task_dates).ends_on
+
+
+def test_clusters_are_migrated_on_one_calendar():
+    clusters = {"North": moving(), "South": moving(vms="5 x 2/8/100")}
+
+    proposal = prepared(plan_of_clusters(clusters), migration=Migration()).proposal
+
+    changes = dated_clusters(list(clusters.values()), proposal.task_dates)
+    (table,) = task_tables(proposal)
+    dates = [row[1] for row in rows_of(table) if row[1]]
+    assert dates == [task.when for change in changes for task in change.tasks]
+    assert sum(wave.systems for wave in proposal.offer.migration.waves) == 17
+    assert proposal.phases[-2].end == changes[-1].ends_on
+
+
+def test_very_many_waves_are_summarized_by_month():
+    plan = replace(moving(vms="130 x 1/1/10"), migration=MigrationChoices(max_vms_per_wave=1))
+
+    (table,) = task_tables(prepared(plan).proposal)
+
+    assert len(table.rows) < 20
+    assert sum(int(row[2]) for row in rows_of(table) if row[2]) == 130
+
+
+def test_declined_migration_has_no_waves():
+    proposal = prepared(moving(), scope=Scope(migration=False)).proposal
+
+    assert migration(proposal) == ()
+    assert proposal.phases[-2] == prepared(moving()).proposal.phases[-3]
+
+
+def test_waves_in_an_offer_file_are_printed_with_a_note_to_the_author():
+    waves = (MoveWave(name="Everything", day="2027-06-03", systems=12),)
+
+    result = prepared(moving(), migration=Migration(waves=waves))
+
+    (table,) = task_tables(result.proposal)
+    assert rows_of(table) == [["1 Everything", "3 Jun", "12"]]
+    assert any("migration.waves" in remark for remark in remarks(Offer(), result))
