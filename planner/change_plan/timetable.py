@@ -59,11 +59,8 @@ class Period:
 
 @dataclass(frozen=True, slots=True)
 class Timetable:
-    """``calendar_days`` counts from the first window to the end of the last task."""
-
     window: MaintenanceWindow
     periods: tuple[Period, ...]
-    calendar_days: int
     warnings: tuple[str, ...]
 
     @property

@@ -9,13 +9,10 @@ from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.scheduler import Scheduler
 from planner.change_plan.timetable import Period, Timetable
 from planner.change_plan.window_warnings import window_warnings
-from planner.change_plan.work_clock import MINUTE, TASK_MINUTES_PER_DAY, Span
+from planner.change_plan.work_clock import MINUTE, Span
 from planner.core.plan import Plan
 from planner.core.project_dates import ProjectDates
 from planner.core.working_days import WorkingDays, working_days
-from planner.schema import MaintenanceWindow, OwnWork
-
-__all__ = ["TASK_MINUTES_PER_DAY", "dated", "with_windows"]
 
 ANY_MONDAY = date(2001, 1, 1)  # Without any date, only the distances matter.
 
@@ -48,15 +45,7 @@ def _dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None) -> Change
         return change
     periods = tuple(_periods(scheduler, change.tasks, dates.delivery if dates else None))
     warnings = tuple(window_warnings(scheduler.groups, spans, scheduler.window_minutes))
-    firsts = [spans[period.task_numbers[0] - 1].start for period in periods if period.window_number]
-    calendar_days = (spans[-1].end.date() - firsts[0].date()).days + 1 if firsts else 0
-    return replace(change, timetable=Timetable(scheduler.window, periods, calendar_days, warnings))
-
-
-def with_windows(change: ChangePlan, window: MaintenanceWindow | None) -> ChangePlan:
-    if not change.tasks:
-        return change
-    return dated(change, replace(change.tasks[0].before, work=OwnWork(window=window)))
+    return replace(change, timetable=Timetable(scheduler.window, periods, warnings))
 
 
 def _with_dates(scheduler: Scheduler, spans: Sequence[Span], days: WorkingDays) -> tuple[Task, ...]:
