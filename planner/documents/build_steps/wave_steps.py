@@ -47,8 +47,10 @@ def _facts(change: ChangePlan, task: Task, wave: MoveVms) -> Iterator[tuple[str,
         yield "Data", f"{storage_size(wave.data_gib)} in {pluralize(len(wave.vms), 'VM')}"
     yield "Method", wave.method_label
     yield "Downtime", _downtime(task, wave)
-    deadline = f" This is possible until {date(day)}." if (day := change.rollback_until) else ""
-    yield "Rollback", task.way_back + deadline
+    if minutes := wave.background_copy_minutes:
+        yield "Afterward", f"Migrate to production takes about {hours(minutes / 60)}."
+    deadline = f"Possible until {date(day)}. " if (day := change.rollback_until) else ""
+    yield "Rollback", deadline + task.way_back
 
 
 def _downtime(task: Task, wave: MoveVms) -> str:
@@ -66,8 +68,6 @@ def _actions(task: Task, wave: MoveVms) -> Iterator[Instruction]:
         yield Caution(step.how)
     if minutes := wave.advance_copy_minutes:
         yield f"Start copying at least {hours(minutes / 60)} ahead, while the VMs run."
-    if minutes := wave.background_copy_minutes:
-        yield f"Allow another {hours(minutes / 60)} after the downtime for Migrate to production."
     if "hyper_v" in wave.methods or len(wave.methods) > 1:
         yield _routes(plan, wave)
     if "hyper_v" in wave.methods:

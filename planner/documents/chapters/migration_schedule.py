@@ -44,9 +44,7 @@ def migration_schedule(plan: Plan, info: DocumentInfo) -> Iterator[Block]:
     yield table if "steps" in info.left_out else _with_step_numbers(plan, change, table)
     for task in change.tasks:
         if task.note:
-            first, *others = task.note.splitlines()
-            yield Text((Strong(f"Note on task {task.number}: "), first))
-            yield from map(Text, filter(None, others))
+            yield Text((Strong(f"Note on task {task.number}: "), " ".join(task.note.split())))
     yield from confirmations(plan)
 
 

@@ -21,7 +21,7 @@ from planner.documents.build_steps.vm_commands import (
 from planner.documents.build_steps.vm_data import vm_groups
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.schema import Vm
-from planner.vm_moves.choices import source_platform
+from planner.vm_moves.choices import chosen_method, source_platform
 
 SOURCE_VLAN = (
     "If the source VM uses a different VLAN, keep that VLAN and make sure that the physical "
@@ -142,10 +142,12 @@ def configure(plan: Plan, title: str, opening: str, notes: Sequence[str]) -> Ste
     else:
         settings = "processors and memory"
         network_note = _source_networks(plan)
+    runs_from_backup = chosen_method(plan) == "instant_recovery"
     if len(plan.nodes) > 1:
-        notes = [*notes, "Spread the VMs across the nodes."]
+        timing = ", but move none that still runs from its backup" if runs_from_backup else ""
+        notes = [*notes, f"Spread the VMs across the nodes{timing}."]
     expected = "Each VM has its planned settings"
-    if all(vm.highly_available for vm in plan.vms):
+    if all(vm.highly_available for vm in plan.vms) and not runs_from_backup:
         expected += ", and all of its files are on cluster storage"
     action = f"{opening} its {settings} {_source_of_values(plan)}. {network_note}"
     return once(

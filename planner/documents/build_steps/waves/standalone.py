@@ -53,6 +53,13 @@ def shared_steps(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Step]:
     yield _roll_back(route, may_move=any(map(uses_move_vm, waves)), may_copy=may_copy)
 
 
+def offline_keys(plan: Plan, steps: Sequence[Step]) -> tuple[str, ...]:
+    """Return the keys of the shared steps that concern only VMs that are shut down."""
+    route, keys = route_from_hosts(plan), [step.key for step in steps]
+    first, last = transfer.shut_down(route).key, attached_disks.attach(route).key
+    return tuple(keys[keys.index(first) : keys.index(last) + 1]) if first in keys else ()
+
+
 def _all_steps(route: Route, *, may_recreate: bool) -> Iterator[Step]:
     if route.has_cmdlets:
         yield _record(route, with_hardware=may_recreate)
@@ -96,8 +103,8 @@ def _record(route: Route, *, with_hardware: bool) -> Step:
     return records.record_wave(
         route,
         ["RecordVMs -Folder <destination> -Names <VMs on this host>"],
-        "The wave's own step lists the VMs of each destination. Record them with one line each, "
-        "and use the wave's number for its blank in every step.",
+        "The wave's own step lists the VMs of each destination. Record them with one line each. "
+        "Choose a new folder name for each wave, and use it in all of its steps.",
         with_hardware=with_hardware,
     )
 
