@@ -102,7 +102,7 @@ def visible_areas(*, is_guest: bool) -> tuple[NavigationArea, ...]:
 
 def has_migration(row: PlanRow) -> bool:
     """Return whether the plan uses the Migration page, which is otherwise left out of the menu."""
-    return row.document.is_vmware_migration or Move.objects.filter(plan=row).exists()
+    return row.document.moves_from_hosts or Move.objects.filter(plan=row).exists()
 
 
 def page_at(route: str, kwargs: Mapping[str, Any]) -> NavigationPage:

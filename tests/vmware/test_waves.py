@@ -1,16 +1,11 @@
 """Tests for planning migration waves, with a worked example of 60 VMs and with invariants."""
 
-import datetime
 from dataclasses import replace
 from random import Random
 
 import pytest
 
 from planner.analysis.waves import MoveGroup, MoveRules, plan_waves, room_after_waves
-from planner.vm_moves.methods import METHODS
-from planner.vmware.move_settings import WaveSettings
-from planner.vmware.schedule import schedule
-from planner.vmware.wave_export import WAVE_HEADS, wave_tables
 
 RULES = MoveRules(mib_per_second=200, window_hours=2.5, most_vms=20)
 
@@ -145,11 +140,3 @@ def test_every_group_migrates_exactly_once_within_wave_limits():
         assert sorted(moved, key=groups.index) == groups
         for wave in waves:
             assert len(wave.groups) == 1 or (wave.vms <= 20 and wave.copy_hours <= 2.5)
-
-
-def test_workbook_states_the_downtime_of_all_groups_that_stop_together():
-    waves = schedule(plan_waves(SMALL, RULES), WaveSettings(), datetime.date(2027, 1, 4))
-    table, *_ = wave_tables(waves, (), METHODS[WaveSettings().method])
-    web_and_shop = dict(zip(WAVE_HEADS, list(table.rows)[2], strict=True))
-
-    assert web_and_shop["Longest downtime, hours"] == pytest.approx(1.78 + 0.5)

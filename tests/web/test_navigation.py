@@ -184,6 +184,7 @@ def test_migration_is_listed_only_for_a_plan_that_uses_it(web, team, alice):
     assert not is_listed(row, "plan-move")
     assert f'href="{url("plan-move", row)}"' in web.get(url("plan-documents", row)).text
     assert is_listed(vmware)
+    assert is_listed(create_plan(team=team, plan=a_plan(scenario="hyper_v_migration"), by=alice))
     Move.objects.create(plan=row)
     assert is_listed(row)
 

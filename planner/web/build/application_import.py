@@ -1,28 +1,65 @@
-"""Previews a list that assigns VMs to applications."""
+"""Previews and imports a list that assigns VMs to applications."""
 
+import fnmatch
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from django.urls import reverse
 
+from planner.analysis.placement.model import vm_instances
+from planner.change_plan.new_cluster.host_moves import groups_of
 from planner.core.formatting import join_names, pluralize
 from planner.core.grouping import by_key
+from planner.core.plan import Plan
 from planner.importers.application_list import MAX_NAMED, ApplicationList, ListedVm
 from planner.importers.import_report import ImportRemark
 from planner.models import Plan as PlanRow
-from planner.vmware.move_overview import MoveOverview
+from planner.schema import Application
+from planner.vm_moves import groups
+from planner.vm_moves.choices import choices_of
 from planner.web.list_preview import ListPreview
 
 
-def application_preview(
-    row: PlanRow, overview: MoveOverview, application_list: ApplicationList
-) -> ListPreview:
+def unmatched_names(plan: Plan, patterns: Iterable[str]) -> list[str]:
+    """Return the names and wildcard patterns that match neither a VM nor a row of VMs."""
+    names = {name.casefold() for name in (*vm_instances(plan), *(vm.name for vm in plan.vms))}
+    unmatched = []
+    for pattern in patterns:
+        key = pattern.casefold()
+        has_wildcard = "*" in key or "?" in key
+        if key not in names and not (has_wildcard and fnmatch.filter(names, key)):
+            unmatched.append(pattern)
+    return unmatched
+
+
+def imported_applications(plan: Plan, listed_vms: Sequence[ListedVm]) -> list[Application]:
+    """Return the plan's applications, with those that a list adds or changes."""
+    stored = {
+        groups.Application(
+            name=application.name,
+            vms=application.vms,
+            criticality=application.criticality or "medium",
+            is_pilot=bool(application.pilot),
+        ): application
+        for application in choices_of(plan).applications
+    }
+    applications = []
+    for merged in groups.merge_applications(listed_vms, groups_of(plan), list(stored)):
+        changed = Application(
+            name=merged.name,
+            vms=merged.vms,
+            criticality=merged.criticality,
+            pilot=merged.is_pilot or None,
+        )
+        applications.append(stored.get(merged, changed))
+    return applications
+
+
+def application_preview(row: PlanRow, plan: Plan, application_list: ApplicationList) -> ListPreview:
     """Return a list's applications, with a remark about VMs that are not being migrated."""
     listed_vms = application_list.vms
     listed_names = [listed_vm.vm for listed_vm in listed_vms]
-    migrated_names = {vm.name.casefold() for vm in overview.existing.counted}
-    unknown_names = [
-        name for name in listed_names if "*" not in name and name.casefold() not in migrated_names
-    ]
+    unknown_names = unmatched_names(plan, (name for name in listed_names if "*" not in name))
     report = application_list.report
     if unknown_names:
         names = join_names(unknown_names, MAX_NAMED)

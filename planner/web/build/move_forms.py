@@ -1,122 +1,31 @@
-"""Forms of the migration page: wave settings, a single application and an application list."""
+"""Forms of the migration page: a single application and an application list."""
 
-from dataclasses import replace
-from functools import partial
+from collections.abc import Sequence
 from typing import Any
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from django.http import QueryDict
 
-from planner.analysis.waves import MoveRules
+from planner.core.formatting import join_names
+from planner.core.plan import Plan
 from planner.importers.application_list import ApplicationList, read_applications
 from planner.importers.hardware_list import FaultyListError
-from planner.vm_moves.groups import Application
-from planner.vm_moves.methods import methods_for
-from planner.vmware.move_settings import WaveSettings
-from planner.vmware.schedule import USUAL_INTERVAL
-from planner.web.forms.fields import DayField, ParsedField, integer_field, show_number
+from planner.schema import Application
+from planner.web.build.application_import import unmatched_names
 from planner.web.forms.upload_form import UploadForm
-from planner.web.move.forms import MAX_FAULTS, parse_positive_number, split_at_commas
+from planner.web.move.forms import MAX_FAULTS, split_at_commas
+from planner.web.own_work import line_field
 
 MAX_MIB = 5  # maximum size of an application list
 MAX_APPLICATIONS = 5000
 
 
-class WaveForm(forms.Form):
-    """Form for the dates, limits and method of the migration waves."""
-
-    first_day = DayField(
-        label="First cutover date",
-        required=False,
-        help_text=(
-            "Leave this empty to follow the proposal's schedule or, without a proposal, to start "
-            "in four weeks."
-        ),
-    )
-    vmware_ends = DayField(
-        label="VMware subscription end date",
-        required=False,
-        help_text="Waves scheduled after this date are flagged.",
-    )
-
-    def __init__(
-        self,
-        form_data: QueryDict | None,
-        *,
-        settings: WaveSettings,
-        rules: MoveRules,
-        from_vmware: bool,
-    ) -> None:
-        """Build the form from the posted data and the stored wave ``settings``.
-
-        ``rules`` holds the limits in effect, such as the maximum number of VMs per wave, including
-        defaults derived from the VM count.
-        """
-        initial = {name: getattr(settings, name) for name in self.base_fields}
-        super().__init__(form_data, initial=initial)
-        methods = methods_for(settings.method, from_vmware=from_vmware)
-        if not (from_vmware or settings.vmware_ends):
-            del self.fields["vmware_ends"]
-        self.default_max_vms = None if settings.rules.most_vms else rules.most_vms
-        self.fields |= {
-            "method": forms.ChoiceField(
-                choices=[(key, move_method.title) for key, move_method in methods.items()],
-                initial=settings.method,
-            ),
-            "start_hour": integer_field(
-                "Window start (hour of the day)",
-                settings.start_hour,
-                maximum=23,
-                help_text="Enter 0 to 23. Example: 20 for 20:00.",
-            ),
-            "window_hours": ParsedField(
-                label="Window length (hours)",
-                read=parse_positive_number,
-                show=show_number,
-                original=rules.window_hours,
-            ),
-            "days_between": integer_field(
-                "Days between waves",
-                settings.days_between,
-                1,
-                10_000,
-                help_text=(
-                    f"The default of {USUAL_INTERVAL} is shortened if the proposal's schedule is "
-                    "tight. Any other number is kept."
-                ),
-            ),
-            "most_vms": integer_field("Maximum VMs per wave", rules.most_vms, 1, 10_000),
-            "mib_per_second": ParsedField(
-                label="Transfer rate (MiB/s)",
-                read=partial(parse_positive_number, maximum=100_000),
-                show="{:.4g}".format,
-                original=rules.mib_per_second,
-                help_text="This rate is an estimate until you measure it during the pilot.",
-            ),
-        }
-
-    def settings(self, current: WaveSettings) -> WaveSettings:
-        """Return the ``current`` wave settings updated with the entered values.
-
-        Call ``is_valid()`` first.
-        """
-        values = dict(self.cleaned_data)
-        rules = {key: values.pop(key) for key in ("window_hours", "most_vms", "mib_per_second")}
-        if rules["most_vms"] == self.default_max_vms:
-            rules["most_vms"] = None  # so that the limit keeps following the number of VMs
-        return replace(current, **values, rules=replace(current.rules, **rules))
-
-
 class ApplicationForm(forms.Form):
     """Form for defining an application whose VMs migrate together."""
 
-    name = forms.CharField(label="Application", max_length=100)
-    vms = forms.CharField(
-        label="VMs",
-        max_length=2000,
-        help_text="Separate VM names with commas. Use * as a wildcard.",
-    )
+    name = line_field("Application", 100)
+    vms = line_field("VMs", 2000, help_text="Separate VM names with commas. Use * as a wildcard.")
     criticality = forms.ChoiceField(
         choices=[
             ("low", "Low (migrated first)"),
@@ -127,18 +36,31 @@ class ApplicationForm(forms.Form):
     )
     is_pilot = forms.BooleanField(label="Include in the pilot", required=False)
 
-    def settings(self, current: WaveSettings) -> WaveSettings:
-        """Return the ``current`` wave settings with the entered application added.
+    def __init__(self, data: QueryDict | None, *, plan: Plan) -> None:
+        super().__init__(data)
+        self.plan = plan
 
-        An existing application with the same name is replaced.
-        """
+    def clean_vms(self) -> tuple[str, ...]:
+        names = split_at_commas(self.cleaned_data["vms"])
+        if not names:
+            raise forms.ValidationError("Enter the name of at least one VM.")
+        if unknown_names := unmatched_names(self.plan, names):
+            raise forms.ValidationError(
+                f"No VM matches {join_names(unknown_names)}. Use the names on the workbook's VMs "
+                "sheet."
+            )
+        return names
+
+    def added_to(self, applications: Sequence[Application]) -> tuple[Application, ...]:
+        """Add the entered application, in place of any with the same name."""
         values = self.cleaned_data
-        vms = split_at_commas(values["vms"])
-        applications = (
-            *without_application(current, values["name"]),
-            Application(**{**values, "vms": vms}),
+        added = Application(
+            name=values["name"],
+            vms=values["vms"],
+            criticality=values["criticality"],
+            pilot=values["is_pilot"] or None,
         )
-        return replace(current, applications=applications[-MAX_APPLICATIONS:])
+        return (*without_application(applications, added.name), added)
 
 
 class ListForm(UploadForm):
@@ -184,9 +106,9 @@ class ListForm(UploadForm):
         return self.cleaned_data
 
 
-def without_application(settings: WaveSettings, name: str) -> tuple[Application, ...]:
+def without_application(applications: Sequence[Application], name: str) -> tuple[Application, ...]:
     return tuple(
         application
-        for application in settings.applications
+        for application in applications
         if application.name.casefold() != name.casefold()
     )

@@ -4,14 +4,11 @@ import datetime
 from dataclasses import replace
 
 import pytest
-from django.utils import timezone
 
 from planner.importers.vms.files import read_inventory
-from planner.offers.schema import Offer, Phase
-from planner.schema import CapacityPolicy, Vm, VmDisk
+from planner.offers.schema import Offer
+from planner.schema import MaintenanceWindow, MigrationChoices, OwnWork, Vm, VmDisk
 from planner.services.documents.exports import export_key
-from planner.services.move_overview import migration_waves
-from planner.services.moves import stored_move
 from planner.services.offers.drafts import draft
 from planner.services.offers.migration import calendar_of_draft
 from planner.services.offers.options import add_option, options_of
@@ -19,9 +16,9 @@ from planner.services.offers.released import released_calendar
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.web.build.move import WAVES_PER_PAGE
 from tests.support.builders import a_plan
 from tests.support.exports import rvtools, vm_row
-from tests.support.pages import form_data
 from tests.support.projects import a_bare_project, release
 from tests.support.vm_imports import add_export
 
@@ -39,20 +36,18 @@ def web(sign_in, alice):
 
 @pytest.fixture
 def options(team, alice):
-    first = create_plan(team=team, plan=replace(a_plan(), vms=VMS), by=alice)
+    plan = replace(a_plan(), vms=VMS, scenario="vmware_migration")
+    first = create_plan(team=team, plan=plan, by=alice)
     create_offer(row=first, offer=Offer(options=options_of(first)), by=alice)
     return first, add_option(row=first, by=alice)
 
 
-def open_page(web, row, **changes):
-    url = f"/plans/{row.code}/move/"
-    if changes:
-        web.post(url, form_data(web.get(url), "inputs") | changes)
-    return web.get(url)
+def open_page(web, row):
+    return web.get(f"/plans/{row.code}/move/")
 
 
 def days_of(page):
-    return [each.wave.day for each in page.context["waves"]]
+    return [wave.task.starts_on for wave in page.context["waves"]]
 
 
 def test_waves_of_every_option_fall_within_migration_phase(web, options):
@@ -65,7 +60,7 @@ def test_waves_of_every_option_fall_within_migration_phase(web, options):
 
 
 @pytest.mark.slow
-def test_option_migrates_imported_vms_on_dates_that_client_was_promised(team, alice):
+def test_option_migrates_imported_vms_on_dates_that_client_was_promised(web, team, alice):
     first = a_bare_project(team, alice)["A"]
     export = read_inventory(rvtools([vm_row(f"web{index:02}") for index in range(30)]))
     first = add_export(row=first, by=alice, inventory=export, file_name="a.xlsx")
@@ -80,15 +75,23 @@ def test_option_migrates_imported_vms_on_dates_that_client_was_promised(team, al
     stored = current_offer(first)
     complete = draft(first, read_offer(stored), alice).prepared.proposal.offer
     save_offer(stored=stored, offer=complete, version=stored.version, by=alice)
+    promised = {row: days_of(open_page(web, row)) for row in (first, second)}
+    assert len(set(promised[first])) > 1
     release(first, alice)
-    promised = [each.day for each in released_calendar(first).waves]
-    assert len(promised) > 1
     stored = current_offer(first)
     later = replace(read_offer(stored), start_on="2031-01-06")
     save_offer(stored=stored, offer=later, version=stored.version, by=alice)
 
     for row in (first, second):
-        assert [each.starts[:10] for each in migration_waves(row, snapshot(row))] == promised
+        page = open_page(web, row)
+        assert (days_of(page), page.context["warnings"]) == (promised[row], [])
+
+    late = released_calendar(first).end + datetime.timedelta(days=1)
+    window = MaintenanceWindow(days=("saturday",), hours=8, first_day=late.isoformat())
+    first.refresh_from_db()
+    delayed = replace(snapshot(first), work=OwnWork(window=window))
+    save_plan(row=first, plan=delayed, version=first.version, by=alice)
+    assert "after the completion date in the proposal" in open_page(web, first).text
 
 
 def test_build_documents_are_created_again_when_schedule_changes(options, alice):
@@ -102,82 +105,12 @@ def test_build_documents_are_created_again_when_schedule_changes(options, alice)
     assert export_key(row, row.version) != before
 
 
-def test_early_cutover_date_is_kept_and_flagged_in_every_option(web, options):
-    early = timezone.localdate() + datetime.timedelta(days=3)
+def test_page_warns_of_a_missed_subscription_end_and_lists_waves_in_pages(web, options, alice):
+    choices = MigrationChoices(vmware_ends_on="2020-01-31", max_vms_per_wave=2)
+    plan = replace(snapshot(options[0]), migration=choices)
+    row = save_plan(row=options[0], plan=plan, version=options[0].version, by=alice)
 
-    open_page(web, options[1], first_day=early.isoformat())
+    page = web.get(f"/plans/{row.code}/move/?page=2")
 
-    for row in options:
-        page = open_page(web, row)
-        assert stored_move(row).settings.waves.first_day == early
-        assert days_of(page)[0] >= calendar_of_draft(options[0]).move_from
-        assert "is before the cluster is ready" in page.text
-
-
-def test_late_cutover_date_is_kept_and_flagged(web, options):
-    late = calendar_of_draft(options[0]).end + datetime.timedelta(days=10)
-
-    page = open_page(web, options[0], first_day=late.isoformat())
-
-    assert days_of(page)[0] == late
-    assert "after the completion date in the proposal" in page.text
-
-
-def test_vm_rows_are_split_into_small_pilot_and_waves_that_fit_window(web, options):
-    page = open_page(web, options[0])
-
-    pilot, *others = (each.wave.wave for each in page.context["waves"])
-    assert (pilot.vms, pilot.data_gib) == (3, 300)
-    assert sum(each.vms for each in others) == 57
-    assert not any(each.remarks for each in others)
-    assert "Every wave fits the 8-hour cutover window." in page.text
-    assert "VMware" not in page.text
-    assert "vCenter" not in page.text
-
-
-def test_headline_counts_waves_that_exceed_window(web, options):
-    page = open_page(web, options[0], window_hours="3")
-
-    assert "4 waves exceed the 3-hour cutover window." in page.text
-
-
-@pytest.mark.parametrize("name", ["Migration", "Deployment"])
-def test_waves_that_overrun_their_phase_are_flagged(web, options, alice, name):
-    stored = current_offer(options[0])
-    phases = (Phase(name="Testing", weeks=1), Phase(name=name, weeks=1), Phase(name="End", weeks=4))
-    offer = replace(read_offer(stored), phases=phases)
-    save_offer(stored=stored, offer=offer, version=stored.version, by=alice)
-
-    page = open_page(web, options[0], most_vms="6")
-
-    assert days_of(page)[-1] > calendar_of_draft(options[0]).move_until
-    assert f"s {name} phase, which ends on" in page.text
-    assert "the shortest interval between waves is 1 day instead of 7" in page.text
-    assert ("has no phase for the migration" in page.text) == (name == "Deployment")
-    assert len([each for each in page.context["conflicts"] if " phase" in each[:90]]) == 1
-
-
-def test_waves_name_the_pilot_group_and_the_growth_in_the_headroom(web, team, alice):
-    plan = replace(a_plan(), vms=VMS, capacity=CapacityPolicy(growth_percent=30))
-
-    page = open_page(web, create_plan(team=team, plan=plan, by=alice))
-
-    assert "after a failure, with 30% growth included" in page.text
-    assert "1. Pilot<small>Small (1 of" in page.text
-
-
-@pytest.mark.parametrize("weeks_after", [1, 4])
-def test_waves_that_are_squeezed_into_a_phase_avoid_weekends(web, options, alice, weeks_after):
-    stored = current_offer(options[0])
-    phases = (
-        *(Phase(name="Testing", weeks=1), Phase(name="Migration", weeks=1)),
-        Phase(name="End", weeks=weeks_after),
-    )
-    offer = replace(read_offer(stored), phases=phases)
-    save_offer(stored=stored, offer=offer, version=stored.version, by=alice)
-
-    days = days_of(open_page(web, options[0], most_vms="5"))
-
-    assert len(days) > 10
-    assert {day.weekday() for day in days} == {0, 1, 2, 3, 4}
-    assert days[-1] <= calendar_of_draft(options[0]).end
+    assert "31 January 2020" in page.context["warnings"][0]
+    assert page.context["waves"][0].number == WAVES_PER_PAGE + 1
