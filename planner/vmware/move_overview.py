@@ -1,13 +1,9 @@
-"""The overview of a migration to Hyper-V: the VMs, the servers, the costs and the waves."""
+"""The overview of a migration to Hyper-V: the VMs, the servers and the costs."""
 
-import datetime
-import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from planner.analysis.capacity.memory import node_memory
-from planner.analysis.waves import VMS_IN_WAVE, MoveRules, plan_waves
 from planner.core.plan import Plan
 from planner.core.price_list import ListedPrice
 from planner.importers.server_list import ServerOffer
@@ -26,11 +22,8 @@ from planner.sizing.server_choice import (
     as_node,
     choice_of_nodes,
     compare_servers,
-    first_sized_node,
 )
 from planner.sizing.vms import is_sized
-from planner.vm_moves.groups import propose_groups
-from planner.vm_moves.methods import METHODS
 from planner.vm_moves.obstacles import ObstacleLevel, summarize_obstacles
 from planner.vmware.clusters import (
     ClusterComparison,
@@ -43,7 +36,6 @@ from planner.vmware.clusters import (
 from planner.vmware.costs import CostFacts, RunningCosts, cores_billed, vmware_cores
 from planner.vmware.existing_vms import ExistingVms
 from planner.vmware.move_settings import ClusterSplit, MoveSettings, SplitBy
-from planner.vmware.schedule import DAYS_PER_MONTH, MovePeriod, ScheduledWave, months_of, schedule
 
 FEW_VMS, FEW_SHARE = 10, 0.25  # negligible number, or share, of VMs left on the old hosts
 
@@ -53,9 +45,7 @@ class MoveOverview:
     """Lazily computed migration results for a plan, its VM export and the migration settings.
 
     ``servers`` holds the candidate servers. ``listed`` is the team's price list, and
-    ``known_licenses`` its Windows Server prices by edition. ``period`` is the proposal's time for
-    the migration. Dates are based on ``today``, which is the date of the export, and costs on
-    ``asked_on``.
+    ``known_licenses`` its Windows Server prices by edition.
     """
 
     plan: Plan
@@ -65,9 +55,6 @@ class MoveOverview:
     servers: Sequence[ServerOffer]
     known_licenses: Mapping[str, float] = field(default_factory=dict)
     listed: Sequence[ListedPrice] = ()
-    today: datetime.date
-    period: MovePeriod | None = None
-    asked_on: datetime.date | None = None
 
     @cached_property
     def to_size(self) -> Plan:
@@ -185,7 +172,7 @@ class MoveOverview:
 
     @cached_property
     def choice(self) -> ServerChoice | None:
-        """Return the servers for costs and waves: the plan's nodes, or else the best candidate."""
+        """Return the servers for the costs: the plan's nodes, or else the best candidate."""
         if self.plan.nodes:
             return choice_of_nodes(self.plan, self.work, self.license_prices)
         return next(iter(self.server_comparison.choices), None) if self.server_comparison else None
@@ -198,38 +185,6 @@ class MoveOverview:
             for issue in summarize_obstacles(self.existing.counted)
             if issue.obstacle.level is ObstacleLevel.BLOCKED
         )
-
-    @cached_property
-    def move_rules(self) -> MoveRules:
-        return self.settings.waves.rules.for_vms(sum(vm.count for vm in self.existing.counted))
-
-    @cached_property
-    def waves(self) -> tuple[ScheduledWave, ...]:
-        settings = self.settings.waves
-        rules = self.move_rules
-        groups = propose_groups(
-            self.existing.counted,
-            min(rules.most_vms or VMS_IN_WAVE, VMS_IN_WAVE),
-            applications=settings.applications,
-            changes_only=METHODS[settings.method].changes_only,
-        )
-        waves = plan_waves(groups, rules)
-        return schedule(waves, settings, self.today, self.room, self.period)
-
-    @cached_property
-    def room(self) -> tuple[float, float] | None:
-        """Return the memory available for VMs in GiB, and the planned memory growth in percent.
-
-        Only the nodes that remain after the tolerated failures count. Return None if there is no
-        server choice.
-        """
-        policy = self.plan.capacity
-        has_sized_nodes = first_sized_node(self.plan) and self.work.vms
-        if not has_sized_nodes and self.choice is None:  # The choice is slow to count licenses.
-            return None
-        usable = sorted(node_memory(self.to_size, node).usable_gib or 0 for node in self.nodes)
-        up = max(0, len(usable) - policy.node_failures_to_tolerate)
-        return sum(usable[:up]), policy.growth.memory
 
     @cached_property
     def nodes(self) -> tuple[Node, ...]:
@@ -256,22 +211,12 @@ class MoveOverview:
         remaining_vms = sum(host.vms or 0 for host in self.hosts) - moved
         return remaining_vms if remaining_vms > max(FEW_VMS, FEW_SHARE * moved) else 0
 
-    @property
-    def _months_to_renew(self) -> int:
-        """Return the number of months for which the VMware subscription must be renewed.
-
-        The period ends with the last migration wave. It starts when the current subscription ends,
-        or today if that date is unknown or has passed.
-        """
-        today = self.asked_on or self.today
-        ends = self.settings.waves.vmware_ends
-        start = max(ends, today) if ends else today
-        days = (self.waves[-1].day - start).days if self.waves else 0
-        return max(0, math.ceil(days / DAYS_PER_MONTH))
-
     @cached_property
     def running_costs(self) -> RunningCosts:
-        """Return the running costs of staying and of migrating, excluding proposal prices."""
+        """Return the running costs of staying and of migrating, excluding proposal prices.
+
+        The months depend on the proposal, so ``with_migration_months`` still has to count them.
+        """
         default_processor = as_node(self.choice.server).processor if self.choice else Processor()
         processors = [
             node.processor if node.processor.cores else default_processor for node in self.nodes
@@ -286,8 +231,7 @@ class MoveOverview:
                 nodes=len(self.nodes),
                 vmware_cores=self.vmware_cores,
                 new_vmware_cores=cores or 0,
-                months_until_moved=self._months_to_renew,
-                months_together=months_of(self.waves),
+                months_until_moved=0,
                 watts=sum(watts) if all(watts) else 0,
                 vms_left=self._vms_left,
             ),

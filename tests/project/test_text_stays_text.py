@@ -25,7 +25,8 @@ from hypothesis import HealthCheck, example, given, settings, strategies as st
 from tree_sitter import Language, Parser
 
 from planner import plan_json
-from planner.analysis.waves import MoveRules, Wave
+from planner.change_plan import ChangePlan, Task
+from planner.change_plan.work import Prepare
 from planner.diagrams.svg import render_diagram
 from planner.diagrams.text import clean_text
 from planner.documents.build_steps.psd1 import Shown, is_unprintable, write
@@ -43,8 +44,7 @@ from planner.schema import Client
 from planner.schema.fields import one_line, printable_text
 from planner.services import mail
 from planner.services.plans.saving import create_plan
-from planner.vmware.schedule import ScheduledWave
-from planner.vmware.wave_export import wave_calendar
+from planner.vmware.task_calendar import task_calendar
 from planner.web.design.failure_chart import Drawing
 from planner.web.http import file_headers
 from planner.web.request_log import LineFormatter, NoSecrets
@@ -264,14 +264,28 @@ def test_log_record_stays_on_one_line_for_any_text(text):
 @quick
 @given(texts)
 def test_calendar_summary_preserves_text_without_injecting_events(text):
-    starts = datetime.datetime(2027, 1, 4, 18)  # noqa: DTZ001 -- waves are in local time
-    wave = ScheduledWave(1, text, Wave((), MoveRules()), starts, starts.date(), None, False)
+    stamp, plan = datetime.datetime(2027, 1, 4, tzinfo=datetime.UTC), a_plan()
+    task = Task(
+        number=1,
+        key=text,
+        work=Prepare(),
+        subject="",
+        title=text,
+        summary=text,
+        before=plan,
+        after=plan,
+        minutes=60,
+        starts_on=stamp.date(),
+        ends_on=stamp.date(),
+    )
 
-    lines = wave_calendar([wave], "x", starts.astimezone()).replace(b"\r\n ", b"").split(b"\r\n")
+    lines = (
+        task_calendar(ChangePlan(tasks=(task,)), "x", stamp).replace(b"\r\n ", b"").split(b"\r\n")
+    )
 
     (summary,) = (each.decode() for each in lines if each.startswith(b"SUMMARY:"))
     read = re.sub(r"\\(.)", lambda found: "\n" if found[1] == "n" else found[1], summary)
-    assert read == f"SUMMARY:Wave 1: {printable_text(text)}"
+    assert read == f"SUMMARY:{printable_text(text)}"
     assert lines.count(b"END:VEVENT") == 1
 
 

@@ -14,7 +14,7 @@ from planner.offers.schema import Migration, MoveCost, Offer
 from planner.services.move_overview import is_from_vmware, move_overview
 from planner.services.moves import has_export, stored_move
 from planner.services.offers.options import clusters_of_project
-from planner.services.offers.schedule import calendar_of_draft, project_calendar, with_plans  # noqa: F401
+from planner.services.offers.schedule import with_plans
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.vm_moves.choices import choices_of
 from planner.vmware.costs import (

@@ -10,6 +10,7 @@ from django.utils import timezone
 from planner.core.formatting import date, pluralize
 from planner.core.money import currency_in, read_cents
 from planner.sizing.prices import MIN_ORDER_PAGE, Price
+from planner.vm_moves.choices import choices_of
 from planner.vmware.costs import (
     ITEMS,
     LINES,
@@ -23,13 +24,12 @@ from planner.vmware.costs import (
 )
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import MoveSettings
-from planner.web.forms.fields import DayField, ParsedField, amount_field, integer_field, show_number
+from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
 
 ASSUMPTIONS = (
     "renewal",
     "term",
     "vmware_cores",
-    "vmware_ends",
     "months_until_moved",
     "old_watts",
     "new_watts",
@@ -101,15 +101,11 @@ class CostForm(forms.Form):
             required=False,
             help_text=cores_help,
         )
-        end_date = overview.settings.waves.vmware_ends
-        self.fields["vmware_ends"] = DayField(
-            label="VMware subscription end date",
-            initial=end_date,
-            required=False,
-            help_text="Leave blank to assume that the subscription has to be renewed now.",
-        )
-        today = overview.asked_on or overview.today
-        start = "the end of the subscription" if end_date and end_date > today else date(today)
+        self.vmware_ends_on = choices_of(overview.plan).vmware_ends_on
+        self.plans_migration = overview.plan.moves_from_hosts
+        today = timezone.localdate()
+        is_running = self.vmware_ends_on and self.vmware_ends_on > today.isoformat()
+        start = "the end of the subscription" if is_running else date(today)
         self.fields["months_until_moved"] = amount_field(
             "VMware renewal needed during migration (months)",
             settings.months_until_moved,
@@ -118,7 +114,7 @@ class CostForm(forms.Form):
             help_text=(
                 "VMware subscriptions are sold in whole years. Leave blank to use "
                 f"{facts.months_until_moved:g}, the number of months from {start} to "
-                "the last migration wave."
+                "the retirement of the existing hosts."
             ),
         )
 
@@ -211,6 +207,14 @@ class CostForm(forms.Form):
             return (f"{status}. {advice}" if status else advice), True
         return status, False
 
+    def clean(self) -> None:
+        """Do not silently drop an end date from a page of version 1.4.0, which had that field."""
+        if self.data.get("vmware_ends") not in (None, "", self.vmware_ends_on):
+            raise forms.ValidationError(
+                "The end of the subscription now has its own form. Save again, and then select "
+                f"“Set the end date” to enter {self.data['vmware_ends']}."
+            )
+
     def settings(self, current: MoveSettings) -> MoveSettings:
         """Return the ``current`` migration settings with the entered cost values applied.
 
@@ -218,17 +222,13 @@ class CostForm(forms.Form):
         ``is_valid()`` first.
         """
         assumptions = {name: self.cleaned_data[name] for name in ASSUMPTIONS}
-        end_date = assumptions.pop("vmware_ends")  # It is stored with the waves, not the costs.
-        waves = current.waves
-        if "vmware_ends" in self.data:  # a form from before this field existed keeps the date
-            waves = replace(waves, vmware_ends=end_date)
         costs = replace(
             current.costs,
             prices=self._entered_prices(current.costs.prices),
             left_out=self._excluded_lines(current.costs.left_out),
             **assumptions,
         )
-        return replace(current, waves=waves, costs=costs)
+        return replace(current, costs=costs)
 
     def _entered_prices(self, old_prices: Mapping[str, Price]) -> dict[str, Price]:
         """Return the prices to store. An unchanged one is kept, and a cleared one is removed."""

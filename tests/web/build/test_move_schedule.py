@@ -10,9 +10,9 @@ from planner.offers.schema import Offer
 from planner.schema import MaintenanceWindow, MigrationChoices, OwnWork, Vm, VmDisk
 from planner.services.documents.exports import export_key
 from planner.services.offers.drafts import draft
-from planner.services.offers.migration import calendar_of_draft
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.released import released_calendar
+from planner.services.offers.schedule import calendar_of_draft
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot

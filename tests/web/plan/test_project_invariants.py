@@ -24,18 +24,18 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
+from planner.change_plan import dated_tasks
 from planner.core.paths import replace_at
 from planner.core.rename_detection import apply_renames
 from planner.models import Guest
-from planner.schema import Client, Cluster
+from planner.schema import Client, Cluster, MaintenanceWindow, OwnWork
 from planner.services.clients.client_choice import ClientChange
-from planner.services.move_overview import move_overview
-from planner.services.moves import change_waves
 from planner.services.offers.drafts import draft
-from planner.services.offers.migration import project_calendar
 from planner.services.offers.options import add_option
+from planner.services.offers.schedule import project_calendar
 from planner.services.offers.storing import current_offer, read_offer, save_offer
-from planner.services.plans.saving import save_with_others
+from planner.services.plans.saving import save_plan, save_with_others
+from planner.services.project_dates import project_dates
 from planner.web.grid.undo import message_saved, undo
 from planner.web.plan.alignment import align, rename
 from tests.support.builders import a_vm, a_vm_disk
@@ -97,7 +97,7 @@ class Project(RuleBasedStateMachine):
         super().__init__()
         self.savepoint = transaction.savepoint()
         self.member, self.guest = member, guest
-        self.rows = a_bare_project(team, member, **START)
+        self.rows = a_bare_project(team, member, **START, scenario="vmware_migration")
         Guest.objects.create(plan=self.rows["B"], user=guest, role="editor")
         self.numbers = count(10)
         self.saves, self.accepted, self.reference = [], None, None
@@ -271,7 +271,10 @@ class Project(RuleBasedStateMachine):
     def set_first_cutover(self, index, days):
         day = timezone.localdate() + datetime.timedelta(days=days)
         row = self.choose(index)[0]
-        change_waves(row, lambda waves: replace(waves, first_day=day), in_all_options=True)
+        window = MaintenanceWindow(days=("thursday",), hours=8, first_day=day.isoformat())
+        plan = replace(row.document, work=OwnWork(window=window))
+        save_plan(row=row, plan=plan, version=row.version, by=self.member)
+        self.reload()
 
     @precondition(lambda self: not self.accepted)
     @rule(accepts=st.none() | INDEXES)
@@ -309,10 +312,11 @@ class Project(RuleBasedStateMachine):
         dates = project_calendar(self.rows["A"])
         assert dates.decide_by < dates.start <= dates.phases[0].start
         assert all(a.start <= a.end < b.start for a, b in pairwise(dates.phases))
-        tested = next(each.end for each in dates.phases if "test" in each.phase.name)
         for row in map(self.rows.get, self.open):
-            days = [each.day for each in move_overview(row, row.document)[0].waves]
-            assert dates.delivery.end < tested < days[0], "VMs migrate before the cluster is ready"
+            change = dated_tasks(row.document, project_dates(row))
+            days = [wave.starts_on for wave in change.waves]
+            tested = change.find("build_cluster").ends_on
+            assert dates.delivery.end < tested <= days[0], "VMs migrate before the cluster is ready"
             assert days == sorted(days)
 
 

@@ -2,10 +2,10 @@
 
 import re
 from dataclasses import replace
-from datetime import date
 
 import pytest
 from django.urls import reverse
+from lxml import html
 
 from planner import plan_json
 from planner.core.price_list import ListedPrice
@@ -18,7 +18,6 @@ from planner.services.offers.storing import current_offer, read_offer, save_offe
 from planner.services.plans.saving import create_plan
 from planner.services.prices import list_digest, save_price_list
 from planner.vmware.existing_vms import CountRules
-from planner.vmware.move_settings import WaveSettings
 from tests.support.builders import EXAMPLES, a_plan
 from tests.support.exports import HOSTS, INFO, rvtools, vm_row
 from tests.support.pages import form_data
@@ -66,6 +65,12 @@ def priced(web, row):
     empty = [name for name in price_names(sent) if sent[name] == [""]]
     web.post(url, sent | dict.fromkeys(empty, "1,000") | {"day_rate": "1000", "days-2-A": "5"})
     return row
+
+
+def end_subscription(web, row, day):
+    url = address(row, "tasks-migration")
+    sent = dict(html.fromstring(web.get(url).text).xpath("//main//form")[-1].form_values())
+    assert web.post(url, sent | {"vmware_ends_on": day}).status_code == 302
 
 
 def total_of(row, web):
@@ -116,8 +121,7 @@ def test_costs_compare_vmware_renewal_with_proposal_total(web, priced):
     page = web.post(url, form_data(page, "inputs") | {"compare": "power"}, follow=True)
     assert [each.item for each in page.context["costs"].open_lines] == ["Electricity"]
 
-    lasting = WaveSettings(vmware_ends=date(2099, 12, 31))
-    change_settings(priced, lambda now: replace(now, waves=lasting))
+    end_subscription(web, priced, "2099-12-31")
     assert "64 cores if you stay; no renewal if you migrate" in web.get(url).text
 
 
@@ -263,20 +267,18 @@ def test_fields_come_before_the_results_until_every_line_is_priced(web, row):
 
 
 @pytest.mark.slow
-def test_subscription_end_date_is_entered_beside_the_months_it_determines(web, row):
+def test_subscription_end_date_has_one_form_and_determines_the_months(web, row):
     web.post(address(row, "servers-choice"), SERVER)
     url = address(row, "proposal-costs")
     page = web.get(url)
     assert "from the end of the subscription" not in page.text
     sent = form_data(page, "inputs")
 
-    page = web.post(url, sent | {"vmware_ends": "2099-12-31"}, follow=True)
-    assert "use 0, the number of months from the end of the subscription" in page.text
-    assert form_data(page, "inputs")["vmware_ends"] == ["2099-12-31"]
+    assert "now has its own form" in web.post(url, sent | {"vmware_ends": "2099-12-31"}).text
+    assert address(row, "tasks-migration") in page.text
 
-    del sent["vmware_ends"]
-    web.post(url, sent)
-    assert stored_move(row).settings.waves.vmware_ends == date(2099, 12, 31)
+    end_subscription(web, row, "2099-12-31")
+    assert "use 0, the number of months from the end of the subscription" in web.get(url).text
 
 
 @pytest.mark.slow
