@@ -201,3 +201,8 @@ def test_regrouping_keeps_the_order_and_dates_of_started_waves(names):
     )
     plan = with_work(migration(servers(5)), waves=fixed)
     assert with_waves_kept(plan, with_work(plan, waves=()), set(names)).work.waves == fixed
+
+
+def test_pilot_is_a_small_vm_from_a_group_rather_than_a_large_one_without():
+    plan = migration([*servers(12), vm("ERP", 2000)], method="instant_recovery")
+    assert contents(plan)["pilot"] == {"SRV001"}

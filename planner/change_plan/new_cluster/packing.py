@@ -26,6 +26,7 @@ from planner.core.plan import Plan
 
 USUAL_WINDOW_HOURS = 8
 WORKING_DAYS = 5
+MAX_PILOT_FACTOR = 3
 MAX_BALANCED_GROUPS = 100  # With more, one small wave at the end hardly matters.
 MAX_WINDOWS = 100  # about two years of weekends
 
@@ -87,13 +88,23 @@ def pilot_moves(moves: Sequence[VmMove], pace: Pace) -> list[VmMove]:
     units = _preferred(units, lambda move: not move.member.fallback_reason)
     units = _preferred(units, lambda move: "powered_off" not in move.member.issues)
     for batch in batches(move for unit in units for move in unit):
-        groups, rules = _groups(batch), pace.rules_for(batch)
-        pieces = [piece for group in groups for piece in group.pieces or (group,)]
-        smallest = min(pieces, key=lambda piece: piece.data_gib)
-        chosen = choose_pilot(groups, rules) or choose_pilot(pieces, rules) or (smallest,)
+        chosen = _pilot_groups(_groups(batch), pace.rules_for(batch))
         names = {name for group in chosen for name in group.names}
         return [move for move in batch if move.member.name in names]
     return []
+
+
+def _pilot_groups(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup, ...]:
+    """Prefer whole groups, unless some VMs from a larger one are far quicker to copy."""
+    pieces = [piece for group in groups for piece in group.pieces or (group,)]
+    sample = choose_pilot(pieces, rules) or (min(pieces, key=lambda piece: piece.data_gib),)
+    whole = choose_pilot(groups, rules)
+    is_small = whole and _gib_per_vm(whole) <= MAX_PILOT_FACTOR * _gib_per_vm(sample)
+    return whole if is_small else sample
+
+
+def _gib_per_vm(groups: Sequence[MoveGroup]) -> float:
+    return sum(group.data_gib for group in groups) / sum(group.vms for group in groups)
 
 
 def _preferred(units: list[list[VmMove]], suits: Callable[[VmMove], bool]) -> list[list[VmMove]]:
