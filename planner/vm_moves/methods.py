@@ -141,9 +141,6 @@ METHODS = {
 }
 
 
-FOR_ANY_PLATFORM = ("backup", "guest")  # the other methods convert VMware VMs
-
-
 def method_for(key: str, *, from_vmware: bool) -> MoveMethod:
     """Return a migration method, with its VMware Tools steps only if the VMs run on VMware."""
     method = METHODS[key]
@@ -158,13 +155,3 @@ def method_for(key: str, *, from_vmware: bool) -> MoveMethod:
         warning=METHODS["backup"].warning,
         removes_tools=False,
     )
-
-
-def methods_for(selected: str, *, from_vmware: bool) -> dict[str, MoveMethod]:
-    """Return the methods that suit the source platform, and the ``selected`` one, by key."""
-    keys = (key for key in METHODS if from_vmware or key in (*FOR_ANY_PLATFORM, selected))
-    return {
-        key: method_for(key, from_vmware=from_vmware)
-        for key in keys
-        if key not in ("hyper_v", "instant_recovery")
-    }

@@ -37,11 +37,6 @@ def cause_for_all(old: Plan | None, new: Plan) -> StopCause | None:
     return None
 
 
-def can_migrate_live(plan: Plan) -> bool:
-    """Return whether nothing in a plan rules out live migration from standalone hosts."""
-    return cause_for_all(None, plan) is None
-
-
 def cause_for_vm(vm: Vm) -> StopCause | None:
     if has_shared_disk(vm):
         return "shared"

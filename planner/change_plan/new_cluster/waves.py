@@ -47,11 +47,6 @@ from planner.vm_moves.choices import chosen_method, max_vms_per_wave
 MAX_PILOT_SHARE = 0.25  # of the VMs of a migration
 
 
-def standalone_waves(plan: Plan) -> tuple[MoveVms, ...]:
-    """Return the waves in which a new cluster's VMs arrive from standalone Hyper-V hosts."""
-    return migration_waves(None, plan, ReusedVolumes())
-
-
 def migration_waves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> tuple[MoveVms, ...]:
     """Return the waves in their suggested order. ``old`` is None for VMware or standalone hosts."""
     pace = _pace(old, new)
