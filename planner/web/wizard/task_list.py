@@ -102,6 +102,8 @@ def done_tasks(row: PlanRow, plan: Plan, change: ChangePlan) -> set[str]:
         for progress in stage.tasks:
             if plan.is_change:
                 results.append((change.tasks[index].key, progress.is_done))
+            elif progress.step:
+                results.append((progress.step.task_key, progress.is_done))
     return {key for key, are_done in by_key(results).items() if all(are_done)}
 
 

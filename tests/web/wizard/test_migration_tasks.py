@@ -162,6 +162,21 @@ def test_stale_form_asks_again_and_undoes_nothing(web, row):
     assert change_plan(stored(row)).find(SECOND).starts_on == date(2031, 4, 5)
 
 
+def test_finished_wave_says_so_and_keeps_its_vms(web, row):
+    leaving, joining = select(web, row, PILOT), select(web, row, SECOND)
+    progress = open_progress(web, row)
+    steps = [task for task in progress.steps if task.step and task.step.task_key == PILOT]
+    progress.tick(progress.steps[0].number, *(task.number for task in steps))
+
+    page = select(web, row, PILOT)
+
+    assert page.texts("//b[*[contains(@class, 'is-done')]]") == ["Wave 1: pilot Done"]
+    assert "vm:Wiki" not in entered(page)
+    assert "has started" in move(leaving, {"Wiki": SECOND}).summary[0]
+    assert "has started" in press(move(joining, {"Mail": PILOT}), UPDATE).summary[0]
+    assert waves_of(stored(row)) == WAVES
+
+
 def test_finished_task_of_a_change_says_so(web, team, alice):
     row = create_project(team=team, plan=offline_move(), by=alice)
     open_progress(web, row).finish_tasks(2).tick("1.1")
