@@ -32,6 +32,7 @@ from planner.web.wizard.migration_form import MigrationForm
 from planner.web.wizard.task_forms import TaskForm
 from planner.web.wizard.window_form import WindowForm
 
+ROUTES_BY_ORIGIN = {"move": "plan-move", "costs": "plan-proposal-costs"}
 NEIGHBOR_CHANGED = (
     "The task was not moved, because the tasks changed after you opened the page. Check their "
     "order, and try again."
@@ -72,8 +73,8 @@ def _applies(form_class: type[TaskForm], plan: Plan) -> bool:
 
 
 def _back_url(request: PageRequest, code: UUID, task_key: str) -> str:
-    if request.GET.get("from") == "move":
-        return reverse("plan-move", args=[code])
+    if route := ROUTES_BY_ORIGIN.get(request.GET.get("from", "")):
+        return reverse(route, args=[code])
     return tasks_url(code, task=task_key)
 
 
