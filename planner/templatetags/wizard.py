@@ -3,6 +3,8 @@
 from django import template
 from django.urls import reverse
 
+from planner.change_plan import Task
+from planner.core.formatting import hours
 from planner.core.plan import Plan
 from planner.models import Action, Plan as PlanRow
 from planner.rules import Finding
@@ -31,6 +33,15 @@ def colleagues(context: template.Context, row: PlanRow) -> dict[str, object]:
         "comment_count": sum(row.open_comments.values()),
         "comments_url": reverse("plan-comments", args=[row.code], query=query),
     }
+
+
+@register.filter
+def timed_downtime(task: Task) -> str:
+    """Return a task's downtime, with its length for a wave: "4 VMs stop for 2 h"."""
+    is_timed = task.kind == "move_vms" and task.downtime in ("some", "all") and not task.is_estimate
+    if is_timed and task.downtime_minutes:
+        return f"{task.downtime_label} for {hours(task.downtime_minutes / 60)}"
+    return task.downtime_label
 
 
 @register.simple_tag

@@ -28,8 +28,11 @@ def draw_old_hosts(plan: Plan, moved: Set[str], *, narrow: bool = False) -> Draw
     options = DrawingOptions(focus="nodes", narrow=narrow)
     hosts = (plan.migration.hosts if plan.migration else ()) or (ALL_HOSTS,)
     vms_by_host, has_guesses = _vms_by_host(plan, hosts)
+    column_count = format_of(options).columns
+    if len(hosts) > column_count:  # The busiest hosts get the columns, the same after every wave.
+        hosts = tuple(sorted(hosts, key=lambda host: -len(vms_by_host[host.name.casefold()])))
     servers = [_server(host, vms_by_host[host.name.casefold()], moved) for host in hosts]
-    columns = _folded(servers, format_of(options).columns)
+    columns = _folded(servers, column_count)
     site = Site(part=None, servers=columns, switches=(), client_network=None, stores=())
     layout = Layout(Cluster((site,), cables=(), shared=(), notice="", is_placed=True), options)
     shapes = layout.shapes()

@@ -21,6 +21,10 @@ from planner.web.wizard.planned_day import PlannedDayField
 from planner.web.wizard.task_forms import TaskForm
 
 NO_METHOD = "Select one of the listed methods."
+WAVES_ARE_FIXED = (
+    "The fixed waves keep their VMs. To fit those without progress or edits to these settings, "
+    "select “Regroup the waves” below the tasks."
+)
 
 
 class MigrationForm(TaskForm):
@@ -72,6 +76,10 @@ class MigrationForm(TaskForm):
         )
         if source_platform(self.plan) != "vmware" and not choices.vmware_ends_on:
             del self.fields["vmware_ends_on"]
+
+    def clean(self) -> None:
+        if self.work.waves and {"method", "max_vms_per_wave"} & set(self.changed_data):
+            self.warning = WAVES_ARE_FIXED
 
     def apply_to(self, plan: Plan) -> Plan:
         values = self.cleaned_data

@@ -5,6 +5,7 @@ from typing import Any, NamedTuple
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.states import clusters_after
+from planner.change_plan.work import MoveVms
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.core.quantities import COPY_RATE
@@ -54,7 +55,8 @@ def board_context(change: ChangePlan, task: Task) -> dict[str, Any]:
         drawn.append(
             DrawnCluster(planned.cluster.name or "The new cluster", "is not built yet", planned)
         )
-    return {"clusters": drawn}
+    moves_only_vms = isinstance(task.work, MoveVms) and not task.work.volumes
+    return {"clusters": drawn, "focus": "nodes" if moves_only_vms else None}
 
 
 class CopyRateForm(TaskForm):

@@ -99,6 +99,8 @@ def order(request: PageRequest, code: UUID) -> HttpResponse:
 def _regroup(request: PageRequest, opened: OpenedPlan, work: OwnWork) -> None:
     """Free all waves. Saving fixes those with progress or edits again."""
     message = "The waves without progress or edits are no longer fixed."
+    if any(wave.not_before for wave in work.waves):
+        message += " Their earliest dates were removed."
     is_saved = _save(request, opened, replace(work, waves=()), message)
     if is_saved and snapshot(opened.row) == opened.plan:
         messages.info(

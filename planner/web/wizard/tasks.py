@@ -1,6 +1,5 @@
 """The change plan as the wizard's last step: its tasks, and the cluster during one of them."""
 
-from collections.abc import Iterator
 from typing import Any
 from urllib.parse import urlencode
 
@@ -102,17 +101,7 @@ def _wave_context(opened: OpenedPlan, dates: ProjectDates | None, wave: MoveVms)
         "wave": wave,
         "wave_vms": form.change.describe_wave(wave),
         "wave_form": form,
-        "other_copies": list(_other_copies(wave)),
     }
-
-
-def _other_copies(wave: MoveVms) -> Iterator[str]:
-    """Describe the copying that lies outside the cutover."""
-    if minutes := wave.advance_copy_minutes:
-        yield f"Before that, the running VMs are copied for about {hours(minutes / 60)}."
-    if minutes := wave.background_copy_minutes:
-        duration = hours(minutes / 60)
-        yield f"The VMs then run from the backup for about {duration}, until they are copied."
 
 
 def _copy_rate(plan: Plan, task: Task) -> int | None:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from django import forms
 from django.http import QueryDict
 
-from planner.change_plan import ProjectDates, Task, dated_tasks
+from planner.change_plan import ProjectDates, dated_tasks
 from planner.change_plan.new_cluster.fixed_waves import wave_contents
 from planner.change_plan.new_cluster.wave_editing import (
     WaveEditError,
@@ -16,7 +16,7 @@ from planner.change_plan.new_cluster.wave_editing import (
 )
 from planner.change_plan.new_cluster.wave_members import WaveMember
 from planner.change_plan.work import MoveVms
-from planner.core.formatting import date, join_names, shortened, storage_size
+from planner.core.formatting import date, join_names, storage_size
 from planner.core.plan import Plan
 from planner.schema import OwnWork
 from planner.web.own_work import WorkForm
@@ -26,7 +26,6 @@ VM_PREFIX = "vm:"
 NEW_WAVE = "new"  # The other choices are task keys.
 MAX_WAVES_PER_SELECT = 12
 MAX_SELECTS = 25
-MAX_TITLE_LENGTH = 30
 TARGET_IS_GONE = "That wave has started or no longer exists. Select another one."
 
 
@@ -114,10 +113,11 @@ class WaveForm(WorkForm):
             self.fields[VM_PREFIX + member.name] = field
 
     def _choices(self, current: MoveVms | None = None) -> Iterator[tuple[str, str]]:
-        for task in self.change.waves:
+        for number, task in enumerate(self.change.waves, start=1):
             wave = self.waves[task.key]
             if wave is current or self._is_open(wave):
-                yield task.key, _wave_label(task, wave)
+                name = f"Wave {number}" if self.plan.moves_from_hosts else f"Task {task.number}"
+                yield task.key, f"{name}, on {date(task.starts_on)}" if task.starts_on else name
 
     def _fill_missing_choices(self, data: QueryDict) -> None:
         """Leave a VM in its wave if it has joined that since the form was opened."""
@@ -198,12 +198,7 @@ def _wave_field(label: str, choices: list[tuple[str, str]]) -> forms.ChoiceField
     )
 
 
-def _wave_label(task: Task, wave: MoveVms) -> str:
-    title = shortened(wave.title, MAX_TITLE_LENGTH) or f"Task {task.number}"
-    return f"{title}, on {date(task.starts_on)}" if task.starts_on else title
-
-
 def _method_label(member: WaveMember, wave: MoveVms) -> str:
     if wave.volumes:
         return "Volume handover"
-    return replace(wave, members=(member,), cause=member.cause or wave.cause).method_label
+    return replace(wave, members=(member,), method=member.method).method_label

@@ -8,6 +8,7 @@ import pytest
 from django.urls import reverse
 
 from planner.change_plan import change_plan
+from planner.core.formatting import hours
 from planner.core.paths import replace_at, with_value
 from planner.diagrams.cluster.old_hosts import draw_old_hosts
 from planner.models import Membership
@@ -25,7 +26,7 @@ from planner.sizing import quick_start
 from tests.change_plan.replacements import offline_move, waves_of
 from tests.support.progress import open_progress
 from tests.web.wizard.pages import browser_of, open_step
-from tests.web.wizard.test_task_editing import open_form, press, select, stored
+from tests.web.wizard.test_task_editing import messages, open_form, press, select, stored
 
 pytestmark = pytest.mark.slow
 WAVES = {"pilot": ("Wiki",), "wave-2": ("Db1", "Db2", "Mail"), "wave-3": ("Web-1", "Web-2")}
@@ -85,6 +86,19 @@ def test_last_step_has_dated_tasks_a_deadline_and_recommendations(web, store):
         "Restore from backup",
     ]
     assert stored(press(page, "Apply the changes").row).quorum.witness.type != "none"
+
+
+def test_each_vm_of_a_mixed_wave_shows_its_own_method_and_the_wave_its_downtime(web, store):
+    plan = migration(method="instant_recovery")
+
+    page = select(web, store(plan), SECOND)
+
+    database, _, mail = page.texts("//*[@class='wave-method']")
+    assert database.startswith("Restore from backup")
+    assert mail == "Veeam Instant Recovery"
+    duration = hours(change_plan(plan).find(SECOND).downtime_minutes / 60)
+    (downtime,) = page.texts("//*[@aria-current]/*[contains(@class, 'downtime')]")
+    assert downtime.split() == f"3 VMs stop for {duration}".split()
 
 
 def test_old_hosts_keep_the_vms_that_have_not_moved():
@@ -217,6 +231,7 @@ def test_settings_are_checked_merged_and_lead_back(web, row):
     assert list(page.errors) == ["max_vms_per_wave"]
     page = press(page, "Save", max_vms_per_wave="8 VMs")
 
+    assert "Regroup" in messages(page, "warning")
     assert page.path == reverse("plan-move", args=[row.code])
     assert stored(row).migration == replace(
         migration().migration,
