@@ -1,0 +1,37 @@
+"""A migration's waves and method are edited by keyboard, with and without JavaScript."""
+
+import pytest
+from django.urls import reverse
+from playwright.sync_api import expect
+
+from planner.services.plans.saving import create_plan
+from tests.browser.conftest import barriers, sign_in
+from tests.browser.test_last_word import enter, use
+from tests.browser.walk import tab_to
+from tests.change_plan.replacements import waves_of
+from tests.web.wizard.test_migration_tasks import migration
+from tests.web.wizard.test_task_editing import stored
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+
+
+def test_wave_and_method_are_chosen_by_keyboard(page, request, team, alice):
+    has_script = request.node.callspec.params["page"] == "script"
+    row = create_plan(team=team, plan=migration(), by=alice)
+    sign_in(page, alice.email, reverse("plan-wizard-result", args=[row.code]))
+
+    tab_to(page, page.get_by_role("link", name="Wave 2"))
+    page.keyboard.press("Enter")
+    expect(page.locator("#task-drawing")).to_contain_text("VMware runs 2 VMs")
+    if has_script:
+        assert barriers(page) == {}
+    enter(page, "Wave of Mail", "A new")
+    use(page, "button", "Update the waves")
+
+    use(page, "link", "Restore from backup")
+    tab_to(page, page.get_by_role("radio", checked=True))
+    page.keyboard.press("ArrowDown")
+    use(page, "button", "Save settings")
+
+    assert list(waves_of(stored(row)).values())[-1] == ("Mail",)
+    assert stored(row).migration.method == "instant_recovery"
