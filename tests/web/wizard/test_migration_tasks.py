@@ -73,7 +73,7 @@ def test_last_step_has_dated_tasks_a_deadline_and_recommendations(web, store):
 
     page = select(web, store(plan), SECOND)
 
-    assert page.texts("//h1") == ["6 VMs move in three waves, by 8 March 2031"]
+    assert page.texts("//h1") == ["6 VMs move in three waves, by 15 March 2031"]
     assert "Saturday 8 March 2031" in " ".join(page.texts("//*[@class='task-period']"))
     assert "20 March 2031" in page.texts("//*[contains(@class, 'alert-warning')]")[0]
     assert page.texts("//*[@id='task-drawing']//h3") == [
@@ -106,6 +106,15 @@ def test_old_hosts_keep_the_vms_that_have_not_moved():
 
     assert "ESX1 (3 VMs) and 10.0.0.2 (1 VM)" in drawing.description
     assert not drawing.key
+
+
+@pytest.mark.parametrize(("path", "value"), [("nodes", ()), ("vms/*/memory_gib", None)])
+def test_incomplete_plan_shows_its_tasks_without_passing_them(web, store, path, value):
+    row = store(with_value(migration(), path, value))
+
+    assert "Passed" not in select(web, row, PILOT).texts("//*[@id='task-checks']")[0]
+    retired = select(web, row, "retire_cluster")
+    assert retired.texts("//*[@id='task-drawing']//h3")[0] == "VMware is retired"
 
 
 def test_obstacle_is_shown_instead_of_tasks(web, store):
