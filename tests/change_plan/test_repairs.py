@@ -109,6 +109,7 @@ def test_printed_steps_repair_before_they_drain():
     repair = text.index("reconnect every path")
     condition = text.index("Start only if the reported faults are repaired")
     assert repair < condition < text.index("Suspend-ClusterNode")
+    assert "purchases ready before task 3" in text
 
 
 @pytest.mark.slow

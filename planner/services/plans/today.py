@@ -31,6 +31,7 @@ from planner.services.import_vms import copy_imported_vms
 from planner.services.offers.options import letter_to_add, offer_option
 from planner.services.plans.baselines import is_improved_in_place, stands_alone
 from planner.services.plans.copying import as_option_of
+from planner.services.plans.finished_repairs import unrepaired_faults
 from planner.services.plans.merging import ConflictChoices, validate_and_normalize
 from planner.services.plans.revision_storage import write_revision
 from planner.services.plans.saving import ClosedOptionError, create_plan
@@ -248,7 +249,8 @@ def become_today(*, row: PlanRow, version: int, by: User) -> PlanRow:
     if is_outdated(row, today):
         raise CannotPlanError(OUTDATED)
     old = load_stored_plan(today)
-    new = _as_completed(load_stored_plan(row), old)
+    change = load_stored_plan(row)
+    new = _as_completed(change, replace(old, observed=unrepaired_faults(row, change, old)))
     write_revision(today, old, new, by, f"Option {row.letter} was carried out")
     PlanRow.objects.filter(pk=row.pk).update(completed_in=today.version)
     Project.objects.filter(pk=row.project_id).update(in_operation_at=timezone.now())

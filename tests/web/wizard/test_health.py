@@ -6,10 +6,12 @@ from django.urls import reverse
 from planner.core.baseline import start_change
 from planner.core.health import was_found_healthy, without_health
 from planner.core.paths import with_value
+from planner.documents.build_progress import step_progress
 from planner.documents.printing import build_plan_document
 from planner.importers.cluster_report import new_plan
 from planner.rules import check
 from planner.schema import Witness
+from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.today import become_today, plan_change
 from tests.documents.test_change_plan import INFO
@@ -142,6 +144,19 @@ def test_completed_option_ends_only_the_faults_of_replaced_parts(store, alice):
     become_today(row=option, version=option.version, by=alice)
 
     assert now(row).observed == (DEAD_NIC, TYPED)
+
+
+@pytest.mark.slow
+def test_completed_option_ends_a_fault_whose_repair_is_marked_as_done(store, alice):
+    row = store(cluster_with(WITNESS, DEAD_NIC))
+    change = with_value(start_change(now(row)), "nodes/*/memory_gib", 1024)
+    option = plan_change(row=row, plan=change, by=alice)
+    (step,) = step_progress(now(option), ())[0].tasks
+    mark_tasks_complete(row=option, done=[(step, step.nodes[0])], by=alice)
+
+    become_today(row=option, version=option.version, by=alice)
+
+    assert now(row).observed == (DEAD_NIC,)
 
 
 @pytest.mark.parametrize("same_client", [True, False])
