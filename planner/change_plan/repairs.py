@@ -24,6 +24,7 @@ from planner.schema.health import FaultKind
 
 # Despite these faults, the VMs can still leave the hardware that a change retires.
 ENDED_BY_REPLACEMENT = ("witness_offline", "path_lost", "link_down", "session_not_persistent")
+DO_NOT_WAIT = "Do this as soon as possible. The later tasks rely on it."
 MINUTES_PER_FURTHER_PART = 30
 MAX_TIMED_PARTS = 8  # Any more share a cause, or are repaired in parallel.
 
@@ -113,7 +114,7 @@ def _repair_task(work: Repair, cluster: Plan) -> Task:
         minutes=minutes,
         attended_minutes=minutes,
         downtime_minutes=0,
-        reason="The later tasks rely on this repair." if work.holds_up_work else "",
+        reason=DO_NOT_WAIT if work.holds_up_work else "",
     )
 
 

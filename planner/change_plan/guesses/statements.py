@@ -257,7 +257,9 @@ def storage_paths(situation: Situation) -> str:
             statements[array.name] = f"Each node has a second SMB channel to {array.name}."
         else:
             paths = f"{'at least ' if len(counts) > 1 else ''}{pluralize(min(counts), 'path')}"
-            statements[array.name] = f"Each node has {paths} to every LUN of {array.name}."
+            has_repairs = any(task.is_repair for task in situation.tasks)
+            nodes = "After the repairs, each node" if has_repairs else "Each node"
+            statements[array.name] = f"{nodes} has {paths} to every LUN of {array.name}."
     return " ".join(statements.values())
 
 

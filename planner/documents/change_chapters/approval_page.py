@@ -1,11 +1,11 @@
 """The first page of a change plan, which says whether anything goes down and how to roll back."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from planner.change_plan import ChangePlan, change_plan, dated_tasks
 from planner.change_plan.domain_outages import domain_condition
 from planner.change_plan.guesses import open_guesses
-from planner.change_plan.model import Confirmation, task_numbers
+from planner.change_plan.model import task_numbers
 from planner.change_plan.remaining_findings import after_work
 from planner.change_plan.upgrade_summary import method_statement
 from planner.change_plan.waits import wait_statements
@@ -75,14 +75,15 @@ def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block
     free_mm = page_mm - height_mm((*opening, tasks, *closing))
     checks: tuple[Text | Table, ...] = check_table(CHECKS, change.confirmations)
     if checks and height_mm(checks) > free_mm:
-        checks = (_statements_only(change.confirmations),)
+        checks = (_statements_only(change),)
     drawings = fitted_drawings(states, free_mm - height_mm(checks))
     return (*opening, *drawings, tasks, *checks, *closing)
 
 
-def _statements_only(checks: Sequence[Confirmation]) -> Text:
-    statements = " ".join(check.statement for check in checks)
-    return Text((Strong(f"{CHECKS} (task 1 says how): "), statements))
+def _statements_only(change: ChangePlan) -> Text:
+    number = next(task.number for task in change.tasks if task.kind == "prepare")
+    statements = " ".join(check.statement for check in change.confirmations)
+    return Text((Strong(f"{CHECKS} (task {number} says how): "), statements))
 
 
 def _why_no_tasks(change: ChangePlan) -> Iterator[Block]:

@@ -31,7 +31,7 @@ CLOSE_WINDOWS = "Close every PowerShell window, so that the next task cannot use
 
 
 def task_sections(plan: Plan, info: DocumentInfo, checks: Sequence[Block]) -> Iterator[Section]:
-    """Yield the tasks, and then the rollback steps. ``checks`` precede the first step.
+    """Yield the tasks, and then the rollback steps. ``checks`` belong to the preparation.
 
     Consecutive tasks with the same procedure share a section.
     """
@@ -49,7 +49,9 @@ def task_sections(plan: Plan, info: DocumentInfo, checks: Sequence[Block]) -> It
             body.insert(1, Text((Strong("Reported fault: "), info.typed_fault)))
         is_first = turns[0].task is change.tasks[0]
         if is_first:
-            body += (*introduction, *checks)
+            body += introduction
+        if turns[0].task.kind == "prepare":
+            body += checks
         if has_steps and turns[0].task.kind == "prepare":
             body += _preparation(plan, procedure, writer, values)
         elif has_steps:
