@@ -61,6 +61,5 @@ def _describe(visit: Visit) -> str:
         return "Preparing the VMs for conversion"
     if len(visit.tasks) > MAX_NUMBERED_TASKS:
         return f"{pluralize(len(visit.tasks), 'task')}, starting with task {visit.tasks[0].number}"
-    first, *others = visit.tasks
-    more = f", and {len(others)} more" if others else ""
-    return f"{task_numbers(visit.tasks).capitalize()}: {first.title}{more}"
+    titles = "; ".join(task.title for task in visit.tasks)
+    return f"{task_numbers(visit.tasks).capitalize()}: {titles}"
