@@ -57,3 +57,9 @@ def test_proposal_that_was_published_without_repairs_still_agrees_with_its_pdf()
     former = replace(offer, published=replace(offer.published, work=work))
 
     assert first_status(replace(proposal, offer=former, is_published=True)) == "Resolved"
+
+
+def test_cluster_with_a_dead_node_is_not_said_to_survive_a_failure_today():
+    rows = first_table([effects_table(prepared(more_memory(NODE_DOWN)).proposal)])
+
+    assert rows["A server fails"][:2] == ["A server already has a fault.", "Repairs"]

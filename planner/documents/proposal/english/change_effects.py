@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterator
 
+from planner.analysis.failures.current_faults import NODE_LOST
 from planner.analysis.placement.live_migration import preferred_link
 from planner.core.formatting import date, gbps
 from planner.core.host_ports import is_direct
@@ -79,14 +80,20 @@ def effects_table(proposal: Proposal) -> Table:
     facts = proposal.best
     changed: list[Row] = []
     unchanged: list[Row] = []
-    has_faults = bool(offered_outcomes(proposal, proposal.offer.best))
-    repaired = impacts_after_repairs(facts) if has_faults else {}
+    outcomes = offered_outcomes(proposal, proposal.offer.best)
+    repairs_server = any(
+        outcomes.get(kind) in ("our_repair", "client_repair") for kind in NODE_LOST
+    )
+    repaired = impacts_after_repairs(facts) if outcomes else {}
     for change in failure_changes(facts):
         subject, today, afterward = change
         label = TableCell(EVENTS[subject].format(site=site_noun(facts.plan)), "strong")
         # Work on the servers may help without ending the outage, or its effect may be unknown.
         has_work = not measures(facts.plan).keys().isdisjoint(AFFECTED_BY[subject])
-        if today != afterward or (subject == "server" and has_work and not today.is_survived):
+        if subject == "server" and repairs_server and today.is_survived:  # only once it is repaired
+            broken = TableCell("A server already has a fault.", tone="bad")
+            changed.append((label, broken, TableCell("Repairs"), _impact(afterward)))
+        elif today != afterward or (subject == "server" and has_work and not today.is_survived):
             work = _remedy(facts, change, repaired.get(subject, today))
             changed.append((label, _impact(today), work, _impact(afterward)))
         else:
