@@ -9,7 +9,6 @@ from planner.core.plan import Plan
 from planner.core.vms import total_load
 from planner.documents.proposal.change_days import (
     BUILD_KINDS,
-    CHANGE_PLAN,
     HANDOVER_DAYS,
     suggested_days,
 )
@@ -17,7 +16,7 @@ from planner.documents.proposal.visits import as_days, billed_minutes
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.phases import lacks_days
-from planner.offers.schema import Phase
+from planner.offers.schema import CHANGE_PLAN, Phase
 from planner.offers.stored_texts import clause_of
 
 TEST_MINUTES_PER_SITE = 180

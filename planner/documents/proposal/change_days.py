@@ -10,10 +10,9 @@ from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.phases import CHANGE_PHASES
 from planner.offers.pieces import buys_hardware
-from planner.offers.schema import Offer, Phase
+from planner.offers.schema import CHANGE_PLAN, Offer, Phase
 from planner.offers.stored_texts import phase_clause
 
-CHANGE_PLAN = "Change plan"  # the ``source`` of days that follow the tasks
 HANDOVER_DAYS = 0.5
 BUILD_KINDS = ("install_switches", "install_array", "build_cluster")
 

@@ -4,8 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from planner.core.formatting import number
-from planner.documents.proposal.change_days import CHANGE_PLAN
-from planner.offers.schema import DESIGN, Offer, Piece
+from planner.offers.schema import CHANGE_PLAN, DESIGN, Offer, Piece
 
 
 def corrected_quantities(earlier: Offer, current: Offer) -> Iterator[str]:
