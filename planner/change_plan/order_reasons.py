@@ -39,7 +39,7 @@ STAYS_BEHIND: dict[Kind, str] = {
     "remove_switch": "Old switches leave last, in turn, because a rollback would need them.",
     "remove_array": "The old array stays until nothing uses it and no rollback needs it.",
     "build_cluster": "The new cluster needs its switches and its storage connections.",
-    "retire_cluster": "The old servers must stay until all VMs have left them.",
+    "retire_cluster": "The existing hosts must stay until all VMs have left them.",
 }
 # What the earlier task provides
 PROVIDES: dict[Kind, str] = {
