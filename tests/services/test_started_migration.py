@@ -7,13 +7,13 @@ import pytest
 from django.utils import timezone
 
 from clusterwright import quick_start
-from planner.change_plan.new_cluster.fixed_waves import wave_contents
+from planner.change_plan.new_cluster.fixed_waves import planned_waves, wave_contents
 from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.models import StepRecord
-from planner.schema import MigrationChoices, OwnWork, StepNote
+from planner.schema import FixedWave, MigrationChoices, OwnWork, StepNote
 from planner.services.plans.saving import create_plan
 from planner.services.plans.started_waves import started_waves
-from tests.support.projects import save
+from tests.support.projects import reloaded, save
 from tests.support.stored import now
 from tests.support.vm_imports import add_export
 
@@ -83,3 +83,16 @@ def test_started_wave_outlasts_another_scenario(row, alice):
     save(row, alice, lambda plan: replace(plan, scenario="vmware_migration"))
 
     assert wave_of(row, "wave-2") == before
+
+
+@pytest.mark.parametrize("names", [["pilot", "Web", "Erp"], ["pilot"]])
+def test_regrouping_keeps_the_order_and_dates_of_started_waves(row, alice, names):
+    waves = []
+    for day, (name, wave) in enumerate(zip(names, planned_waves(migration()), strict=False), 1):
+        waves.append(FixedWave(name=name, vms=wave.vms, not_before=f"2027-03-0{day}", keeps_date=True))
+    save(row, alice, lambda plan: replace(plan, work=OwnWork(waves=tuple(waves))))
+    tick(row, *(wave.step_key for wave in planned_waves(now(row)) if wave.name in names))
+
+    save(row, alice, lambda plan: replace(plan, work=OwnWork()))
+
+    assert reloaded(row).document.work.waves == tuple(waves)
