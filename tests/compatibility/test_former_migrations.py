@@ -18,6 +18,7 @@ from django.db import connection
 
 from planner import plan_json
 from planner.change_plan import dated_tasks
+from planner.change_plan.new_cluster.wave_editing import with_vms_moved
 from planner.core.paths import change_part
 from planner.models import Plan as PlanRow, Revision, User
 from planner.offers.prices import total
@@ -106,6 +107,23 @@ def test_progress_is_kept(rows, ann, sign_in, name):
     steps = open_progress(sign_in(ann), rows[name]).steps
 
     assert sorted(task.step.key for task in steps if task.is_done) == PLANS[name]["done"]
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("name", ["Confirmed A", "Published A"])
+def test_confirmation_lasts_until_the_waves_change(rows, ann, name):
+    row = edit(rows[name], ann, replace(now(rows[name]), notes="Use the loading dock."))
+    assert draft_of(row, ann).prepared.proposal.has_confirmed_waves
+
+    edit(row, ann, with_vms_moved(now(row), {"WEB1": "Veeam"}))
+
+    assert not draft_of(row, ann).prepared.proposal.has_confirmed_waves
+
+
+def test_lapsed_confirmation_stays_lapsed(rows, ann):
+    rows["Confirmed A"].moves.update(settings={"waves": {"first_day": "2027-05-06"}})
+
+    assert not draft_of(rows["Confirmed A"], ann).prepared.proposal.has_confirmed_waves
 
 
 def test_settings_and_export_fill_in_the_plan(rows):

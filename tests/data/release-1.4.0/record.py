@@ -25,7 +25,7 @@ from planner.services.moves import change_waves
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.released import released_calendar
-from planner.services.offers.storing import create_offer, current_offer, read_offer
+from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.teams.teams import create_team
 from tests.support.offers import offer_for
@@ -85,9 +85,11 @@ def propose(row, *, confirm=False, publish=False):
     options = options_of(row)
     offer = offer_for({option.key: row.document for option in options}, options=options)
     offer = replace(offer, offered_on=None, valid_until="2027-02-26", start_on="2027-03-01")
+    stored = create_offer(row=row, offer=offer, by=ann)
     if confirm:
         offer = replace(offer, confirmed_waves=draft(row, offer, ann).offer.migration.waves_digest)
-    create_offer(row=row, offer=offer, by=ann)
+        save_offer(stored=stored, offer=offer, version=stored.version, by=ann)
+        assert not draft(row, offer, ann).offer.migration.tentative
     if publish:
         url = f"/api/plans/{row.code}/offer/"
         headers = {"If-Match": api.get(url)["ETag"]}
