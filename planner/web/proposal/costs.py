@@ -1,6 +1,5 @@
 """The proposal page's comparison of the cost of staying on VMware with the cost of migrating."""
 
-import math
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
@@ -9,13 +8,15 @@ from django.utils import timezone
 
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
+from planner.documents.proposal.change_days import suggested_days
 from planner.documents.proposal.dated_work import option_work
+from planner.documents.proposal.english.words import quantity
 from planner.documents.proposal.hardware_prices import as_planned, with_pieces
 from planner.documents.proposal.languages import LANGUAGES
 from planner.documents.proposal.proposal import earliest_dates
 from planner.models import Plan as PlanRow
 from planner.offers.move_costs import OFFERED, move_costs, pays_off_in_month, totals
-from planner.offers.phases import is_needed
+from planner.offers.phases import MIGRATION, is_needed
 from planner.offers.schema import MoveCost, Offer
 from planner.offers.task_dates import published_task_dates
 from planner.services.move_overview import is_from_vmware
@@ -161,19 +162,14 @@ class Comparison:
 
 
 def _warn_about_work_days(offer: Offer, overview: MoveOverview) -> str:
-    """Return a warning if the offer has too few work days to check each VM for an hour.
-
-    Otherwise return "". One hour per VM is the estimate that github.com/kubev2v/migration-planner
-    uses.
-    """
+    """Return a warning if the whole offer has fewer days than the migration's tasks take."""
     days = sum(phase.days.get(offer.best, 0) for phase in offer.phases or ())
-    vms = sum(vm.count for vm in overview.existing.counted)
-    if not days or 8 * days >= vms:
+    needed = suggested_days(MIGRATION, overview.plan) or 0
+    if not days or days >= needed or offer.declines_migration:
         return ""
-    needed = math.ceil(vms / 8)
     return (
-        f"At one hour per VM, checking {vms:,} VMs will take {pluralize(needed, 'day')}, but the "
-        f"proposal allows for only {days:g}."
+        f"The migration's tasks take about {quantity(needed, 'day')}, but the proposal allows for "
+        f"only {days:g}."
     )
 
 
