@@ -22,7 +22,7 @@ class VmSource:
     """
 
     inventory: Text | None = optional("Inventory format", "Example: RVTools.", added=True)
-    host: Text | None = optional("Old host", added=True)
+    host: Text | None = optional("Existing host", added=True)
     used_gib: Number | None = optional("Used space", unit="GiB", added=True)
     folder: Text | None = optional("Folder", added=True)
     networks: tuple[Text, ...] = optional("Port groups", default=(), added=True)
@@ -45,7 +45,7 @@ class Application:
 class OldHost:
     """A server that runs some of the VMs today."""
 
-    name: Name = required("Old host", added=True)
+    name: Name = required("Existing host", added=True)
     model: Text | None = optional("Model", added=True)
     windows_server: Version | None = optional("Windows Server version", added=True)
     processor: Processor | None = optional("Processor", added=True)
@@ -60,5 +60,5 @@ class MigrationChoices:
     max_vms_per_wave: CountFromOne | None = optional("Maximum VMs per wave", added=True)
     rollback_days: RollbackDays | None = optional("Rollback period", unit="days", added=True)
     vmware_ends_on: Date | None = optional("End of the VMware subscription", added=True)
-    hosts: tuple[OldHost, ...] = optional("Old hosts", default=(), added=True)
+    hosts: tuple[OldHost, ...] = optional("Existing hosts", default=(), added=True)
     nodes_run_vms: bool | None = optional("The client's nodes run the VMs today", added=True)

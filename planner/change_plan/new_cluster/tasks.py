@@ -162,7 +162,7 @@ def _add_extension(schedule: TaskList, new: Plan) -> None:
     """Give the volumes that had to start small their planned size."""
     pairs = map(VolumeChange, schedule.cluster.storage.volumes, new.storage.volumes)
     if extended := tuple(pair for pair in pairs if pair.old != pair.new):
-        reason = "The array has room for the planned sizes only once the old volumes are deleted."
+        reason = "The planned sizes fit on the array only once the old volumes are deleted."
         schedule.add(ExtendVolumes(extended), new, reason=reason)
 
 
