@@ -31,6 +31,8 @@ from planner.web.wizard.volume_table import NOT_KNOWN
 MAX_ROWS = 32
 MAX_UNFOLDED_ROWS = 2
 VERSION_CHOICES = [(version, SHORT_VERSIONS[version]) for version in VERSIONS[::-1]]
+HINT = "Identical hosts share a row, such as “HOST1 to HOST3” with “2 x Xeon Silver 4310”."
+DOMAIN_HINT = "A domain that has a two-way trust with the cluster's counts as the same."
 DOMAIN_CELLS = {True: "yes", False: "no", None: ""}
 COLUMNS = (
     Column("names", TextField("Names", max_length=20_000)),
@@ -54,6 +56,7 @@ class HostTable(RowTable):
         self.entered_by_row = self.hosts_by_row
         self.unlisted_hosts = [host for group in groups[MAX_ROWS:] for host in group]
         is_esxi = source_platform(form.plan) == "vmware"
+        self.hint = HINT if is_esxi else f"{HINT} {DOMAIN_HINT}"
         stored_rows = [
             {"names": _names_cell(group), **_cells(group[0])} for group in groups[:MAX_ROWS]
         ]

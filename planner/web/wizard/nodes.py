@@ -49,7 +49,6 @@ GUESS_HINT = (
     "Gray values are guesses, unless a known model supplies them. Their checks stay open until you "
     "enter the real ones."
 )
-HOSTS_HINT = "Identical hosts share a row, such as “HOST1 to HOST3” with “2 x Xeon Silver 4310”."
 MIGRATION_HINT = (
     "Live migration between old and new servers is checked by the processor models here and in "
     "Today."
@@ -166,7 +165,7 @@ class NodesForm(StepForm):
             table=self.host_table,
             title="Existing hosts (optional)",
             add="Add a different host",
-            help_text=HOSTS_HINT,
+            help_text=self.host_table.hint,
         )
 
     @property
