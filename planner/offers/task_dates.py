@@ -16,6 +16,7 @@ from planner.offers.schedule import PlannedPhase, calendar, migration_phase_inde
 from planner.offers.schema import CHANGE_PLAN, Offer, Phase
 from planner.offers.stored_texts import phase_clause
 
+MAX_WEEKS = 5218  # a century, so that a mistyped duration stays within the calendar
 WEEKDAYS = WorkingDays()
 MAIN_WORK = (Clause.BUILD, Clause.TESTED, Clause.IMPLEMENTATION, Clause.CHANGED)
 
@@ -75,7 +76,7 @@ def usual_end(phase: Phase, first_day: date, days: WorkingDays) -> date:
 def _calendar_days(phase: Phase) -> int:
     if phase.source == CHANGE_PLAN:  # Its days of work may be outdated, and its tasks extend it.
         phase = replace(phase, days={})
-    return round(7 * weeks_of(phase))
+    return round(7 * min(weeks_of(phase), MAX_WEEKS))
 
 
 def _open_days(phase: Phase, days: WorkingDays) -> WorkingDays:

@@ -116,3 +116,9 @@ def test_upgrade_after_the_end_of_support_is_told_to_author_and_client(old, new)
     for text in texts:
         assert ("12 January 2027" in text) == (old == "2016")
         assert ("Extended Security Updates" in text) == (old == "2016")
+
+
+def test_absurd_duration_still_gives_dates():
+    phases = (Phase(name="Delivery", weeks=10**7),)
+
+    assert prepared(example("iscsi-2node-2025"), phases=phases).proposal.calendar.end.year == 2127
