@@ -172,6 +172,8 @@ def _changes_for_work(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Chang
         yield NEW_VMS
     elif work == "excluded" and not is_existing:
         yield NO_MIGRATION
+    elif any(plan.moves_from_hosts for plan in plans.values()):  # Live waves need no window.
+        yield {Clause.MIGRATION_HOURS: Clause.CHANGE_HOURS}
 
 
 def _changes_for_hardware(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Changes]:

@@ -1,5 +1,6 @@
 """Tests that the proposal for a migration shows the dated tasks of its plans."""
 
+import random
 from dataclasses import replace
 from functools import cache
 
@@ -8,16 +9,19 @@ import pytest
 from planner.change_plan import dated_clusters, dated_tasks
 from planner.core.formatting import hours
 from planner.documents.content.blocks import Table
+from planner.documents.proposal.dated_work import with_dated_phases
 from planner.documents.proposal.english.migration import migration
 from planner.documents.proposal.preparation import prepare, remarks
+from planner.documents.proposal.proposal import earliest_dates, with_schedule
+from planner.offers.clauses import Clause
 from planner.offers.clusters import plan_of_clusters
-from planner.offers.schema import Migration, MoveWave, Offer, Scope
-from planner.schema import MaintenanceWindow, MigrationChoices, OwnWork
+from planner.offers.schema import Migration, MoveWave, Offer, Phase, Scope
+from planner.schema import MaintenanceWindow, MigrationChoices, OldHost, OwnWork
 from planner.sizing import quick_start
 from tests.documents.proposal.test_own_tasks import client_page
 from tests.documents.proposal.test_promises import INFO, sections, text_of
 from tests.documents.proposal.test_running_cluster import prepared
-from tests.support.offers import offer_for
+from tests.support.offers import TODAY, offer_for
 
 pytestmark = pytest.mark.slow
 
@@ -49,10 +53,11 @@ def test_every_wave_has_its_date_method_and_downtime(scenario, method):
     (table,) = task_tables(proposal)
 
     assert len(table.rows) == len(change.tasks)
+    assert method in table.note
     for task in change.waves:
         minutes = task.downtime_minutes
         downtime = f"Up to {hours(minutes / 60)}" if minutes else "None expected"
-        expected = [task.when, str(len(task.work.vms)), method, downtime]
+        expected = [task.when, str(len(task.work.vms)), downtime]
         assert rows_of(table)[task.number - 1][1:] == expected
     phase = proposal.phases[-2]
     assert phase.start <= change.waves[0].starts_on
@@ -127,3 +132,44 @@ def test_waves_in_an_offer_file_are_printed_with_a_note_to_the_author():
     (table,) = task_tables(result.proposal)
     assert rows_of(table) == [["1 Everything", "3 Jun", "12"]]
     assert any("migration.waves" in remark for remark in remarks(Offer(), result))
+
+
+def test_live_waves_are_not_promised_outside_working_hours():
+    assumptions = prepared(moving("hyper_v_migration")).proposal.offer.assumptions
+
+    assert Clause.MIGRATION_HOURS.value not in assumptions
+
+
+def test_client_page_does_not_name_the_existing_hosts():
+    hosts = (OldHost(name="10.20.0.7"),)
+    plan = replace(moving("hyper_v_migration"), migration=MigrationChoices(hosts=hosts))
+
+    assert "10.20.0.7" not in text_of(*client_page(plan).migration)
+
+
+def test_renewal_is_stated_for_an_option_that_is_not_recommended():
+    plan = replace(moving(), migration=MigrationChoices(vmware_ends_on="2027-04-20"))
+
+    found = sections({"A": plan, "B": replace(plan, work=SATURDAYS)})
+
+    assert "20 April 2027" not in text_of(*found[""])
+    assert text_of(*found["Migration from VMware"]).count("ends on 20 April 2027") == 1
+
+
+def test_every_task_is_within_a_phase_whatever_the_phases_are():
+    chance = random.Random(1)  # noqa: S311 - no secret
+    names = ("Design", "Delivery", "Build and test", "Migration", "On site", "Test", "Handover")
+    plans = {"A": replace(moving(), work=replace(SATURDAYS, holidays="DE-BY"))}
+    for _ in range(200):
+        phases = tuple(
+            Phase(name=name, weeks=chance.choice((None, 0, 0.5, 3)))
+            for name in chance.sample(names, chance.randint(1, 5))
+        )
+        offer = Offer(phases=phases, scope=Scope(migration=True))
+        dates = earliest_dates(offer, plans, TODAY)
+
+        dated = with_dated_phases(with_schedule(offer, plans, TODAY), plans, dates).phases
+
+        for task in dated_tasks(plans["A"], dates).tasks:
+            first, last = str(task.starts_on), str(task.ends_on)
+            assert any(phase.starts_on <= first <= last <= phase.ends_on for phase in dated), phases

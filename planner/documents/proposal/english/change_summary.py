@@ -25,6 +25,7 @@ from planner.documents.proposal.english.change_effects import (
     names_full_volume,
     remaining_findings,
 )
+from planner.documents.proposal.english.deadlines import SEE_SUPPORT_GAP
 from planner.documents.proposal.english.measures import describe_scope
 from planner.documents.proposal.english.offered_work import may_stop_vms, offered_work
 from planner.documents.proposal.english.options import recommendation
@@ -222,7 +223,7 @@ def _cost_notes(proposal: Proposal) -> Iterator[str]:
     if proposal.phases:
         yield f"We plan to finish by {date(proposal.calendar.end)}."
     if offered_work(proposal, offer.best).support_gaps:
-        yield "See “Project plan” for the gap in security updates until then."
+        yield SEE_SUPPORT_GAP
 
 
 def _may_need_licenses(offer: Offer, key: str, facts: Facts) -> bool:

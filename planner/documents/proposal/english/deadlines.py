@@ -15,6 +15,7 @@ LAST_EXTENDED_UPDATES = {
     for dates in SUPPORT.values()
     if dates.security_updates
 }
+SEE_SUPPORT_GAP = "The work outlasts the support for your current servers (see “Project plan”)."
 WINDOWS_NAMES = frozenset(map(version_name, SUPPORT))
 
 

@@ -1,5 +1,6 @@
 """The proposal's table of a migration's tasks and waves."""
 
+from collections import Counter
 from collections.abc import Iterator
 from itertools import groupby
 
@@ -12,11 +13,10 @@ from planner.offers.published import OfferedTask, OfferedWork
 
 PROVISIONAL = "These waves are provisional. We will agree on their method and dates with you."
 HEADINGS = (
-    Heading("Task", 36, "text"),
-    Heading("Date", 22, "text"),
+    Heading("Task", 51, "text"),
+    Heading("Date", 24, "text"),
     Heading("VMs", 6, "text"),
-    Heading("Method", 19, "text"),
-    Heading("Downtime", 17, "text"),
+    Heading("Downtime", 19, "text"),
 )
 
 
@@ -28,7 +28,7 @@ def migration_schedule(proposal: Proposal) -> Iterator[Block]:
     schedules = by_key((tuple(_schedule(work[key])), key) for key in keys if work[key].is_migration)
     for blocks, alike in schedules.items():
         options = "" if len(alike) == len(keys) else f" for {options_named(sorted(alike))}"
-        yield Text(f"Migration schedule{options}", "heading")
+        yield Text(f"Tasks and waves{options}", "heading")
         yield from blocks
 
 
@@ -45,21 +45,27 @@ def _schedule(work: OfferedWork) -> Iterator[Block]:
 
 
 def _table(work: OfferedWork) -> Table:
+    methods = Counter(task.method for task in work.tasks if task.method)
+    ((usual_method, _),) = methods.most_common(1)
+    exceptions = ", unless a wave names another" if len(methods) > 1 else ""
+    note = f"Method: {usual_method}{exceptions}. The downtimes are estimates."
     rows: list[tuple[TableCell, ...]] = []
     heading_indexes = set()
     for cluster, tasks in groupby(work.tasks, key=lambda task: task.period):
         if cluster:
             heading_indexes.add(len(rows))
             rows.append((TableCell(cluster), *(TableCell("") for _ in HEADINGS[1:])))
-        rows += map(_row, tasks)
-    return Table("", HEADINGS, tuple(rows), groups=frozenset(heading_indexes), dense=True)
+        rows += (_row(task, usual_method) for task in tasks)
+    return Table(
+        "", HEADINGS, tuple(rows), note=note, groups=frozenset(heading_indexes), dense=True
+    )
 
 
-def _row(task: OfferedTask) -> tuple[TableCell, ...]:
+def _row(task: OfferedTask, usual_method: str) -> tuple[TableCell, ...]:
+    method = "" if task.method in ("", usual_method) else f"Method: {task.method}"
     return (
-        TableCell(task.title, note=task.summary),
+        TableCell(task.title, note=f"{task.summary}\n{method}".strip()),
         TableCell(task.when),
         TableCell(f"{task.vm_count:,}" if task.vm_count else ""),
-        TableCell(task.method),
         TableCell(task.effect, note=task.overrun, tone="bad" if task.overrun else ""),
     )

@@ -41,6 +41,13 @@ NEW_BACKUPS = (
     "Backup jobs that rely on VMware will no longer protect a VM after its cutover, so backups "
     "for Hyper-V must be working beforehand."
 )
+# The plan's own statements name the hosts, which a shared page must not reveal.
+HOST_CONFIRMATIONS = {
+    "host-versions": "Your hosts run a Windows Server version from which the VMs can be moved.",
+    "host-domain": "Your hosts are in the new cluster's domain, or in a trusted one.",
+    "processors": "The new processors are from the same vendor as your current ones, and of the "
+    "same or a newer generation.",
+}
 # Any other calculated task needs no more than its title.
 SUMMARIES = {
     "prepare": "Check every VM for the migration, and test a backup.",
@@ -55,13 +62,24 @@ def migration_work(proposal: Proposal, key: str) -> OfferedWork:
     if not all(cluster.change.waves for cluster in work):
         return OfferedWork()
     issues = tuple(offered_issues(proposal.plans[key]))
+    renewals = [
+        describe_renewal(deadline, proposal.best.today)
+        for deadline in deadlines_of(proposal.offer, work)
+        if deadline.kind == "vmware"
+    ]
+    confirmations = (
+        HOST_CONFIRMATIONS.get(confirmation.key, confirmation.statement)
+        for cluster in work
+        for confirmation in cluster.change.confirmations
+    )
     downtimes = [cluster.change.downtime for cluster in work]
     return OfferedWork(
         downtime=max(downtimes, key=list(DOWNTIME_LABELS).index),
         statement=f"{_overview(work)} {_downtime(work)}",
-        warnings=tuple(_warnings(proposal, work)),
+        warnings=tuple(_warnings(work, renewals)),
         introduction=" ".join(dict.fromkeys(_introduction(work))),
-        shortfalls=tuple(_window_warnings(work)),
+        shortfalls=(*(renewals if len(proposal.work) > 1 else ()), *_window_warnings(work)),
+        confirmations=tuple(dict.fromkeys(confirmations)),
         tasks=tuple(task for cluster in work for task in _tasks(cluster)),
         client_duties=(CLIENT_DUTY,) if any(issue.is_client_duty for issue in issues) else (),
         issues=issues,
@@ -97,10 +115,12 @@ def _downtime(work: OptionWork) -> str:
     if not stopping:
         if any(task.downtime == "unknown" for task in tasks):
             return f"We expect the VMs to keep running, but must check your hosts first.{caveat}"
+        if any(cluster.change.processor_caveat for cluster in work):
+            return f"We expect the VMs to keep running while they move.{caveat}"
         return f"We plan no downtime for the waves.{caveat}"
     subject = "Each VM is" if len(stopping) == len(tasks) else "Some VMs are"
     if longest := _longest_downtime(stopping):
-        return f"{subject} offline once, for up to {longest}.{caveat}"
+        return f"{subject} offline once. We estimate {longest} for the longest wave.{caveat}"
     return f"{subject} offline once, for a time that we cannot estimate yet.{caveat}"
 
 
@@ -141,12 +161,9 @@ def _rollback(proposal: Proposal, work: OptionWork) -> Iterator[str]:
         yield NEW_BACKUPS
 
 
-def _warnings(proposal: Proposal, work: OptionWork) -> Iterator[tuple[str, str]]:
+def _warnings(work: OptionWork, renewals: Sequence[str]) -> Iterator[tuple[str, str]]:
     """Yield at most one warning, because the first page has no room for more."""
-    texts = {}
-    for deadline in deadlines_of(proposal.offer, work):
-        if deadline.kind == "vmware":
-            texts["VMware renewal"] = describe_renewal(deadline, proposal.best.today)
+    texts = {"VMware renewal": renewals[-1]} if renewals else {}
     count = 0
     for cluster in work:
         count += len(_overruns(cluster) & {task.number for task in cluster.change.waves})
@@ -195,7 +212,7 @@ def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
             title = f"{first.number} to {tasks[-1].number}: {len(tasks)} waves"
             overrun += f" in {count_with_noun(overrun_count, 'wave')}"
         summary = SUMMARIES.get(first.kind, "")
-        if first.is_own or (waves and (wave_count <= MAX_DESCRIBED_WAVES)):
+        if first.is_own or (waves and wave_count <= MAX_DESCRIBED_WAVES):
             summary = first.summary
         yield OfferedTask(
             title=title,

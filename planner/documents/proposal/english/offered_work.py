@@ -6,7 +6,7 @@ from dataclasses import replace
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.model import task_numbers
 from planner.change_plan.waits import planned_trials, wait_statements
-from planner.core.formatting import gib
+from planner.core.formatting import gib, hours
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.documents.chapters.own_decisions import omitted_tests, window_statements
@@ -50,7 +50,6 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
     plan = proposal.plans[key]
     changes = [cluster.change for cluster in proposal.work[key]]
     work = _change_work(plan, changes[0]) if plan.is_change else migration_work(proposal, key)
-    confirmations = (point.statement for change in changes for point in change.confirmations)
     omissions = (paragraph for change in changes for paragraph in omitted_tests(change))
     duties = (
         f"Is responsible for the task “{task.title}” (done by {task.done_by})"
@@ -60,7 +59,6 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
     )
     return replace(
         work,
-        confirmations=tuple(dict.fromkeys(confirmations)),
         client_duties=(*work.client_duties, *duties),
         omitted_tests=tuple("".join(paragraph.text) for paragraph in omissions),
         support_gaps=tuple(_support_gaps(proposal, key)),
@@ -77,6 +75,7 @@ def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
         introduction=" ".join(_introduction(work)),
         shortfalls=work.shortfalls,
         tasks=tuple(_offered_task(work, task) for task in work.tasks),
+        confirmations=tuple(confirmation.statement for confirmation in work.confirmations),
     )
 
 
@@ -160,4 +159,7 @@ def _offered_task(work: ChangePlan, task: Task) -> OfferedTask:
 def _affected_vms(work: ChangePlan, task: Task) -> str:
     if task.memory_to_free_gib:
         return f"You choose which ones, to free {gib(task.memory_to_free_gib)} of memory."
-    return work.describe_stopped(task, max_items=MAX_VM_NAMES) if task.downtime == "some" else ""
+    names = work.describe_stopped(task, max_items=MAX_VM_NAMES) if task.downtime == "some" else ""
+    if task.kind == "move_vms" and task.downtime_minutes and task.is_duration_known:
+        return f"Up to {hours(task.downtime_minutes / 60)}\n{names}".strip()
+    return names
