@@ -19,7 +19,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.project_dates import project_dates
 from planner.web.sharing.proposal_content import load_released_proposal
-from tests.documents.proposal.test_own_tasks import SUNDAYS, client_page, with_work
+from tests.documents.proposal.test_own_tasks import SUNDAYS, client_page, each_task, with_work
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import prepared, today
 from tests.support.builders import example
@@ -122,3 +122,14 @@ def test_absurd_duration_still_gives_dates():
     phases = (Phase(name="Delivery", weeks=10**7),)
 
     assert prepared(example("iscsi-2node-2025"), phases=phases).proposal.calendar.end.year == 2127
+
+
+@pytest.mark.slow
+def test_client_reads_weekdays_and_the_length_of_window_that_is_needed():
+    days = ("monday", "tuesday", "wednesday", "thursday", "friday")
+    plan = with_work(window=replace(SUNDAYS, days=days), edits=each_task(minutes=210))
+
+    text = offered_work(prepared(plan).proposal, "A").introduction
+
+    assert "(weekdays, 06:00 to 10:00)" in text
+    assert "A window of 5 h is needed." in text_of(text)

@@ -6,6 +6,7 @@ from functools import cache
 
 import pytest
 
+from planner import cli, plan_json
 from planner.change_plan import dated_clusters, dated_tasks
 from planner.core.formatting import hours
 from planner.documents.content.blocks import Table
@@ -13,11 +14,13 @@ from planner.documents.proposal.dated_work import with_dated_phases
 from planner.documents.proposal.english.migration import migration
 from planner.documents.proposal.preparation import prepare, remarks
 from planner.documents.proposal.proposal import earliest_dates, with_schedule
+from planner.offers import offer_json
 from planner.offers.clauses import Clause
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.schema import Migration, MoveWave, Offer, Phase, Scope
 from planner.schema import MaintenanceWindow, MigrationChoices, OldHost, OwnWork
 from planner.sizing import quick_start
+from tests.documents.proposal.reading import word_text
 from tests.documents.proposal.test_own_tasks import client_page
 from tests.documents.proposal.test_promises import INFO, sections, text_of
 from tests.documents.proposal.test_running_cluster import prepared
@@ -173,3 +176,18 @@ def test_every_task_is_within_a_phase_whatever_the_phases_are():
         for task in dated_tasks(plans["A"], dates).tasks:
             first, last = str(task.starts_on), str(task.ends_on)
             assert any(phase.starts_on <= first <= last <= phase.ends_on for phase in dated), phases
+
+
+def test_command_writes_the_waves_to_a_word_file(tmp_path):
+    plan = replace(moving(), work=SATURDAYS)
+    offer_file, plan_file, output = (tmp_path / name for name in ("o.json", "p.json", "p.docx"))
+    offer_file.write_text(offer_json.dumps(offer_for({"A": plan})))
+    plan_file.write_text(plan_json.dumps(plan))
+
+    assert (
+        cli.main(["proposal", str(plan_file), "--offer", str(offer_file), "-o", str(output)]) == 0
+    )
+
+    paragraphs = word_text(output.read_bytes())
+    assert "27 March 2027" in paragraphs
+    assert any("Restore from backup" in paragraph for paragraph in paragraphs)
