@@ -119,7 +119,7 @@ def _has_own_length(phase: Phase) -> bool:
 
 
 def _earliest_days(start: date, planned: Sequence[PlannedPhase]) -> ProjectDates:
-    """Return the days for the tasks. Work that needs no purchase can begin during the delivery."""
+    """Return the days for the tasks. Work that needs no purchase need not await the delivery."""
     if not planned:
         return ProjectDates(start)
     work_index, waves_index = _work_indexes([entry.phase for entry in planned])
@@ -127,7 +127,7 @@ def _earliest_days(start: date, planned: Sequence[PlannedPhase]) -> ProjectDates
     return ProjectDates(
         start=start,
         delivery=planned[work_index - 1].end if deliveries else None,
-        work_from=deliveries[0].start if deliveries else planned[work_index].start,
+        work_from=None if deliveries else planned[work_index].start,
         waves_from=planned[waves_index].start if waves_index > work_index else None,
     )
 

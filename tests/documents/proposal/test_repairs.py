@@ -8,9 +8,11 @@ from planner.core.paths import with_value
 from planner.documents.proposal.english.change_effects import effects_table
 from planner.documents.proposal.english.change_summary import work_warnings
 from planner.documents.proposal.english.change_work import proposed_changes
+from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.publishing import offer_to_publish
-from planner.schema import OwnWork, TaskEdit, Witness
+from planner.schema import MaintenanceWindow, OwnWork, TaskEdit, Witness
 from tests.change_plan.test_repairs import more_memory
+from tests.change_plan.test_urgent_work import extension
 from tests.documents.proposal.test_running_cluster import first_table, prepared
 from tests.support.faults import NODE_DOWN, WITNESS, fault
 
@@ -42,6 +44,18 @@ def test_first_page_and_findings_say_who_repairs_a_fault(plan, status, statement
     assert first_status(proposal) == status
     assert "Your cluster is in working order" not in " ".join(proposal.offer.assumptions)
     assert ("spare parts" in " ".join(proposal.offer.exclusions)) == ("our repair" in status)
+
+
+def test_repair_and_full_volume_are_dated_on_the_first_day():
+    window = MaintenanceWindow(days=("sunday",), starts="06:00", hours=4)
+    plan = replace(extension(), work=OwnWork(window=window))
+    plan = replace(plan, baseline=replace(plan.baseline, observed=(WITNESS,)))
+    proposal = prepared(plan, offered_on="2027-03-01").proposal
+
+    first, *others = (task.period for task in offered_work(proposal, "A").tasks)
+
+    assert first.split()[-4:] == ["hours,", "5", "April", "2027"]
+    assert [period == first for period in others[:3]] == [True, True, False]
 
 
 def test_repair_is_credited_with_the_outage_that_it_prevents():
