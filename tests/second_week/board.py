@@ -5,6 +5,7 @@ Windows Server 2019". Renamed nodes and VMs count under their first names.
 """
 
 import re
+from collections import defaultdict
 from typing import NamedTuple
 
 from lxml import html
@@ -34,29 +35,59 @@ class Task(NamedTuple):
     text: str  # everything that is shown for the task and its steps
 
 
-class Board:
-    """The progress page, with the notes and VMs of the ``planned`` tasks in the same order."""
+def _rows(section, stage):
+    steps = [shown.task for shown in stage.tasks]
+    return list(zip(section.xpath(".//tbody/tr"), steps, strict=True))
 
-    def __init__(self, page, shown_stages, planned, first_names):
+
+def parts_of_change(page, shown_stages, planned):
+    """Yield each planned task with its table rows and their steps, and with all of its text."""
+    sections = page.find_class("build-phase")[: len(planned)]
+    for task, section, stage in zip(planned, sections, shown_stages, strict=True):
+        yield task, _rows(section, stage), text_of(section)
+
+
+def parts_of_migration(page, shown_stages, planned):
+    """Yield the same for a build plan, whose phases are not its tasks."""
+    rows_by_task = defaultdict(list)
+    task_key = ""
+    for section, stage in zip(page.find_class("build-phase"), shown_stages, strict=False):
+        for row, shown in _rows(section, stage):
+            is_own_step = shown.title.startswith("Text") and not shown.step.task_key
+            task_key = task_key if is_own_step else shown.step.task_key
+            rows_by_task[task_key].append((row, shown))
+    for task in planned:
+        rows = rows_by_task[task.key]
+        assert rows, f"{task.title} has no steps"
+        yield task, rows, " ".join(text_of(row) for row, _ in rows)
+
+
+class Board:
+    """The progress page, with the notes and VMs of the planned tasks."""
+
+    def __init__(self, parts, first_names):
         self.first_names = first_names
-        self.tasks = []
-        sections = page.find_class("build-phase")[: len(planned)]
-        for task, section, stage in zip(planned, sections, shown_stages, strict=True):
+        self.tasks, self.waves = [], []
+        for task, rows, shown_text in parts:
             subjects = task.work.vms if task.kind == "move_vms" else [task.title]
             work = frozenset(map(self._with_first_names, subjects))
             steps = []
-            for row, shown in zip(section.xpath(".//tbody/tr"), stage.tasks, strict=True):
-                steps.append(self._read_step(work, row, shown.task, earlier=steps))
-            text = " ".join((task.note, task.done_by, text_of(section)))
+            for row, shown in rows:
+                # In a migration, a wave's step has a title that changes with its position.
+                is_whole_wave = task.kind == "move_vms" and shown.title == task.title
+                title = "Migrate" if is_whole_wave else self._with_first_names(shown.title)
+                steps.append(self._read_step(work, title, row, shown, earlier=steps))
+            text = " ".join((task.note, task.done_by, shown_text))
             self.tasks.append(Task(task.number, work, steps, text))
+            if task.kind == "move_vms":
+                self.waves.append(self.tasks[-1])
         self.steps = [step for task in self.tasks for step in task.steps]
         self.done, self.open = set(), set()
         for step in self.steps:
             self.done.update(step.done)
             self.open.update(*step.boxes.values())
 
-    def _read_step(self, work, row, shown, earlier):
-        title = self._with_first_names(shown.title)
+    def _read_step(self, work, title, row, shown, earlier):
         while any(step.title == title for step in earlier):
             title += " again"
 

@@ -71,6 +71,8 @@ def _save_step(person, form, values):
 
 def _update_option(week, person):
     """Apply the corrections that need a review, and select "As planned" in each conflict."""
+    if not week.plan.is_change:  # A migration is its project's only plan.
+        return
     page = person.open(week.url("plan-today-update"))
     if page is not None:
         form = page.get_element_by_id("update")

@@ -24,10 +24,21 @@ def progress_belongs_to_its_work(week):
     assert not forgotten, f"Open again: {sorted(forgotten)}"
 
 
+def every_vm_moves_once(week):
+    if week.plan.moves_from_hosts:
+        moved = [name for wave in week.board.waves for name in wave.work]
+        assert len(moved) == len(set(moved)) == sum(vm.count for vm in week.plan.vms)
+
+
 def published_total_was_approved(week):
     if offer := released_offer(week.today):
         cents = total(offer, "A")
         assert cents in week.approved_totals, f"Published {cents}, approved {week.approved_totals}"
 
 
-INVARIANTS = (no_text_is_lost, progress_belongs_to_its_work, published_total_was_approved)
+INVARIANTS = (
+    no_text_is_lost,
+    progress_belongs_to_its_work,
+    every_vm_moves_once,
+    published_total_was_approved,
+)

@@ -1,10 +1,16 @@
-"""The small projects with which a week starts. Each function returns a planned change."""
+"""The small projects with which a week starts."""
 
 from dataclasses import replace
 from functools import cache
 
+from clusterwright import quick_start
 from planner.core.baseline import start_change
+from planner.designer.design import design
 from planner.designer.planned_changes import replace_array, replace_servers, upgrade_windows
+from planner.importers.vms.inventory import Inventory, SourceVm
+from planner.importers.vms.merge import merge_inventory
+from planner.importers.vms.selection import ImportChoices
+from planner.schema import MigrationChoices
 from tests.support.running import running_cluster
 
 
@@ -33,3 +39,30 @@ def replacement():
     for node in change.nodes:
         nodes.append(replace(node, processor=replace(node.processor, vendor="amd", model=None)))
     return replace(change, nodes=tuple(nodes))
+
+
+def export(used_sizes):
+    names = ("ERP1", "ERP2", "Files", "Mail", "Print", "Web", "Wiki", "ERP3")
+    sizes = {"vcpus": 2, "memory_gib": 4, "together_gib": 400}
+    vms = []
+    for row, (name, used_gib) in enumerate(zip(names, used_sizes, strict=False), 2):
+        vms.append(SourceVm(row, name, host="esx1", used_gib=used_gib, **sizes))
+    return Inventory("RVTools", tuple(vms))
+
+
+def _migration(scenario):
+    plan = quick_start({"scenario": scenario, "nodes": 2, "vms": "3 x 2/8/400; 3 x 2/4/600"})
+    return replace(plan, migration=MigrationChoices(max_vms_per_wave=3))
+
+
+@cache
+def from_vmware():
+    plan = _migration("vmware_migration")
+    inventory = export([300, 350, 400, 200, 50, 100])
+    merged = merge_inventory(replace(plan, vms=()), inventory, ImportChoices(one_disk=True))
+    return design(plan, merged.plan)
+
+
+@cache
+def from_hyper_v():
+    return _migration("hyper_v_migration")

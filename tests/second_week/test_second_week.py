@@ -22,6 +22,7 @@ from tests.second_week import (
     design_actions as design,
     projects,
     sale_actions as sale,
+    wave_actions as waves,
     work_actions as work,
 )
 from tests.second_week.invariants import INVARIANTS
@@ -40,15 +41,14 @@ ANY_WEEK = {
     design.reverse_nodes: 1,
     design.change_memory: 1,
 }
+WITH_WAVES = {work.set_window: 3, work.set_copy_rate: 3, waves.move_vm: 5, waves.regroup: 3}
+WITH_TYPED_VMS = WITH_WAVES | {design.recount_vms: 3, design.rename_vms: 1}
 BY_PROJECT = {
     projects.memory_upgrade: {work.move_task: 1, design.reverse_nodes: 1, design.change_memory: 1},
     projects.windows_upgrade: {design.correct_windows_version: 4},
-    projects.replacement: {
-        work.set_window: 3,
-        work.set_copy_rate: 3,
-        design.recount_vms: 3,
-        design.rename_vms: 1,
-    },
+    projects.replacement: WITH_TYPED_VMS,
+    projects.from_vmware: WITH_WAVES | {waves.change_settings: 4, waves.import_again: 6},
+    projects.from_hyper_v: WITH_TYPED_VMS | {waves.change_settings: 4},
 }
 WITH_PROPOSAL = {  # in every fourth week, because these pages take the longest
     sale.approve: 10,

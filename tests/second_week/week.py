@@ -8,7 +8,7 @@ from lxml import html
 
 from planner.change_plan import change_plan
 from planner.services.plans.today import create_project
-from tests.second_week.board import Board
+from tests.second_week.board import Board, parts_of_change, parts_of_migration
 from tests.second_week.person import Person
 from tests.support.projects import reloaded
 
@@ -44,7 +44,8 @@ class Week:
         response = self.people[0].browser.get(self.url("plan-documents-progress"))
         page = html.fromstring(response.text)
         tasks = change_plan(self.plan).tasks
-        self.board = Board(page, response.context["stages"], tasks, self.first_names)
+        read_parts = parts_of_change if self.plan.is_change else parts_of_migration
+        self.board = Board(read_parts(page, response.context["stages"], tasks), self.first_names)
 
     def url(self, name, *arguments, **query):
         return reverse(name, args=[self.option.code, *arguments], query=query)
