@@ -1,4 +1,4 @@
-"""Settings that the VMware migration pages store next to the plan: scope, prices and dates."""
+"""Settings that the VMware migration pages store next to the plan: scope and prices."""
 
 from __future__ import annotations
 
@@ -9,13 +9,11 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from typing import Literal, get_args
 
-from planner.analysis.waves import MoveRules
 from planner.importers.server_list import ServerOffer
 from planner.schema import Vm
 from planner.sizing.measured_use import Basis
 from planner.sizing.node_count import USUAL_RATIOS, combined_ratio
 from planner.sizing.prices import Price
-from planner.vm_moves.groups import Application
 from planner.vmware.existing_vms import CountRules
 
 Renewal = Literal["vcf", "vvf"]
@@ -79,20 +77,6 @@ class ClusterSplit:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class WaveSettings:
-    """Dates and limits of the migration waves. A value of None is derived automatically."""
-
-    first_day: datetime.date | None = None
-    vmware_ends: datetime.date | None = None
-    start_hour: int = 20
-    days_between: int = 7
-    days_to_return: int = 14  # how long the old VMs are kept for rollback
-    method: str = "backup"
-    rules: MoveRules = field(default_factory=MoveRules)
-    applications: tuple[Application, ...] = ()
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
 class CostSettings:
     """Assumptions for the cost comparison with VMware.
 
@@ -130,7 +114,6 @@ class MoveSettings:
     servers: tuple[ServerOffer, ...] = ()
     servers_on: datetime.date | None = None
     costs: CostSettings = CostSettings()
-    waves: WaveSettings = WaveSettings()
     clusters: ClusterSplit = ClusterSplit()
 
     def without_prices(self) -> MoveSettings:

@@ -24,7 +24,7 @@ from planner.models import Plan as PlanRow, Revision, User
 from planner.offers.prices import total
 from planner.schema import Application, MaintenanceWindow, MigrationChoices
 from planner.services.documents.production import revision_content
-from planner.services.moves import stored_move
+from planner.services.moves import change_settings, stored_move
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
 from planner.services.offers.released import released_calendar
@@ -143,6 +143,12 @@ def test_settings_and_export_fill_in_the_plan(rows):
     assert plan.work.copy_gb_per_hour == 755
     assert [host.name for host in plan.migration.hosts] == ["old1", "old2"]
     assert (plan.vms[4].source.used_gib, plan.vms[4].source.together) == (360, ("disk quorum",))
+
+
+def test_saving_other_settings_keeps_those_of_an_unopened_plan(rows):
+    change_settings(rows["Settings A"], lambda settings: replace(settings, owners={"vsan": "Ann"}))
+
+    assert now(rows["Settings A"]).migration.method == "wac"
 
 
 def test_publishing_does_not_bring_the_former_waves_back(rows, ann):
