@@ -68,6 +68,7 @@ def test_import_stores_the_source_and_the_hosts_of_its_cluster():
     assert plan_json.loads(plan_json.dumps(plan)) == plan
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "export",
     [
@@ -85,6 +86,7 @@ def test_each_kind_of_export_names_the_host(export):
     assert [plan.vms[0].source.host] == host_names(plan) == ["OLD7"]
 
 
+@pytest.mark.slow
 def test_guest_host_names_are_no_old_hosts_but_the_vms_still_move():
     inventory = read_inventory(b"VM Name,vCPUs,Hostname\nMail,2,srv1\nFiles,2,srv2\n")
 
@@ -109,6 +111,10 @@ def test_hosts_whose_names_start_alike_stay_separate(names):
     assert host_names(imported(first, row("B", host=names[1]), hosts=()).plan) == names
 
 
+def test_host_is_not_counted_twice_if_the_sheets_name_it_differently():
+    assert host_names(imported(a_plan(), row(host="10.0.0.1")).plan) == [ESX1.name, "spare"]
+
+
 def test_second_import_updates_the_source_and_leaves_removed_hosts_out():
     first = imported(a_plan(), row(used_gib=10, traits=("snapshots",)))
     plan = replace(first.plan, migration=None)
@@ -122,7 +128,7 @@ def test_second_import_updates_the_source_and_leaves_removed_hosts_out():
 def test_list_of_sizes_changes_no_source():
     vm = row(used_gib=10, traits=("vsan",), rules=("Pair",), power="off")
     first = imported(a_plan(vms=(a_vm("NEW01"),)), vm)
-    sizes = read_inventory(b"Name,vCPUs\nERP01,8\nNEW01,2\n")
+    sizes = Inventory("A list", (row(host="", vcpus=8), row("NEW01", host="")), by_hand=True)
 
     plan = merge_inventory(first.plan, sizes, ImportChoices(), first.import_history).plan
 

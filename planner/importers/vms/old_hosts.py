@@ -32,10 +32,12 @@ def with_old_hosts(plan: Plan, inventory: Inventory, rows: Mapping[str, SourceVm
     earlier_hosts = hosts_in_use(plan.vms)
     earlier_vms = {vm.name for vm in plan.vms if vm.source}
     exported = {host.name.casefold(): host for host in inventory.hosts if host.name}
+    listed_clusters = {host.cluster for host in exported.values()}
     new_hosts, new_clusters = set(), set()
     for vm_name, row in rows.items():
         if row.host:
-            exported.setdefault(row.host.casefold(), SourceHost(row.host, row.cluster))
+            if row.cluster not in listed_clusters:
+                exported.setdefault(row.host.casefold(), SourceHost(row.host, row.cluster))
             if names.planned(row.host).casefold() not in earlier_hosts:
                 new_hosts.add(row.host.casefold())
                 new_clusters.add(row.cluster)
