@@ -175,7 +175,7 @@ class NetworkingForm(StepForm):
         return answers.given(**changes, **self.switch_facts.changes(), **self.routes.changes())
 
     def edit(self, plan: Plan) -> Plan:
-        return self.switch_facts.with_new_models(plan)
+        return self.switch_facts.with_new_models(plan) if self.has_tables else plan
 
     def suggestions(self, result: Plan) -> Values:
         if not self.has_tables:
