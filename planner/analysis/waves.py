@@ -1,8 +1,7 @@
 """Group VMs into migration waves that fit the cutover window and keep applications together.
 
 A wave holds whole *groups* of VMs. A group that is too large for a wave is split into *parts*, each
-made of some of the group's indivisible *pieces*. The *pilot* is a small first wave. It consists of
-whole groups, or of a *sample*: the first few pieces of a larger group.
+made of some of the group's indivisible *pieces*. The *pilot* is a small first wave.
 """
 
 import math
@@ -11,11 +10,9 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import combinations
-from typing import Literal
 
-from planner.core.formatting import format_rounded
+from planner.schema.migration import Criticality
 
-Criticality = Literal["low", "medium", "high"]
 ORDER: tuple[Criticality, ...] = ("low", "medium", "high")
 MAX_IN_PILOT = 10  # VMs
 GROUPS_IN_PILOT = 2  # groups chosen to cover the common guest operating systems
@@ -101,10 +98,9 @@ def join_groups(name: str, pieces: Sequence[MoveGroup]) -> MoveGroup:
 class MoveRules:
     """The copy speed and the limits that determine how many VMs fit in one cutover window.
 
-    The speed is an estimate until the pilot has measured it: 500 GiB in 110 minutes, the default of
-    github.com/kubev2v/migration-planner. ``fixed_minutes`` covers shutdown, startup, drivers,
-    addresses and a test. ``most_vms`` is the maximum number of VMs per wave, or None if the user
-    has not entered one.
+    The defaults must not change, because the settings of earlier versions omit them.
+    ``fixed_minutes`` is the work on a wave of any size. ``most_vms`` is the maximum number of VMs
+    per wave, or None if the user has not entered one.
     """
 
     mib_per_second: float = 500 * MIB_PER_GIB / (110 * 60)
@@ -146,32 +142,18 @@ class MoveRules:
 
 @dataclass(frozen=True, slots=True)
 class Wave:
-    """VM groups that migrate in one cutover window, with remarks on what to check first."""
+    """VM groups that migrate in one cutover window."""
 
     groups: tuple[MoveGroup, ...]
     rules: MoveRules = field(repr=False)
-    remarks: tuple[str, ...] = ()
 
     @property
     def vms(self) -> int:
         return sum(group.vms for group in self.groups)
 
     @property
-    def data_gib(self) -> float:
-        """Return the total data to copy, whether before or during the cutover window."""
-        return sum(group.data_gib for group in self.groups)
-
-    @property
-    def copy_hours(self) -> float:
-        return self.rules.copy_hours(self.data_gib)
-
-    @property
     def cutover_hours(self) -> float:
         return self.rules.cutover_hours(self.groups)
-
-    @property
-    def exceeds_window(self) -> bool:
-        return self.cutover_hours > self.rules.window_hours
 
     @property
     def is_blocked(self) -> bool:
@@ -179,97 +161,30 @@ class Wave:
         return any(group.blockers for group in self.groups)
 
 
-def plan_waves(groups: Iterable[MoveGroup], rules: MoveRules) -> tuple[Wave, ...]:
-    """Arrange the VM groups into migration waves, starting with a pilot.
-
-    After the pilot, groups are ordered by criticality, size and name. Blocked groups follow, and
-    groups that other migrations may depend on come last. A group waits for the next wave if an
-    anti-affinity rule separates it from a group in the current one.
-
-    A wave is full when the next group would exceed its VM limit or its window. A group that exceeds
-    them by itself is split, or gets its own wave and a remark if its VMs must stay together. If no
-    group is marked as the pilot, one is chosen.
-    """
-    ranked_groups = _split_groups(sorted(groups, key=_rank), rules)
-    ready = [group for group in ranked_groups if not (group.blockers or group.moves_last)]
-    blocked = [group for group in ranked_groups if group.blockers and not group.moves_last]
-    last = [group for group in ranked_groups if group.moves_last]
-    pilot = tuple(group for group in ranked_groups if group.is_pilot and not group.blockers)
-    if not pilot:
-        pilot = _extend_pilot(_representative_groups(ready, rules), ready, rules)
-    waves = [_wave(pilot, rules)] if pilot else []
-    for batch in (ready, blocked, last):
-        waves += fill_waves([group for group in batch if group not in pilot], rules)
-    return tuple(waves)
-
-
 def choose_pilot(groups: Iterable[MoveGroup], rules: MoveRules) -> tuple[MoveGroup, ...]:
     """Return a few small, uncritical groups, or none if no such group fits a wave."""
-    ranked_groups = sorted(groups, key=_rank)
-    return _extend_pilot(_representative_groups(ranked_groups, rules), ranked_groups, rules)
-
-
-def _split_groups(groups: Sequence[MoveGroup], rules: MoveRules) -> list[MoveGroup]:
-    """Split the ranked groups that exceed a wave, and set a few VMs aside for the pilot."""
-    source, sample_size = _pilot_sample(groups, rules)
-    # A split group keeps its place, so that its parts migrate in order.
-    parts: list[MoveGroup] = []
-    for group in groups:
-        if group is source:
-            parts += _split_off_pilot(group, sample_size, rules)
-        else:
-            parts += parts_that_fit(group, rules)
-    return parts
+    ranked_groups = sorted(groups, key=group_rank)
+    return extend_pilot(representative_groups(ranked_groups, rules), ranked_groups, rules)
 
 
 def parts_that_fit(group: MoveGroup, rules: MoveRules) -> list[MoveGroup]:
     """Return a group, or its parts if it may be split and cannot move in one wave."""
-    if group.pieces and (group.is_separated_from(group) or not _fits_wave([group], rules)):
-        return _numbered_parts(group.name, _batch_pieces(group.pieces, rules))
+    if group.pieces and (group.is_separated_from(group) or not fits_wave([group], rules)):
+        return numbered_parts(group.name, batch_pieces(group.pieces, rules))
     return [group]
 
 
-def _pilot_sample(groups: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup | None, int]:
-    """Return the group to split the pilot off from, and how many of its pieces to take.
-
-    Return (None, 0) if the user chose a pilot, or if whole groups make one that is as simple.
-    """
-    ready = [group for group in groups if not (group.blockers or group.moves_last)]
-    if any(group.is_pilot for group in ready):
-        return None, 0
-    unsplit_pilot = _representative_groups(ready, rules)
-    size = max(1, _pilot_size(ready))
-    sources = [group for group in _least_critical(ready) if len(group.pieces) > size]
-    if unsplit_pilot:
-        # A group of different VMs is probably an application, so keep it whole if it fits a wave.
-        sources = [
-            group
-            for group in sources
-            if _has_identical_vms(group) or not _fits_wave([group], rules)
-        ]
-    if not sources:
-        return None, 0
-    source = min(sources, key=lambda group: (group.complications, group.data_gib / group.vms))
-    if unsplit_pilot and _effort(unsplit_pilot) <= _effort(source.pieces[:size]):
-        return None, 0
-    return source, size
-
-
-def _effort(pilot: Sequence[MoveGroup]) -> tuple[int, float]:
-    return max(group.complications for group in pilot), sum(group.data_gib for group in pilot)
-
-
-def _has_identical_vms(group: MoveGroup) -> bool:
+def has_identical_vms(group: MoveGroup) -> bool:
     """Return whether the group comes from one row of the VM list, whose VMs share a name."""
     return len(group.names) == 1
 
 
-def _least_critical(ranked_groups: Sequence[MoveGroup]) -> list[MoveGroup]:
+def least_critical(ranked_groups: Sequence[MoveGroup]) -> list[MoveGroup]:
     candidates = [group for group in ranked_groups if not group.has_domain_controller]
     return [group for group in candidates if group.criticality == candidates[0].criticality]
 
 
-def _fits_wave(groups: Sequence[MoveGroup], rules: MoveRules) -> bool:
+def fits_wave(groups: Sequence[MoveGroup], rules: MoveRules) -> bool:
     vms = sum(group.vms for group in groups)
     return rules.allows(vms, sum(map(rules.last_copy_hours, groups)))
 
@@ -277,33 +192,25 @@ def _fits_wave(groups: Sequence[MoveGroup], rules: MoveRules) -> bool:
 def _fits_pilot(groups: Sequence[MoveGroup], rules: MoveRules) -> bool:
     return (
         sum(group.vms for group in groups) <= MAX_IN_PILOT
-        and _fits_wave(groups, rules)
+        and fits_wave(groups, rules)
         and not any(group.has_domain_controller for group in groups)
         and not any(group.is_separated_from(other) for group, other in combinations(groups, 2))
     )
 
 
-def _split_off_pilot(group: MoveGroup, sample_size: int, rules: MoveRules) -> list[MoveGroup]:
-    """Split a group into a pilot of up to ``sample_size`` pieces, and parts that fit a wave."""
-    sample, *_ = _batch_pieces(group.pieces[:sample_size], rules)
-    other_batches = _batch_pieces(group.pieces[len(sample) :], rules)
-    pilot, *other_parts = _numbered_parts(group.name, [sample, *other_batches])
-    return [replace(pilot, is_pilot=True), *other_parts]
-
-
-def _batch_pieces(pieces: Sequence[MoveGroup], rules: MoveRules) -> list[list[MoveGroup]]:
+def batch_pieces(pieces: Sequence[MoveGroup], rules: MoveRules) -> list[list[MoveGroup]]:
     """Divide the pieces in order, starting a new batch whenever one cannot join the last."""
     batches: list[list[MoveGroup]] = []
     for piece in pieces:
         can_join = batches and not any(map(piece.is_separated_from, batches[-1]))
-        if can_join and _fits_wave([*batches[-1], piece], rules):
+        if can_join and fits_wave([*batches[-1], piece], rules):
             batches[-1].append(piece)
         else:
             batches.append([piece])
     return batches
 
 
-def _numbered_parts(name: str, batches: list[list[MoveGroup]]) -> list[MoveGroup]:
+def numbered_parts(name: str, batches: list[list[MoveGroup]]) -> list[MoveGroup]:
     return [
         join_groups(f"{name} ({number} of {len(batches)})", pieces)
         for number, pieces in enumerate(batches, 1)
@@ -315,7 +222,7 @@ def fill_waves(groups: Iterable[MoveGroup], rules: MoveRules) -> Iterator[Wave]:
     waiting = [*groups]
     while waiting:
         members, waiting = _fill_wave(waiting, rules)
-        yield _wave(tuple(members), rules)
+        yield Wave(tuple(members), rules)
 
 
 def _fill_wave(
@@ -340,33 +247,20 @@ def _fill_wave(
     return members, waiting
 
 
-def room_after_waves(waves: Sequence[Wave], room_gib: float, growth_percent: float) -> list[float]:
-    """Return the new cluster's free memory after each wave, allowing for growth.
-
-    ``room_gib`` is the memory available to VMs with as many nodes down as the plan tolerates.
-    """
-    rooms = []
-    for wave in waves:
-        memory_gib = sum(group.memory_gib for group in wave.groups)
-        room_gib -= memory_gib * (1 + growth_percent / 100)
-        rooms.append(round(room_gib, 6))
-    return rooms
-
-
-def _rank(group: MoveGroup) -> tuple[int, float, str]:
+def group_rank(group: MoveGroup) -> tuple[int, float, str]:
     """Return the sort key of a group. A row of identical VMs ranks like one of them."""
-    data_gib = group.data_gib / group.vms if _has_identical_vms(group) else group.data_gib
+    data_gib = group.data_gib / group.vms if has_identical_vms(group) else group.data_gib
     return ORDER.index(group.criticality), data_gib, group.name.casefold()
 
 
-def _representative_groups(ready: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup, ...]:
+def representative_groups(ready: Sequence[MoveGroup], rules: MoveRules) -> tuple[MoveGroup, ...]:
     """Choose one or two small, low-criticality pilot groups that cover common guest systems.
 
     Rare operating systems are ignored. Ties go to the group with the fewest complications, then to
     the one that ranks first, and to one group rather than two.
     """
     candidates: dict[frozenset[str], MoveGroup] = {}  # first group for each set of guest systems
-    for group in sorted(_least_critical(ready), key=lambda group: group.complications):
+    for group in sorted(least_critical(ready), key=lambda group: group.complications):
         if _fits_pilot([group], rules):
             candidates.setdefault(group.systems, group)
     pilots = []
@@ -393,17 +287,17 @@ def _count_common_systems(groups: Sequence[MoveGroup]) -> dict[str, int]:
     return {system: count for system, count in counts.items() if count >= minimum}
 
 
-def _pilot_size(ready: Sequence[MoveGroup]) -> int:
+def pilot_size(ready: Sequence[MoveGroup]) -> int:
     return min(MAX_IN_PILOT, sum(group.vms for group in ready) // VMS_FOR_PILOT)
 
 
-def _extend_pilot(
+def extend_pilot(
     pilot: tuple[MoveGroup, ...], ready: Sequence[MoveGroup], rules: MoveRules
 ) -> tuple[MoveGroup, ...]:
     """Add low-criticality groups from ``ready`` until the pilot suits the migration's size."""
     if not pilot:
         return pilot
-    target_size = _pilot_size(ready)
+    target_size = pilot_size(ready)
     for candidate in ready:
         is_large_enough = sum(group.vms for group in pilot) >= target_size
         if is_large_enough or candidate.criticality != pilot[0].criticality:
@@ -412,35 +306,3 @@ def _extend_pilot(
         if is_as_simple and candidate not in pilot and _fits_pilot([*pilot, candidate], rules):
             pilot = (*pilot, candidate)
     return pilot
-
-
-def _wave(groups: tuple[MoveGroup, ...], rules: MoveRules) -> Wave:
-    blockers = (blocker for group in groups for blocker in group.blockers)
-    return Wave(groups, rules, tuple(dict.fromkeys((*blockers, *_exceeded_limits(groups, rules)))))
-
-
-def _exceeded_limits(groups: Sequence[MoveGroup], rules: MoveRules) -> Iterator[str]:
-    """Yield a remark for each wave limit that the groups exceed: VM count or window length."""
-    vms = sum(group.vms for group in groups)
-    hours = sum(rules.last_copy_hours(group) for group in groups)
-    max_vms = rules.most_vms or VMS_IN_WAVE
-    if vms > max_vms:
-        yield (
-            f"{vms:,} VMs must be migrated together, which exceeds the limit of {max_vms:,} per "
-            "wave"
-        )
-    if rules.cutover_hours(groups) > rules.window_hours:
-        if all(group.changes_only for group in groups):
-            activity = "Copying the changes"
-            hint = "Synchronize the changes again shortly before the cutover"
-        else:
-            activity = "Copying the data"
-            hint = (
-                "Copy the data while the VMs are running, and then copy only the changes at cutover"
-            )
-        window = format_rounded(rules.window_hours)
-        effect = "exceeds" if hours > rules.window_hours else "leaves too little time for tests in"
-        yield (
-            f"{activity} will take {format_rounded(hours)} hours, which {effect} the {window}-hour "
-            f"cutover window. {hint}"
-        )

@@ -8,17 +8,16 @@ rule. Groups are built from whole units. The VMs of an anti-affinity rule are di
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from fnmatch import translate
 from typing import NamedTuple
 
-from planner.analysis.waves import ORDER, Criticality, MoveGroup, join_groups
+from planner.analysis.waves import ORDER, MoveGroup
 from planner.core.grouping import by_key
-from planner.core.guest_os import parse_guest_os
 from planner.importers.application_list import ListedVm
 from planner.importers.vms.inventory import SourceVm
-from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel, count_remediations, obstacles_of
-from planner.vm_moves.rows import is_vmware_own, used_gib
+from planner.schema import Application
+from planner.vm_moves.rows import is_vmware_own
 
 MIN_PORT_GROUPS = 4  # a port group implies an application only if it has at most 1/4 of the VMs
 Unit = list[SourceVm]  # VMs that must migrate together
@@ -28,41 +27,12 @@ DATABASE = re.compile(r"sql|oracle|(?<![a-z])db(?![a-z])", re.IGNORECASE)
 BACKUP = re.compile(r"backup|veeam|commvault|avamar|nakivo|rubrik|cohesity", re.IGNORECASE)
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Application:
-    """A user-defined group of VMs that are migrated together.
-
-    ``vms`` holds VM names, in which ``*`` matches any text.
-    """
-
-    name: str
-    vms: tuple[str, ...]
-    criticality: Criticality = "medium"
-    is_pilot: bool = False
-
-
 class Grouping(NamedTuple):
     """The units of each user-defined application, and of each suggested group with its name."""
 
     entered: list[tuple[Application, list[Unit]]]
     suggested: list[tuple[str, list[Unit]]]
-    separation: "_Separation"
-
-
-def propose_groups(
-    vms: Iterable[SourceVm],
-    max_vms: int = 20,
-    *,
-    applications: Iterable[Application] = (),
-    changes_only: bool = False,
-) -> tuple[MoveGroup, ...]:
-    """Return the groups of ``group_vms``, with their totals."""
-    entered, suggested, separation = group_vms(list(vms), max_vms, tuple(applications))
-    groups = (
-        *(_application_group(application, units, separation) for application, units in entered),
-        *(join_groups(name, _pieces(units, separation)) for name, units in suggested),
-    )
-    return tuple(map(_copied_in_advance, groups)) if changes_only else groups
+    separation: "Separation"
 
 
 def group_vms(
@@ -77,7 +47,7 @@ def group_vms(
     only if they are in the same user-defined application.
     """
     units = _group_inseparable_vms(vms)
-    separation = _Separation(vms)
+    separation = Separation(vms)
     units_by_application = by_key(
         zip(_application_indexes(units, applications), units, strict=True)
     )
@@ -89,10 +59,6 @@ def group_vms(
     ]
     suggested = _suggest_groups(unclaimed_units, max_vms, separation, _port_groups(vms, max_vms))
     return Grouping(entered, suggested, separation)
-
-
-def _copied_in_advance(group: MoveGroup) -> MoveGroup:
-    return replace(group, changes_only=True, pieces=tuple(map(_copied_in_advance, group.pieces)))
 
 
 def merge_applications(
@@ -134,7 +100,7 @@ def _read_application(rows: Sequence[ListedVm], group: MoveGroup | None) -> Appl
         name=rows[0].application,
         vms=tuple(names.values()),
         criticality=next(criticality for criticality in ORDER if criticality == level),
-        is_pilot=group is not None and group.is_pilot,
+        pilot=True if group and group.is_pilot else None,
     )
 
 
@@ -144,7 +110,7 @@ def _differs(application: Application, group: MoveGroup) -> bool:
     return listed_names != current_names or application.criticality != group.criticality
 
 
-class _Separation:
+class Separation:
     """Splits each anti-affinity rule's VMs in half, so one half runs while the other migrates."""
 
     def __init__(self, vms: Iterable[SourceVm]) -> None:
@@ -178,13 +144,6 @@ class _Separation:
             else:
                 parts.append((set(halves), [unit]))
         return [part_units for _, part_units in parts]
-
-
-def _application_group(
-    application: Application, units: list[Unit], separation: _Separation
-) -> MoveGroup:
-    group = _as_group(application.name, [vm for unit in units for vm in unit], separation)
-    return replace(group, criticality=application.criticality, is_pilot=application.is_pilot)
 
 
 def _separating_rules(vm: SourceVm) -> Iterator[str]:
@@ -235,7 +194,7 @@ def _port_groups(vms: Sequence[SourceVm], max_vms: int) -> Callable[[SourceVm], 
 
 
 def _suggest_groups(
-    units: list[Unit], max_vms: int, separation: _Separation, port_group: Callable[[SourceVm], str]
+    units: list[Unit], max_vms: int, separation: Separation, port_group: Callable[[SourceVm], str]
 ) -> list[tuple[str, list[Unit]]]:
     """Group the units by folder, then those that are left by name prefix, then by port group."""
     groups = [(_name_of(unit), [unit]) for unit in units if moves_last(unit)]
@@ -254,22 +213,6 @@ def _suggest_groups(
                     ungrouped += part
     groups += [(_name_of(unit), [unit]) for unit in ungrouped]
     return groups
-
-
-def _pieces(units: Iterable[Unit], separation: _Separation) -> list[MoveGroup]:
-    """Return a group for each unit, or for each VM of a row that stands for several VMs."""
-    pieces = []
-    for unit in units:
-        row = unit[0]
-        is_divisible = len(unit) == 1 and row.count > 1 and not row.ties
-        if is_divisible:
-            one_vm = _as_group("", [replace(row, count=1)], separation)
-            other_half = frozenset((rule, 1 - half) for rule, half in one_vm.apart)
-            pieces += [one_vm] * (row.count - row.count // 2)
-            pieces += [replace(one_vm, apart=other_half)] * (row.count // 2)
-        else:
-            pieces.append(_as_group("", unit, separation))
-    return pieces
 
 
 def moves_last(unit: Unit) -> bool:
@@ -320,29 +263,3 @@ def _name_of(unit: Unit) -> str:
 
 def _count(unit: Unit) -> int:
     return sum(vm.count for vm in unit)
-
-
-def _count_complications(vm: SourceVm) -> int:
-    """Count the reasons not to start with a VM. A misread name only changes the pilot."""
-    return count_remediations(vm) + bool(DATABASE.search(vm.name))
-
-
-def _as_group(name: str, unit: Unit, separation: _Separation) -> MoveGroup:
-    blockers = (
-        f"{OBSTACLES[key].title}: {OBSTACLES[key].remedy}"
-        for vm in unit
-        for key in obstacles_of(vm)
-        if OBSTACLES[key].level is ObstacleLevel.BLOCKED
-    )
-    return MoveGroup(
-        name=name,
-        vms=_count(unit),
-        data_gib=sum(vm.count * used_gib(vm) for vm in unit),
-        memory_gib=sum(vm.count * (vm.memory_gib or 0) for vm in unit),
-        systems=frozenset(parse_guest_os(vm.guest_os).family for vm in unit if vm.guest_os),
-        blockers=tuple(dict.fromkeys(blockers)),
-        complications=max(map(_count_complications, unit)),
-        names=tuple(vm.name for vm in unit),
-        apart=separation.halves(unit),
-        moves_last=moves_last(unit),
-    )

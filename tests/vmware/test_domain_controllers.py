@@ -1,15 +1,9 @@
 """Domain controllers never make the pilot, and never all migrate in one wave."""
 
-from dataclasses import replace
-
 import pytest
 
-from planner.analysis.waves import MoveRules, plan_waves
-from planner.importers.vms.inventory import Inventory
 from planner.schema import Vm, VmDisk
-from planner.vm_moves.groups import propose_groups
-from planner.vmware.existing_vms import existing_vms
-from tests.support.running import running_cluster
+from tests.change_plan.migrations import migration, waves
 
 ROLE = ("domain_controller",)
 
@@ -24,11 +18,8 @@ ROLE = ("domain_controller",)
 )
 def test_domain_controllers_follow_the_pilot_in_different_waves(controllers):
     larger = Vm(name="App", count=6, disks=(VmDisk(name="C", size_gib=100),))
-    plan = replace(running_cluster(), vms=(*controllers, larger))
+    planned = waves(migration([*controllers, larger]))
 
-    vms = existing_vms(plan, Inventory("")).counted
-    waves = plan_waves(propose_groups(vms), MoveRules())
-
-    counts = [sum(group.vms for group in wave.groups if "App" not in group.names) for wave in waves]
+    counts = [sum(not name.startswith("App") for name in wave.vms) for wave in planned]
     assert counts == [0, 1, 1]
-    assert sum(wave.vms for wave in waves) == 8
+    assert sum(len(wave.vms) for wave in planned) == 8

@@ -19,10 +19,10 @@ from planner.core.grouping import by_key
 from planner.core.guest_os import parse_guest_os
 from planner.core.plan import Plan, at_least
 from planner.importers.vms.inventory import SourceVm
-from planner.schema import Vm
+from planner.schema import Application, Vm
 from planner.schema.migration import Criticality
 from planner.vm_moves.choices import choices_of, chosen_method, max_vms_per_wave, source_platform
-from planner.vm_moves.groups import DATABASE, Application, Grouping, Halves, group_vms, moves_last
+from planner.vm_moves.groups import DATABASE, Grouping, Halves, group_vms, moves_last
 from planner.vm_moves.method_limits import leaves_disks_unattached, method_for_vm
 from planner.vm_moves.obstacles import ASK, BLOCKED, OBSTACLES, obstacles_of
 from planner.vm_moves.rows import planned_row
@@ -76,18 +76,16 @@ def _applications(plan: Plan) -> Iterator[Application]:
     """Yield the entered applications, in which the name of a row stands for all of its VMs."""
     rows = {vm.name.casefold(): instance_names(vm) for vm in plan.vms if vm.count > 1}
     for entered in choices_of(plan).applications:
-        yield Application(
-            name=entered.name,
-            vms=tuple(vm for name in entered.vms for vm in rows.get(name.casefold(), (name,))),
-            criticality=entered.criticality or "medium",
-            is_pilot=bool(entered.pilot),
-        )
+        vms = tuple(vm for name in entered.vms for vm in rows.get(name.casefold(), (name,)))
+        yield replace(entered, vms=vms)
 
 
 def _places(grouping: Grouping, vms: dict[str, Vm]) -> Iterator[tuple[str, _Place]]:
     for entered, units in grouping.entered:
         first = units[0][0].name
-        place = _Place(first, first, entered.name, entered.criticality, entered.is_pilot)
+        place = _Place(
+            first, first, entered.name, entered.criticality or "medium", bool(entered.pilot)
+        )
         yield from ((row.name, place) for unit in units for row in unit)
     for name, units in grouping.suggested:
         for unit in units:

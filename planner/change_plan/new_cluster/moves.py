@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from planner.analysis.placement.model import vm_instances
-from planner.analysis.waves import DOMAIN_CONTROLLERS, Criticality, MoveGroup, is_domain_controller
+from planner.analysis.waves import DOMAIN_CONTROLLERS, MoveGroup, is_domain_controller
 from planner.change_plan.new_cluster.copying import data_gib
 from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.methods import cause_for_all, cause_for_vm
@@ -20,6 +20,7 @@ from planner.core.guest_os import parse_guest_os
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.schema import Vm, Volume
+from planner.schema.migration import Criticality
 
 CRITICALITIES: dict[str | None, Criticality] = {
     "no_auto_start": "low",

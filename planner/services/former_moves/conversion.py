@@ -14,7 +14,7 @@ from planner.importers.vms.sources import with_sources
 from planner.models import Plan as PlanRow
 from planner.offers.offer_json import InvalidOfferError
 from planner.offers.schema import Offer
-from planner.schema import Application, MaintenanceWindow, MigrationChoices, VmSource
+from planner.schema import MaintenanceWindow, MigrationChoices, VmSource
 from planner.schema.migration import MAX_ROLLBACK_DAYS
 from planner.schema.work import MAX_COPY_RATE, Weekday
 from planner.services.former_moves.schedule import THURSDAY
@@ -91,15 +91,7 @@ def _is_relied_on(row: PlanRow, plan: Plan, settings: WaveSettings, draft: Offer
 
 
 def _choices(plan: Plan, settings: WaveSettings) -> MigrationChoices | None:
-    applications = tuple(
-        Application(
-            name=application.name,
-            vms=application.vms,
-            criticality=application.criticality,
-            pilot=application.is_pilot or None,
-        )
-        for application in settings.applications
-    )
+    applications = tuple(stored.as_planned() for stored in settings.applications)
     rollback_days = min(settings.days_to_return, MAX_ROLLBACK_DAYS)
     choices = replace(
         plan.migration or MigrationChoices(),

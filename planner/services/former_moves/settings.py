@@ -6,9 +6,22 @@ from dataclasses import dataclass, field
 from planner import plan_json
 from planner.analysis.waves import MoveRules
 from planner.models import Plan as PlanRow
-from planner.schema.migration import Method
+from planner.schema import Application
+from planner.schema.migration import Criticality, Method
 from planner.services.moves import settings_document
-from planner.vm_moves.groups import Application
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class StoredApplication:
+    name: str
+    vms: tuple[str, ...]
+    criticality: Criticality = "medium"
+    is_pilot: bool = False
+
+    def as_planned(self) -> Application:
+        return Application(
+            name=self.name, vms=self.vms, criticality=self.criticality, pilot=self.is_pilot or None
+        )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -22,7 +35,7 @@ class WaveSettings:
     days_to_return: int = 14
     method: Method = "backup"
     rules: MoveRules = field(default_factory=MoveRules)
-    applications: tuple[Application, ...] = ()
+    applications: tuple[StoredApplication, ...] = ()
 
 
 USUAL = WaveSettings()

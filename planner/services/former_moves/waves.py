@@ -7,7 +7,7 @@ from itertools import islice
 from django.utils import timezone
 
 from planner.analysis.placement.model import instance_names
-from planner.analysis.waves import VMS_IN_WAVE, Wave, plan_waves
+from planner.analysis.waves import VMS_IN_WAVE, Wave
 from planner.change_plan.new_cluster.wave_names import PILOT, numbered_names
 from planner.core.formatting import and_list
 from planner.core.plan import Plan
@@ -17,11 +17,12 @@ from planner.importers.vms.scenario import is_from_hyper_v
 from planner.models import Plan as PlanRow
 from planner.offers.schedule import calendar, scale_migration, with_dates
 from planner.offers.schema import Offer
+from planner.services.former_moves.groups import propose_groups
+from planner.services.former_moves.packing import plan_waves
 from planner.services.former_moves.schedule import MovePeriod, wave_days
 from planner.services.former_moves.settings import WaveSettings
 from planner.services.moves import StoredMove
 from planner.services.offers.released import released_calendar
-from planner.vm_moves.groups import propose_groups
 from planner.vmware.costs import cores_billed
 
 MAX_NAMED = 2  # groups listed in a wave's name
@@ -47,7 +48,7 @@ def former_waves(
     groups = propose_groups(
         vms,
         min(rules.most_vms or VMS_IN_WAVE, VMS_IN_WAVE),
-        applications=settings.applications,
+        applications=[application.as_planned() for application in settings.applications],
         changes_only=settings.method in COPIED_IN_ADVANCE,
     )
     waves = plan_waves(groups, rules)

@@ -15,8 +15,8 @@ from planner.importers.application_list import MAX_NAMED, ApplicationList, Liste
 from planner.importers.import_report import ImportRemark
 from planner.models import Plan as PlanRow
 from planner.schema import Application
-from planner.vm_moves import groups
 from planner.vm_moves.choices import choices_of
+from planner.vm_moves.groups import merge_applications
 from planner.web.list_preview import ListPreview
 
 
@@ -34,25 +34,7 @@ def unmatched_names(plan: Plan, patterns: Iterable[str]) -> list[str]:
 
 def imported_applications(plan: Plan, listed_vms: Sequence[ListedVm]) -> list[Application]:
     """Return the plan's applications, with those that a list adds or changes."""
-    stored = {
-        groups.Application(
-            name=application.name,
-            vms=application.vms,
-            criticality=application.criticality or "medium",
-            is_pilot=bool(application.pilot),
-        ): application
-        for application in choices_of(plan).applications
-    }
-    applications = []
-    for merged in groups.merge_applications(listed_vms, groups_of(plan), list(stored)):
-        changed = Application(
-            name=merged.name,
-            vms=merged.vms,
-            criticality=merged.criticality,
-            pilot=merged.is_pilot or None,
-        )
-        applications.append(stored.get(merged, changed))
-    return applications
+    return list(merge_applications(listed_vms, groups_of(plan), choices_of(plan).applications))
 
 
 def application_preview(row: PlanRow, plan: Plan, application_list: ApplicationList) -> ListPreview:
