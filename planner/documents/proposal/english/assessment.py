@@ -57,4 +57,4 @@ def summary(proposal: Proposal, accent: str) -> Iterator[Block]:
     yield from scope(proposal)
     yield KeyFigures(tuple(key_figures(proposal)))
     yield from timeline(proposal, accent)
-    yield Callout("Next steps", next_steps(proposal))
+    yield Callout("Next steps", next_steps(proposal), calculated="dates")

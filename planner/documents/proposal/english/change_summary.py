@@ -156,12 +156,12 @@ def summary(proposal: Proposal, paper: str) -> Iterator[Block]:
     yield Text("What we found", "heading")
     yield effects_table(proposal)
     if remaining := remaining_findings(facts):
-        yield Text(remaining, "small")
+        yield Text(remaining, "small", calculated="risks")
     yield from _callouts(proposal)
     yield Text("What it costs", "heading")
     yield KeyFigures((*_subtotals(proposal), *total_figures(proposal)))
-    yield Text(" ".join(_cost_notes(proposal)), "small")
-    yield Text(next_steps(proposal))
+    yield Text(" ".join(_cost_notes(proposal)), "small", calculated="amounts")
+    yield Text(next_steps(proposal), calculated="dates")
 
 
 def _callouts(proposal: Proposal) -> tuple[Callout, ...]:

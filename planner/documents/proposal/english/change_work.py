@@ -28,7 +28,7 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
             yield Text(f"Work and downtime{option}", "heading")
             yield Text(work.introduction)
             for shortfall in work.shortfalls:
-                yield Callout("", shortfall, is_warning=True)
+                yield Callout("", shortfall, is_warning=True, calculated="downtime")
             yield _tasks(work)
         if work.confirmations:
             lead = "We confirm the following before we start."
@@ -46,7 +46,14 @@ def _tasks(work: OfferedWork) -> Table:
             rows.append((TableCell(period), TableCell("")))
         rows += map(_row, tasks)
     headings = (Heading("Task", 75, "text"), Heading("Effect on VMs", 25, "text"))
-    return Table("", headings, tuple(rows), groups=frozenset(period_indexes), dense=True)
+    return Table(
+        "",
+        headings,
+        tuple(rows),
+        groups=frozenset(period_indexes),
+        dense=True,
+        calculated="downtime",
+    )
 
 
 def _tasks_with_dates(work: OfferedWork) -> Table:
@@ -59,7 +66,7 @@ def _tasks_with_dates(work: OfferedWork) -> Table:
     for task in work.tasks:
         title, effect = _row(task)
         rows.append((title, TableCell(task.when), effect))
-    return Table("", headings, tuple(rows), dense=True)
+    return Table("", headings, tuple(rows), dense=True, calculated="downtime")
 
 
 def _row(task: OfferedTask) -> tuple[TableCell, ...]:

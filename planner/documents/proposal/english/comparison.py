@@ -77,7 +77,7 @@ def comparison(proposal: Proposal, *, with_resilience: bool = True) -> Iterator[
     if with_resilience:
         headings = Heading("Common features", 30, "text"), Heading("Description", 70, "text")
         body = tuple((TableCell(row.label, "strong"), *row.cells) for row in common_rows)
-        yield Table("", headings, body, dense=True)
+        yield Table("", headings, body, dense=True, calculated="risks")
         yield Text(f"We simulated each failure in a software model. {LIMITS}", "small")
 
 
@@ -90,7 +90,7 @@ def _warnings_and_risks(proposal: Proposal) -> Iterator[Block]:
     keys_by_text = by_key((risks(proposal.facts[key]), key) for key in offer.keys)
     for text, keys in keys_by_text.items():
         if text:
-            yield Text((Strong(f"Risks in {options_named(keys)}: "), text))
+            yield Text((Strong(f"Risks in {options_named(keys)}: "), text), calculated="risks")
 
 
 def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:

@@ -33,10 +33,13 @@ def migration_schedule(proposal: Proposal) -> Iterator[Block]:
 
 
 def _schedule(work: OfferedWork) -> Iterator[Block]:
-    yield Text((Strong(work.statement), f" {PROVISIONAL}" if work.is_provisional else ""))
+    yield Text(
+        (Strong(work.statement), f" {PROVISIONAL}" if work.is_provisional else ""),
+        calculated="downtime",
+    )
     yield Text(work.introduction)
     for shortfall in work.shortfalls:
-        yield Callout("", shortfall, is_warning=True)
+        yield Callout("", shortfall, is_warning=True, calculated="downtime")
     yield _table(work)
     yield Text(work.rollback)
     if work.confirmations:

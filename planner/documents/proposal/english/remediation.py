@@ -39,13 +39,15 @@ def remediation(issues: Sequence[OfferedIssue], vm_count: int) -> Iterator[Block
             "agree on a new date."
         )
     yield Text(TITLE, "heading")
-    yield Text((Strong(f"{sentence(vms(vm_count))} {needs} can be migrated."), terms))
+    yield Text(
+        (Strong(f"{sentence(vms(vm_count))} {needs} can be migrated."), terms), calculated="scope"
+    )
     headings = (
         Heading("Issue", 60, "text"),
         Heading("VMs", 29, "text"),
         Heading("Done by", 11, "text"),
     )
-    yield Table("", headings, tuple(map(_row, issues)), dense=True)
+    yield Table("", headings, tuple(map(_row, issues)), dense=True, calculated="scope")
 
 
 def _row(issue: OfferedIssue) -> tuple[TableCell, ...]:
