@@ -157,7 +157,7 @@ def test_end_of_support_names_windows_only_for_microsofts_own_date():
     )
 
     assert "Support for Windows Server 2016 ends on 12 January 2027" in own
-    assert "We will migrate your VMs" in own
+    assert "We plan to migrate" in own
     assert "Support for the software on your current servers ends on 5 January 2027" in typed
 
 
