@@ -151,7 +151,8 @@ def _check_cluster(change: Transition, work: Prepare) -> Step:
         change.peer,
         "Check the cluster",
         "Run Import-Module FailoverClusters in each PowerShell session." if is_2008r2(plan) else "",
-        f"Pause {updates}. Keep the backups running until a step pauses them.",
+        f"Pause {updates}, except while you wait for a delivery. Keep the backups running until a "
+        "step pauses them.",
         "Save the configuration of each switch and array that you will change."
         if reconnects
         else "",
