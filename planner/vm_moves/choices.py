@@ -23,6 +23,11 @@ def choices_of(plan: Plan) -> MigrationChoices:
     return plan.migration or MigrationChoices()
 
 
+def host_computer_names(plan: Plan) -> set[str]:
+    """Return the case-folded names of the existing hosts, without their DNS suffixes."""
+    return {host.name.casefold().partition(".")[0] for host in choices_of(plan).hosts}
+
+
 @once_per_plan
 def source_platform(plan: Plan) -> Platform:
     """Return where the VMs run today. An export from Hyper-V overrules the scenario."""

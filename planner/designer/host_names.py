@@ -1,0 +1,28 @@
+"""Keeps the suggested names of new nodes apart from those of the hosts that they replace."""
+
+from collections.abc import Sequence
+
+from planner.analysis.several_clusters import names_in_use
+from planner.core.assumptions import is_assumed
+from planner.core.name_series import free_names
+from planner.core.plan import Plan
+from planner.designer.questions.identity import with_renamed_nodes
+from planner.vm_moves.choices import host_computer_names
+
+
+def without_host_names(plan: Plan, others: Sequence[Plan]) -> Plan:
+    """Renumber the new nodes if the name that was suggested for one belongs to an existing host."""
+    host_names = host_computer_names(plan)
+    if host_names.isdisjoint(plan.node_by_name):
+        return plan
+    suggested = [
+        node.name
+        for node in plan.nodes
+        if not node.owned and is_assumed(plan, "nodes", node.name, "name")
+    ]
+    if host_names.isdisjoint(map(str.casefold, suggested)):
+        return plan
+    kept = [node.name for node in plan.nodes if node.name not in suggested]
+    unused = free_names(suggested[0], len(suggested), (*host_names, *kept, *names_in_use(others)))
+    new_names = dict(zip(suggested, unused, strict=True))
+    return with_renamed_nodes(plan, [new_names.get(node.name, node.name) for node in plan.nodes])
