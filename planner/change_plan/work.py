@@ -500,7 +500,6 @@ class MoveVms(Work):
     remarks: tuple[str, ...] = ()
     not_before: datetime.date | None = None
     is_blocked: bool = False  # A member has an issue that must be resolved first.
-    memory_gib: float = 0
     room_gib: float | None = None
 
     def planned_name(self, vm: str) -> str:

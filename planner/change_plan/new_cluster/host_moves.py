@@ -129,7 +129,6 @@ def _move(plan: Plan, vm: Vm, row: SourceVm, place: _Place, apart: Halves) -> Vm
         names=(row.name,),
         vms=1,
         data_gib=member.cutover_gib,
-        memory_gib=vm.memory_gib or 0,
         criticality=member.criticality,
         systems=frozenset([parse_guest_os(vm.guest_os).family] if vm.guest_os else []),
         is_pilot=place.is_pilot,

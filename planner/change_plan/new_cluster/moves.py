@@ -84,7 +84,6 @@ def vm_moves(old: Plan, new: Plan, volumes: ReusedVolumes) -> Iterator[VmMove]:
             vms=1,
             data_gib=sum(data_gib(old, disk) for disk in disks),
             criticality=criticality_of(vm),
-            memory_gib=vm.memory_gib or 0,
             names=(name,),
             systems=frozenset([parse_guest_os(vm.guest_os).family] if vm.guest_os else []),
             apart=frozenset((rule, members[rule] % 2) for rule in rules),
@@ -143,7 +142,6 @@ def wave_of(name: str, moves: Sequence[VmMove], gb_per_hour: int) -> MoveVms:
         members=tuple(members[vm] for vm in names),
         method=methods.most_common()[0][0],
         is_blocked=any(move.group.blockers for move in moves),
-        memory_gib=sum(move.group.memory_gib for move in moves),
         renamed_vms=tuple(
             (move.group.name, move.planned_name)
             for move in moves
