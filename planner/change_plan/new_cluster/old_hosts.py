@@ -11,7 +11,7 @@ from planner.core.formatting import join_names
 from planner.core.known_hardware.processors import generation_of, vendor_of
 from planner.core.plan import Plan
 from planner.schema import OldHost, Processor, Vm
-from planner.vm_moves.choices import choices_of, chosen_method
+from planner.vm_moves.choices import choices_of, chosen_method, host_computer_names
 
 Answer = Literal["version", "domain", "processor"]
 ANY_HOST = OldHost(name="the existing hosts")
@@ -101,7 +101,7 @@ def erasing_obstacle(plan: Plan) -> str:
             f"Building the cluster would erase {join_names(owned)}, where the VMs still run. Plan "
             "new servers, or first move the VMs to other hosts and list those on the Nodes step."
         )
-    host_names = {name.partition(".")[0] for name in _hosts_by_name(plan)}
+    host_names = host_computer_names(plan)
     if namesakes := [node.name for node in plan.nodes if node.name.casefold() in host_names]:
         return (
             f"The plan lists {join_names(namesakes)} among both the nodes and the existing hosts. "
