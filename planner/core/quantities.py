@@ -15,6 +15,7 @@ from planner.core.amounts import (
 from planner.core.formatting import GIB_PER_TIB, and_list, number
 from planner.core.limits import MAX_VMS
 from planner.core.units import SIZES, VENDOR_SIZES
+from planner.schema.licenses import MAX_LICENSED_CORES
 from planner.schema.migration import MAX_ROLLBACK_DAYS
 from planner.schema.work import MAX_COPY_RATE
 
@@ -347,6 +348,13 @@ CORES = Quantity(
     16,
     f"each|physical|{PER_SOCKET}|{THREADS}",
     "the cores per socket",
+)
+LICENSED_CORES = Quantity(
+    replace(CORES.amounts, maximum=MAX_LICENSED_CORES),
+    (0, MAX_LICENSED_CORES),
+    72,
+    IN_TOTAL,
+    "the number of licensed cores",
 )
 NODE_MEMORY = NodeMemory(
     replace(VM_MEMORY.amounts, usual=USUAL["memory_gib"]),

@@ -18,6 +18,7 @@ from planner.schema.cluster import (
 )
 from planner.schema.hardware import Cable, CableColour, Certification
 from planner.schema.health import Observation
+from planner.schema.licenses import OwnedLicenses
 from planner.schema.migration import Application, MigrationChoices, OldHost, VmSource
 from planner.schema.networks import (
     Network,
@@ -89,6 +90,7 @@ __all__ = [
     "OwnStep",
     "OwnTask",
     "OwnWork",
+    "OwnedLicenses",
     "Processor",
     "Quorum",
     "RecoveryGroup",

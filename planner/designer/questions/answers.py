@@ -23,6 +23,7 @@ from planner.designer.questions import (
     identity,
     kept_storage,
     kept_switches,
+    license_texts,
     name_texts,
     network_texts,
     networking,
@@ -56,7 +57,7 @@ from planner.designer.stages.rooms import ROUND_TRIP, ROUTE_SPEED
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.designer.stages.vms import example_vms
 from planner.designer.teaming import TEAMINGS, teaming_of
-from planner.schema import CapacityPolicy, OldHost, Vm
+from planner.schema import CapacityPolicy, OldHost, OwnedLicenses, Vm
 from planner.schema.fields import Environment, Installation, Scenario, Version
 from planner.sizing.node_size import VCPUS_PER_CORE, usual_node_count
 from planner.sizing.pool import Resiliency
@@ -243,6 +244,13 @@ class Answers:
         key="nodes_run_vms",
         parse=old_hosts.parse_nodes_run_vms,
         only_for="a migration to servers that the client owns",
+    )
+    licenses: OwnedLicenses | None = question(
+        read=lambda plan: plan.licenses,
+        write=lambda plan, answers: replace(plan, licenses=answers.licenses),
+        key="licenses",
+        parse=license_texts.licenses,
+        json_type=dict,
     )
 
     # Storage

@@ -328,6 +328,14 @@ class QuickStartAnswers(Schema):
     nodes_run_vms: str | None = Field(
         None, description="Only for a migration to the client's servers.", examples=["yes", "no"]
     )
+    licenses: dict[str, Any] | None = Field(
+        None,
+        description=(
+            "The client's Windows Server licenses. `kind` is `none`, `oem`, `volume` or "
+            "`software_assurance`, and the other keys are optional."
+        ),
+        examples=[{"kind": "volume", "version": "2022", "edition": "datacenter", "cores": 72}],
+    )
     rooms: Answer | list[str] | None = Field(None, examples=[2, ["North", "South"]])
     node_rooms: list[int] | None = Field(None, examples=[[1, 1, 2, 2]])
     arrays: Answer | None = Field(None, description="Only for two rooms.", examples=[2, 1])
