@@ -14,7 +14,7 @@ ROUTES = {
     "plan-tasks-edit": plan(EDIT, EDIT, shown=302),
     "plan-tasks-own": plan(EDIT, EDIT, shown=302),
     "plan-tasks-omit": plan(EDIT, EDIT, shown=302),
-    "plan-tasks-window": plan(EDIT, EDIT, shown=302),
+    "plan-tasks-window": plan(EDIT, EDIT),
     "plan-tasks-rate": plan(EDIT, EDIT, shown=302),
     "plan-tasks-migration": plan(EDIT, EDIT, shown=302),
     "plan-tasks-wave": plan(EDIT, EDIT, shown=302),
