@@ -193,3 +193,11 @@ def test_changes_lists_each_clusters_waves_before_any_host_is_retired():
     assert kinds[-3:] == ["move_vms", "retire_cluster", "retire_cluster"]
     assert len({task["key"] for task in tasks}) == tasks[-1]["number"] == len(tasks)
     assert tasks[-3]["wave"]["vms"] == ["FW"]
+
+
+def test_unsupported_linux_is_not_the_pilot():
+    old_guests = [vm(name, 5, guest_os="Red Hat Enterprise Linux 5") for name in ("Fax", "Scan")]
+
+    pilot, *_ = waves(migration([*old_guests, *servers(8)]))
+
+    assert {"Fax", "Scan"}.isdisjoint(pilot.vms)

@@ -19,6 +19,7 @@ from planner.core.grouping import by_key
 from planner.core.guest_os import parse_guest_os
 from planner.core.plan import Plan, at_least
 from planner.importers.vms.inventory import SourceVm
+from planner.rules.checks.vms.guest_systems import is_unlisted_linux
 from planner.schema import Application, Vm
 from planner.schema.migration import Criticality
 from planner.vm_moves.choices import choices_of, chosen_method, max_vms_per_wave, source_platform
@@ -137,7 +138,15 @@ def _move(plan: Plan, vm: Vm, row: SourceVm, place: _Place, apart: Halves) -> Vm
         apart=apart,
         moves_last=chosen_method(plan) != "hyper_v" and moves_last([row]),
     )
-    return VmMove(member, group, row.name, own_cause, unit=place.unit, bundle=place.bundle)
+    return VmMove(
+        member,
+        group,
+        row.name,
+        own_cause,
+        unit=place.unit,
+        bundle=place.bundle,
+        has_unlisted_guest=is_unlisted_linux(parse_guest_os(row.guest_os)),
+    )
 
 
 def _host_cause(plan: Plan, vm: Vm) -> StopCause | None:

@@ -45,6 +45,7 @@ class VmMove:
     keeps_files: bool = False
     unit: str = ""
     bundle: str = ""
+    has_unlisted_guest: bool = False  # a Linux version that Microsoft does not support
 
     @property
     def cause(self) -> StopCause | None:

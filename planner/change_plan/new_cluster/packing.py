@@ -85,6 +85,7 @@ def pilot_moves(moves: Sequence[VmMove], pace: Pace) -> list[VmMove]:
         return marked
     units = _preferred(units, lambda move: not move.group.moves_last)
     units = _preferred(units, lambda move: not move.group.has_domain_controller)
+    units = _preferred(units, lambda move: not move.has_unlisted_guest)
     units = _preferred(units, lambda move: not move.member.fallback_reason)
     units = _preferred(units, lambda move: "powered_off" not in move.member.issues)
     for batch in batches(move for unit in units for move in unit):
