@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from planner.change_plan.model import ChangePlan
 from planner.change_plan.new_cluster.wave_warnings import migrated_plan, wave_warnings
 from planner.core.formatting import join_names
-from planner.schema import OwnTask, OwnWork, TaskEdit
+from planner.schema import FixedWave, OwnTask, OwnWork, TaskEdit
 
 
 def _known_keys(change: ChangePlan) -> set[str]:
@@ -59,10 +59,16 @@ def unknown_keys(change: ChangePlan, work: OwnWork) -> Iterator[str]:
     for place, key in places.items():
         yield f"work.{place}: No task has the key “{key}”. Use a current key, or delete the entry."
     origin = "The plan" if migrated_plan(change) else "The running cluster"
+    for wave, names in unknown_vms(change, work):
+        yield (
+            f"work.waves[{work.waves.index(wave)}].vms: {origin} lacks {join_names(names)}. Use "
+            "the names of single VMs from the tasks, or delete these."
+        )
+
+
+def unknown_vms(change: ChangePlan, work: OwnWork) -> Iterator[tuple[FixedWave, list[str]]]:
+    """Yield each fixed wave that lists VMs which no task moves, with their names."""
     moved_vms = {name.casefold() for wave in change.vm_moves for name in wave.vms}
-    for index, wave in enumerate(work.waves if moved_vms else ()):
-        if unknown := [name for name in wave.vms if name.casefold() not in moved_vms]:
-            yield (
-                f"work.waves[{index}].vms: {origin} lacks {join_names(unknown)}. Use "
-                "the names of single VMs from the tasks, or delete these."
-            )
+    for wave in work.waves if moved_vms else ():
+        if names := [name for name in wave.vms if name.casefold() not in moved_vms]:
+            yield wave, names

@@ -13,10 +13,15 @@ from planner.change_plan.editing import with_suggestions
 from planner.change_plan.keys import TYPED_REPAIR, own_key
 from planner.change_plan.new_cluster.copying import estimated_storage_rate
 from planner.change_plan.remaining_findings import after_work
-from planner.change_plan.unused_edits import own_work_warnings, stray_edits, stray_tasks
+from planner.change_plan.unused_edits import (
+    own_work_warnings,
+    stray_edits,
+    stray_tasks,
+    unknown_vms,
+)
 from planner.change_plan.waits import wait_statements
 from planner.change_plan.work import MoveVms, Own
-from planner.core.formatting import hours
+from planner.core.formatting import hours, join_names
 from planner.core.plan import Plan
 from planner.documents.chapters.resilience import capitalize, in_words
 from planner.rules.problems import problems
@@ -48,7 +53,11 @@ def tasks_context(request: PageRequest, opened: OpenedPlan) -> dict[str, Any]:
     context: dict[str, Any] = {
         "work": work,
         "headline": migration_headline(work) if plan.moves_from_hosts else _headline(work),
-        "task_warnings": [*deadline_warnings(plan, work), *own_work_warnings(work, own_work)],
+        "task_warnings": [
+            *deadline_warnings(plan, work),
+            *own_work_warnings(work, own_work),
+            *_unknown_vm_warning(work, plan),
+        ],
         "stray_edits": stray_edits(work, own_work),
         "stray_tasks": [(own_key(own), own) for own in stray_tasks(work, own_work)],
         "has_own_values": has_own_values,
@@ -91,6 +100,16 @@ def _drawing_context(plan: Plan, work: ChangePlan, task: Task) -> dict[str, Any]
         return board_context(work, task) | {"new_cluster_cause": cause}
     cluster, drawing = task_drawing(task)
     return {"cluster": cluster, "drawing": drawing}
+
+
+def _unknown_vm_warning(work: ChangePlan, plan: Plan) -> list[str]:
+    names = [name for _, names in unknown_vms(work, plan.work) for name in names]
+    if not names:
+        return []
+    return [
+        f"No task moves {join_names(names)}, which a wave lists but the workload does not. If that "
+        "is a mistake, correct the VMs on the Workload step."
+    ]
 
 
 def _wave_context(opened: OpenedPlan, dates: ProjectDates | None, wave: MoveVms) -> dict[str, Any]:

@@ -257,3 +257,11 @@ def test_new_cluster_links_to_its_closed_dates(web, store):
     press(select(web, row, "").follow("Enter closed dates"), "Save", holidays="DE-BY")
 
     assert stored(row).work.holidays == "DE-BY"
+
+
+def test_unknown_vm_in_a_wave_is_named(web, store):
+    waves = (FixedWave(name="pilot", vms=("Wiki", "Fax")),)
+
+    page = select(web, store(with_value(migration(), "work/waves", waves)), PILOT)
+
+    assert page.tree.xpath("//*[contains(@class, 'alert-warning')][contains(., 'Fax')]")
