@@ -53,9 +53,9 @@ def test_options_list_the_lines_and_days_behind_the_current_total(ask, team, ali
     ask(alice, "PATCH", path, {"work": work}, **{"If-Match": '"1"'})
 
     (summary,) = ask(alice, "GET", f"{path}options/").json()
-    assert summary["days"] == 1.5 + 2
-    assert sum(line["total_cents"] for line in summary["lines"]) == 3500 + 700
-    assert (summary["discount_cents"], summary["price_cents"]) == (420, 3780)
+    assert summary["days"] == 1.5 + 2.5  # The validation becomes a visit of its own.
+    assert sum(line["total_cents"] for line in summary["lines"]) == 4000 + 700
+    assert (summary["discount_cents"], summary["price_cents"]) == (470, 4230)
     assert ask(alice, "GET", f"{path}offer/").json() == stored
     (for_guest,) = ask(mallory, "GET", f"{path}options/").json()
     assert for_guest["lines"] is for_guest["days"] is for_guest["discount_cents"] is None
