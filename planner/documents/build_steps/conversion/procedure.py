@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from planner.analysis.capacity.licenses import windows_guests
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.conversion import tools
 from planner.documents.build_steps.conversion.notes import (
@@ -158,6 +159,7 @@ def _verify(plan: Plan, methods: Sequence[Method]) -> Step:
             else "",
             "Have the testers check each application, and confirm that licenses are still "
             "activated.",
+            _reactivation(plan),
             encrypt,
             "Add each VM to backup and monitoring, and run its first backup.",
         ),
@@ -194,3 +196,17 @@ def _rollback_actions(plan: Plan, methods: Sequence[Method]) -> Iterator[str | C
     yield f"If the source VM does not start, restore it from its backup. {ENCRYPT_AGAIN}"
     if "instant_recovery" in methods:
         yield "If the VM's recovery is still open, save any newer data and select Stop publishing."
+
+
+def _reactivation(plan: Plan) -> str:
+    if not any(windows_guests(plan).values()):
+        return ""
+    text = "If Windows Server asks to be activated, use KMS, Active Directory activation or a MAK."
+    if all(plan.edition_of(node) == "datacenter" for node in plan.nodes) and at_least(
+        plan.oldest_version, "2012r2"
+    ):
+        text += (
+            " On Windows Server 2012 R2 or later, you can instead install the guest's AVMA key "
+            "with slmgr /ipk, if it is no newer than the nodes and has Data Exchange enabled."
+        )
+    return text
