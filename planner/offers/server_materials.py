@@ -10,6 +10,7 @@ from planner.core.formatting import (
     gib,
     tb,
 )
+from planner.core.known_hardware.nodes import is_sold_used
 from planner.core.plan import Plan
 from planner.offers.materials import (
     OWNED,
@@ -27,6 +28,10 @@ from planner.schema import Node
 BOOT_DRIVES = "2 mirrored boot SSDs of at least 480\u202fGB"
 POOL_BOOT_SIZE = "of at least 200\u202fGB outside the pool"
 POOL_CONTROLLER = "storage controller in pass-through mode"
+SOLD_USED = (
+    "This processor generation may only be sold used. With a current one instead, the VMs need "
+    "processor compatibility mode to move between old and new nodes."
+)
 MATCH_PROCESSORS = (
     "The processors must be from the same vendor (Intel or AMD) as in the existing hosts, and no "
     "older. Otherwise, every VM must shut down to migrate."
@@ -40,6 +45,8 @@ def server_line(plan: Plan, piece: Piece, node: Node) -> Material:
     )
     if _must_match_processors(plan, node):
         remark = f"{remark} {MATCH_PROCESSORS}".lstrip()
+    if plan.is_change and not node.owned and is_sold_used(node):
+        remark = f"{remark} {SOLD_USED}".lstrip()
     status = certification_status(plan, node, (plan.version_of(node),))
     return Material("Servers", "Server", 1, specification, remark, status, (node.name,), piece)
 

@@ -18,6 +18,7 @@ from planner.core.known_hardware.servers import find_server
 from planner.core.known_hardware.tables import Generation, KnownServer, Vendor
 from planner.schema import Node
 
+FIRST_YEAR_ON_SALE = 2021  # Earlier processor generations are rarely sold new.
 LAST_OLD_YEAR = 2016
 
 
@@ -141,6 +142,11 @@ def usable_memory_slots(node: Node) -> int | None:
 
 def launch_year(node: Node) -> int | None:
     return min((generation.launch_year for generation in _generations(node)), default=None)
+
+
+def is_sold_used(node: Node) -> bool:
+    year = launch_year(node)
+    return year is not None and year < FIRST_YEAR_ON_SALE
 
 
 def is_old(node: Node) -> bool:

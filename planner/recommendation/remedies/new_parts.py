@@ -6,7 +6,7 @@ from typing import Any, TypeVar
 
 from planner.core.added_parts import is_uncertified
 from planner.core.baseline import devices
-from planner.core.known_hardware.nodes import launch_year
+from planner.core.known_hardware.nodes import is_sold_used
 from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
 from planner.core.purchase_marks import as_new
@@ -14,7 +14,6 @@ from planner.recommendation.change import RecommendedChange, nodes_text
 from planner.schema import Hba, Nic, Node, StorageArray, Switch
 from planner.schema.nodes import UPGRADE_ROOM
 
-FIRST_YEAR_ON_SALE = 2021  # Earlier processor generations are rarely sold new.
 LOOK_UP = "Check the new model in the Windows Server Catalog before you order it."
 NO_SLOT = "There is no free slot"
 Device = TypeVar("Device", Node, StorageArray)
@@ -77,7 +76,6 @@ def server_change(
 
 def renewal_advice(plan: Plan) -> str:
     """Return a warning against investing in servers of an old processor generation, or ""."""
-    years = [launch_year(node) for node in plan.nodes]
-    if all(year and year < FIRST_YEAR_ON_SALE for year in years):
+    if all(map(is_sold_used, plan.nodes)):
         return "This processor generation may only be sold used, so compare it with new servers."
     return ""
