@@ -15,6 +15,9 @@ DECISION_TEXTS = {
         "At list prices, Datacenter cost less than Standard for the Windows Server VMs that a node "
         "was sized to run. It licenses an unlimited number of them."
     ),
+    "owned_licenses_cost_less": (
+        "At list prices, this edition cost less once the existing licenses were deducted."
+    ),
     "pool_needs_datacenter": "Storage Spaces Direct requires the Datacenter edition.",
     "nested_two_way_mirror": (
         "With two copies in each node, the volumes stay online if a drive fails while the other "
@@ -43,6 +46,8 @@ DECISION_TEXTS = {
 def _edition(plan: Plan) -> str | None:
     if plan.storage.type == "storage_spaces_direct":
         return "pool_needs_datacenter"
+    if plan.licenses and plan.licenses.kind != "none":
+        return "owned_licenses_cost_less"
     if plan.edition == "standard":
         return "standard_costs_less"
     return "datacenter_costs_less" if plan.windows_server != "2008r2" else None

@@ -85,7 +85,8 @@ def with_new_servers(plan: Plan, names: Collection[str] = (), others: Sequence[P
         after=draft,
         requested_fields=frozenset({servers.CORES, servers.MEMORY}),
     )
-    return record_edit(plan, assume_changes(draft, run_stages(STAGES, draft, edit)))
+    designed = servers.with_edition_for_new_servers(run_stages(STAGES, draft, edit))
+    return record_edit(plan, assume_changes(draft, designed))
 
 
 def _successor(plan: Plan, old: Node, name: str) -> Node:

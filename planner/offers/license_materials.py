@@ -1,10 +1,12 @@
 """The Windows licenses in a bill of materials."""
 
+from collections import Counter
 from collections.abc import Iterator
 
 from planner.analysis.capacity.license_versions import oldest_license_version
 from planner.analysis.capacity.licenses import guests_per_license_set, licenses, max_guests_by_node
-from planner.core.baseline import retired_devices
+from planner.analysis.capacity.owned_licenses import cores_for_growth, retires_servers
+from planner.core.assumptions import has_assumed_growth
 from planner.core.formatting import (
     and_list,
     number,
@@ -18,13 +20,15 @@ from planner.offers.licenses import (
     is_pack,
     license_pieces,
     may_be_licensed,
+    may_have_upgrade_rights,
     single_licenses,
+    split_packs,
+    stated_cores,
 )
 from planner.offers.materials import (
     Material,
 )
 from planner.offers.schema import Piece
-from planner.schema import Node
 
 DOWNGRADE = "Buy the current version, and confirm that it includes downgrade rights to {}."
 UNCOUNTED_LICENSES = {
@@ -34,9 +38,40 @@ UNCOUNTED_LICENSES = {
 }
 
 
-def license_lines(plan: Plan) -> Iterator[Material]:
-    for piece, count in license_pieces(plan).items():
-        yield _license_line(plan, piece, count)
+def license_lines(plan: Plan, *, beyond: Plan | None = None) -> Iterator[Material]:
+    """Yield the licenses to order, without any that the plan ``beyond`` orders too."""
+    counts = Counter(single_licenses(plan))
+    if beyond:
+        counts -= Counter(single_licenses(beyond))
+    for piece, count in counts.items():
+        if is_pack(piece):
+            yield from pack_lines(plan, piece, count / CORES_IN_A_PACK)
+        else:
+            yield _license_line(plan, piece, count)
+
+
+def pack_lines(plan: Plan, piece: Piece, packs: float, note: str = "") -> Iterator[Material]:
+    """Yield the 16-core packs, and 2-core packs for the rest. The first line explains both."""
+    remark = f"{_core_count(plan, piece)}{_advice(plan, piece)} {note}".strip()
+    for size, count in zip((CORES_IN_A_PACK, 2), split_packs(packs), strict=True):
+        if count:
+            yield _counted_line(plan, piece, count, f"{size}-core license pack", remark)
+            remark = ""
+
+
+def license_name(piece: Piece) -> str:
+    return piece.model.replace("Windows Server", version_name(piece.type))
+
+
+def _core_count(plan: Plan, piece: Piece) -> str:
+    cores = single_licenses(plan)[piece]
+    if covered := stated_cores(plan)[piece]:
+        return (
+            f"The servers need {number(cores + covered)} core licenses, and the client's own "
+            f"cover {number(covered)}. Buy the rest on the same terms."
+        )
+    more = " more" if plan.is_change else ""
+    return f"The servers need {number(cores)}{more} core licenses."
 
 
 def _license_line(plan: Plan, piece: Piece, count: int) -> Material:
@@ -46,42 +81,49 @@ def _license_line(plan: Plan, piece: Piece, count: int) -> Material:
         return Material(
             "Licenses", "Windows desktop licenses", None, specification, remark, piece=piece
         )
-    version = piece.type
-    item = piece.model.replace("Windows Server", version_name(version))
-    is_current_version = version == VERSIONS[-1]
-    downgrade = "" if is_current_version else f" {DOWNGRADE.format(version_name(version))}"
     if piece.lacks:
-        remark = UNCOUNTED_LICENSES[piece.lacks] + downgrade
-        return Material("Licenses", item, None, "", remark, piece=piece)
-    remark = ""
-    if is_pack(piece):
-        cores = single_licenses(plan)[piece]
-        specification = f"{CORES_IN_A_PACK}-core license pack"
-        more = " more" if plan.is_change else ""
-        remark = f"The servers need {number(cores)}{more} core licenses."
-        if remaining_cores := cores % CORES_IN_A_PACK:
-            packs = pluralize((remaining_cores + 1) // 2, "two-core pack")
-            remark += f" You can replace the last pack with {packs}."
-    elif version != "2008r2":
+        remark = UNCOUNTED_LICENSES[piece.lacks] + _downgrade_remark(piece)
+        return Material("Licenses", license_name(piece), None, "", remark, piece=piece)
+    if piece.type != "2008r2":
         specification = "License for two processors"
     else:
         specification = "Processor license" if "Datacenter" in piece.model else "Server license"
-    if "Datacenter" not in piece.model:
-        remark += f" {_license_basis(plan)}"
-    remark += downgrade + _reuse_remark(plan)
-    if not is_pack(piece):
-        remark += " Current versions are licensed per core, so request a per-core quote."
-    brief = f"{specification}, unless already licensed" if may_be_licensed(plan) else ""
+    remark = _advice(plan, piece)
+    remark += " Current versions are licensed per core, so request a per-core quote."
+    return _counted_line(plan, piece, count, specification, remark.strip())
+
+
+def _counted_line(
+    plan: Plan, piece: Piece, count: int, specification: str, remark: str
+) -> Material:
+    brief = ""
+    if may_be_licensed(plan):
+        brief = f"{specification}, unless already licensed"
+    elif may_have_upgrade_rights(plan) and piece.type == plan.windows_server:
+        brief = f"{specification}, unless covered by Software Assurance"
     return Material(
-        "Licenses", item, count, specification, remark.strip(), piece=piece, brief=brief
+        "Licenses", license_name(piece), count, specification, remark, piece=piece, brief=brief
     )
 
 
+def _advice(plan: Plan, piece: Piece) -> str:
+    basis = "" if "Datacenter" in piece.model else f" {_license_basis(plan)}"
+    return basis + _downgrade_remark(piece) + _reuse_remark(plan)
+
+
+def _downgrade_remark(piece: Piece) -> str:
+    return "" if piece.type == VERSIONS[-1] else f" {DOWNGRADE.format(version_name(piece.type))}"
+
+
 def _reuse_remark(plan: Plan) -> str:
-    if any(isinstance(device, Node) for device in retired_devices(plan)):
+    if plan.licenses:
+        return ""
+    if retires_servers(plan):
         return " Deduct any licenses that can move from a retired server. OEM licenses cannot."
     if may_be_licensed(plan):
         return " Deduct any licenses for this version and edition that the client already has."
+    if may_have_upgrade_rights(plan):
+        return " A client with active Software Assurance or a subscription may need none of them."
     return ""
 
 
@@ -95,6 +137,8 @@ def _license_basis(plan: Plan) -> str:
     guests_today = max(max_guests_by_node(plan).values(), default=0)
     has_growth = any(node.guests > guests_today for node in nodes)
     growth = " The quantity includes the planned growth." if has_growth else ""
+    if plan.is_change and has_assumed_growth(plan) and (cores := cores_for_growth(plan)):
+        growth = f" Of the cores to buy, {number(cores)} are for the assumed growth."
     set_counts = {node.sets for node in nodes}
     server_licenses = [piece for piece in license_pieces(plan) if piece.model != DESKTOPS]
     are_nodes_alike = len(set_counts) == 1 and len(server_licenses) == 1

@@ -8,10 +8,11 @@ and is only compared with the plan.
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from math import ceil
 from typing import Literal
 
 from planner.core.plan import Plan
-from planner.offers.pieces import count_of, is_counted, pieces
+from planner.offers.pieces import count_of, is_counted, priced_quantities
 from planner.offers.prices import sums
 from planner.offers.schema import DESIGN, Group, Offer, Piece, Price
 
@@ -38,7 +39,7 @@ class OpenPrice:
     lines: tuple[int, ...] = ()
     priced_piece: Piece | None = None
     in_offer: float = 0
-    in_plan: int = 0
+    in_plan: float = 0
 
 
 def group_of(piece: Piece) -> Group:
@@ -77,7 +78,7 @@ class _PriceCheck:
         self.lines = lines
         self.key = key
         self.plan = plan
-        self.needed = pieces(plan)
+        self.needed = priced_quantities(plan)
         self.unreported: dict[int, Price] = {}
         self.retired: dict[int, Price] = {}
         for index, line in enumerate(lines):
@@ -96,7 +97,8 @@ class _PriceCheck:
         """Yield the plan's items that the offer does not have in the right quantity."""
         for piece, count in self.needed.items():
             indexes = [index for index, line in self.unreported.items() if line.piece == piece]
-            if self._quantity(indexes) == count and not piece.lacks:
+            # A whole license pack may stand in for the 2-core packs.
+            if self._quantity(indexes) in (count, ceil(count)) and not piece.lacks:
                 continue
             reason: Reason
             priced_piece = None

@@ -22,6 +22,7 @@ from planner.core.baseline import (
 from planner.core.formatting import and_list, gbps, gib, number, pluralize, storage_size
 from planner.core.grouping import by_key
 from planner.core.host_ports import physical_port
+from planner.core.known_hardware.nodes import is_sold_used
 from planner.core.known_hardware.tables import VENDOR_NAMES
 from planner.core.labels import lower_first
 from planner.core.ownership import with_ownership
@@ -85,7 +86,11 @@ def purchases(plan: Plan) -> tuple[Purchase, ...]:
     """Return everything to buy for a plan. A new server's adapters are part of the server."""
     result: list[Purchase] = []
     for _, cluster in clusters_of(plan):
-        lines = [*_hardware_to_order(cluster), *_supplies_to_order(cluster)]
+        lines = [
+            *_hardware_to_order(cluster),
+            *_supplies_to_order(cluster),
+            *license_lines(cluster),
+        ]
         result += _describe(cluster, lines, _count(lines))
     return tuple(result)
 
@@ -104,7 +109,14 @@ def purchases_by_step(start: Plan, plans: Sequence[Plan]) -> list[tuple[Purchase
     if not plans:
         return []
     already_ordered = _count(_supplies_to_order(start))
-    lines = [[*_added_hardware(start, plan), *_supplies_to_order(plan)] for plan in plans]
+    lines = [
+        [
+            *_added_hardware(start, plan),
+            *_supplies_to_order(plan),
+            *license_lines(plan, beyond=start),
+        ]
+        for plan in plans
+    ]
     totals = [_count(step_lines) - already_ordered for step_lines in lines]
     for index in reversed(range(len(totals) - 1)):
         totals[index] &= totals[index + 1]
@@ -192,7 +204,6 @@ def _supplies_to_order(plan: Plan) -> list[Material]:
     lines = (
         *open_upgrade_lines(plan),
         *cable_lines(plan),
-        *license_lines(plan),
         *replication_lines(plan),
     )
     return [line for line in lines if line.group != OWNED]
@@ -253,7 +264,9 @@ def _text(plan: Plan, line: Material) -> str:
             filter(None, (details if piece else lower_first(details), "quantity not set"))
         )
     elif piece and piece.kind == "server":
-        return _server_text(piece.model, plan.node_by_name[line.devices[0].casefold()])
+        node = plan.node_by_name[line.devices[0].casefold()]
+        caveat = " (may only be sold used)" if plan.is_change and is_sold_used(node) else ""
+        return _server_text(piece.model, node) + caveat
     elif piece and piece.kind == "switch":
         details = piece.model or ", ".join(piece.inside)
     elif piece and piece.type == "memory":

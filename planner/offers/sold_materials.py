@@ -1,6 +1,6 @@
 """Compares a plan's bill of materials with the hardware and licenses that the client accepted."""
 
-from collections import Counter
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from math import ceil
@@ -9,8 +9,11 @@ from planner.core.formatting import TIMES, number
 from planner.core.ownership import can_be_today
 from planner.core.plan import Plan
 from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.clusters import clusters_of
+from planner.offers.license_materials import pack_lines
+from planner.offers.licenses import CORES_IN_A_PACK, is_pack
 from planner.offers.materials import Material, in_group_order
-from planner.offers.pieces import pieces
+from planner.offers.pieces import priced_quantities
 from planner.offers.schema import Piece, Price
 from planner.offers.unnamed_pieces import unnamed_pieces
 
@@ -37,7 +40,32 @@ class Sale:
         custom = [price for price in self._manual_lines if not price.counts]
         added = self._as_materials((*custom, *self._unplanned_licenses))
         added += self._as_materials(self.selected, "The client selected this optional item.")
-        return in_group_order((*map(self._with_owned, bill_of_materials(self.plan)), *added))
+        return in_group_order((*self._planned_materials(), *added))
+
+    def _planned_materials(self) -> Iterator[Material]:
+        listed_packs = set()
+        for line in bill_of_materials(self.plan):
+            if line.piece is None or not is_pack(line.piece):
+                yield self._with_owned(line)
+            elif line.piece not in listed_packs:
+                listed_packs.add(line.piece)
+                yield from self._license_packs(line.piece)
+
+    def _license_packs(self, piece: Piece) -> Iterator[Material]:
+        """Yield a license's packs as they were sold, without those that the client owns."""
+        lines = [line for line in self.lines if line.piece == piece]
+        accepted = sum(line.quantity.get(self.key, 0) for line in lines)
+        deducted = accepted - sum(line.to_buy(self.key) for line in lines)
+        packs = priced_quantities(self.plan)[piece]
+        if accepted == ceil(packs):
+            packs = accepted
+        note = ""
+        if deducted:
+            cores = number(deducted * CORES_IN_A_PACK)
+            note = f"The proposal deducts {cores} cores that the client already owns."
+        cluster = dict(clusters_of(self.plan))[piece.cluster]
+        for line in pack_lines(cluster, replace(piece, cluster=""), max(0, packs - deducted), note):
+            yield replace(line, cluster=piece.cluster, piece=piece)
 
     @property
     def unconfirmed_materials(self) -> list[Material]:
@@ -46,7 +74,7 @@ class Sale:
     def _as_materials(self, prices: Iterable[Price], remark: str = "") -> list[Material]:
         materials = []
         for price in prices:
-            count = ceil(price.quantity[self.key]) - (price.owned or 0)
+            count = ceil(price.to_buy(self.key))
             if count > 0:
                 text = f"{remark} {ORDER_ONCE}".strip() if price.supplies else remark
                 materials.append(Material("Also in the proposal", price.name, count, remark=text))
@@ -54,8 +82,8 @@ class Sale:
 
     def differences(self) -> Iterator[str]:
         """Yield a sentence for each item whose number differs between the order and the design."""
-        planned_counts: Counter[Piece] = Counter()
-        for piece, count in pieces(self.plan).items():
+        planned_counts: defaultdict[Piece, float] = defaultdict(int)
+        for piece, count in priced_quantities(self.plan).items():
             if accepted_piece := self._accepted_as(piece):
                 planned_counts[accepted_piece] += count
         line_by_piece = {
@@ -68,7 +96,7 @@ class Sale:
         reported_kinds: set[str] = set()
         for piece, line in line_by_piece.items():
             accepted = sum(price.quantity[self.key] for price in self.lines if price.piece == piece)
-            if accepted != planned_counts[piece]:
+            if accepted not in (planned_counts[piece], ceil(planned_counts[piece])):
                 reported_kinds.add(piece.kind)
                 yield (
                     f"The client accepted {number(accepted)} {TIMES} {line.name}, but the design "

@@ -5,14 +5,13 @@ the proportions matter. They are estimates, not taken from any vendor's price li
 """
 
 from collections.abc import Sequence
-from dataclasses import replace
 
+from planner.analysis.capacity.owned_licenses import in_edition
 from planner.core.added_parts import cards_of
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.formatting import gib_to_tb
 from planner.core.ownership import added_cards, with_ownership
-from planner.core.paths import with_value
 from planner.core.plan import Plan
 from planner.offers.licenses import CORES_IN_A_PACK, is_pack, single_licenses
 from planner.offers.pieces import MEDIA, Hardware, hardware
@@ -63,7 +62,7 @@ def is_datacenter_cheaper(plan: Plan) -> bool:
 
 @once_per_plan
 def _with_datacenter(plan: Plan) -> Plan:
-    return with_value(replace(plan, edition="datacenter"), "nodes/*/edition", None)
+    return in_edition(plan, "datacenter")
 
 
 def _total_license_cost(plan: Plan) -> float:

@@ -9,7 +9,7 @@ from planner.core.formatting import and_list, gib, number, percent
 from planner.core.guessed_hardware import has_guessed_controllers
 from planner.core.paths import path, with_value
 from planner.core.plan import Plan
-from planner.offers.licenses import license_pieces
+from planner.offers.licenses import single_licenses
 from planner.recommendation.change import Premise
 from planner.recommendation.remedies.capacity import FITTING_RULES, MEMORY_RULES, PROCESSOR_RULES
 from planner.recommendation.remedies.drives import POOL_SIZE_RULES
@@ -114,7 +114,7 @@ def edition_premises(original: Plan, before: Plan, after: Plan) -> Iterator[Prem
         yield Premise(text, "Confirm the edition", "", "edition")
         return
     is_guess = original.is_existing and is_assumed(original, "edition")
-    old_count, new_count = (sum(license_pieces(plan).values()) for plan in (before, after))
+    old_count, new_count = (sum(single_licenses(plan).values()) for plan in (before, after))
     if is_guess and original.edition == "standard" and new_count > old_count:
         text = "The number of licenses assumes that the nodes run Standard edition."
         yield Premise(text, "Confirm the edition", "", "edition")

@@ -3,11 +3,12 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from planner.analysis.capacity.license_needs import MAX_STANDARD_SETS
 from planner.core.baseline import retired_devices
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
 from planner.core.plan import VERSIONS, Plan
-from planner.offers.licenses import MAX_STANDARD_SETS, is_pack, license_pieces
+from planner.offers.licenses import is_pack, single_licenses
 from planner.offers.pieces import hardware, priced_ports
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.remedies.capacity import MEMORY_RULES, PROCESSOR_RULES
@@ -57,16 +58,18 @@ def _ordered_switch_sizes(plan: Plan) -> dict[str, int]:
 
 
 def _license_notes(before: Plan, after: Plan) -> Iterator[str]:
-    added = Counter(license_pieces(after)) - Counter(license_pieces(before))
+    added = Counter(single_licenses(after)) - Counter(single_licenses(before))
     if not any(map(is_pack, added)):
         return
     if (before.windows_server, before.edition) != (after.windows_server, after.edition):
         if not after.is_existing:
             yield "These licenses replace those in the order."
-        elif before.windows_server != after.windows_server:
+        elif before.windows_server != after.windows_server and after.licenses is None:
             yield "Deduct any licenses that the client has with active Software Assurance."
         return
-    if _retired_servers(after) > _retired_servers(before):
+    if after.licenses:
+        yield "The client's own licenses are deducted wherever they can be used."
+    elif _retired_servers(after) > _retired_servers(before):
         yield (
             "Licenses are listed because OEM licenses cannot move to a new server. If the client "
             "has volume licenses, reassign them, and buy only what they do not cover."

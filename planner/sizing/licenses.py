@@ -5,6 +5,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 
+from planner.analysis.capacity.license_needs import LicenseNeed, with_windows
+from planner.analysis.capacity.license_versions import license_version
 from planner.analysis.capacity.licenses import (
     RIGHTS_OF_STANDARD,
     NodeLicenses,
@@ -12,6 +14,8 @@ from planner.analysis.capacity.licenses import (
     node_licenses,
     with_growth,
 )
+from planner.analysis.capacity.owned_licenses import shortfalls
+from planner.core.ownership import with_ownership
 from planner.core.plan import Plan, at_least
 from planner.schema import Node, Vm
 from planner.schema.fields import Edition
@@ -62,13 +66,15 @@ class ClusterLicenses:
 
     ``guests_per_node`` is the most Windows VMs that a node may have to run while other nodes are
     down. ``needs_datacenter`` is true if Storage Spaces Direct requires Datacenter regardless of
-    price.
+    price. The ``covered`` cores are those that the client's own licenses make unnecessary to buy.
     """
 
     guests_per_node: int
     standard_cores: int
     datacenter_cores: int
     needs_datacenter: bool = False
+    standard_covered: int = 0
+    datacenter_covered: int = 0
 
     def cheaper(self, prices: LicensePrices) -> Edition:
         """Return the Windows Server edition, Standard or Datacenter, that costs less.
@@ -86,8 +92,9 @@ class ClusterLicenses:
         return self.datacenter_cores if edition == "datacenter" else self.standard_cores
 
     def cost(self, edition: Edition, prices: LicensePrices) -> Fraction:
-        """Return the total license cost for an edition, or 0 if its price is unknown."""
-        return self.cores(edition) * exact(prices.of(edition) or 0) / CORES_PRICED
+        """Return the cost of the licenses to buy in an edition, or 0 if its price is unknown."""
+        covered = self.datacenter_covered if edition == "datacenter" else self.standard_covered
+        return (self.cores(edition) - covered) * exact(prices.of(edition) or 0) / CORES_PRICED
 
 
 def minimum_licenses(plan: Plan, node: Node, nodes: int, windows_guests: int) -> ClusterLicenses:
@@ -101,7 +108,9 @@ def minimum_licenses(plan: Plan, node: Node, nodes: int, windows_guests: int) ->
     growth = plan.capacity.growth_percent
     guests = with_growth(math.ceil(windows_guests / surviving_nodes), windows_guests, growth)
     return _sum_licenses(
-        plan, [node_licenses(per_core_plan, per_core_plan.nodes[0], guests)] * nodes
+        plan,
+        per_core_plan.nodes * nodes,
+        [node_licenses(per_core_plan, per_core_plan.nodes[0], guests)] * nodes,
     )
 
 
@@ -117,7 +126,8 @@ def licenses_by_placement(plan: Plan, node: Node, nodes: int, work: Workload) ->
         copies = tuple(replace(copy, site=planned.site) for copy, planned in pairs)
     else:
         copies = in_sites(plan, copies)
-    return licenses_of_nodes(replace(plan, vms=tuple(_vm_rows(work))), copies)
+    # The rows name no guest version, so the plan's own VMs decide which owned licenses count.
+    return _place_and_sum(plan, _per_core_plan(replace(plan, vms=tuple(_vm_rows(work))), copies))
 
 
 def _vm_rows(work: Workload) -> Iterator[Vm]:
@@ -144,7 +154,11 @@ def cheaper_edition(plan: Plan, prices: LicensePrices) -> Edition:
     """
     if plan.windows_server == "2008r2":
         return "datacenter"
-    node = plan.nodes[0]
+    marked_nodes = with_ownership(plan).nodes
+    if (plan.licenses or plan.is_change) and any(node.owned for node in marked_nodes):
+        # Each of the client's servers may have other licenses, so none can stand for the rest.
+        return licenses_of_nodes(with_windows(plan), marked_nodes).cheaper(prices)
+    node = marked_nodes[0]
     nodes = len(plan.nodes)
     work = Workload.of_vms(plan.vms)
     # Placing the VMs is slow, so first try the best case for Standard, and then its worst case.
@@ -152,15 +166,20 @@ def cheaper_edition(plan: Plan, prices: LicensePrices) -> Edition:
     if evenly_spread.cheaper(prices) == "datacenter":
         return "datacenter"
     all_on_one_node = minimum_licenses(plan, node, 1, work.windows_guests)
-    if all_on_one_node.cheaper(prices) == "standard":
+    if plan.licenses is None and all_on_one_node.cheaper(prices) == "standard":
         return "standard"
     return licenses_by_placement(plan, node, nodes, work).cheaper(prices)
 
 
 def licenses_of_nodes(plan: Plan, nodes: tuple[Node, ...]) -> ClusterLicenses:
-    per_core_plan = _per_core_plan(plan, nodes)
+    return _place_and_sum(plan, _per_core_plan(plan, nodes))
+
+
+def _place_and_sum(plan: Plan, per_core_plan: Plan) -> ClusterLicenses:
     return _sum_licenses(
-        plan, licenses(per_core_plan, plan.capacity.node_failures_to_tolerate).nodes
+        plan,
+        per_core_plan.nodes,
+        licenses(per_core_plan, plan.capacity.node_failures_to_tolerate).nodes,
     )
 
 
@@ -176,10 +195,28 @@ def _per_core_plan(plan: Plan, nodes: tuple[Node, ...]) -> Plan:
     return replace(plan, nodes=nodes, windows_server="2016")
 
 
-def _sum_licenses(plan: Plan, nodes: Sequence[NodeLicenses]) -> ClusterLicenses:
+def _sum_licenses(
+    plan: Plan, nodes: Sequence[Node], counts: Sequence[NodeLicenses]
+) -> ClusterLicenses:
+    standard_cores = [count.smaller or 0 for count in counts]
+    datacenter_cores = [count.datacenter or 0 for count in counts]
     return ClusterLicenses(
-        guests_per_node=max(node.guests for node in nodes),
-        standard_cores=sum(node.smaller or 0 for node in nodes),
-        datacenter_cores=sum(node.datacenter or 0 for node in nodes),
+        guests_per_node=max(count.guests for count in counts),
+        standard_cores=sum(standard_cores),
+        datacenter_cores=sum(datacenter_cores),
         needs_datacenter=plan.storage.type == "storage_spaces_direct",
+        standard_covered=_covered_cores(plan, nodes, "standard", standard_cores),
+        datacenter_covered=_covered_cores(plan, nodes, "datacenter", datacenter_cores),
     )
+
+
+def _covered_cores(
+    plan: Plan, nodes: Sequence[Node], edition: Edition, cores: Sequence[int]
+) -> int:
+    if not (plan.licenses or plan.is_change):
+        return 0
+    needs = [
+        LicenseNeed(node, license_version(plan, node), edition, node_cores)
+        for node, node_cores in zip(nodes, cores, strict=True)
+    ]
+    return sum(shortfall.covered for shortfall in shortfalls(plan, needs))

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from unittest.mock import patch
 
+from planner.analysis.capacity import license_needs
 from planner.core.grouping import by_key
 from planner.core.value_changes import changes, changes_at
 from planner.designer import followed
@@ -51,7 +52,7 @@ def test_open_questions_do_not_simulate_pairs_of_nodes():
 def test_datacenter_licenses_are_counted_without_placing_vms():
     plan = replace(quick_start({"nodes": 3, "server": "2 x 16 cores"}), edition="datacenter")
 
-    with patch.object(licenses, "licenses", wraps=licenses.licenses) as by_placement:
+    with patch.object(license_needs, "licenses", wraps=license_needs.licenses) as by_placement:
         assert list(licenses.single_licenses(plan).values()) == [96]
 
     assert not by_placement.called

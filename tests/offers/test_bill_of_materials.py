@@ -7,10 +7,11 @@ from planner.documents.cable_sheet import cables
 from planner.offers.bill_of_materials import bill_of_materials, not_included
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.licenses import DESKTOPS
-from planner.offers.pieces import pieces
+from planner.offers.pieces import priced_quantities
 from planner.schema import Certification, NicTeam, Quorum, Witness
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_nic, a_node, a_plan, example
+from tests.support.purchases import in_price_units
 from tests.support.switches import without_links
 
 
@@ -27,14 +28,14 @@ def priced(plan):
     counts = Counter()
     for line in bill_of_materials(plan):
         if line.piece:
-            counts[line.piece] += line.quantity or 0
+            counts[line.piece] += in_price_units(line) or 0
     return dict(counts)
 
 
 def countable(plan):
     return {
         piece: 0 if piece.lacks or piece.model == DESKTOPS else count
-        for piece, count in pieces(plan).items()
+        for piece, count in priced_quantities(plan).items()
     }
 
 
@@ -154,9 +155,9 @@ def test_certification_counts_only_for_the_planned_version(status, version, expe
 def test_licenses_are_packs_and_state_the_cores_that_they_cover():
     nodes = (a_node(f"HV{n}", sockets=2, cores_per_socket=12) for n in range(3))
 
-    line = bill_of_materials(a_plan(*nodes, edition="datacenter"))[-1]
+    line = bill_of_materials(a_plan(*nodes, edition="datacenter"))[-2]
 
-    assert (line.quantity, line.specification) == (5, "16-core license pack")
+    assert (line.quantity, line.specification) == (4, "16-core license pack")
     assert "72 core licenses" in line.remark
 
 

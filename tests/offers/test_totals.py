@@ -4,7 +4,6 @@ The test prices are formulas based on memory, cores, storage sizes and Windows e
 ``cost`` helper can calculate the expected total directly from the plan.
 """
 
-import math
 from dataclasses import replace
 
 from hypothesis import strategies as st
@@ -113,10 +112,12 @@ def license_packs(plan):
             return None
         need[version, edition] = need.get((version, edition), 0) + number
     by_core = ("2016", "2019", "2022", "2025")
-    return sum(
-        (math.ceil(number / 16) if version in by_core else number) * license_price(version, edition)
-        for (version, edition), number in need.items()
-    )
+    cents = 0
+    for (version, edition), number in need.items():
+        price = license_price(version, edition)
+        units, cores = divmod(number, 16) if version in by_core else (number, 0)
+        cents += units * price + cores // 2 * ((price + 4) // 8)
+    return cents
 
 
 def desktops(plan):

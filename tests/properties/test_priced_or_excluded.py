@@ -18,7 +18,7 @@ from tests.documents.proposal.test_promises import INFO
 from tests.offers.test_purchases import with_nodes_changed
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 from tests.support.offers import offer_for
-from tests.support.purchases import client_hardware
+from tests.support.purchases import client_hardware, in_price_units
 from tests.support.usual_changes import available_changes
 
 pytestmark = pytest.mark.slow
@@ -76,7 +76,7 @@ def test_every_purchase_is_priced_or_excluded(seed):
     servers = {name: line.piece for line in lines if line.item == "Server" for name in line.devices}
     for line in lines:
         if line.piece:
-            assert prices[line.piece].quantity["A"] >= (line.quantity or 1)
+            assert prices[line.piece].quantity["A"] >= (in_price_units(line) or 1)
         elif line.item.endswith(("adapter", "HBA")):
             assert all(prices[servers[name]].includes for name in line.devices)
         else:

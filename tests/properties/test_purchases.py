@@ -4,7 +4,6 @@ The tests recognize the client's servers by serial number and model, instead of 
 """
 
 import json
-import math
 import re
 from collections import Counter
 from contextlib import contextmanager
@@ -23,7 +22,8 @@ from planner.documents.chapters.summary_tables import purchase_table
 from planner.documents.proposal.preparation import prepare
 from planner.models import Plan as PlanRow, User
 from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.pieces import owned_pieces, pieces
+from planner.offers.licenses import split_packs
+from planner.offers.pieces import owned_pieces, priced_quantities
 from planner.offers.purchases import purchases
 from planner.recommendation import recommend
 from planner.services.api_tokens import create_token
@@ -234,10 +234,20 @@ def checked_advice(plan):
     for change in result.changes:
         advice += by_item(change.purchases)
     if set(ordered(plan)) <= {"Licenses"}:
+        before, after = by_item(purchases(plan)), by_item(purchases(result.plan))
         assert (
-            advice.total() == (by_item(purchases(result.plan)) - by_item(purchases(plan))).total()
+            by_license_size(advice).total()
+            == (by_license_size(after) - by_license_size(before)).total()
         )
     return result.plan
+
+
+def by_license_size(counts):
+    """Count a 2-core pack as an eighth of a 16-core pack."""
+    result = Counter()
+    for item, count in counts.items():
+        result[item.replace("(2-core", "(16-core")] += count / 8 if "(2-core" in item else count
+    return result
 
 
 def by_item(items):
@@ -269,7 +279,8 @@ def test_kept_plus_bought_equals_planned(web, team, alice, is_running, seed):
         assert kept(start, plan) + bought(plan) == pytest.approx(installed(plan)), edit
         keeps_licenses = is_running and plan.windows_server == start.windows_server
         cores_to_license = (bought if keeps_licenses else installed)(plan)["cores"]
-        assert order["Licenses"] == math.ceil(cores_to_license / 16)
+        assert order["Licenses"] == cores_to_license / 16
+        order["Licenses"] = sum(split_packs(order["Licenses"]))
         summary = [cells for table in purchase_table(plan) for cells in table.rows]
         assert sum(int(cells[0].text) for cells in summary) == order.total()
         assert plan.baseline == start.baseline
@@ -280,7 +291,7 @@ def test_kept_plus_bought_equals_planned(web, team, alice, is_running, seed):
 
     offer = prepare(offer_for({"A": plan}), {"A": plan}, INFO).proposal.offer
     lines = [line for line in offer.prices if line.piece and not line.piece.owned]
-    assert {line.piece: line.quantity["A"] for line in lines} == pieces(plan)
+    assert {line.piece: line.quantity["A"] for line in lines} == priced_quantities(plan)
 
 
 @for_any_cluster(200)

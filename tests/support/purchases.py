@@ -9,7 +9,7 @@ from planner.core.baseline import start_change
 from planner.designer.answering import answers_of, change_answers
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
-from planner.offers.pieces import pieces
+from planner.offers.pieces import priced_quantities
 from planner.sizing import quick_start
 
 ANSWERS = {
@@ -35,14 +35,20 @@ def answered(plan, **answers):
     return change_answers(plan, answers_of(plan).given(**answers))
 
 
+def in_price_units(line):
+    """Return a line's quantity, with a 2-core pack as an eighth of the 16-core pack."""
+    return line.quantity / 8 if line.specification == "2-core license pack" else line.quantity
+
+
 def ordered(plan):
     """Count the order list by item, after checking that the prices have the same quantities."""
     counts, priced = Counter(), Counter()
     for line in bill_of_materials(plan):
         is_in_server_price = line.group == "Servers" and line.devices and line.piece is None
+        quantity = in_price_units(line) or 1
         if line.group != OWNED and not is_in_server_price:
-            counts["Licenses" if line.group == "Licenses" else line.item] += line.quantity or 1
+            counts["Licenses" if line.group == "Licenses" else line.item] += quantity
         if line.piece:
-            priced[line.piece] += line.quantity or 1
-    assert priced == pieces(plan)
+            priced[line.piece] += quantity
+    assert priced == priced_quantities(plan)
     return counts

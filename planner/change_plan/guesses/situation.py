@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
+from planner.analysis.capacity.owned_licenses import cores_for_growth
 from planner.change_plan.array_claims import drains_for_claim
 from planner.change_plan.model import Task
 from planner.change_plan.planning import change_plan
@@ -16,7 +17,10 @@ from planner.offers.licenses import license_pieces
 
 # Any result for a running cluster counts as "advice", since another answer could call for more
 # work. "reuse" is a new cluster with some of the client's hardware.
-WorkKind = Kind | Literal["advice", "reuse", "drain", "licenses", "memory", "processors"]
+WorkKind = (
+    Kind
+    | Literal["advice", "reuse", "drain", "licenses", "growth_licenses", "memory", "processors"]
+)
 
 
 @dataclass(frozen=True)
@@ -44,6 +48,8 @@ def _work(plan: Plan, tasks: Sequence[Task]) -> Iterator[WorkKind]:
         yield "reuse"
     if tasks and license_pieces(plan):
         yield "licenses"
+        if cores_for_growth(plan):
+            yield "growth_licenses"
     for task in tasks:
         yield task.kind
         if task.drain or drains_for_claim(task.before, task.work):

@@ -1,6 +1,7 @@
 """Words the guesses about servers, VMs and storage. Each is "" if nothing depends on it."""
 
 from planner.analysis.capacity.array_space import volumes_by_array
+from planner.analysis.capacity.owned_licenses import cores_for_growth
 from planner.analysis.connections.storage_paths import paths_to
 from planner.analysis.failures.room_conditions import assumes_internet_lines
 from planner.analysis.placement.model import vm_instances
@@ -78,7 +79,10 @@ def growth(situation: Situation) -> str:
     reserve = situation.target.capacity.growth_percent
     if not reserve or not has_assumed_growth(situation.target):
         return ""
-    return f"The VMs need headroom for {percent(reserve)} growth."
+    text = f"The VMs need headroom for {percent(reserve)} growth"
+    if cores := cores_for_growth(situation.target):
+        text += f", which accounts for {number(cores)} of the core licenses"
+    return f"{text}."
 
 
 def vcpu_ratio(situation: Situation) -> str:

@@ -7,16 +7,18 @@ from planner.analysis.capacity.memory import memory_after_failures
 from planner.analysis.capacity.processors import processors_with_nodes_down
 from planner.analysis.new_cluster import replaces_all_servers
 from planner.analysis.placement.site_loss import site_losses
+from planner.core.assumptions import is_assumed
 from planner.core.known_hardware.processors import is_processor_model
 from planner.core.paths import Names, map_parts, parts_at, values_at, with_value
 from planner.core.plan import Plan
 from planner.core.rooms import rooms_of
-from planner.designer.edit import WHOLE_PLAN, Edit
+from planner.designer.edit import Edit
 from planner.designer.running_cluster import is_recorded, least_size
 from planner.designer.stage import stage
 from planner.designer.stages.nodes import MODELS, WORKLOAD
 from planner.designer.stages.vms import placeholders
 from planner.schema import Node, Processor
+from planner.schema.fields import Edition
 from planner.sizing.licenses import cheaper_edition
 from planner.sizing.node_count import nodes_up
 from planner.sizing.node_size import (
@@ -142,21 +144,44 @@ def _suggest_size(
     return plan
 
 
-@stage(reads=[*WORKLOAD, *SIZES, "vms/*/guest_os"], fills=["edition"])
+@stage(reads=[*WORKLOAD, *SIZES, "vms/*/guest_os", "licenses"], fills=["edition"])
 def choose_edition(plan: Plan, edit: Edit) -> Plan:
-    if not (edit.may_write("edition") and may_resize(plan, edit)):
+    if not (_may_choose_edition(plan, edit) and may_resize(plan, edit)):
         return plan
     best_edition = _best_edition(plan)
     if best_edition in (None, plan.edition):
         return plan
-    if plan.edition and plan.is_existing and not plan.has_storage("storage_spaces_direct"):
+    if plan.edition and _keeps_edition(plan):
         return plan  # The client already has licenses, whatever would cost less.
     if plan.edition and not edit.before.is_existing and best_edition == _best_edition(edit.before):
         return plan  # The edit makes no difference to a choice that had other reasons.
-    return edit.suggest(plan, WHOLE_PLAN, {"edition": best_edition})
+    return replace(plan, edition=best_edition)
 
 
-def _best_edition(plan: Plan) -> str | None:
+def _may_choose_edition(plan: Plan, edit: Edit) -> bool:
+    """Also let a change revise an assumed edition, where that is no guess about kept servers."""
+    if plan.baseline and is_assumed(plan, "edition"):
+        return replaces_all_servers(plan) or plan.edition != plan.baseline.edition
+    return edit.may_write("edition")
+
+
+def _keeps_edition(plan: Plan) -> bool:
+    """Return whether a running cluster's edition is settled. Datacenter is never given up."""
+    if not plan.is_existing or plan.has_storage("storage_spaces_direct"):
+        return False
+    if plan.baseline is None or plan.baseline.edition != "standard":
+        return True
+    return plan.edition == "standard" and not replaces_all_servers(plan)
+
+
+def with_edition_for_new_servers(plan: Plan) -> Plan:
+    """Replace the old servers' Standard edition if none of them stays and Datacenter costs less."""
+    if plan.edition != "standard" or _keeps_edition(plan) or not is_workload_known(plan):
+        return plan
+    return replace(plan, edition="datacenter") if _best_edition(plan) == "datacenter" else plan
+
+
+def _best_edition(plan: Plan) -> Edition | None:
     # Both editions are priced per core, so the choice does not have to wait for unknown cores.
     plan = map_parts(plan, "nodes/*/processor", lambda _, processor: _with_any_cores(processor))
     is_sized = all(node.memory_gib and node.processor.cores for node in plan.nodes)

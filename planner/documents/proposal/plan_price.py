@@ -13,6 +13,7 @@ from planner.documents.proposal.english.stored_prices import former_price_names
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
 from planner.offers import prices
+from planner.offers.licenses import SMALL_PACK
 from planner.offers.schema import MAX_CENTS, Offer, Price
 
 ONLY = "A"  # the key of the only option
@@ -59,7 +60,8 @@ def price_plan(plan: Plan, price_list: Mapping[str, float | str]) -> PlanPrice:
             return line
         names = map(str.casefold, (line.name, *former_price_names(line.name, line.piece)))
         cents = next((cents_by_name[name] for name in names if name in cents_by_name), None)
-        return replace(line, unit_price_cents=cents)
+        small_pack_cents = cents_by_name.get(f"{line.name}, {SMALL_PACK}".casefold())
+        return replace(line, unit_price_cents=cents, small_pack_cents=small_pack_cents)
 
     offer = Offer(prices=tuple(map(apply_list_price, plan_prices({ONLY: plan}, texts))))
     lines = tuple(

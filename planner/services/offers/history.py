@@ -9,6 +9,7 @@ from planner.core.grouping import by_key
 from planner.documents.proposal.english.words import discount_rate, money
 from planner.models import Offer as StoredOffer, OfferRevision
 from planner.offers import offer_json
+from planner.offers.licenses import SMALL_PACK
 from planner.offers.schema import DESIGN, Amounts, Offer
 
 MAX_REVISIONS = 50
@@ -67,6 +68,8 @@ def _lines(offer: Offer, suffixes: dict[str, str]) -> Iterator[tuple[str, str]]:
             amount = money(price.unit_price_cents, offer.currency)
             period = " per year" if price.group == "yearly" else ""
             yield price.name, f"{amount}{period}{' (optional)' if price.optional else ''}"
+        if price.small_pack_cents is not None:
+            yield f"{price.name}, {SMALL_PACK}", money(price.small_pack_cents, offer.currency)
         if price.owned:
             yield f"{price.name}, already owned", str(price.owned)
         if price.counts != DESIGN:

@@ -14,7 +14,8 @@ from planner.designer.running_cluster import is_description
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
-from planner.offers.pieces import pieces, with_times_sign
+from planner.offers.pieces import priced_quantities, with_times_sign
+from planner.offers.prices import part_of
 from planner.offers.purchases import Purchase, purchases
 from planner.offers.schema import Offer, Piece
 from planner.services.offer_defaults import find_list_price
@@ -214,18 +215,18 @@ def _price_change(row: PlanRow, old: Plan, new: Plan) -> PriceChange | None:
         if unit_cents is None:
             unpriced_names.append(name)
         else:
-            total_cents += difference * unit_cents
+            total_cents += part_of(unit_cents, difference)
     return PriceChange(None if unpriced_names else total_cents, currency, tuple(unpriced_names))
 
 
-def _quantity_changes(old: Plan, new: Plan) -> Iterator[tuple[Piece, str, int]]:
+def _quantity_changes(old: Plan, new: Plan) -> Iterator[tuple[Piece, str, float]]:
     """Yield each price item whose quantity changes, with its name and the difference."""
-    old_counts = Counter(pieces(old))
-    new_counts = Counter(pieces(new))
+    old_counts = priced_quantities(old)
+    new_counts = priced_quantities(new)
     piece_by_displayed = {with_times_sign(piece): piece for piece in (*old_counts, *new_counts)}
     for displayed, name in TEXTS.price_names(piece_by_displayed).items():
         piece = piece_by_displayed[displayed]
-        if difference := new_counts[piece] - old_counts[piece]:
+        if difference := new_counts.get(piece, 0) - old_counts.get(piece, 0):
             yield piece, name, difference
 
 

@@ -21,8 +21,9 @@ from planner.core.formatting import (
 from planner.core.hardware import model_name
 from planner.core.plan import Plan
 from planner.documents.proposal.english.pieces import SWITCHES, price_name
-from planner.offers.licenses import CORES_IN_A_PACK, DESKTOPS, is_pack
-from planner.offers.pieces import BUSES, MEDIA, has_pool, pieces, switch_piece
+from planner.offers.clusters import clusters_of
+from planner.offers.licenses import CORES_IN_A_PACK, DESKTOPS, is_pack, single_licenses, split_packs
+from planner.offers.pieces import BUSES, MEDIA, has_pool, switch_piece
 from planner.offers.schema import Piece
 from planner.schema import Hba, Nic, Node, StorageArray
 from planner.web.wizard.origins import KEPT, NEW, origin_of
@@ -62,17 +63,23 @@ def _licenses(counts: Counter[Piece]) -> str:
     for piece, count in counts.items():
         if piece.model == DESKTOPS:
             phrases.append(f"Windows desktop licenses for {_join(*piece.inside)}")
+        elif is_pack(piece):
+            sizes = zip((CORES_IN_A_PACK, 2), split_packs(count / CORES_IN_A_PACK), strict=True)
+            packs = [
+                pluralize(pack_count, f"{TIMES} {size}-core license")
+                for size, pack_count in sizes
+                if pack_count
+            ]
+            phrases.append(f"{and_list(packs)} for {price_name(piece)}")
         else:
-            unit = f"{TIMES} {CORES_IN_A_PACK}-core license" if is_pack(piece) else "license"
-            phrases.append(f"{pluralize(count, unit)} for {price_name(piece)}")
+            phrases.append(f"{pluralize(count, 'license')} for {price_name(piece)}")
     return and_list(phrases)
 
 
 def _license_counts(plan: Plan) -> Counter[Piece]:
     counts: Counter[Piece] = Counter()
-    for piece, count in pieces(plan).items():
-        if piece.kind == "licences":
-            counts[replace(piece, cluster="")] += count
+    for _, cluster in clusters_of(plan):
+        counts.update(single_licenses(cluster))
     return counts
 
 

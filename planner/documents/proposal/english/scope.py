@@ -15,6 +15,7 @@ from planner.core.formatting import and_list, pluralize
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import SIZES, guessed_topics
 from planner.core.plan import Plan
+from planner.documents.proposal.english.licenses import license_assumptions, provided_licenses
 from planner.documents.proposal.english.side_costs import (
     AZURE,
     CABLES,
@@ -42,8 +43,10 @@ from planner.documents.proposal.english.words import join_with_or, options_named
 from planner.documents.proposal.headroom import ClusterLoad, cluster_loads, storage_shortage
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
-from planner.offers.licenses import is_pack, may_be_licensed
+from planner.offers.open_prices import open_prices
+from planner.offers.payments import without_licenses
 from planner.offers.phases import are_changes, are_existing, is_assessment
+from planner.offers.prices import price_lines
 from planner.offers.schema import Offer, Price
 from planner.offers.scope import vm_work
 from planner.offers.scope_keywords import CONTRADICTED_BY, MIGRATING, names_migration
@@ -53,10 +56,6 @@ from planner.offers.tailoring import Tailoring
 MORE_STORAGE = (
     "The storage volumes will need to be expanded, and the price covers only the storage listed "
     "in this proposal."
-)
-UNLICENSED = (
-    "The servers that you provide are not yet licensed for this version and edition of Windows "
-    "Server. If they are, tell us before you order so that we can deduct those licenses."
 )
 
 
@@ -187,15 +186,19 @@ def _assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
             yield from _sizing_assumptions(offer, plans)
         else:
             yield text
-    keys = [key for key, plan in plans.items() if any(map(may_be_licensed, cluster_plans(plan)))]
-    if keys := [key for key in keys if _charges_for_all_packs(offer, key)]:
-        yield for_options(UNLICENSED, keys, offer)
+    yield from _option_notes(license_assumptions, offer, plans)
 
 
-def _charges_for_all_packs(offer: Offer, key: str) -> bool:
-    lines = (line for line in offer.prices or () if line.quantity.get(key))
-    packs = [line for line in lines if line.piece and is_pack(line.piece)]
-    return bool(packs) and not any(line.owned or line.unit_price_cents == 0 for line in packs)
+def _option_notes(
+    write: Callable[[Offer, str, Plan], Iterator[str]], offer: Offer, plans: Mapping[str, Plan]
+) -> Iterator[str]:
+    """Yield each of the options' notes once, with the options that it is limited to."""
+    keys_by_note: dict[str, list[str]] = {}
+    for key, plan in plans.items():
+        for note in dict.fromkeys(write(offer, key, plan)):
+            keys_by_note.setdefault(note, []).append(key)
+    for note, keys in keys_by_note.items():
+        yield for_options(note, keys, offer)
 
 
 def _sizing_assumptions(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[str]:
@@ -323,6 +326,14 @@ def _conditions(offer: Offer, plans: Mapping[str, Plan]) -> tuple[str, ...] | No
     return tuple(for_options(text, keys, offer) for text, keys in keys_by_text.items())
 
 
+def _sells_licenses(offer: Offer, plans: Mapping[str, Plan]) -> bool:
+    if any(line.group == "licences" for line in price_lines(offer)):
+        return True
+    return any(
+        price.piece and price.piece.kind == "licences" for price in open_prices(offer, plans)
+    )
+
+
 def with_scope(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     """Return the offer with an assumption or exclusion for each side cost that it does not cover.
 
@@ -334,9 +345,12 @@ def with_scope(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
         offer = _with_client_items(offer)
     assumptions = (*_assumptions(offer, plans), *_side_cost_assumptions(offer, plans))
     exclusions = (printed_exclusion(offer, text) for text in offer.exclusions or ())
+    provided = tuple(_option_notes(provided_licenses, offer, plans))
+    if provided and offer.payments and not _sells_licenses(offer, plans):
+        offer = replace(offer, payments=without_licenses(offer.payments))
     return replace(
         offer,
-        price_notes=tuple(_price_notes(offer, plans)) or None,
+        price_notes=(*_price_notes(offer, plans), *provided) or None,
         assumptions=tuple(dict.fromkeys(assumptions)),
         conditions=_conditions(offer, plans),
         exclusions=(*filter(None, exclusions), *_side_cost_exclusions(offer, plans)),
