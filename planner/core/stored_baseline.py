@@ -22,6 +22,7 @@ def with_shareable_baseline(plan: Plan) -> Plan:
         title=plan.title,
         client=replace(plan.client, contact=None),
         notes=None,
+        licenses=plan.licenses,
         work=OwnWork(),
         observed=without_typed_details(plan.baseline.observed),
         requirements=tuple(
@@ -48,6 +49,7 @@ def cluster_description(plan: Plan) -> Plan:
         accepted=(),
         observed=without_typed_details(plan.observed),
         declined_changes=(),
+        licenses=None,
         assumed=tuple(assumption for assumption in plan.assumed if assumption.field != "title"),
     )
 

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from django.db import transaction
 
+from planner.analysis.capacity.owned_licenses import divide_licenses
 from planner.core.baseline import without_baseline
 from planner.core.plan import Plan
 from planner.models import Plan as PlanRow, User
@@ -32,8 +33,9 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
     imported = imported_vms(row, plan)
     settings = replace(stored.settings, clusters=ClusterSplit())
     rows = []
-    for part, export in zip(parts, exports, strict=True):
-        cluster = plan_of_cluster(without_baseline(plan), part)
+    shares = divide_licenses(plan, [part.vms for part in parts])
+    for part, export, licenses in zip(parts, exports, shares, strict=True):
+        cluster = replace(plan_of_cluster(without_baseline(plan), part), licenses=licenses)
         new = create_plan(
             team=row.team,
             plan=with_share_of_migration(cluster, plan, stored.inventory),

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
+from planner.analysis.capacity.owned_licenses import divide_licenses
 from planner.core.plan import Plan
 from planner.core.price_list import ListedPrice
 from planner.importers.server_list import ServerOffer
@@ -162,11 +163,18 @@ class MoveOverview:
         """Return the comparison of one cluster for all VMs with several separate clusters."""
         plan = self.to_size
         all_vms = ClusterPart(name="", groups=(), vms=plan.vms)
+        shares = divide_licenses(plan, [part.vms for part in self.parts])
         return ClusterComparison(
             best_of(plan, all_vms, self.server_comparison),
             tuple(
-                size_cluster(plan, part, self.servers, self.license_prices, self.settings.pools)
-                for part in self.parts
+                size_cluster(
+                    replace(plan, licenses=share),
+                    part,
+                    self.servers,
+                    self.license_prices,
+                    self.settings.pools,
+                )
+                for part, share in zip(self.parts, shares, strict=True)
             ),
         )
 

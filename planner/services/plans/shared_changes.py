@@ -6,6 +6,7 @@ The revisions that one save writes to several plans have the same ``batch``.
 
 Today receives no workload, because an option's VMs are planned. Everything that is corrected in
 Today reaches the open options. An option that cannot follow becomes outdated (``today``).
+The client's licenses reach both Today and the open options, wherever they are entered.
 """
 
 from contextlib import suppress
@@ -21,6 +22,7 @@ from planner.core.plan import Plan
 from planner.core.shared_requirements import follow_requirements
 from planner.core.stored_baseline import starts_from, with_shareable_baseline
 from planner.designer.corrected_changes import with_corrected_hardware
+from planner.designer.design import design
 from planner.designer.shared_workload import follow_workload, may_affect_workload
 from planner.models import Action, Plan as PlanRow, Revision, User
 from planner.services.permissions import NotAllowedError, authorize
@@ -171,6 +173,8 @@ def _correct_option(
             followed = with_corrected_hardware(new_plan, correction.plan)
             if followed == correction.plan or not is_committed(row):
                 new_plan = followed
+    if edit.row.project.accepted_id != row.pk:
+        new_plan = _follow_licenses(row, new_plan, edit, designs=True)
     return PlanChange(row, plan, new_plan)
 
 
@@ -204,7 +208,7 @@ def _may_affect_others(change: PlanChange, *, is_undo: bool) -> bool:
         return False
     if is_undo or change.row.is_today:
         return True
-    return old.title != new.title or may_affect_workload(old, new)
+    return old.title != new.title or old.licenses != new.licenses or may_affect_workload(old, new)
 
 
 def _follow_client_and_requirements(
@@ -228,7 +232,18 @@ def _follow_workload_and_title(
     if not row.is_today and not change.is_correction:
         resize = designs and not is_committed(row)
         plan = follow_workload(plan, change.old, change.new, resize=resize)
+    plan = _follow_licenses(row, plan, change, designs=designs)
     return _follow_title(plan, change.old, change.new)
+
+
+def _follow_licenses(row: PlanRow, plan: Plan, change: PlanChange, *, designs: bool) -> Plan:
+    """Copy changed answers about the client's licenses. A suggested edition follows them."""
+    if change.old.licenses == change.new.licenses:
+        return plan
+    answered = replace(plan, licenses=change.new.licenses)
+    if designs and not row.is_today and not is_committed(row):
+        return design(plan, answered)
+    return answered
 
 
 def with_title_of(plan: Plan, source: Plan) -> Plan:

@@ -10,6 +10,7 @@ from functools import lru_cache
 from django.db import transaction
 from django.utils import timezone
 
+from planner.analysis.capacity.owned_licenses import licenses_afterward
 from planner.change_plan.measurements import with_measurements_after
 from planner.core.baseline import with_baseline, without_baseline, without_own_work
 from planner.core.client_names import same_client
@@ -262,4 +263,10 @@ def _as_completed(change: Plan, today: Plan) -> Plan:
     cluster = replace(change.cluster, upgrade_from=None)
     running = as_today(without_baseline(with_measurements_after(change)))
     running = with_lasting_faults(without_own_work(running), change, today)
-    return replace(running, cluster=cluster, title=today.title, notes=today.notes)
+    return replace(
+        running,
+        cluster=cluster,
+        title=today.title,
+        notes=today.notes,
+        licenses=licenses_afterward(change),
+    )
