@@ -30,6 +30,7 @@ from planner.web.wizard.layout import (
     side_by_side,
     stacked,
 )
+from planner.web.wizard.licenses import LicenseQuestions
 from planner.web.wizard.node_counts import count_card, counts_to_offer
 from planner.web.wizard.origins import describe_origin
 from planner.web.wizard.row_table import Values
@@ -75,6 +76,7 @@ class NodesForm(StepForm):
         if "servers" not in self.sent and self.initial_texts.get("servers") != "sized":
             self.table.preset_quantity(self.sent.get("nodes", ""))
         self._ask_about_all_servers()
+        self.licenses = LicenseQuestions(self)
         self.host_table = HostTable(self) if self.plan.moves_from_hosts else None
         if self.host_table:
             run_vms = Choice("These servers run the VMs today", YES_NO_OR_OPEN)
@@ -133,7 +135,9 @@ class NodesForm(StepForm):
         if self.plan.is_existing:
             text = MIGRATION_HINT if self.plan.is_change else GUESS_HINT
             features = MoreOptions(side_by_side(*map(choice, FEATURES)))
-            return stacked(table, Include("wizard/_hint.html", text=text), features)
+            return stacked(
+                table, Include("wizard/_hint.html", text=text), self.licenses.layout(), features
+            )
         hint = Include("wizard/_hint.html", text=SUGGESTION_HINT)
         run_vms = obstacle = None
         if self.host_table:
@@ -150,6 +154,7 @@ class NodesForm(StepForm):
             ),
             Div(table, hint, ownership, css_class="if-known"),
             obstacle,
+            self.licenses.layout(),
             MoreOptions(
                 side_by_side(*map(choice, FEATURES), only="if-known"),
                 Div(*self.suggest_fields, css_class="if-sized"),
@@ -177,6 +182,8 @@ class NodesForm(StepForm):
     def is_asked(self, name: str) -> bool:
         if name == "servers":
             return True
+        if name in LicenseQuestions.names:
+            return self.licenses.is_asked(name)
         if name.startswith("host_"):
             return self.sent.get("scenario") != "existing_cluster"
         if name == "nodes_run_vms":
@@ -188,6 +195,8 @@ class NodesForm(StepForm):
     def field_for(self, answer: str) -> str | None:
         if answer == "nodes" and self.is_known:
             return self.table.field(self.table.keys[-1], "count")
+        if answer == "edition" and self.is_changed("node_edition"):
+            return "node_edition"
         if answer == "node_rooms" and self.table.rooms:
             return self.table.field(self.table.keys[-1], "room")
         return super().field_for(answer)
@@ -213,7 +222,8 @@ class NodesForm(StepForm):
         return self.table.exchange(plan)
 
     def change(self, answers: Answers) -> Answers:
-        changed_names = set(self.changed_names)
+        answers = self.licenses.change(answers)
+        changed_names = set(self.changed_names).difference(LicenseQuestions.names)
         if self.host_table and self.host_table.is_changed:
             answers = answers.given(hosts=self.host_table.hosts)
             changed_names.difference_update(self.host_table.names)
@@ -271,10 +281,11 @@ class NodesForm(StepForm):
             values[table.field(key, "sockets")] = node.processor.sockets
             values[table.field(key, "cores")] = node.processor.cores_per_socket
             values[table.field(key, "memory")] = node.memory_gib
-        return values
+        return {**values, **self.licenses.suggestions(result)}
 
     def show_result(self, result: Plan) -> None:
         super().show_result(result)
+        self.licenses.show_result(result)
         if self.host_table:
             self.host_table.write_notes(result)
             self.obstacle = erasing_obstacle(result)

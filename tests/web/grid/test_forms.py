@@ -27,6 +27,7 @@ from planner.schema import (
     Nic,
     Node,
     Observation,
+    OwnedLicenses,
     OwnWork,
     SiteLink,
     StorageArray,
@@ -113,7 +114,8 @@ def test_every_editable_plan_field_has_form_input():
         for name in field_annotations(part)
     }
 
-    missing = set(every_field(Plan, {OwnWork, MigrationChoices, VmSource})) - asked() - elsewhere
+    without_grid = {OwnWork, MigrationChoices, VmSource, OwnedLicenses}
+    missing = set(every_field(Plan, without_grid)) - asked() - elsewhere
 
     set_by_buttons = {("Plan", "baseline"), ("Plan", "declined_changes")}
     health_check = {("Plan", "health_checked_on"), ("Plan", "health_source")}

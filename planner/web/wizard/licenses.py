@@ -1,0 +1,165 @@
+"""The Nodes step's questions about the client's licenses and the edition."""
+
+from collections.abc import Iterator
+
+from crispy_forms.layout import Div
+
+from planner.analysis.capacity.license_needs import needs_by_node
+from planner.analysis.capacity.licenses import windows_guests
+from planner.analysis.capacity.owned_licenses import (
+    cores_to_buy,
+    in_edition,
+    is_counted_in_cores,
+    owned_licenses,
+    planned_shortfalls,
+)
+from planner.core.formatting import and_list, choice, number
+from planner.core.grouping import common
+from planner.core.labels import choices, version_name
+from planner.core.ownership import can_be_today
+from planner.core.plan import Plan, at_least
+from planner.core.quantities import LICENSED_CORES
+from planner.designer.questions.answers import Answers
+from planner.designer.running_cluster import is_description
+from planner.schema import OwnedLicenses
+from planner.schema.fields import Edition
+from planner.sizing.licenses import CORES_PRICED, exact, round_half_up
+from planner.sizing.prices import LICENSE_PRICES, STANDARD
+from planner.web.wizard.fields import AmountField, select
+from planner.web.wizard.layout import Include, Live, side_by_side
+from planner.web.wizard.row_table import Values
+from planner.web.wizard.step_form import StepForm
+
+DETAILS = ("license_version", "license_edition", "license_cores")
+EDITIONS: tuple[Edition, ...] = ("standard", "datacenter")
+MAX_COMPARED_VMS = 300  # Counting Standard licenses places every VM, which would slow down typing.
+HINT = "Count only the cores that are free for this cluster. OEM licenses stay with their server."
+BY_VM = "With Software Assurance, licensing by VM may cost less, so ask a licensing specialist."
+
+
+class LicenseQuestions:
+    """Adds its fields to a step's form, and says what the answers leave to order."""
+
+    names = ("license_kind", *DETAILS, "node_edition")
+
+    def __init__(self, form: StepForm) -> None:
+        self.form = form
+        self.summary = ""
+        owned = form.answers.licenses
+        unset = "As installed" if form.plan.is_existing else "Not known"
+        for name, label, empty in (
+            ("kind", "Existing Windows Server licenses", "Not known"),
+            ("version", "Newest licensed version", unset),
+            ("edition", "Licensed edition", unset),
+        ):
+            field = select(label, [("", empty), *choices("OwnedLicenses", name).items()])
+            form.ask(f"license_{name}", field, getattr(owned, name) if owned else None)
+        form.ask(
+            "license_cores",
+            AmountField("Licensed cores", LICENSED_CORES),
+            owned.cores if owned else None,
+        )
+        self._ask_for_edition()
+
+    def _ask_for_edition(self) -> None:
+        entered = self.form.answers.edition
+        options = [("", "Not known" if is_description(self.form.plan) else "Suggest one")]
+        for edition, label in choices("Plan", "edition").items():
+            if edition in (*EDITIONS, entered):
+                options.append((edition, label))
+        self.form.ask("node_edition", select("Edition on the nodes", options), entered)
+
+    def layout(self) -> Div:
+        return Div(
+            side_by_side("node_edition", "license_kind"),
+            Div(
+                side_by_side(*DETAILS),
+                Include("wizard/_hint.html", text=HINT),
+                css_class="if-licensed",
+            ),
+            Live("license-summary", Include("wizard/_license_summary.html")),
+            css_class="licenses",
+        )
+
+    def is_asked(self, name: str) -> bool:
+        kind = self.form.text("license_kind")
+        if name == "license_version":
+            return kind in ("oem", "volume")
+        return name not in DETAILS or kind not in ("", "none")
+
+    def change(self, answers: Answers) -> Answers:
+        form = self.form
+        if form.is_changed("node_edition"):
+            answers = answers.given(edition=form.value("node_edition"))
+        if not form.is_changed("license_kind", *DETAILS):
+            return answers
+        kind = form.value("license_kind")
+        details = {
+            name.removeprefix("license_"): form.value(name)
+            for name in DETAILS
+            if self.is_asked(name)
+        }
+        return answers.given(licenses=OwnedLicenses(kind=kind, **details) if kind else None)
+
+    def suggestions(self, result: Plan) -> Values:
+        owned = owned_licenses(result)
+        return {"license_cores": owned.cores if owned else None}
+
+    def show_result(self, result: Plan) -> None:
+        self.summary = "" if self.form.errors else " ".join(_describe_order(result))
+
+
+def _describe_order(plan: Plan) -> Iterator[str]:
+    needs = needs_by_node(plan).values()
+    if not is_counted_in_cores(plan):
+        return
+    edition = common(need.edition for need in needs)
+    unit = f"cores of {choice(edition, 'Plan.edition')}" if edition else "core licenses"
+    needed = sum(need.quantity for need in needs)
+    opening = f"The cluster needs {number(needed)} {unit}"
+    if can_be_today(plan):
+        yield f"{opening}."
+        return
+    to_buy = cores_to_buy(plan)
+    ordered = {0: "none", needed: "all"}.get(to_buy, number(to_buy))
+    yield f"{opening}, and {ordered} are ordered."
+    if reason := _why_unused(plan):
+        yield reason
+    if to_buy and not plan.has_storage("storage_spaces_direct"):
+        yield from _compare_editions(plan)
+
+
+def _why_unused(plan: Plan) -> str:
+    """Explain why none of the client's licenses are deducted, or return "" if some are."""
+    owned = owned_licenses(plan)
+    if owned is None or owned.kind == "none":
+        return ""
+    shortfalls = planned_shortfalls(plan)
+    if any(shortfall.assigned_cores for shortfall in shortfalls):
+        return ""
+    if owned.kind == "oem" and not any(shortfall.need.node.owned for shortfall in shortfalls):
+        return "OEM licenses cannot move to new servers."
+    if missing := [
+        name for name in ("version", "edition", "cores") if getattr(owned, name) is None
+    ]:
+        return f"To deduct the client's licenses, enter their {and_list(missing)}."
+    need = shortfalls[0].need
+    if not at_least(owned.version or "", need.version):
+        return f"The nodes or their VMs need licenses for {version_name(need.version)}."
+    return "A node cannot mix licenses for two editions." if owned.cores else ""
+
+
+def _compare_editions(plan: Plan) -> Iterator[str]:
+    if sum(windows_guests(plan).values()) > MAX_COMPARED_VMS:
+        return
+    costs = []
+    for edition in EDITIONS:
+        alternative = in_edition(plan, edition)
+        if not is_counted_in_cores(alternative):
+            return
+        cost = cores_to_buy(alternative) * exact(LICENSE_PRICES.of(edition) or 0) / CORES_PRICED
+        costs.append(f"{STANDARD.currency} {round_half_up(cost):,} with {edition.capitalize()}")
+    yield f"At list prices, the licenses to buy cost {and_list(costs)}."
+    is_assured = plan.licenses and plan.licenses.kind == "software_assurance"
+    if is_assured and any(windows_guests(plan).values()):
+        yield BY_VM
