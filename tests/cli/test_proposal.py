@@ -65,6 +65,16 @@ def test_price_workbook_shows_unit_price_quantity_and_total(run, tmp_path):
     assert [cell.value for cell in sheet[2]] == ["Hardware", LINE["name"], None, 10000.5, 2, 20001]
 
 
+def test_outdated_edit_is_reported_with_the_most_similar_passage(run):
+    edit = {"replaces": "The dates do not take bank holidays into account.", "text": ""}
+
+    code, warning = run(example("article-fc"), edits=[edit])
+
+    assert code == 0
+    assert warning.startswith("edits[0]: ")
+    assert "public holidays" in warning
+
+
 def test_option_plan_paths_are_relative_to_offer_file(run, tmp_path, monkeypatch):
     (tmp_path / "plans").mkdir()
     shutil.copy(example("article-fc"), tmp_path / "plans" / "a.json")

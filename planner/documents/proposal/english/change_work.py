@@ -26,7 +26,7 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
         work = offered_work(proposal, key)
         if work.tasks:
             yield Text(f"Work and downtime{option}", "heading")
-            yield Text(work.introduction)
+            yield Text(work.introduction, calculated="downtime")
             for shortfall in work.shortfalls:
                 yield Callout("", shortfall, is_warning=True, calculated="downtime")
             yield _tasks(work)

@@ -1,0 +1,1 @@
+"""Lets users rewrite the passages of a finished proposal, which no chapter needs to know."""
