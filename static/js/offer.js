@@ -48,6 +48,29 @@
     }
   });
 
+  // A passage opens its field on this page, or its own form once any other input has been saved.
+  const openPassage = (event) => {
+    const link = event.target.closest("a.passage");
+    if (!link) return;
+    if (link.hash) {
+      event.preventDefault();
+      reveal(link.hash);
+      const target = document.getElementById(link.hash.slice(1));
+      target.closest("details")?.setAttribute("open", "");
+      const field = target.closest(".table-section")?.querySelector(".cell") ?? target;
+      field.focus();
+    } else if (isEdited || answers.hasAttribute("data-unsaved")) {
+      event.preventDefault();
+      const value = new URLSearchParams(link.search).get("passage");
+      const button = Object.assign(document.createElement("button"), { name: "passage", value, hidden: true });
+      answers.append(button);
+      answers.requestSubmit(button);
+    }
+  };
+  const watchPassages = () => frame?.contentDocument.addEventListener("click", openPassage);
+  frame?.addEventListener("load", watchPassages);
+  watchPassages();
+
   // Only the pages change, so that the preview stays where one has scrolled to.
   document.addEventListener("htmx:afterSwap", ({ detail }) => {
     const made = detail.target.querySelector("[data-pages]");

@@ -39,7 +39,7 @@ from planner.web.proposal.commitments import lacks_company_name, unplanned_migra
 from planner.web.proposal.downloads import files_context
 from planner.web.proposal.editor import OfferEditor
 from planner.web.proposal.obstacles import PRICES, hurdles
-from planner.web.proposal.preview import preview_pages
+from planner.web.proposal.preview import preview_pages, selectable_pages
 from planner.web.proposal.price_table import PriceTable, short_day, unit_of
 from planner.web.proposal.tabs import tab_links
 from planner.web.proposal.texts_note import describe_texts_origin
@@ -209,9 +209,13 @@ class EditorPage:
         is_postponed = offer.start_on not in (None, start)
         # A postponed start is explained at its field, and not among the remarks on every tab.
         without_start = replace(shown_draft.offer, start_on=None)
+        if self.opened.editable:
+            pages = selectable_pages(shown_draft, self.opened.option.code)
+        else:
+            pages = preview_pages(shown_draft)
         return {
             "table": PriceTable(self.editor, offer, shown_draft, editable=self.opened.editable),
-            "pages": preview_pages(shown_draft),
+            "pages": pages,
             "hurdles": [hurdle for hurdle in hurdles(shown_draft) if hurdle.url != PRICES],
             "mismatches": list(unplanned_migrations(shown_draft)),
             "remarks": list(remarks(without_start, shown_draft.prepared)),

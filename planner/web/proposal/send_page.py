@@ -51,6 +51,7 @@ from planner.web.proposal.commitments import (
     unplanned_migrations,
     unprinted_paragraphs,
 )
+from planner.web.proposal.edit_list import list_edits
 from planner.web.proposal.obstacles import Hurdle, hurdles
 from planner.web.proposal.preview import preview_pages
 from planner.web.public_links import get_share_link_url
@@ -150,6 +151,7 @@ def _proofreading(request: PageRequest, row: PlanRow, draft: Draft) -> dict[str,
     if draft.has_nodes:
         context["commitments"] = default_commitments(draft)
         offer = draft.prepared.proposal.offer
+        context["edits"] = list_edits(draft)
         context["conditions"] = offer.conditions
         context["best_row"] = draft.rows[offer.best]
         context["missing_days"] = list(missing_days_remarks(draft.prepared.proposal))

@@ -100,6 +100,8 @@ def tab_links(opened: OpenedPlan, current: str) -> list[TabLink]:
     aria_current = {
         current: "page"
     }  # by slug; "true" marks the parent of a page that is not listed
+    if current == "passages":
+        aria_current = {"texts": "true"}
     if has_cost_source(opened.row):
         pages.append(("costs", "Cost comparison", "plan-proposal-costs"))
     elif current == "costs":

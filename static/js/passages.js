@@ -1,0 +1,10 @@
+// Scroll a proposal's preview to the selected passage, without moving the page around it.
+"use strict";
+
+window.addEventListener("load", () => {
+  const preview = document.getElementById("pages")?.contentWindow;
+  const passage = preview?.document.querySelector(".is-selected");
+  if (passage) {
+    preview.scrollBy(0, passage.getBoundingClientRect().top - preview.innerHeight / 4);
+  }
+});

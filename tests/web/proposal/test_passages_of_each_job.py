@@ -1,0 +1,92 @@
+"""Walks the proposal for each kind of job, and edits everything that can be edited."""
+
+import re
+from dataclasses import replace
+
+import pytest
+from django.template.loader import render_to_string
+
+from planner.designer.planned_changes import add_node
+from planner.documents.html import document_html
+from planner.documents.proposal.english.publishing import offer_to_publish
+from planner.offers.schema import Edit
+from planner.services.offers.drafts import draft
+from planner.services.plans.saving import create_plan
+from planner.web.proposal.edit_list import passage_key
+from planner.web.sharing.proposal_content import ProposalContent
+from tests.documents.proposal.reading import Html
+from tests.documents.proposal.test_migration_tasks import moving
+from tests.documents.proposal.test_running_cluster import improved
+from tests.support.projects import a_project, a_running_project, reloaded
+from tests.web.proposal.test_own_words import stored
+from tests.web.proposal.test_passages import LINK, page_url
+from tests.web.proposal.test_running_cluster import create, draft_of, edit
+
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+
+CHANGES = {"assessment": (), "repair": (lambda _: improved(),), "expansion": (add_node,)}
+JOBS = ("new_cluster", "vmware_migration", "hyper_v_migration", "options", *CHANGES)
+PROSE = re.compile(
+    r'<(p|li|figcaption|table)(?: class="(?:lead|small|about|note|whole|dense|definitions| )+")?>'
+    r"(.*?)</\1>",
+    re.DOTALL,
+)
+LABELED_VALUE = re.compile(r'<div><p class="(?:label|value)">.*?</div>', re.DOTALL)
+
+
+def create_project(job, team, user):
+    if job in CHANGES:
+        return a_running_project(team, user, *CHANGES[job])[0]
+    if job == "options":
+        return a_project(team, user)["A"]
+    return create_plan(team=team, plan=moving(job), by=user)
+
+
+def client_page(proposal):
+    content = ProposalContent(
+        replace(proposal, offer=offer_to_publish(proposal), is_published=True)
+    )
+    context = {"content": content, "options": [], "release": None, "accepted": True}
+    return Html(render_to_string("sharing/_proposal.html", context)).text
+
+
+def check_links(web, row, editor, passages):
+    preview = editor.context["pages"]
+    prose = PROSE.findall(LABELED_VALUE.sub("", preview))
+    assert len(prose) > 20
+    assert [text for _, text in prose if text.strip() and not LINK.search(text)] == []
+    for _, url, _ in LINK.findall(preview):
+        if anchor := url.partition("#")[2]:
+            assert f'id="{anchor}"' in editor.text
+    examples = {passage.calculated: passage for passage in passages if not passage.field}
+    for kind, passage in examples.items():
+        page = web.get(page_url(row), {"passage": passage_key(passage.chapter, passage.text)})
+        assert page.context["calculated" if kind else "form"]
+
+
+@pytest.mark.parametrize("job", JOBS)
+def test_every_passage_is_editable_has_a_field_or_is_calculated(web, team, alice, job):
+    row = create_project(job, team, alice)
+    create(web, row)
+    editor = edit(web, row, {"liability": "It is limited.", "paragraph_order": "Please sign."})
+    passages = draft_of(row, alice).passages
+    check_links(web, row, editor, passages)
+
+    edits = {
+        passage.text: Edit(replaces=passage.text, text=f"<i>Mine {number}</i>")
+        for number, passage in enumerate(passages)
+    }
+    edited = draft(reloaded(row), replace(stored(row), edits=tuple(edits.values())), alice)
+
+    printed = Html(document_html(edited.document())).text
+    shared = client_page(edited.prepared.proposal)
+    assert "<i>Mine" in shared
+    for passage in passages:
+        if passage.is_editable:
+            assert edits[passage.text].text in printed
+            assert passage.text not in shared or passage.text in printed
+            assert (
+                job == "options" or "EUR" not in passage.text
+            )  # A recommendation compares prices.
+        else:
+            assert passage.text in printed
