@@ -145,7 +145,7 @@ def _roll_back(route: Route, *, may_move: bool, may_copy: bool) -> Step:
             else "",
         ]
     return once(
-        "Return a VM to its old host",
+        "Return a VM to its old host if it fails its tests",
         DESK,
         key=ROLL_BACK,
         how=how,
