@@ -88,6 +88,17 @@ def test_each_of_very_many_waves_has_a_step(scenario):
     assert sorted(dict(step.facts)["VMs"] for step in waves) == [row.name for row in plan.vms]
 
 
+def test_very_many_waves_are_all_printed_without_repeating_their_rollback():
+    plan = migration([*servers(50), vm("FW", guest_os="FreeBSD 13")], max_vms_per_wave=1)
+
+    text = printed(plan)
+
+    for task in dated_tasks(plan, DATED.dates).waves:
+        assert task.title in text
+        assert task.when in text
+    assert text.count("Possible until") == 2  # one for each method
+
+
 def test_wave_refers_to_its_steps_by_number_including_own_steps():
     own = OwnStep(name="Tell the help desk", after="verify-migrated-vms")
     found = by_key(with_work(migration(servers(3)), steps=(own,)))

@@ -20,6 +20,7 @@ from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.vm_moves.choices import choices_of
 from planner.vm_moves.methods import METHODS
 
+METHOD, DOWNTIME, ROLLBACK = "Method", "Downtime", "Rollback"
 ACCEPTED = "Every VM in the wave runs on the cluster and has been approved by its tester."
 
 
@@ -45,12 +46,12 @@ def _facts(change: ChangePlan, task: Task, wave: MoveVms) -> Iterator[tuple[str,
     yield "VMs", describe_vms(task.after, wave.vms) or "All VMs"
     if wave.vms and wave.is_size_known:
         yield "Data", f"{storage_size(wave.data_gib)} in {pluralize(len(wave.vms), 'VM')}"
-    yield "Method", wave.method_label
-    yield "Downtime", _downtime(task, wave)
+    yield METHOD, wave.method_label
+    yield DOWNTIME, _downtime(task, wave)
     if minutes := wave.background_copy_minutes:
         yield "Afterward", f"Migrate to production takes about {hours(minutes / 60)}."
     deadline = f"Possible until {date(day)}. " if (day := change.rollback_until) else ""
-    yield "Rollback", deadline + task.way_back
+    yield ROLLBACK, deadline + task.way_back
 
 
 def _downtime(task: Task, wave: MoveVms) -> str:

@@ -14,6 +14,7 @@ from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.step_references import step_numbers
 from planner.documents.chapters.confirmation_tables import confirmations
 from planner.documents.chapters.own_decisions import window_statements
+from planner.documents.chapters.repeated_waves import MAX_FULL_WAVES
 from planner.documents.chapters.resilience import capitalize
 from planner.documents.chapters.task_table import deadline_notices, task_table
 from planner.documents.content.blocks import Block, Callout, Strong, Table, Text
@@ -60,12 +61,29 @@ def _downtime(plan: Plan, change: ChangePlan) -> Callout:
     return Callout(change.downtime_statement, text, is_warning=change.downtime != "none")
 
 
+def _omitted_waves(change: ChangePlan) -> set[str]:
+    """Return the keys of the waves that a long list leaves to their steps, which have dates too."""
+    if len(change.waves) <= MAX_FULL_WAVES:
+        return set()
+    # Later rows refer to the first wave with their rollback.
+    first_keys = {task.way_back: task.key for task in reversed(change.waves)}
+    return {task.key for task in change.waves[:-1]} - set(first_keys.values())
+
+
 def _with_step_numbers(plan: Plan, change: ChangePlan, table: Table) -> Table:
     all_steps = [step for stage in steps(plan) for step in stage.steps if not step.is_own]
     positions = by_key((step.task_key, position) for position, step in enumerate(all_steps))
+    omitted_keys = _omitted_waves(change)
     rows = []
     for task, (number, title, *cells) in zip(change.tasks, table.rows, strict=True):
+        if task.key in omitted_keys:
+            continue
         place = step_numbers(all_steps, positions[task.key]) if task.key in positions else ""
         note = " · ".join(filter(None, (title.note, capitalize(place))))
         rows.append((number, replace(title, note=note), *cells))
+    if omitted_keys:
+        place = step_numbers(all_steps, (positions[key][0] for key in omitted_keys))
+        table = replace(
+            table, note=f"The other {len(omitted_keys):,} waves are in {place}. {table.note}"
+        )
     return replace(table, rows=tuple(rows))
