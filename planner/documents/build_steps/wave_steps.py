@@ -83,7 +83,7 @@ def _routes(plan: Plan, wave: MoveVms) -> Checklist:
     columns = {}
     hosts = {name: _host_name(plan, name) for name in wave.vms}
     if any(hosts.values()):
-        columns["Old host"] = {name: host or "Unknown" for name, host in hosts.items()}
+        columns["Source host"] = {name: host or "Unknown" for name, host in hosts.items()}
     if len(wave.methods) > 1:
         columns["Method"] = {vm.name: METHODS[vm.method].title for vm in wave.members}
     columns["Destination"] = folders

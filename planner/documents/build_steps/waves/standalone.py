@@ -128,9 +128,9 @@ def _roll_back(route: Route, *, may_move: bool, may_copy: bool) -> Step:
     how: list[Instruction] = []
     if may_move:
         how += [
-            Caution("A VM that was moved has no copy on its old host, so never delete it."),
+            Caution("A VM that was moved has no copy on its source host, so never delete it."),
             "To return a moved VM, remove its role in Failover Cluster Manager. In Hyper-V "
-            "Manager, select Move, and move it to its old host with all of its files. If that host "
+            "Manager, select Move, and move it to its source host with all its files. If that host "
             "refuses its processor features, shut it down first.",
         ]
     if may_copy:
@@ -145,10 +145,10 @@ def _roll_back(route: Route, *, may_move: bool, may_copy: bool) -> Step:
             else "",
         ]
     return once(
-        "Return a VM to its old host if it fails its tests",
+        "Return a VM to its source host if it fails its tests",
         DESK,
         key=ROLL_BACK,
         how=how,
-        expected="After a rollback, the VM runs only on its old host.",
+        expected="After a rollback, the VM runs only on its source host.",
         optional=True,
     )
