@@ -34,7 +34,7 @@ TASKS = former("tasks")
 REMOVED_STEPS = {
     *("test-node-failover", "test-cable-failures", "test-witness-failure", "test-team-failover"),
     *("test-controller-failover", "test-drain", "test-vm-migration", "make-vms-available"),
-    *("rack-storage", "set-antivirus-exclusions"),
+    *("rack-storage", "set-antivirus-exclusions", "prepare-migration"),
 }
 
 
