@@ -54,6 +54,7 @@ def _with_dates(scheduler: Scheduler, spans: Sequence[Span], days: WorkingDays) 
     due_on = date.max
     for group in reversed(scheduler.groups):
         first_day = min(spans[group.tasks[0].number - 1].start.date(), due_on)
+        has_times = group.is_in_window and scheduler.window and scheduler.window.starts
         for task in reversed(group.tasks):
             start, end = spans[task.number - 1]
             last_day = max(start, end - MINUTE).date()
@@ -63,7 +64,7 @@ def _with_dates(scheduler: Scheduler, spans: Sequence[Span], days: WorkingDays) 
                 task,
                 starts_on=min(start.date(), due_on),
                 ends_on=min(last_day, due_on),
-                starts_at=start if group.is_in_window and start.date() <= due_on else None,
+                starts_at=start if has_times and start.date() <= due_on else None,
                 window=first_day if group.is_in_window else None,
             )
             tasks.append(dated_task)

@@ -140,6 +140,15 @@ def test_schedule_is_printed_even_without_the_steps():
     assert "subscription is 5 March 2031" in text
 
 
+@pytest.mark.parametrize("starts", [None, "00:00"])
+def test_wave_has_a_time_only_if_its_window_has_one(starts):
+    window = MaintenanceWindow(days=("sunday",), starts=starts, hours=8, first_day="2031-03-02")
+
+    pilot = by_key(with_work(migration(servers(3)), window=window))[PILOT]
+
+    assert ("from 00:00" in dict(pilot.facts)["When"]) is bool(starts)
+
+
 def test_published_version_keeps_its_waves_and_method():
     wave = ["Erp", "2027-01-21T20:00", "2027-01-22T04:00", 3, "a, b, c", "", "2027-02-04", "scvmm"]
 
