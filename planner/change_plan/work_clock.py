@@ -37,6 +37,13 @@ class WorkClock:
             last_day = self.days.last_of(count, self._next_morning().date())
             self.now = datetime.combine(last_day, CLOSING_TIME)
 
+    def wait_for_enough_time(self, minutes: int) -> None:
+        """Leave work of less than a day to the next morning, unless it can be finished today."""
+        if minutes < TASK_MINUTES_PER_DAY:
+            end = self._resume_work() + minutes * TASK_MINUTE
+            if end >= self._closing_time():
+                self.now = self._closing_time()
+
     def take_business_hours(self, attended_minutes: int, unattended_minutes: int) -> Span:
         """Spend working time. A copy then continues by night, and is checked on a working day."""
         start = self._resume_work()

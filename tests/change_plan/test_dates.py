@@ -296,3 +296,14 @@ def test_any_schedule_keeps_its_order_purchases_and_closed_days(kind):
             ends.append(tasks[-1].ends_on)
         assert ends == sorted(ends), seed
         assert dated(change, plan).starts_on not in closed_days, seed
+
+
+def test_short_live_wave_is_not_left_unfinished_overnight():
+    for minutes in range(30, 361, 30):
+        plan = migration(
+            "hyper_v_migration", edits=(TaskEdit(name="build_cluster", minutes=minutes),)
+        )
+
+        waves = dated_tasks(plan, MARCH).waves
+
+        assert [wave.ends_on for wave in waves] == [wave.starts_on for wave in waves]
