@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.diagrams.cluster.model import Cluster, Server, Store
+from planner.diagrams.cluster.model import Cluster, Part, Server, Store
 from planner.diagrams.cluster.options import DrawingScope
 from planner.diagrams.cluster.stores import is_witness_box
 
@@ -26,9 +26,15 @@ def without_details(cluster: Cluster) -> Cluster:
         for site in cluster.sites
     )
     shared = tuple(
-        _closed(box) if isinstance(box, Store) else replace(box, note="") for box in cluster.shared
+        _closed(box) if isinstance(box, Store) else _without_note(box) for box in cluster.shared
     )
-    return replace(cluster, sites=sites, shared=shared, notice="")
+    witness = cluster.remote_witness and _without_note(cluster.remote_witness)
+    return replace(cluster, sites=sites, shared=shared, notice="", remote_witness=witness)
+
+
+def _without_note(part: Part) -> Part:
+    """Drop a part's note, unless that names its failure."""
+    return part if part.state == "failed" else replace(part, note="")
 
 
 def _closed(store: Store) -> Store:

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from planner.analysis.failures import Component
 from planner.analysis.failures.components import with_kind
+from planner.analysis.failures.current_faults import already_down
 from planner.core.formatting import pluralize, storage_size, windows_size
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_volumes
@@ -231,10 +232,15 @@ class StorageReader:
         is_disk = witness.type in ("disk", "disk_only")
         return is_disk and volume.name.casefold() == (witness.volume or "").casefold()
 
+    def _witness_fault(self) -> str:
+        if Component("witness") in already_down(self.plan):
+            return "Offline"
+        return "Failed" if self.damage.witness else ""
+
     def _witness_disk(self, volume: Volume) -> Part:
         box = self._box(WITNESS_ID, "Witness", [volume])
-        if self.damage.witness:
-            return Part(WITNESS_ID, box.title, "Failed", "failed", Component("witness"))
+        if fault := self._witness_fault():
+            return Part(WITNESS_ID, box.title, fault, "failed", Component("witness"))
         return Part(WITNESS_ID, box.title, box.note, box.state, Component("witness"))
 
     def witness(self, stores: Sequence[Store]) -> Part | None:
@@ -249,8 +255,8 @@ class StorageReader:
                 return None
             if witness.type != "cloud":
                 title = "Tiebreaker"
-        if self.damage.witness:
-            return Part(WITNESS_ID, title, "Failed", "failed", Component("witness"))
+        if fault := self._witness_fault():
+            return Part(WITNESS_ID, title, fault, "failed", Component("witness"))
         site = witness.site if witness.site and len(self.plan.sites) > 1 else ""
         return Part(WITNESS_ID, title, site, component=Component("witness"))
 

@@ -236,7 +236,7 @@ class Widths:
             return any(port.id in far_ends for port in store.ports)
 
         stores = sorted(site.stores, key=is_cabled_directly)
-        witness = [box for box in self._beside_arrays if box is self.cluster.remote_witness]
+        witness = [box for box in self._beside_arrays if box == self.cluster.remote_witness]
         others = [box for box in self._beside_arrays if box not in witness]
         return [*witness, *filter(None, [site.client_network]), *stores, *others]
 

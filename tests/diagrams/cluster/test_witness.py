@@ -9,6 +9,7 @@ from planner.diagrams.cluster.stores import WITNESS_ID
 from planner.schema import Quorum, Witness
 from tests.diagrams.cluster.plans import ends, frame, having, parts, svg_of
 from tests.documents.corpus import plan_named
+from tests.support.faults import WITNESS, cluster_with
 
 
 def drawn(witness, **options):
@@ -30,3 +31,25 @@ def test_remote_witness_is_joined_to_the_client_network(kind, narrow):
 
 def test_witness_share_on_the_cluster_has_no_line():
     assert not having(drawn(Witness(type="file_share", on_cluster=True)), "d-site-link")
+
+
+@pytest.mark.parametrize("compact", [False, True])
+def test_line_of_the_witness_crosses_no_box(compact):
+    boxes = parts(drawn(Witness(type="file_share"), compact=compact))
+
+    _, _, witness_right, _ = frame(having(boxes[WITNESS_ID], "d-outside")[0])
+    network_left, *_ = frame(having(boxes[CLIENT_NETWORK], "d-outside")[0])
+
+    assert witness_right < network_left
+
+
+@pytest.mark.parametrize(
+    ("kind", "compact"), [("disk", False), ("cloud", False), ("file_share", True)]
+)
+def test_offline_witness_is_marked(kind, compact):
+    plan = cluster_with(WITNESS)
+    plan = replace(plan, quorum=Quorum(witness=replace(plan.quorum.witness, type=kind)))
+
+    for faults in ((WITNESS,), ()):
+        box = parts(svg_of(replace(plan, observed=faults), compact=compact))[WITNESS_ID]
+        assert ("Offline" in "".join(box.itertext())) == bool(faults)
