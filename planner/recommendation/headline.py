@@ -1,11 +1,15 @@
 """Sums up the assessment of a running cluster in one line."""
 
+from planner.analysis.failures import Component, simulate_failure
+from planner.analysis.failures.current_faults import already_down
+from planner.analysis.failures.effects import Outage
 from planner.core.formatting import date, pluralize
 from planner.core.guessed_hardware import guessed_topics
 from planner.core.health import current_faults, fault_heading, was_found_healthy
 from planner.core.open_cabling import (
     switch_questions,
 )
+from planner.core.plan import Plan
 from planner.recommendation.urgency import needs_change
 from planner.rules import Level, Report
 from planner.rules.causes import CARDS
@@ -22,12 +26,23 @@ def assessment_headline(report: Report) -> str:
         return _without_faults(report)
     worst = faults[0]
     if worst.is_observed:
-        return fault_heading(current_faults(report.plan)[0])
+        fault = current_faults(report.plan)[0]
+        if fault.kind == "witness_offline" and needs_offline_witness(report.plan):
+            return "One failed node could stop every VM while the witness is offline"
+        return fault_heading(fault)
     if worst.level is Level.BLOCKER:
         return "This cluster has a serious problem"
     if worst.level is Level.UNSUPPORTED:
         return "This cluster is not supported as it is"
     return _consequence(worst) or f"This cluster has {pluralize(len(faults), 'risk')}"
+
+
+def needs_offline_witness(plan: Plan) -> bool:
+    """Return whether the witness is offline, and the loss of one node would end the quorum."""
+    return Component("witness") in already_down(plan) and any(
+        simulate_failure(plan, [Component("node", (node.name,))]).outage is Outage.NO_QUORUM
+        for node in plan.nodes
+    )
 
 
 def _without_faults(report: Report) -> str:

@@ -25,7 +25,7 @@ def test_fault_is_entered_and_repaired(page, team, alice):
 
     page.get_by_label("Witness is offline").press("Space")
     press(page, page.get_by_role("button", name="Save faults"))
-    expect(heading).to_contain_text("The witness was offline")
+    expect(heading).to_contain_text("the witness is offline")
 
     press(page, page.get_by_role("button", name="Mark as repaired"))
     expect(heading).to_contain_text("no risks")

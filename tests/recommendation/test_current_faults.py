@@ -30,7 +30,7 @@ def test_fault_comes_before_worse_design_problems_and_is_marked_in_the_drawing()
     first, second, *_ = problems(plan, report)
 
     assert (first.parts, first.level, second.level) == (("quorum/witness",), "risk", "unsupported")
-    assert assessment_headline(report) == "The witness was offline on 23 December 2026"
+    assert assessment_headline(report).endswith("while the witness is offline")
 
 
 def test_unplugged_cable_is_not_a_design_flaw():

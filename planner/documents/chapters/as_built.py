@@ -29,8 +29,8 @@ NOT_COMPARED = "This version of the plan was not compared with the running clust
 AS_BUILT = "As built"
 SCOPE = Text(
     "This document describes how the cluster is configured. It does not show which node "
-    "currently owns each VM or volume, or how much disk space is in use. It also does not "
-    "cover the settings of clustered roles other than VMs."
+    "currently owns each VM or volume, and any figures for used disk space may have changed "
+    "since they were recorded. It does not cover the settings of clustered roles other than VMs."
 )
 
 

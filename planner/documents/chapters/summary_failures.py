@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from planner.analysis.failures import FailureResult, FailureRow, failure_matrix
-from planner.analysis.failures.current_faults import assumed_repairs
+from planner.analysis.failures.current_faults import already_down, assumed_repairs
 from planner.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, Outage, Symptom
 from planner.analysis.failures.row_titles import KINDS
 from planner.core.grouping import by_key
@@ -71,7 +71,8 @@ def name_kinds(plan: Plan, kinds: Sequence[str]) -> str:
 
 
 def _caption(plan: Plan) -> str:
-    return f"{CAPTION} after the repairs" if assumed_repairs(plan) else CAPTION
+    is_repaired = assumed_repairs(plan) and not already_down(plan)  # The note explains a mixture.
+    return f"{CAPTION} after the repairs" if is_repaired else CAPTION
 
 
 def failures_by_kind(plan: Plan) -> Table:

@@ -57,7 +57,9 @@ def test_entered_faults_lead_the_assessment(web, store):
     )
 
     assert now(row).observed == (WITNESS, DEAD_NIC, TYPED)
-    assert page.texts("//h1") == ["The witness was offline on 23 December 2026"]
+    assert page.texts("//h1") == [
+        "One failed node could stop every VM while the witness is offline"
+    ]
     assert page.passed == ""
     assert "keeps quorum" not in open_step(web, row, "storage").passed
 
