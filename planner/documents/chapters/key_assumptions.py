@@ -66,11 +66,19 @@ def _guests(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
         path("vms", vm.name, "nics", nic.name, "vlan") in assumed_paths for vm, nic in nics
     )
     if is_assumed and vlan:
-        yield f"All VMs connect to VLAN {vlan}.", "network"
+        yield _assumed_vlan(plan, vlan), "network"
     if plan.is_vmware_migration:
         yield "Any guest OS that Hyper-V does not support will be upgraded or replaced.", "client"
         if "vms/*/generation" in assumed_fields and at_least(plan.windows_server, "2012r2"):
             yield "Each VM's generation matches its firmware (1 for BIOS, 2 for UEFI).", "client"
+
+
+def _assumed_vlan(plan: Plan, vlan: int) -> str:
+    vlans = {network.vlan for network in plan.networks_for("vm") if network.vlan}
+    others = " or ".join(map(str, sorted(vlans - {vlan})))
+    if others:
+        return f"Each VM connects to VLAN {vlan}, unless you assign it to VLAN {others}."
+    return f"All VMs connect to VLAN {vlan}."
 
 
 def _hardware(plan: Plan, assumed_fields: set[str]) -> Iterator[Statement]:
