@@ -20,10 +20,15 @@ def with_default_holidays(plan: Plan, team: Team) -> Plan:
 
 
 def with_project_holidays(change: Plan, today: PlanRow) -> Plan:
-    """Return a new option with the closed days of the other options, or else the team's region."""
-    other = today.other_plans.filter(deleted_at=None).order_by("letter").first()
-    if other is None:
+    """Return a new option with the closed days and the maintenance window of the other options.
+
+    The first option gets the team's region instead.
+    """
+    options = today.other_plans.filter(deleted_at=None).order_by("letter")
+    others = [option.document.work for option in options]
+    if not others:
         return with_default_holidays(change, today.team)
-    work, shared = change.work, other.document.work
+    work, shared = change.work, others[0]
     closed, holidays = work.closed or shared.closed, work.holidays or shared.holidays
-    return replace(change, work=replace(work, closed=closed, holidays=holidays))
+    window = next((other.window for other in (work, *others) if other.window), None)
+    return replace(change, work=replace(work, closed=closed, holidays=holidays, window=window))
