@@ -7,6 +7,7 @@ so changing them changes what stored offers promise. With a ``scope``, they only
 import re
 from dataclasses import dataclass
 
+from planner.core.formatting import and_list
 from planner.offers.clauses import Clause
 from planner.offers.name_keywords import PhaseKind, infer_phase_kinds
 from planner.offers.schema import Offer, Phase
@@ -20,6 +21,12 @@ VM_MIGRATION = re.compile(
     rf"(?:{MIGRATION_WORDS.pattern})"
     r"(?!ion (is )?(not|excluded)\b)"
     r"(?!ion (advice|assessment|planning|readiness|study|training|workshop)(?!,| and| &))",
+    re.IGNORECASE,
+)
+# An upgrade of the software in VMs, as opposed to that of hosts or of the VMs' configuration
+GUEST_UPGRADE = re.compile(
+    r"^(?!.*(firmware|configuration version|integration services))(?=.*upgrad)"
+    r".*\b(guest|VMs?\b|virtual machine|application|SQL|exchange|sharepoint|domain controller)",
     re.IGNORECASE,
 )
 # Standard exclusions, and the price lines that would contradict them.
@@ -71,6 +78,19 @@ ASSESSING = Work((Clause.ASSESSMENT, Clause.ASSESSED), r"assess|audit|health che
 HANDING_OVER = Work(
     (Clause.HANDOVER, Clause.HANDED_OVER), r"hand.?o(ver|ff)|documentation|training"
 )
+
+
+def except_priced_upgrades(offer: Offer, exclusion: str) -> str:
+    """Return an exclusion, with an exception if it is that of upgrades and a service sells one."""
+    if clause_of(exclusion) is not Clause.NO_UPGRADES:
+        return exclusion
+    names = []
+    for line in offer.prices or ():
+        is_service = line.group == "services" and any(line.quantity.values())
+        if is_service and GUEST_UPGRADE.search(line.name):
+            is_certain = not line.optional and all(map(line.quantity.get, offer.keys))
+            names.append(f"“{line.name}”" if is_certain else f"“{line.name}” (if ordered)")
+    return f"{exclusion}, except for {and_list(names)}" if names else exclusion
 
 
 def names_migration(offer: Offer) -> bool:

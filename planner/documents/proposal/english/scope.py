@@ -49,7 +49,12 @@ from planner.offers.phases import are_changes, are_existing, is_assessment
 from planner.offers.prices import price_lines
 from planner.offers.schema import Offer, Price
 from planner.offers.scope import vm_work
-from planner.offers.scope_keywords import CONTRADICTED_BY, MIGRATING, names_migration
+from planner.offers.scope_keywords import (
+    CONTRADICTED_BY,
+    MIGRATING,
+    except_priced_upgrades,
+    names_migration,
+)
 from planner.offers.stored_texts import clause_of, own_texts
 from planner.offers.tailoring import Tailoring
 
@@ -344,7 +349,10 @@ def with_scope(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
     if not are_changes(plans):
         offer = _with_client_items(offer)
     assumptions = (*_assumptions(offer, plans), *_side_cost_assumptions(offer, plans))
-    exclusions = (printed_exclusion(offer, text) for text in offer.exclusions or ())
+    exclusions = (
+        except_priced_upgrades(offer, printed_exclusion(offer, text))
+        for text in offer.exclusions or ()
+    )
     provided = tuple(_option_notes(provided_licenses, offer, plans))
     if provided and offer.payments and not _sells_licenses(offer, plans):
         offer = replace(offer, payments=without_licenses(offer.payments))
