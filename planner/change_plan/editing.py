@@ -102,7 +102,12 @@ def without_own_task(work: OwnWork, task: OwnTask) -> OwnWork:
 def with_suggestions(work: OwnWork) -> OwnWork:
     """Bring back the suggested order, values and tests. Notes, own tasks and the window stay."""
     notes = tuple(
-        TaskEdit(name=edit.name, title=edit.title, note=edit.note)
+        TaskEdit(
+            name=edit.name,
+            title=edit.title,
+            note=edit.note,
+            note_in_plan_only=edit.note_in_plan_only,
+        )
         for edit in work.edits
         if edit.note
     )

@@ -90,6 +90,7 @@ class Task:
     ends_on: datetime.date | None = None
     starts_at: datetime.datetime | None = None
     note: str = ""
+    client_note: str = ""  # The note again, if the proposal prints it
     done_by: str = ""  # Somebody other than the consultant's firm
     is_estimate: bool = False  # The consultant has stated the downtime.
     optional_tests: tuple[OptionalTest, ...] = ()

@@ -118,6 +118,7 @@ def _edited(task: Task, edit: TaskEdit) -> Task:
     edited = replace(
         task,
         note=edit.note or "",
+        client_note="" if edit.note_in_plan_only else edit.note or "",
         done_by=edit.done_by or task.done_by,
         window_of=edit.window_of or task.window_of,
         unedited=task,

@@ -56,6 +56,7 @@ class TaskEdit:
     done_by: Title | None = optional("Done by", added=True)
     omitted_because: OwnText | None = optional("Reason for leaving it out", added=True)
     window_of: Neighbor | None = optional("Shared window", added=True)
+    note_in_plan_only: bool | None = optional("The proposal omits the note", added=True)
 
 
 @plan_model

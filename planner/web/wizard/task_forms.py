@@ -26,6 +26,7 @@ from planner.web.own_work import (
 )
 
 TASK_IS_GONE = "That task is no longer in the plan. Select another one."
+NOTE_PLACES = (("plan", "The plan only"), ("proposal", "The plan and the proposal"))
 SHARED_WINDOWS = (
     ("", "As calculated"),
     ("previous", "Keep in the window of the previous task"),
@@ -97,13 +98,15 @@ class TaskEditForm(TaskForm):
     save_label = "Save task"
     saved_message = "Task saved."
 
-    note = text_field("Note", required=False, help_text=f"It is printed with the task. {LIMIT}")
+    note = text_field("Note", required=False, help_text=LIMIT)
+    note_in = forms.ChoiceField(label="Print the note in", required=False, choices=NOTE_PLACES)
     minutes = _duration_field(required=False)
     done_by = _done_by_field()
 
     def set_up(self) -> None:
         edit = editing.find_edit(self.work, self.task_key)
         self.initial.update(asdict(edit))
+        self.initial["note_in"] = "proposal" if edit.note and not edit.note_in_plan_only else "plan"
         self.tasks = {task.key: task for task in self.change.tasks}
         if task := self.tasks.get(self.task_key):
             self.heading = f"Edit task {task.number}: {task.title}"
@@ -161,10 +164,12 @@ class TaskEditForm(TaskForm):
         if task.key != self.task_key:
             work = self.delete_from(work)
             self.task_key = task.key
+        note_in = values["note_in"] or self.initial["note_in"]
         edit = TaskEdit(
             name=task.key,
             title=task.title[:MAX_TITLE_LENGTH],
             note=values["note"],
+            note_in_plan_only=True if values["note"] and note_in == "plan" else None,
             minutes=values["minutes"],
             downtime=downtime or None,
             window_of=values.get("window_of") or None,

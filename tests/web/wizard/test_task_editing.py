@@ -235,3 +235,18 @@ def test_note_stays_with_its_server_when_another_new_one_is_dropped(store, alice
     notes = {task.subject: task.note for task in change_plan(stored(row)).tasks if task.note}
     assert notes == {second.name: "Rack 2"}
     assert len(stored(row).work.edits) == 2
+
+
+def test_new_note_stays_out_of_the_proposal_but_an_earlier_one_stays_in(web, store):
+    row = store(with_work(improved(), edits=(TaskEdit(name=LARGE_NODE, note="Earlier"),)))
+
+    def client_notes():
+        return {task.client_note for task in change_plan(stored(row)).tasks if task.client_note}
+
+    press(open_form(web, row, "edit", key=LARGE_NODE), "Save task", minutes="45")
+    press(open_form(web, row, "edit", key=SMALL_NODE), "Save task", note="New")
+    press(select(web, row, LARGE_NODE), "Reset all tasks")
+    assert client_notes() == {"Earlier"}
+
+    press(open_form(web, row, "edit", key=SMALL_NODE), "Save task", note_in="proposal")
+    assert client_notes() == {"Earlier", "New"}
