@@ -52,6 +52,31 @@ class OfferedIssue:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class OfferedPeriod:
+    """A row of the first page's schedule, which stands for one or more tasks."""
+
+    __pydantic_config__: ClassVar[dict[str, Any]] = STRICT
+
+    when: Text
+    work: Text
+    effect: Text
+    may_stop_vms: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WorkOverview:
+    """The first page's account of the tasks. On a full page, ``summary`` replaces the periods."""
+
+    __pydantic_config__: ClassVar[dict[str, Any]] = STRICT
+
+    periods: tuple[OfferedPeriod, ...]
+    summary: Text
+    caveats: Text = ""
+    support_gap: Text = ""
+    coverage: Text = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class OfferedWork:
     """What a proposal says about the tasks of one option.
 
@@ -76,6 +101,7 @@ class OfferedWork:
     issues: tuple[OfferedIssue, ...] = ()
     rollback: Text = ""
     is_provisional: bool = False
+    overview: WorkOverview | None = None
 
     @property
     def is_migration(self) -> bool:

@@ -34,8 +34,8 @@ WORD_OR_BREAK = re.compile(r"[^ \n]+|\n")
 
 def page_height_mm(info: DocumentInfo, title: str, subtitle: str) -> float:
     """Return the height that a first page has left below its title and subtitle."""
-    heading_mm = _text_mm(title, TITLE, line_height=TITLE_LINE_HEIGHT)
-    heading_mm += _text_mm(subtitle, SUBTITLE) + PARAGRAPH_GAP_MM
+    heading_mm = text_mm(title, TITLE, line_height=TITLE_LINE_HEIGHT)
+    heading_mm += text_mm(subtitle, SUBTITLE) + PARAGRAPH_GAP_MM
     if info.logo:
         heading_mm += LOGO_MM
     elif info.team or info.author:
@@ -50,25 +50,25 @@ def height_mm(blocks: Iterable[Text | Callout | Table]) -> float:
             total += _table_mm(block)
         elif isinstance(block, Callout):
             width_mm = TEXT_WIDTH_MM - BOX_PADDING_MM
-            total += BOX_MM + _text_mm(block.title, CALLOUT_TITLE, width_mm)
-            total += _text_mm(block.text, BODY, width_mm)
+            total += BOX_MM + text_mm(block.title, CALLOUT_TITLE, width_mm)
+            total += text_mm(block.text, BODY, width_mm)
         elif block.role == "small":
-            total += ROW_GAP_MM + _text_mm(block.text, NOTE)
+            total += ROW_GAP_MM + text_mm(block.text, NOTE)
         else:
-            total += PARAGRAPH_GAP_MM + _text_mm(block.text, BODY)
+            total += PARAGRAPH_GAP_MM + text_mm(block.text, BODY)
     return total
 
 
 def _table_mm(table: Table) -> float:
     total = TABLE_HEAD_MM + (CAPTION_MM if table.caption else 0)
     if table.note:
-        total += ROW_GAP_MM + _text_mm(table.note, NOTE)
+        total += ROW_GAP_MM + text_mm(table.note, NOTE)
     for row in table.rows:
         heights = []
         for cell, heading in zip(row, table.headings, strict=True):
             face = CELL if cell.kind == "text" else STRONG_CELL
             width_mm = TEXT_WIDTH_MM * heading.width / 100 - CELL_GAP_MM
-            heights.append(_text_mm(cell.full_text or DASH, face, width_mm, CELL_LINE_HEIGHT))
+            heights.append(text_mm(cell.full_text or DASH, face, width_mm, CELL_LINE_HEIGHT))
             if cell.kind == "code":
                 heights.append(_code_mm(cell.text, width_mm))
         total += ROW_GAP_MM + max(heights)
@@ -80,7 +80,7 @@ def _code_mm(code: str, width_mm: float) -> float:
     return len(lines) * CODE_LINE_MM
 
 
-def _text_mm(
+def text_mm(
     text: Line, face: Face, width_mm: float = TEXT_WIDTH_MM, line_height: float = LINE_HEIGHT
 ) -> float:
     # Documents embed their font, so they need no slack for a wider one.

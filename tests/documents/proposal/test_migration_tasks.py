@@ -155,7 +155,7 @@ def test_renewal_is_stated_for_an_option_that_is_not_recommended():
 
     found = sections({"A": plan, "B": replace(plan, work=SATURDAYS)})
 
-    assert "20 April 2027" not in text_of(*found[""])
+    assert "With option A, the hosts that we replace will need no" in text_of(*found[""])
     assert text_of(*found["Migration from VMware"]).count("ends on 20 April 2027") == 1
 
 

@@ -72,11 +72,16 @@ def test_stored_days_drop_to_zero_if_others_do_everything():
     assert planned.phase.days == {"A": 0}
 
 
-def test_stated_downtime_is_a_warning_on_the_first_page():
-    (warning,) = client_page(with_work(additions=own_task(downtime="some"))).warnings
+def test_only_selected_notes_and_no_instructions_reach_the_client():
+    first, second, *_ = each_task(note="Bring a ladder.")
+    edits = (replace(first, note_in_plan_only=True), replace(second, note="Phones may ring."))
+    plan = with_work(edits=edits, additions=own_task(text="Use the blue cable."))
 
-    assert "some VMs must stop" in warning.text
-    assert "estimate" in warning.text
+    text = str(client_page(plan).changes)
+
+    assert "Phones may ring." in text
+    for instruction in ("ladder", "blue cable", "check the paths"):
+        assert instruction not in text
 
 
 def test_omitted_test_is_stated_before_the_signature():

@@ -6,10 +6,10 @@ import pytest
 
 from planner.core.paths import with_value
 from planner.documents.proposal.english.change_effects import effects_table
-from planner.documents.proposal.english.change_summary import work_warnings
 from planner.documents.proposal.english.change_work import proposed_changes
 from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.publishing import offer_to_publish
+from planner.documents.proposal.english.summary import work_warnings
 from planner.schema import MaintenanceWindow, OwnWork, TaskEdit, Witness
 from tests.change_plan.test_repairs import more_memory
 from tests.change_plan.test_urgent_work import extension

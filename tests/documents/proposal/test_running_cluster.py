@@ -66,7 +66,6 @@ def test_first_page_says_what_each_change_prevents_and_what_remains():
         "Today, all 14 of your virtual machines can stop if a switch fails. We propose a second "
         "switch, two network cards and more memory, with no planned downtime."
     )
-    assert [panel.title for panel in page[1].panels] == ["Today", "Afterward"]
     assert first_table(page) == {
         "A switch fails": ["All VMs can stop.", "A second switch", "All VMs keep running."],
         "A card or cable fails": [
@@ -75,12 +74,8 @@ def test_first_page_says_what_each_change_prevents_and_what_remains():
             "All VMs keep running.",
         ],
         "A server fails": ["Some VMs stay down.", "More memory", "Affected VMs restart."],
-        "The entire storage fails": [
-            "All VMs can stop.",
-            "Nothing in this proposal",
-            "The same as today",
-        ],
     }
+    assert "all VMs can still stop if the entire storage fails" in text_of(*page)
     assert "no additional Windows Server licenses" in text_of(*page)
 
 
@@ -116,7 +111,7 @@ def test_partial_repair_names_the_faults_that_remain():
     chapters = sections(add_node(today()))
 
     effects, findings = first_table(chapters[""]), first_table(chapters["Proposed changes"])
-    assert effects["A switch fails"][1] == "Nothing in this proposal"
+    assert "all VMs can still stop if a switch fails" in text_of(*chapters[""])
     assert effects["A card or cable fails"][2] == "Affected VMs restart."
     assert findings["If LAN-A fails, the cluster stops"] == ["Remains"]
     assert findings["Not enough memory after a node failure"] == ["Resolved"]
@@ -137,7 +132,7 @@ def test_vms_that_must_stop_are_announced_on_the_first_page():
 
     assert change_plan(plan).downtime == "some"
     page = text_of(*sections(plan)[""])
-    assert "Some VMs must stop for part of the work, and you choose which ones." in page
+    assert "Some VMs of your choice stop for about" in page
     assert not re.search(r"task \d", page)
 
 
@@ -277,7 +272,7 @@ def test_client_and_engineer_get_the_same_processor_caveat(model, compatibility,
 
 
 def test_drawings_use_the_names_that_the_tasks_use():
-    before, after = map(repr, sections(improved())[""][1].panels)
+    before, after = map(repr, sections(improved())["Proposed changes"][0].panels)
 
     assert "HD-HV1" in before
     assert "LAN-B" in after

@@ -4,19 +4,21 @@ from collections.abc import Collection, Iterator
 
 from planner.analysis.failures.current_faults import NODE_LOST
 from planner.analysis.placement.live_migration import preferred_link
+from planner.core.baseline import retired_devices
 from planner.core.formatting import date, gbps
+from planner.core.grouping import by_key
 from planner.core.host_ports import is_direct
+from planner.core.known_hardware.nodes import LAST_OLD_YEAR, is_old, launch_year
+from planner.core.plan import at_least
 from planner.core.rooms import site_noun
-from planner.documents.content.blocks import Heading, Table, TableCell, Tone
+from planner.documents.content.blocks import Block, Heading, Table, TableCell, Text, Tone
 from planner.documents.proposal.change_effects import (
     AFFECTED_BY,
     ARRAYS,
     OPEN,
     SERVERS,
     FailureChange,
-    FindingChange,
     Impact,
-    Status,
     causes,
     failure_changes,
     finding_changes,
@@ -26,14 +28,19 @@ from planner.documents.proposal.change_effects import (
 )
 from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.english.measures import describe_measures
-from planner.documents.proposal.english.words import count_with_noun, sentence, storage_size
+from planner.documents.proposal.english.words import (
+    count_with_noun,
+    join_with_or,
+    sentence,
+    storage_size,
+)
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import Subject
 from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.pieces import has_pool
-from planner.offers.purchases import adds_domain_controller
-from planner.rules.problems import Problem
+from planner.schema import Node
+from planner.sizing.licenses import licenses_of_nodes
 
 Row = tuple[TableCell, ...]
 
@@ -64,19 +71,41 @@ IMPACTS: dict[Impact, tuple[str, Tone]] = {
     Impact.SOME_STOP: ("Some VMs stay down.", "bad"),
     Impact.ALL_STOP: ("All VMs can stop.", "bad"),
 }
-STATUSES: dict[Status, tuple[str, Tone]] = {
-    "resolved": ("Resolved", "good"),
-    "replaced": ("Resolved", "good"),
-    "our_repair": ("Resolved by our repair", "good"),
-    "client_repair": ("For you to repair", "caution"),
-    "unconfirmed": ("To be confirmed", ""),
-    "remains": ("Remains", "bad"),
-    "new": ("New with this design", "bad"),
+REMAINING = {
+    Impact.UNCONFIRMED: "We have yet to confirm what happens",
+    Impact.LOSES_ACCESS: "Afterward, users can{still} lose access",
+    Impact.SOME_STOP: "Afterward, some VMs will{still} stay down",
+    Impact.ALL_STOP: "Afterward, all VMs can{still} stop",
 }
 
 
+def effects(proposal: Proposal) -> Iterator[Block]:
+    """Yield the table of what changes, if anything does, and the reason for a higher load."""
+    table = effects_table(proposal)
+    if table.rows:
+        yield table
+    if not proposal.has_former_layout and (reason := _reason_for_cpu_load(proposal.best)):
+        yield Text(reason, "small", calculated="risks")
+
+
+def remaining_risks(proposal: Proposal) -> tuple[Text, ...]:
+    """Return a paragraph on the outages and findings that are left after the change."""
+    if proposal.has_former_layout:  # Its table has a row for each outage.
+        return ()
+    facts = proposal.best
+    risks = (change for change in failure_changes(facts) if change.afterward in REMAINING)
+    groups = by_key(((risk.afterward, risk.today == risk.afterward), risk) for risk in risks)
+    sentences = []
+    for (impact, is_unchanged), alike in groups.items():
+        events = [EVENTS[risk.subject].format(site=site_noun(facts.plan)).lower() for risk in alike]
+        effect = REMAINING[impact].format(still=" still" if is_unchanged else "")
+        sentences.append(f"{effect} if {join_with_or(events)}.")
+    text = " ".join((*sentences, _remaining_findings(facts))).strip()
+    return (Text(text, "small", calculated="risks"),) if text else ()
+
+
 def effects_table(proposal: Proposal) -> Table:
-    """Return the first page's table: what changes and why, followed by what stays as it is."""
+    """Return the first page's table of what changes and why."""
     facts = proposal.best
     changed: list[Row] = []
     unchanged: list[Row] = []
@@ -96,17 +125,19 @@ def effects_table(proposal: Proposal) -> Table:
         elif today != afterward or (subject == "server" and has_work and not today.is_survived):
             work = _remedy(facts, change, repaired.get(subject, today))
             changed.append((label, _impact(today), work, _impact(afterward)))
-        else:
+        elif proposal.has_former_layout:
             nothing = TableCell("Nothing in this proposal" if today.is_outage else "No change")
             unchanged.append((label, _impact(today), nothing, TableCell("The same as today")))
     if names_full_volume(proposal):
         changed.append(_full_volume_row(facts))
     if not proposal.lacks_published_texts:
         changed += _direct_migration_row(facts)
-    widths = {"Situation": 26, "Today": 24, "What we propose": 27, "Afterward": 23}
+    if not proposal.has_former_layout:
+        changed += _age_row(facts)
+    widths = {"Situation": 26, "Today": 23, "What we propose": 27, "Afterward": 24}
     headings = tuple(Heading(label, width, "text") for label, width in widths.items())
     rows = (*changed, *_updates_row(facts), *_load_rows(facts), *_storage_row(facts), *unchanged)
-    return Table("", headings, rows, dense=True)
+    return Table("", headings, rows, dense=True, calculated="risks")
 
 
 def _impact(impact: Impact) -> TableCell:
@@ -157,6 +188,38 @@ def _direct_migration_row(facts: Facts) -> Iterator[Row]:
             TableCell("Direct cables"),
             TableCell(gbps(new_gbps), tone="good"),
         )
+
+
+def _age_row(facts: Facts) -> Iterator[Row]:
+    """Yield the age of the servers that are replaced, if all of them are known to be old."""
+    retired = [device for device in retired_devices(facts.plan) if isinstance(device, Node)]
+    if retired and all(map(is_old, retired)) and Measure.REPLACE_SERVERS in measures(facts.plan):
+        years = {launch_year(node) for node in retired}
+        year = years.pop() if len(years) == 1 else None
+        yield (
+            TableCell("Age of the servers", "strong"),
+            TableCell(f"Technology from {year or f'{LAST_OLD_YEAR} or earlier'}", tone="bad"),
+            _work(facts, (Measure.REPLACE_SERVERS,)),
+            TableCell("New hardware", tone="good"),
+        )
+
+
+def _reason_for_cpu_load(facts: Facts) -> str:
+    """Explain a CPU allocation that rises because the cluster has fewer cores afterward."""
+    states = (facts.before, facts)
+    old, new = (state.load_with(servers_down=1) for state in states)
+    if not (old and new and old.cpu and new.cpu) or new.cpu.today - old.cpu.today < MIN_LOAD_CHANGE:
+        return ""
+    plans = [state.plan for state in states]
+    old_cores, cores = (sum(node.processor.cores or 0 for node in plan.nodes) for plan in plans)
+    if cores >= old_cores:
+        return ""
+    text = f"The CPU allocation rises because you will have {cores} cores instead of {old_cores}."
+    old_licenses, licenses = (licenses_of_nodes(plan, plan.nodes) for plan in plans)
+    is_per_core = at_least(facts.version, "2016") and facts.plan.edition == "datacenter"
+    if is_per_core and licenses.datacenter_cores < old_licenses.datacenter_cores:
+        text += " Fewer cores need fewer licenses."
+    return text
 
 
 def _updates_row(facts: Facts) -> Iterator[Row]:
@@ -220,7 +283,7 @@ def _storage_gib(facts: Facts) -> float:
     return sum(sizes) if all(sizes) else 0
 
 
-def remaining_findings(facts: Facts) -> str:
+def _remaining_findings(facts: Facts) -> str:
     """Return a sentence that counts the faults left after the change, or "" if there are none."""
     changes = finding_changes(facts, outcomes_by_kind(facts.plan))
     count = sum(change.status in OPEN for change in changes)
@@ -228,34 +291,3 @@ def remaining_findings(facts: Facts) -> str:
         return ""
     findings = sentence(count_with_noun(count, "technical finding"))
     return f"{findings} will be open afterward (see “{CHANGES}”)."
-
-
-def findings(proposal: Proposal, key: str) -> Table | None:
-    """Return the technical findings, if any, with their consequences and what becomes of them."""
-    facts = proposal.facts[key]
-    rows = tuple(
-        (
-            TableCell(change.problem.title, note=_evidence(change.problem)),
-            _status(facts, change),
-        )
-        for change in finding_changes(facts, offered_outcomes(proposal, key))
-    )
-    headings = (Heading("Finding", 75, "text"), Heading("Afterward", 25, "text"))
-    return Table("", headings, rows, dense=True) if rows else None
-
-
-def _evidence(problem: Problem) -> str:
-    message = problem.findings[0].message
-    if caveat := problem.layout_caveat:
-        return f"{message} {caveat} We will check the layout on your servers."
-    return message
-
-
-def _status(facts: Facts, change: FindingChange) -> TableCell:
-    needs_server = change.problem.key == "domain-controller" and adds_domain_controller(
-        facts.before.plan, facts.plan
-    )
-    if needs_server and change.status == "resolved":
-        return TableCell("Resolved once a domain controller is added", tone="caution")
-    text, tone = STATUSES[change.status]
-    return TableCell(text, tone=tone)

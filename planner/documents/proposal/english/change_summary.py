@@ -1,7 +1,4 @@
-"""The first page of a proposal for changes to a running cluster."""
-
-import math
-from collections.abc import Iterator
+"""The title, opening and drawings of a proposal for changes to a running cluster."""
 
 from planner.change_plan import ChangePlan, change_plan
 from planner.change_plan.upgrade_summary import method_statement
@@ -9,56 +6,28 @@ from planner.core.formatting import date
 from planner.core.labels import version_name
 from planner.diagrams.cluster import DrawingOptions
 from planner.documents.content.blocks import (
-    Block,
-    Callout,
-    KeyFigures,
     Panels,
     Strong,
-    Text,
 )
 from planner.documents.content.drawn import cluster_panels
 from planner.documents.proposal.change_effects import Impact, failure_changes
 from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.english.change_effects import (
     EVENTS,
-    effects_table,
     names_full_volume,
-    remaining_findings,
 )
-from planner.documents.proposal.english.deadlines import SEE_SUPPORT_GAP
 from planner.documents.proposal.english.measures import describe_scope
-from planner.documents.proposal.english.offered_work import may_stop_vms, offered_work
-from planner.documents.proposal.english.options import recommendation
-from planner.documents.proposal.english.prices import GROUPS
+from planner.documents.proposal.english.offered_work import may_stop_vms
 from planner.documents.proposal.english.summary import (
     all_systems,
-    next_steps,
-    total_figures,
-    warning,
-    why_now,
-    work_warnings,
 )
 from planner.documents.proposal.english.words import (
-    ONE_LINE,
-    amount,
     count_with_noun,
-    discount_rate,
-    has_cents,
-    quantity,
-    sentence,
 )
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.proposal import Proposal
-from planner.offers.pieces import pieces
-from planner.offers.prices import discounted_sums, lines_of, sums
-from planner.offers.purchases import adds_domain_controller
-from planner.offers.schema import Offer
 
 DRAWING_MM = 54
-MAX_LINES_WITH_DRAWINGS = {"a4": 11, "letter": 8}  # of text and table rows
-CHARACTERS_PER_CELL = 26
-CHARACTERS_PER_LINE = 90
-LINES_PER_CALLOUT = 5
 TITLES = {
     Measure.REPLACE_SERVERS: "Replacing your Hyper-V servers",
     Measure.REPLACE_ARRAYS: "Replacing your cluster's storage",
@@ -147,88 +116,9 @@ def _worst_weakness(facts: Facts, vms: str) -> str:
     return ""
 
 
-def summary(proposal: Proposal, paper: str) -> Iterator[Block]:
-    facts = proposal.best
-    if reason := why_now(proposal):
-        yield Text(reason)
-    if has_room_for_drawings(proposal, paper):
-        yield drawings(proposal)
-    yield Text("What we found", "heading")
-    yield effects_table(proposal)
-    if remaining := remaining_findings(facts):
-        yield Text(remaining, "small", calculated="risks")
-    yield from _callouts(proposal)
-    yield Text("What it costs", "heading")
-    yield KeyFigures((*_subtotals(proposal), *total_figures(proposal)))
-    yield Text(" ".join(_cost_notes(proposal)), "small", calculated="amounts")
-    yield Text(next_steps(proposal), calculated="dates")
-
-
-def _callouts(proposal: Proposal) -> tuple[Callout, ...]:
-    return (*work_warnings(proposal), *warning(proposal.best), *recommendation(proposal))
-
-
-def has_room_for_drawings(proposal: Proposal, paper: str) -> bool:
-    """Return whether the summary still fits on one page with the drawings."""
-    facts, offer = proposal.best, proposal.offer
-    texts = (
-        *(offer.opening or "".join(lead(proposal))).splitlines(),
-        why_now(proposal),
-        remaining_findings(facts),
-        offer.subtitle or "",
-        " ".join(_cost_notes(proposal)),
-    )
-    lines = sum(math.ceil(len("".join(text)) / CHARACTERS_PER_LINE) for text in texts)
-    for row in effects_table(proposal).rows:
-        lines += math.ceil(max(len(cell.text) for cell in row) / CHARACTERS_PER_CELL)
-    lines += LINES_PER_CALLOUT * len(_callouts(proposal))
-    lines += 2 * (len(offer.title or "") // ONE_LINE)
-    return lines <= MAX_LINES_WITH_DRAWINGS[paper]
-
-
 def drawings(proposal: Proposal) -> Panels:
     offer = proposal.offer
     afterward = f"With option {offer.best}" if len(offer.keys) > 1 else "Afterward"
     plans = {"Today": proposal.best.before.plan, afterward: proposal.best.plan}
     options = DrawingOptions(anonymous=True, compact=True, keeps_names=True)
     return cluster_panels(plans, DRAWING_MM, options)
-
-
-def _subtotals(proposal: Proposal) -> Iterator[tuple[str, str]]:
-    """Yield what the price consists of, if there is one option with several kinds of cost."""
-    offer = proposal.offer
-    subtotals = discounted_sums(offer, offer.best)
-    if len(offer.keys) > 1 or len(subtotals) < 2:
-        return
-    services = [
-        line
-        for line in lines_of(offer, offer.best)
-        if line.group == "services" and not line.is_extra
-    ]
-    for group, cents in subtotals.items():
-        item = GROUPS[group]
-        if group == "services" and all(line.phase for line in services):
-            days = sum(line.quantity(offer.best) for line in services)
-            item += f" ({quantity(days, 'day')})"
-        yield sentence(amount(cents, exact=has_cents(offer))), item
-
-
-def _cost_notes(proposal: Proposal) -> Iterator[str]:
-    offer = proposal.offer
-    if not any(_may_need_licenses(offer, key, facts) for key, facts in proposal.facts.items()):
-        yield "The changes need no additional Windows Server licenses."
-    if offer.discount_percent:
-        yield f"The amounts include a discount of {discount_rate(offer)}."
-    yield from offer.price_notes or ()
-    if proposal.phases:
-        yield f"We plan to finish by {date(proposal.calendar.end)}."
-    if offered_work(proposal, offer.best).support_gaps:
-        yield SEE_SUPPORT_GAP
-
-
-def _may_need_licenses(offer: Offer, key: str, facts: Facts) -> bool:
-    return (
-        "licences" in sums(offer, key)
-        or any(piece.kind == "licences" for piece in pieces(facts.plan))
-        or adds_domain_controller(facts.before.plan, facts.plan)
-    )

@@ -4,9 +4,17 @@ from collections.abc import Iterator
 from itertools import groupby
 
 from planner.core.grouping import by_key
-from planner.documents.content.blocks import Block, Callout, Heading, Table, TableCell, Text
-from planner.documents.proposal.english.change_effects import findings
-from planner.documents.proposal.english.offered_work import offered_work
+from planner.documents.content.blocks import (
+    Block,
+    Bullets,
+    Callout,
+    Heading,
+    Table,
+    TableCell,
+    Text,
+)
+from planner.documents.proposal.english.change_findings import findings
+from planner.documents.proposal.english.offered_work import TO_CHECK, offered_work
 from planner.documents.proposal.english.words import options_named
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.published import OfferedTask, OfferedWork
@@ -30,9 +38,11 @@ def proposed_changes(proposal: Proposal) -> Iterator[Block]:
             for shortfall in work.shortfalls:
                 yield Callout("", shortfall, is_warning=True, calculated="downtime")
             yield _tasks(work)
-        if work.confirmations:
+        if work.confirmations and proposal.has_former_layout:
             lead = "We confirm the following before we start."
             yield Text(" ".join((lead, *work.confirmations)), "small")
+        elif work.confirmations:
+            yield Bullets(TO_CHECK, work.confirmations)
 
 
 def _tasks(work: OfferedWork) -> Table:

@@ -8,6 +8,7 @@ from planner.core.health import summarize_faults
 from planner.core.plan import Plan
 from planner.documents.proposal.fault_outcomes import fault_outcomes, repair_tasks
 from planner.offers.published import FaultOutcome
+from planner.recommendation.headline import needs_offline_witness
 from planner.schema import Observation
 
 
@@ -17,6 +18,11 @@ def fault_warnings(plan: Plan) -> Iterator[tuple[str, str]]:
     sentences: list[str] = []
     for outcome, faults in by_key((outcome, fault) for fault, outcome in outcomes.items()).items():
         sentences += (summarize_faults(faults), _consequence(plan, outcome, faults))
+    if plan.baseline and needs_offline_witness(plan.baseline):
+        effect = (
+            "Without the witness (the cluster's tiebreaker), one failed server can stop all VMs."
+        )
+        sentences.insert(0, effect)
     if sentences:
         yield "Current fault" if len(outcomes) == 1 else "Current faults", " ".join(sentences)
 

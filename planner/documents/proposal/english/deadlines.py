@@ -15,7 +15,6 @@ LAST_EXTENDED_UPDATES = {
     for dates in SUPPORT.values()
     if dates.security_updates
 }
-SEE_SUPPORT_GAP = "The work outlasts the support for your current servers (see “Project plan”)."
 WINDOWS_NAMES = frozenset(map(version_name, SUPPORT))
 
 
@@ -52,9 +51,7 @@ def describe_support_gap(proposal: Proposal, deadline: MissedDeadline) -> str:
             f"{work} is complete on {done_on}."
         )
     else:
-        length = count_with_noun(deadline.days_late, "day")
-        if deadline.days_late >= 14:
-            length = f"about {count_with_noun(round(deadline.days_late / 7), 'week')}"
+        length = _gap_length(deadline)
         gap = (
             f"{support} ends on {last_day}, {length} before the planned end of the {work} "
             f"({done_on})."
@@ -69,6 +66,23 @@ def describe_support_gap(proposal: Proposal, deadline: MissedDeadline) -> str:
     if windows and proposal.work:
         sentences.append(f"The same end of support applies to any VMs that run {windows}.")
     return " ".join(sentences)
+
+
+def summarize_support_gap(deadline: MissedDeadline, today: datetime.date) -> str:
+    """Return the first page's sentence on the time without security updates."""
+    period = f"for {_gap_length(deadline)} after {date(deadline.last_day)}"
+    if deadline.last_day < today:
+        period = f"until the work ends on {date(deadline.needed_until)}"
+    text = f"Your current servers will run without regular security updates {period}"
+    if deadline.has_extended_updates:
+        text += ". You can buy Extended Security Updates to cover that time"
+    return f"{text} (see “Project plan”)."
+
+
+def _gap_length(deadline: MissedDeadline) -> str:
+    if deadline.days_late < 14:
+        return count_with_noun(deadline.days_late, "day")
+    return f"about {count_with_noun(round(deadline.days_late / 7), 'week')}"
 
 
 def _exposure(deadline: MissedDeadline, cover: str, today: datetime.date) -> str:

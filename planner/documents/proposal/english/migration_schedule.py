@@ -5,8 +5,17 @@ from collections.abc import Iterator
 from itertools import groupby
 
 from planner.core.grouping import by_key
-from planner.documents.content.blocks import Block, Callout, Heading, Strong, Table, TableCell, Text
-from planner.documents.proposal.english.offered_work import offered_work
+from planner.documents.content.blocks import (
+    Block,
+    Bullets,
+    Callout,
+    Heading,
+    Strong,
+    Table,
+    TableCell,
+    Text,
+)
+from planner.documents.proposal.english.offered_work import TO_CHECK, offered_work
 from planner.documents.proposal.english.words import options_named
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.published import OfferedTask, OfferedWork
@@ -43,8 +52,7 @@ def _schedule(work: OfferedWork) -> Iterator[Block]:
     yield _table(work)
     yield Text(work.rollback)
     if work.confirmations:
-        lead = "We confirm the following before we start."
-        yield Text(" ".join((lead, *work.confirmations)), "small")
+        yield Bullets(TO_CHECK, work.confirmations)
 
 
 def _table(work: OfferedWork) -> Table:

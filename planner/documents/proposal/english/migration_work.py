@@ -6,15 +6,16 @@ from itertools import groupby
 
 from planner.change_plan import Task
 from planner.change_plan.model import DOWNTIME_LABELS
-from planner.change_plan.timetable import date_range
 from planner.change_plan.work import MoveVms
 from planner.core.formatting import and_list, date, hours
 from planner.documents.proposal.dated_work import ClusterWork, OptionWork, deadlines_of
 from planner.documents.proposal.english.deadlines import describe_renewal
 from planner.documents.proposal.english.remediation import CLIENT_DUTY, offered_issues
+from planner.documents.proposal.english.task_phrases import describe_dates
 from planner.documents.proposal.english.words import count_with_noun, sentence, vms
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.wave_summary import waves_of
+from planner.documents.proposal.work_periods import outage_minutes
 from planner.offers.published import OfferedTask, OfferedWork
 from planner.vm_moves.choices import source_platform
 
@@ -48,7 +49,7 @@ HOST_CONFIRMATIONS = {
     "processors": "The new processors are from the same vendor as your current ones, and of the "
     "same or a newer generation.",
 }
-# Any other calculated task needs no more than its title.
+# Any other task needs no more than its title.
 SUMMARIES = {
     "prepare": "Check every VM for the migration, and test a backup.",
     "add_domain_controller": "It keeps your domain available while the existing ones move.",
@@ -90,13 +91,8 @@ def migration_work(proposal: Proposal, key: str) -> OfferedWork:
 
 def with_arrangements(summary: str, task: Task) -> str:
     done_by = f"Done by {task.done_by}, and not included in our price." if task.done_by else ""
-    note = f"Note: {task.note}" if task.note else ""
+    note = f"Note: {task.client_note}" if task.client_note else ""
     return "\n".join(filter(None, (summary, done_by, note)))
-
-
-def _dates(tasks: Sequence[Task]) -> str:
-    days = [day for task in tasks for day in (task.starts_on, task.ends_on) if day]
-    return date_range(min(days), max(days))
 
 
 def _overview(work: OptionWork) -> str:
@@ -104,7 +100,7 @@ def _overview(work: OptionWork) -> str:
     vm_count = sum(len(wave.vms) for _, _, wave in waves_of(work))
     workload = vms(vm_count) if vm_count else "your VMs"
     waves = count_with_noun(len(tasks), "wave")
-    return f"We plan to migrate {workload} in {waves} ({_dates(tasks)})."
+    return f"We plan to migrate {workload} in {waves} ({describe_dates(tasks)})."
 
 
 def _downtime(work: OptionWork) -> str:
@@ -126,9 +122,8 @@ def _downtime(work: OptionWork) -> str:
 
 def _longest_downtime(tasks: Sequence[Task]) -> str:
     """Return the longest downtime of tasks that stop VMs, or "" if any is unknown."""
-    minutes = [task.downtime_minutes or 0 for task in tasks]
-    is_known = all(minutes) and all(task.is_duration_known for task in tasks)
-    return hours(max(minutes) / 60) if is_known else ""
+    minutes = [outage_minutes(task) for task in tasks]
+    return hours(max(minutes) / 60) if all(minutes) else ""
 
 
 def _introduction(work: OptionWork) -> Iterator[str]:
@@ -197,7 +192,7 @@ def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
     overruns = _overruns(cluster)
 
     def row_key(task: Task) -> int | str:
-        stands_out = task.kind != "move_vms" or task.note or task.done_by
+        stands_out = task.kind != "move_vms" or task.client_note or task.done_by
         if wave_count <= MAX_LISTED_WAVES or stands_out:
             return task.number
         return f"{task.starts_on:%Y-%m}"
@@ -212,7 +207,7 @@ def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
             title = f"{first.number} to {tasks[-1].number}: {len(tasks)} waves"
             overrun += f" in {count_with_noun(overrun_count, 'wave')}"
         summary = SUMMARIES.get(first.kind, "")
-        if first.is_own or (waves and wave_count <= MAX_DESCRIBED_WAVES):
+        if waves and wave_count <= MAX_DESCRIBED_WAVES:
             summary = first.summary
         yield OfferedTask(
             title=title,
@@ -220,7 +215,7 @@ def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
             effect=_effect(tasks),
             may_stop_vms=any(task.downtime != "none" for task in tasks),
             period=cluster.name,
-            when=_dates(tasks),
+            when=describe_dates(tasks),
             vm_count=sum(len(wave.vms) for wave in waves),
             method="; ".join(dict.fromkeys(wave.method_label for wave in waves)),
             overrun=overrun if overrun_count else "",

@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from planner.change_plan import ChangePlan, Task
+from planner.change_plan.deadlines import MissedDeadline
 from planner.change_plan.model import task_numbers
 from planner.change_plan.waits import planned_trials, wait_statements
 from planner.core.formatting import gib, hours
@@ -14,15 +15,37 @@ from planner.documents.proposal.dated_work import deadlines_of
 from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.change_effects import CHANGES
 from planner.documents.proposal.english.current_faults import fault_warnings
-from planner.documents.proposal.english.deadlines import describe_support_gap
+from planner.documents.proposal.english.deadlines import describe_support_gap, summarize_support_gap
 from planner.documents.proposal.english.migration_work import migration_work, with_arrangements
 from planner.documents.proposal.english.scope import for_options
 from planner.documents.proposal.english.words import sentence
+from planner.documents.proposal.english.work_overview import work_overview
 from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
+from planner.documents.proposal.work_periods import outage_minutes
 from planner.offers.published import OfferedTask, OfferedWork
 
+TO_CHECK = "We will check the following points before we start:"
 MAX_VM_NAMES = 12  # names and ranges
+# The kinds of tasks whose summary is written for the engineer
+INSTRUCTIONS = frozenset(
+    {
+        "prepare",
+        "add_switch",
+        "remove_switch",
+        "cable_array",
+        "add_node",
+        "remove_node",
+        "add_array",
+        "install_array",
+        "install_switches",
+        "add_domain_controller",
+        "raise_functional_level",
+        "split_stack",
+        "validate",
+        "own",
+    }
+)
 # Version 1.3.0 kept the tasks of a published proposal only in its PDF.
 ONLY_IN_PDF = OfferedWork(
     warnings=(
@@ -57,11 +80,15 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
         for task in change.tasks
         if task.done_by
     )
+    gaps = list(_support_gaps(proposal, key))
+    longest_gap = max(gaps, key=lambda gap: gap.days_late, default=None)
+    gap_summary = summarize_support_gap(longest_gap, proposal.best.today) if longest_gap else ""
     return replace(
         work,
+        overview=work_overview(proposal, key, work.issues, gap_summary) if work.tasks else None,
         client_duties=(*work.client_duties, *duties),
         omitted_tests=tuple("".join(paragraph.text) for paragraph in omissions),
-        support_gaps=tuple(_support_gaps(proposal, key)),
+        support_gaps=tuple(describe_support_gap(proposal, gap) for gap in gaps),
     )
 
 
@@ -79,11 +106,11 @@ def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
     )
 
 
-def _support_gaps(proposal: Proposal, key: str) -> Iterator[str]:
+def _support_gaps(proposal: Proposal, key: str) -> Iterator[MissedDeadline]:
     for deadline in deadlines_of(proposal.offer, proposal.work[key]):
         # The first page already warns of a version that stays.
         if deadline.kind == "windows" and deadline.last_day != proposal.facts[key].updates_until:
-            yield describe_support_gap(proposal, deadline)
+            yield deadline
 
 
 def client_duties(proposal: Proposal) -> tuple[str, ...]:
@@ -117,13 +144,9 @@ def _warnings(work: ChangePlan) -> Iterator[tuple[str, str]]:
             "Your storage cannot hold both clusters as planned, which must be resolved before "
             f"we start. See “{CHANGES}”."
         )
-        downtime = "" if work.downtime == "none" else f" {client_downtime(work)}"
-        yield "Not enough space for the migration", text + downtime
-    elif may_stop_vms(work):
-        has_details = work.tasks and work.without_full_validation.downtime != "none"
-        reference = f" See “{CHANGES}” for the tasks." if has_details else ""
-        windows = window_statements(work) if work.timetable else ()
-        yield "Downtime", " ".join((client_downtime(work), *windows)) + reference
+        yield "Not enough space for the migration", text
+    if work.is_blocked:  # There are no tasks for the schedule to show.
+        yield "Downtime", client_downtime(work)
 
 
 def _introduction(work: ChangePlan) -> Iterator[str]:
@@ -147,7 +170,7 @@ def _introduction(work: ChangePlan) -> Iterator[str]:
 def _offered_task(work: ChangePlan, task: Task) -> OfferedTask:
     return OfferedTask(
         title=f"{task.number} {task.title}",
-        summary=with_arrangements(task.summary, task),
+        summary=with_arrangements(_scope_of(task), task),
         effect=task.downtime_label,
         affected=_affected_vms(work, task),
         may_stop_vms=task.downtime != "none",
@@ -156,10 +179,17 @@ def _offered_task(work: ChangePlan, task: Task) -> OfferedTask:
     )
 
 
+def _scope_of(task: Task) -> str:
+    """Return a task's summary if it says what the client gets, rather than how to do the work."""
+    return "" if task.kind in INSTRUCTIONS else task.summary
+
+
 def _affected_vms(work: ChangePlan, task: Task) -> str:
+    lines = []
+    if minutes := outage_minutes(task):
+        lines.append(f"About {hours(minutes / 60)}")
     if task.memory_to_free_gib:
-        return f"You choose which ones, to free {gib(task.memory_to_free_gib)} of memory."
-    names = work.describe_stopped(task, max_items=MAX_VM_NAMES) if task.downtime == "some" else ""
-    if task.kind == "move_vms" and task.downtime_minutes and task.is_duration_known:
-        return f"Up to {hours(task.downtime_minutes / 60)}\n{names}".strip()
-    return names
+        lines.append(f"You choose which ones, to free {gib(task.memory_to_free_gib)} of memory.")
+    elif task.downtime == "some":
+        lines.append(work.describe_stopped(task, max_items=MAX_VM_NAMES))
+    return "\n".join(lines).strip()

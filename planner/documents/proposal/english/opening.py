@@ -1,8 +1,12 @@
 """Selects the title and the first page for the kind of job that is proposed."""
 
-from planner.documents.content.blocks import Block, Callout, Text
+from planner.documents.content.blocks import Callout, Text
 from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english import assessment, change_summary, summary
+from planner.documents.proposal.english import assessment, change_summary, summary, work_summary
+from planner.documents.proposal.english.offered_work import offered_work
+from planner.documents.proposal.english.words import wrap_title
+from planner.documents.proposal.english.work_summary import Blocks
+from planner.documents.proposal.page_fit import free_height_mm, height_mm
 from planner.documents.proposal.proposal import Proposal
 
 
@@ -43,10 +47,26 @@ def warnings(proposal: Proposal) -> list[Callout]:
     return [*summary.work_warnings(proposal), *summary.warning(proposal.best)]
 
 
-def first_page(proposal: Proposal, accent: str, info: DocumentInfo) -> tuple[Block, ...]:
+def subtitle(proposal: Proposal) -> str:
+    """Return the default subtitle, for offers that do not set their own."""
+    if _has_work_summary(proposal):  # The opening sentences take its place.
+        return ""
+    client = proposal.client
+    return f"Infrastructure proposal for {client}" if client else "Infrastructure proposal"
+
+
+def _has_work_summary(proposal: Proposal) -> bool:
+    return proposal.is_change or offered_work(proposal, proposal.offer.best).is_migration
+
+
+def first_page(proposal: Proposal, accent: str, info: DocumentInfo) -> tuple[Blocks, Blocks]:
+    """Return the blocks of the first page, and those that move to a chapter for lack of room."""
     opening = Text(lead(proposal), "lead")
     if proposal.is_assessment:
-        return opening, *assessment.summary(proposal, accent)
-    if proposal.is_change:
-        return opening, *change_summary.summary(proposal, info.paper)
-    return opening, *summary.summary(proposal, accent, info.left_out)
+        return (opening, *assessment.summary(proposal, accent)), ()
+    if not _has_work_summary(proposal):
+        return (opening, *summary.summary(proposal, accent, info.left_out)), ()
+    offer = proposal.offer
+    free_mm = free_height_mm(info, wrap_title(offer.title or title(proposal)), offer.subtitle or "")
+    blocks, moved = work_summary.summary(proposal, free_mm - height_mm([opening]), info.left_out)
+    return (opening, *blocks), moved

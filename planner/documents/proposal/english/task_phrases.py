@@ -1,0 +1,159 @@
+"""Says in a buyer's words what some tasks do, when, and for how long they stop VMs."""
+
+from collections.abc import Iterator
+
+from planner.change_plan import Task
+from planner.change_plan.timetable import date_range
+from planner.change_plan.work import Kind, MoveVms, VisitNode
+from planner.core.formatting import date, hours
+from planner.core.grouping import by_key
+from planner.core.maintenance_window import WEEKDAYS
+from planner.documents.content.document import NO_BREAK
+from planner.documents.proposal.english.words import count_with_noun, sentence, vms
+from planner.documents.proposal.work_periods import Tasks, outage_minutes, outages
+
+MAX_PHRASES = 3
+PHRASES: dict[Kind, str] = {
+    "repair": "Make the repairs",
+    "prepare": "Check your systems and backups",
+    "set_witness": "Change the tiebreaker",
+    "add_witness_site": "Change the tiebreaker",
+    "add_switch": "Install {switches}",
+    "install_switches": "Install the hardware",
+    "install_array": "Install the hardware",
+    "remove_switch": "Remove {switches}",
+    "split_stack": "Separate the switches",
+    "add_route": "Add a link between the rooms",
+    "cable_array": "Recable the storage",
+    "visit_node": "Upgrade {servers}",
+    "add_node": "Add {servers}",
+    "remove_node": "Retire {servers}",
+    "add_drives": "Add drives",
+    "replace_drives": "Replace drives",
+    "add_volumes": "Add storage space",
+    "extend_volumes": "Add storage space",
+    "expand_array": "Add storage space",
+    "add_array": "Install the new storage",
+    "mirror_array": "Mirror the storage",
+    "move_storage": "Move your data",
+    "remove_array": "Retire the old storage",
+    "upgrade_windows": "Upgrade Windows on {servers}",
+    "raise_functional_level": "Complete the upgrade",
+    "update_vm_versions": "Update the VMs' format",
+    "change_settings": "Change settings",
+    "adjust_settings": "Change settings",
+    "validate": "Test the cluster",
+    "full_validation": "Run Microsoft's full validation",
+    "build_cluster": "Build and test the new cluster",
+    "add_domain_controller": "Add a domain controller",
+    "retire_cluster": "Retire the old servers",
+}  # Any other task keeps its title.
+MINOR_KINDS = ("prepare", "cable_array", "change_settings", "adjust_settings", "validate")
+
+
+def describe_dates(tasks: Tasks) -> str:
+    days = [day for task in tasks for day in (task.starts_on, task.ends_on) if day]
+    return date_range(min(days), max(days))
+
+
+def describe_time(tasks: Tasks) -> str:
+    """Return the dates, or the weekday and the start of tasks in one maintenance window."""
+    first = tasks[0]
+    if not first.window or any(task.window != first.window for task in tasks):
+        return describe_dates(tasks)
+    day = first.starts_at.date() if first.starts_at else first.window
+    start = f", {first.starts_at:%H:%M}" if first.starts_at else ""
+    return f"{WEEKDAYS[day.weekday()].capitalize()} {date(day)}{start}"
+
+
+def describe_work(tasks: Tasks) -> str:
+    """Name the main work, always beginning the selection with whatever stops VMs."""
+    groups = by_key((_template(task), task) for task in tasks)
+
+    def importance(template: str) -> tuple[bool, bool]:
+        return not outages(groups[template]), groups[template][0].kind in MINOR_KINDS
+
+    selected = sorted(groups, key=importance)[:MAX_PHRASES]
+    phrases = [_phrase(template, groups[template]) for template in groups if template in selected]
+    text = ". ".join(phrase.removesuffix(".") for phrase in phrases)
+    other_count = len(tasks) - sum(len(groups[template]) for template in selected)
+    return (
+        f"{text} (and {count_with_noun(other_count, 'more task')})." if other_count else f"{text}."
+    )
+
+
+def _template(task: Task) -> str:
+    if isinstance(task.work, VisitNode) and not task.work.powers_off:
+        return "Reconfigure {servers}"
+    return task.kind if task.kind == "move_vms" else PHRASES.get(task.kind, task.title)
+
+
+def _phrase(template: str, tasks: Tasks) -> str:
+    if waves := [task.work for task in tasks if isinstance(task.work, MoveVms)]:
+        return _describe_waves(waves)
+    if tasks[0].kind not in PHRASES:
+        return template
+    count = len({task.subject for task in tasks})
+    return template.format(
+        servers=count_with_noun(count, "server"),
+        switches=count_with_noun(count, "switch", "switches"),
+    )
+
+
+def _describe_waves(waves: list[MoveVms]) -> str:
+    count = sum(len(wave.vms) for wave in waves)
+    is_counted = count and not any(wave.has_guessed_vms for wave in waves)
+    text = f"Move {vms(count) if is_counted else 'VMs'}"
+    if len(waves) > 1:
+        return f"{text} in {count_with_noun(len(waves), 'wave')}"
+    return f"{text} as a pilot" if waves[0].is_pilot else text
+
+
+def describe_effect(tasks: Tasks) -> str:
+    """Return sentences on the downtime of some tasks, or "" if none is planned."""
+    sentences = list(_describe_outages(outages(tasks)))
+    if unknown := [task for task in tasks if task.downtime == "unknown"]:
+        if all(task.kind == "move_vms" for task in unknown):
+            sentences.append("We must first check whether the VMs can keep running.")
+        else:
+            sentences.append("The downtime of some of the work is not known yet.")
+    return " ".join(sentences)
+
+
+def _describe_outages(tasks: Tasks) -> Iterator[str]:
+    if len(tasks) < 2:
+        yield from (f"{sentence(_outage(task))}." for task in tasks)
+        return
+    count = f"There are {count_with_noun(len(tasks), 'outage')}"
+    longest = max(tasks, key=outage_minutes)
+    full_stops = [task for task in tasks if task.downtime == "all"]
+    if not all(map(outage_minutes, tasks)):
+        yield f"{count}, and we cannot estimate the longest yet."
+    elif len({task.window or task.starts_on for task in tasks}) == 1:
+        total = _duration(sum(map(outage_minutes, tasks)))
+        yield f"{count}, totaling {total}. In the longest, {_outage(longest)}."
+    else:
+        yield f"{count}. In the longest, on {date(longest.starts_on)}, {_outage(longest)}."
+    is_named = longest.downtime == "all" and all(map(outage_minutes, tasks))
+    if full_stops and not is_named:
+        worst = max(full_stops, key=outage_minutes)
+        yield f"On {date(worst.starts_on)}, {_outage(worst)}."
+
+
+def _outage(task: Task) -> str:
+    count = len(task.stopped_vms)
+    if task.downtime == "all":
+        subject = "all VMs stop"
+    elif task.memory_to_free_gib:
+        subject = "some VMs of your choice stop"
+    elif task.is_estimate or task.has_guessed_vms or not count:
+        subject = "some VMs stop"
+    else:
+        subject = f"{vms(count)} {'stops' if count == 1 else 'stop'}"
+    if minutes := outage_minutes(task):
+        return f"{subject} for about {_duration(minutes)}"
+    return f"{subject} for a time that we cannot estimate yet"
+
+
+def _duration(minutes: int) -> str:
+    return hours(minutes / 60).replace(" ", NO_BREAK)

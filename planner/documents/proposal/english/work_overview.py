@@ -1,0 +1,103 @@
+"""Words what the first page says about an option's dates, downtime and price."""
+
+from collections.abc import Iterator, Sequence
+
+from planner.change_plan import ChangePlan
+from planner.change_plan.domain_outages import domain_condition
+from planner.core.formatting import and_list, date
+from planner.documents.proposal.dated_work import OptionWork
+from planner.documents.proposal.english.task_phrases import (
+    describe_dates,
+    describe_effect,
+    describe_time,
+    describe_work,
+)
+from planner.documents.proposal.english.words import count_with_noun
+from planner.documents.proposal.proposal import Proposal
+from planner.documents.proposal.visits import after_hours_days, visits_for
+from planner.documents.proposal.work_periods import Tasks, outages, work_periods
+from planner.offers.prices import sums
+from planner.offers.published import OfferedIssue, OfferedPeriod, WorkOverview
+
+GOODS = {"hardware": "hardware", "licences": "licenses"}
+
+
+def work_overview(
+    proposal: Proposal, key: str, issues: Sequence[OfferedIssue], support_gap: str
+) -> WorkOverview:
+    periods = work_periods(proposal.work[key])
+    tasks = [task for period in periods for task in period]
+    effect = describe_effect(tasks) or "We plan no downtime."
+    return WorkOverview(
+        periods=tuple(map(_period, periods)),
+        summary=f"The work is planned for {describe_dates(tasks)}. {effect}",
+        caveats=" ".join(dict.fromkeys(filter(None, _caveats(proposal, key, tasks)))),
+        support_gap=support_gap,
+        coverage=" ".join(_coverage(proposal, key, tasks, issues)),
+    )
+
+
+def _period(tasks: Tasks) -> OfferedPeriod:
+    effect = describe_effect(tasks)
+    return OfferedPeriod(
+        when=describe_time(tasks),
+        work=describe_work(tasks),
+        effect=effect or "None planned",
+        may_stop_vms=bool(effect),
+    )
+
+
+def _caveats(proposal: Proposal, key: str, tasks: Tasks) -> Iterator[str]:
+    if outages(tasks) or any(task.is_estimate for task in tasks):
+        yield "The downtimes are estimates."
+    for cluster in proposal.work[key]:
+        yield from _conditions(cluster.change)
+        if cluster.plan.is_change:
+            yield domain_condition(cluster.change)
+        elif not proposal.has_confirmed_waves:
+            yield "The waves are provisional."
+    if proposal.phases:
+        yield f"We plan to finish the project by {date(proposal.calendar.end)}."
+
+
+def _conditions(change: ChangePlan) -> Iterator[str]:
+    timetable = change.timetable
+    if change.preparation.repairs:
+        yield "The repairs must succeed before the other work starts."
+    if timetable and timetable.windows:
+        yield f"We use your maintenance window ({timetable.times})."
+        if any(period.is_overfull for period in timetable.windows):
+            yield "Some of the work needs a longer one."
+    elif change.window_tasks:
+        yield "Work that can affect your users takes place at times agreed with you."
+    yield change.processor_caveat
+    if change.full_validation:
+        yield "Microsoft's full validation can be scheduled separately."
+
+
+def _coverage(
+    proposal: Proposal, key: str, tasks: Tasks, issues: Sequence[OfferedIssue]
+) -> Iterator[str]:
+    groups = sums(proposal.offer, key)
+    covered = []
+    if goods := [name for group, name in GOODS.items() if group in groups]:
+        covered.append(f"the listed {and_list(goods)}")
+    if "services" in groups:
+        is_late = _works_after_hours(proposal.work[key])
+        covered.append("our work, both in and outside business hours" if is_late else "our work")
+    price = f"The price of option {key}" if len(proposal.offer.keys) > 1 else "The price"
+    if not covered:
+        return
+    yield f"{price} covers {' as well as '.join(covered)}."
+    excluded = []
+    if count := sum(bool(task.done_by) for task in tasks):
+        excluded.append(f"{count_with_noun(count, 'task')} that others do")
+    if any(issue.is_client_duty for issue in issues):
+        excluded.append("your part in getting the VMs ready")
+    if excluded:
+        yield f"It does not cover {' or '.join(excluded)} (see “Project plan”)."
+
+
+def _works_after_hours(work: OptionWork) -> bool:
+    changes = (cluster.change for cluster in work)
+    return any(after_hours_days(visits_for(change, change.tasks)) for change in changes)

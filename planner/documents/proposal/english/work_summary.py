@@ -1,0 +1,208 @@
+"""The first page of a proposal with dated tasks: why, when, and what the price covers."""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+
+from planner.core.formatting import date
+from planner.documents.content.blocks import (
+    Block,
+    Heading,
+    KeyFigures,
+    Strong,
+    Table,
+    TableCell,
+    Text,
+)
+from planner.documents.proposal.dated_work import deadlines_of
+from planner.documents.proposal.english.change_effects import (
+    effects,
+    remaining_risks,
+)
+from planner.documents.proposal.english.migration import cost_result
+from planner.documents.proposal.english.offered_work import offered_work
+from planner.documents.proposal.english.options import recommendation
+from planner.documents.proposal.english.prices import GROUPS
+from planner.documents.proposal.english.summary import (
+    benefits,
+    next_steps,
+    total_figures,
+    warning,
+    why_now,
+    work_warnings,
+)
+from planner.documents.proposal.english.words import (
+    amount,
+    discount_rate,
+    has_cents,
+    quantity,
+    sentence,
+)
+from planner.documents.proposal.facts import Facts
+from planner.documents.proposal.page_fit import height_mm
+from planner.documents.proposal.proposal import Proposal
+from planner.offers.pieces import pieces
+from planner.offers.prices import discounted_sums, lines_of, sums
+from planner.offers.published import OfferedPeriod
+from planner.offers.purchases import adds_domain_controller
+from planner.offers.schema import Offer
+from planner.vm_moves.choices import source_platform
+
+Blocks = tuple[Block, ...]
+MIN_EFFECT_ROWS = 2
+MAX_SHORT_DATE = 26  # characters
+
+
+def summary(proposal: Proposal, free_mm: float, left_out: Collection[str]) -> tuple[Blocks, Blocks]:
+    """Return the blocks below the opening, and those that the page has no room for.
+
+    On a full page, the benefits move to a chapter, and then the schedule becomes a paragraph.
+    Warnings and remaining outages always stay.
+    """
+    reasons, gains = tuple(_reasons(proposal)), _gains(proposal)
+    risks = remaining_risks(proposal) if proposal.is_change else ()
+    callouts = (*work_warnings(proposal), *warning(proposal.best), *recommendation(proposal))
+    costs = tuple(_costs(proposal, left_out))
+    ending = (*risks, *callouts, *_schedule(proposal, brief=False), *costs)
+    free_mm -= height_mm((*reasons, *ending))
+    for shown in (gains, *_excerpts(gains), ()):
+        if height_mm(shown) <= free_mm:
+            return (*reasons, *shown, *ending), () if shown is gains else gains
+    return (*reasons, *risks, *callouts, *_schedule(proposal, brief=True), *costs), gains
+
+
+def _gains(proposal: Proposal) -> Blocks:
+    if proposal.is_change:
+        blocks = tuple(effects(proposal))
+        return (Text("What we found", "heading"), *blocks) if blocks else ()
+    text = benefits(proposal)
+    return (Text("Key benefits", "heading"), Text(text)) if text else ()
+
+
+def _excerpts(gains: Blocks) -> Iterator[Blocks]:
+    """Yield the table of effects without its neutral figures, and then with ever fewer rows."""
+    for table in gains:
+        if isinstance(table, Table):
+            rows = tuple(row for row in table.rows if any(cell.tone for cell in row))
+            for count in range(len(rows), MIN_EFFECT_ROWS - 1, -1):
+                excerpt = replace(table, rows=rows[:count])
+                yield Text("What we found (main points)", "heading"), excerpt
+
+
+def _reasons(proposal: Proposal) -> Iterator[Text]:
+    if reason := why_now(proposal):
+        yield Text(reason)
+    if not proposal.is_change:
+        yield from _subscription_end(proposal)
+
+
+def _subscription_end(proposal: Proposal) -> Iterator[Text]:
+    """Name the end of the VMware subscription, unless a warning says that the work misses it."""
+    offer = proposal.offer
+    work = proposal.work.get(offer.best, ())
+    last_days = []
+    for cluster in work:
+        choices = cluster.plan.migration
+        if choices and choices.vmware_ends_on and source_platform(cluster.plan) == "vmware":
+            last_days.append(choices.vmware_ends_on)
+    if not last_days or any(missed.kind == "vmware" for missed in deadlines_of(offer, work)):
+        return
+    schedule = f"With option {offer.best}" if len(offer.keys) > 1 else "On this schedule"
+    ending = f". {schedule}, the hosts that we replace will need no renewal."
+    if any(issue.is_client_duty for issue in offered_work(proposal, offer.best).issues):
+        ending = ". You will need a renewal for any VMs that are not ready to move in time."
+    last_day = Strong(f"on {date(min(last_days))}")
+    yield Text(("Your VMware subscription ends ", last_day, ending), calculated="dates")
+
+
+def schedule_title(proposal: Proposal) -> str:
+    offer = proposal.offer
+    return f"When it happens (option {offer.best})" if len(offer.keys) > 1 else "When it happens"
+
+
+def _schedule(proposal: Proposal, *, brief: bool) -> Blocks:
+    blocks = tuple(schedule_overview(proposal, brief=brief))
+    return (Text(schedule_title(proposal), "heading"), *blocks) if blocks else ()
+
+
+def schedule_overview(proposal: Proposal, *, brief: bool = False) -> Iterator[Block]:
+    overview = offered_work(proposal, proposal.offer.best).overview
+    if overview is None:
+        return
+    if brief:
+        yield Text(overview.summary, calculated="downtime")
+    else:
+        rows = []
+        for period in overview.periods:
+            effect = TableCell(period.effect, "strong" if period.may_stop_vms else "text")
+            rows.append((TableCell(period.when, "strong"), TableCell(period.work), effect))
+        yield Table("", _headings(overview.periods), tuple(rows), dense=True, calculated="downtime")
+    if overview.caveats:
+        yield Text(overview.caveats, "small", calculated="downtime")
+    if overview.support_gap:
+        yield Text(overview.support_gap, calculated="risks")
+
+
+def _headings(periods: Sequence[OfferedPeriod]) -> tuple[Heading, ...]:
+    date_width = 26 if all(len(period.when) <= MAX_SHORT_DATE for period in periods) else 31
+    effect_width = 31 if any(period.may_stop_vms for period in periods) else 21
+    return (
+        Heading("Date", date_width, "text"),
+        Heading("Work", 100 - date_width - effect_width, "text"),
+        Heading("Effect on your users", effect_width, "text"),
+    )
+
+
+def price_coverage(proposal: Proposal) -> str:
+    overview = offered_work(proposal, proposal.offer.best).overview
+    return overview.coverage if overview else ""
+
+
+def _costs(proposal: Proposal, left_out: Collection[str]) -> Iterator[Block]:
+    yield Text("What it costs", "heading")
+    yield KeyFigures((*_subtotals(proposal), *total_figures(proposal)))
+    if notes := " ".join(filter(None, _cost_notes(proposal))):
+        yield Text(notes, "small", calculated="amounts")
+    if result := cost_result(proposal, left_out):
+        yield Text((Strong(result),), calculated="amounts")
+    yield Text(next_steps(proposal), calculated="dates")
+
+
+def _subtotals(proposal: Proposal) -> Iterator[tuple[str, str]]:
+    """Yield what the price consists of, if there is one option with several kinds of cost."""
+    offer = proposal.offer
+    subtotals = discounted_sums(offer, offer.best)
+    if len(offer.keys) > 1 or len(subtotals) < 2:
+        return
+    services = [
+        line
+        for line in lines_of(offer, offer.best)
+        if line.group == "services" and not line.is_extra
+    ]
+    for group, cents in subtotals.items():
+        item = GROUPS[group]
+        if group == "services" and all(line.phase for line in services):
+            days = sum(line.quantity(offer.best) for line in services)
+            item += f" ({quantity(days, 'day')})"
+        yield sentence(amount(cents, exact=has_cents(offer))), item
+
+
+def _cost_notes(proposal: Proposal) -> Iterator[str]:
+    offer = proposal.offer
+    yield price_coverage(proposal)
+    if proposal.is_change and not any(
+        _may_need_licenses(offer, key, facts) for key, facts in proposal.facts.items()
+    ):
+        yield "The changes need no additional Windows Server licenses."
+    if offer.discount_percent:
+        yield f"The amounts include a discount of {discount_rate(offer)}."
+    yield from offer.price_notes or ()
+    if offer.exclusions:
+        yield "The terms list all exclusions."
+
+
+def _may_need_licenses(offer: Offer, key: str, facts: Facts) -> bool:
+    return (
+        "licences" in sums(offer, key)
+        or any(piece.kind == "licences" for piece in pieces(facts.plan))
+        or adds_domain_controller(facts.before.plan, facts.plan)
+    )
