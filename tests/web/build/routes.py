@@ -10,7 +10,7 @@ ROUTES = {
     "plan-questions-assumptions": plan(None, EDIT),
     "plan-move": plan(READ, EDIT, posted=200),
     "plan-move-workbook": plan(READ),
-    "plan-move-calendar": plan(READ, shown=302),
+    "plan-move-calendar": plan(READ),
     "plan-documents": plan(READ),
     "plan-documents-order": plan(READ),
     "plan-documents-order-workbook": plan(READ),
