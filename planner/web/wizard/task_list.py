@@ -104,7 +104,10 @@ def done_tasks(row: PlanRow, plan: Plan, change: ChangePlan) -> set[str]:
                 results.append((change.tasks[index].key, progress.is_done))
             elif progress.step:
                 results.append((progress.step.task_key, progress.is_done))
-    return {key for key, are_done in by_key(results).items() if all(are_done)}
+    done = {key for key, are_done in by_key(results).items() if all(are_done)}
+    arrays = {task.key for task in change.tasks if task.kind == "install_array"}
+    # A build plan installs all arrays in one step.
+    return done | arrays if plan.moves_from_hosts and done & arrays else done
 
 
 def find_task(change: ChangePlan, text: str) -> Task | None:
