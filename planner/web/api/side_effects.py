@@ -7,6 +7,7 @@ from dataclasses import fields, is_dataclass
 from django.http import HttpResponse
 
 from planner.core.formatting import and_list, pluralize
+from planner.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.schema import OwnWork
 
@@ -57,5 +58,25 @@ def warn_about_removed_work(
         warn(
             response,
             f"This request removed {and_list(removed)}. To undo this, copy the work field from "
+            f"revision {revision}.",
+        )
+
+
+def warn_about_removed_facts(
+    response: HttpResponse, stored: Plan, sent: Plan, revision: int
+) -> None:
+    """Warn if a plan lacks stored fields that a program for an earlier version would not send."""
+    removed = [
+        name
+        for name in ("migration", "licenses")
+        if getattr(stored, name) and not getattr(sent, name)
+    ]
+    imported_names = {vm.name for vm in stored.vms if vm.source}
+    if any(vm.name in imported_names and not vm.source for vm in sent.vms):
+        removed.append("vms[].source")
+    if removed:
+        warn(
+            response,
+            f"This request removed {and_list(removed)}. To undo this, copy the values from "
             f"revision {revision}.",
         )

@@ -124,3 +124,15 @@ def test_put_reports_the_own_work_that_it_removes(ask, alice, project, document)
     assert "revision 3" in reduced["Warning"]
     assert "revision 4" in cleared["Warning"]
     assert snapshot(project[1]).work.additions == ()
+
+
+def test_put_reports_the_migration_data_that_it_removes(ask, alice, project, document):
+    path = f"plans/{project[1].code}/"
+    vms = [vm | {"source": {"used_gib": 20}} for vm in document["vms"]]
+    imported = document | {"vms": vms, "migration": {"rollback_days": 3}}
+
+    added = ask(alice, "PUT", path, imported, **{"If-Match": '"1"'})
+    removed = ask(alice, "PUT", path, document, **{"If-Match": '"2"'})
+
+    assert "Warning" not in added
+    assert "migration and vms[].source" in removed["Warning"]
