@@ -9,7 +9,7 @@ from planner.schema.fields import Version
 MIN_VM_VERSION = 8.0  # on Windows Server 2022 or later (fact VM-06)
 
 # The versions whose VMs a host can take over with their configuration.
-SOURCE_VERSIONS = {
+SOURCE_VERSIONS: dict[Version, tuple[Version, ...]] = {
     "2008r2": (),  # has no cmdlets for it
     "2012": ("2012",),
     "2012r2": ("2012", "2012r2"),

@@ -69,7 +69,7 @@ def _with_first_sizes(plan: Plan) -> Plan:
     """Return the printed plan with the sizes that its volumes have beside the old ones."""
     work, printed = _build_work(plan), printed_plan(plan)
     first_volumes = work.cluster.storage.volumes if work else ()
-    sizes = {
+    sizes: dict[Names, float | None] = {
         ("storage", "volumes", volume.name, "size_gib"): volume.size_gib for volume in first_volumes
     }
     built: Plan = map_parts(printed, "storage/volumes/*/size_gib", sizes.get)

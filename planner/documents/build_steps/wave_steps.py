@@ -77,7 +77,7 @@ def _actions(task: Task, wave: MoveVms) -> Iterator[Instruction]:
 
 def _routes(plan: Plan, wave: MoveVms) -> Checklist:
     """Return a row for the VMs of each host, method and destination, as far as those matter."""
-    folders = {}
+    folders: dict[str, str] = {}
     for volume, names in records.vms_by_volume(plan, wave).items():
         folders |= dict.fromkeys(names, volume_folder(plan, volume) or "Cluster storage")
     columns = {}

@@ -51,6 +51,7 @@ def _source_of(row: SourceVm, inventory: Inventory) -> VmSource:
 
 def _completed(new: VmSource, old: VmSource, row: SourceVm, inventory: Inventory) -> VmSource:
     """Keep what an earlier import found out, unless this export can contradict it."""
+    kept_traits: list[str]
     if VMWARE_TOOL in inventory.source or HYPER_V_TOOL in inventory.source:
         kept_traits = [trait for trait in old.traits if trait in inventory.unknown_traits]
         if "shared_disk" in kept_traits:

@@ -312,8 +312,8 @@ def test_review_says_that_a_version_needs_a_new_cluster(web, store):
 
 def test_live_updates_show_the_difference_without_computing_tasks(web, today, monkeypatch):
     option = post_changes(web, today, planned="other").row
-    for module in (recommendation_result, tasks):
-        monkeypatch.setattr(module, "change_plan", lambda plan: pytest.fail("computed the tasks"))
+    for module, name in ((recommendation_result, "change_plan"), (tasks, "dated_tasks")):
+        monkeypatch.setattr(module, name, lambda *_: pytest.fail("computed the tasks"))
 
     update = open_step(web, option, "nodes").type(server_2_memory=384)
     url = reverse("plan-wizard-result", args=[today.code], query={"selected": 1})
