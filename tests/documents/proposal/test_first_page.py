@@ -62,7 +62,7 @@ def test_outage_has_its_date_and_length_in_the_pdf_and_on_the_page_of_the_client
     assert effect == "All VMs stop for about 2 h 30 min."
     page = plain(text_of(*sections(repair())[""]))
     assert effect in page
-    assert "does not cover one task that others do" in page
+    assert "does not cover the work done by Litware" in page
     assert "one failed server can stop all VMs" in page
 
 

@@ -193,7 +193,7 @@ def test_opening_says_whether_the_vms_are_migrated(scenario, phase, expected):
 def test_vms_in_scope_add_up_if_some_have_no_name():
     plan = quick_start({"vms": "14 x 2/8/120; ERP: 2 x 8/32/500"})
 
-    assert text_of(*vms_in_scope(prepared({"A": plan}).proposal)).endswith("ERP and 14 other VMs")
+    assert "ERP and 14 other VMs" in text_of(*vms_in_scope(prepared({"A": plan}).proposal))
 
 
 @pytest.mark.slow

@@ -76,6 +76,7 @@ def test_retirement_decides_the_renewal_and_both_warnings(web, row, alice, days_
     (cost,) = (cost for cost in draft.offer.migration.costs if cost.item == "VMware")
     assert cost.amounts_cents[1] == days_late * 4_100_000
     assert web.get(url).context["costs"].form.costs.renewed_years == days_late
-    assert (f"subscription ends on {date(last_day)}" in first_page(draft)) == bool(days_late)
+    assert f"subscription ends on {date(last_day)}" in first_page(draft)
+    assert ("VMware renewal needed" in first_page(draft)) == bool(days_late)
     send_page = web.get(reverse("plan-proposal-send", args=[row.code]))
     assert len(send_page.context["schedule_remarks"]) == days_late

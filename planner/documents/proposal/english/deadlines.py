@@ -76,7 +76,7 @@ def summarize_support_gap(deadline: MissedDeadline, today: datetime.date) -> str
     text = f"Your current servers will run without regular security updates {period}"
     if deadline.has_extended_updates:
         text += ". You can buy Extended Security Updates to cover that time"
-    return f"{text} (see “Project plan”)."
+    return f"{text}."
 
 
 def _gap_length(deadline: MissedDeadline) -> str:

@@ -15,7 +15,7 @@ from planner.documents.proposal.work_periods import Tasks, outage_minutes, outag
 MAX_PHRASES = 3
 PHRASES: dict[Kind, str] = {
     "repair": "Make the repairs",
-    "prepare": "Check your systems and backups",
+    "prepare": "Check your setup and backups",
     "set_witness": "Change the tiebreaker",
     "add_witness_site": "Change the tiebreaker",
     "add_switch": "Install {switches}",
@@ -36,7 +36,7 @@ PHRASES: dict[Kind, str] = {
     "add_array": "Install the new storage",
     "mirror_array": "Mirror the storage",
     "move_storage": "Move your data",
-    "remove_array": "Retire the old storage",
+    "remove_array": "Retire the existing storage",
     "upgrade_windows": "Upgrade Windows on {servers}",
     "raise_functional_level": "Complete the upgrade",
     "update_vm_versions": "Update the VMs' format",
@@ -46,7 +46,7 @@ PHRASES: dict[Kind, str] = {
     "full_validation": "Run Microsoft's full validation",
     "build_cluster": "Build and test the new cluster",
     "add_domain_controller": "Add a domain controller",
-    "retire_cluster": "Retire the old servers",
+    "retire_cluster": "Retire the existing servers",
 }  # Any other task keeps its title.
 MINOR_KINDS = ("prepare", "cable_array", "change_settings", "adjust_settings", "validate")
 

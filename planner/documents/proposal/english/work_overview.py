@@ -12,7 +12,6 @@ from planner.documents.proposal.english.task_phrases import (
     describe_time,
     describe_work,
 )
-from planner.documents.proposal.english.words import count_with_noun
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.visits import after_hours_days, visits_for
 from planner.documents.proposal.work_periods import Tasks, outages, work_periods
@@ -84,18 +83,20 @@ def _coverage(
         covered.append(f"the listed {and_list(goods)}")
     if "services" in groups:
         is_late = _works_after_hours(proposal.work[key])
-        covered.append("our work, both in and outside business hours" if is_late else "our work")
+        covered.append(
+            "our services, both in and outside business hours" if is_late else "our services"
+        )
     price = f"The price of option {key}" if len(proposal.offer.keys) > 1 else "The price"
     if not covered:
         return
     yield f"{price} covers {' as well as '.join(covered)}."
     excluded = []
-    if count := sum(bool(task.done_by) for task in tasks):
-        excluded.append(f"{count_with_noun(count, 'task')} that others do")
+    if others := dict.fromkeys(task.done_by for task in tasks if task.done_by):
+        excluded.append(f"the work done by {and_list(others)}")
     if any(issue.is_client_duty for issue in issues):
         excluded.append("your part in getting the VMs ready")
     if excluded:
-        yield f"It does not cover {' or '.join(excluded)} (see “Project plan”)."
+        yield f"It does not cover {' or '.join(excluded)}."
 
 
 def _works_after_hours(work: OptionWork) -> bool:
