@@ -122,6 +122,8 @@ def test_folding_keeps_the_commands_of_any_change(seed):
 def assert_commands_are_kept(plan):
     folded = fold_tasks(plan)
     for procedure in folded.procedures:
+        numbers = [tuple(map(int, step.number.split("."))) for step in procedure.steps]
+        assert numbers == sorted(set(numbers))
         for turn in procedure.turns:
             for undo, steps in ((False, turn.steps), (True, turn.undo_steps)):
                 line, printed = printed_for(folded, turn.task, undo=undo)
@@ -167,15 +169,18 @@ def test_eight_nodes_take_at_most_four_more_pages_than_three(setter, method):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("name", "kind"), [("two_rounds", "upgrade_windows"), ("waves", "move_vms")]
-)
-def test_rounds_and_waves_share_one_procedure(name, kind):
-    procedures = fold_tasks(planned(name)).procedures
+def test_each_round_is_printed_apart():
+    rounds = []
+    for procedure in fold_tasks(planned("two_rounds")).procedures:
+        if procedure.turns[0].task.kind == "upgrade_windows":
+            rounds.append([turn.task.work.new for turn in procedure.turns])
 
-    (turns,) = (each.turns for each in procedures if each.turns[0].task.kind == kind)
+    assert rounds == [["2019"] * 3, ["2022"] * 3]
 
-    assert len(turns) > 3
+
+@pytest.mark.slow
+def test_similar_waves_share_one_procedure():
+    assert max(len(procedure.turns) for procedure in fold_tasks(planned("waves")).procedures) > 2
 
 
 @pytest.mark.slow
@@ -198,7 +203,7 @@ def test_progress_note_and_own_step_of_one_node_stay_with_that_node():
     (shared,) = (block for block in blocks if block.title == step.title)
     added = blocks[blocks.index(shared) + 1]
     assert step.key == "fit-parts:visit_node HD-HV2"
-    assert [box.text for box in shared.boxes] == ["2.3 HV1", "3.3 HV2, 20 Nov"]
+    assert [box.text for box in shared.boxes] == ["HV1", "HV2, 20 Nov"]
     assert shared.note == "In task 3 (HD-HV2): Slot 4 sticks."
     assert (added.number, added.tags) == ("3.3a", ("only in task 3 (HD-HV2)",))
     assert added.body[0].lines == ("echo <test VM>",)
@@ -255,3 +260,26 @@ def test_only_whole_arguments_become_variables(first, second, printed):
 
     boxes = [part.instruction.lines for part in procedure.steps[0].parts[5:]]
     assert [lines[len(lines) // 2].strip() for lines in boxes] == printed
+
+
+@pytest.mark.parametrize(
+    ("titles", "printed"),
+    [
+        (("AB", "XAB"), [["2.1", "2.2"], ["3.1", "3.2", "3.3"]]),
+        (("XAB", "AB"), [["2.1", "2.2", "2.3"]]),
+        (("AB", "ABX"), [["2.1", "2.2", "3.3"]]),
+    ],
+)
+def test_task_is_printed_apart_if_its_steps_would_interrupt_the_numbers(titles, printed):
+    overview = change_plan(more_memory())
+    turns = []
+    for task, letters in zip(overview.tasks[1:], titles, strict=False):
+        steps = []
+        for position, title in enumerate(letters, start=1):
+            step = once(title, key=title, how=list("VWXYZ"), expected="")
+            steps.append(replace(step, number=f"{task.number}.{position}"))
+        turns.append(Turn(task, tuple(steps), node=task.subject))
+
+    procedures = fold(turns, BlankScopes(overview)).procedures
+
+    assert [[step.number for step in procedure.steps] for procedure in procedures] == printed

@@ -52,12 +52,15 @@ class StepWriter:
         )
 
     def _labeled_boxes(self, step: SharedStep, procedure: Procedure) -> Iterator[Checkbox]:
-        """Label each task's box with the number under which its progress is recorded."""
+        """Label each task's box with its node or, if that would be ambiguous, its task."""
         nodes = strip_common_prefix([turn.node for turn in procedure.turns])
+        is_by_node = all(nodes) and len(set(nodes)) == len(nodes)
         for turn, node in zip(procedure.turns, nodes, strict=True):
             if original := step.originals.get(turn):
                 for box in self._boxes.get(original.number, ()):
-                    label = f"{original.number} {box.label or node}".strip()
+                    label = f"Task {turn.task.number} {box.label}".strip()
+                    if is_by_node and not box.label:
+                        label = node
                     yield replace(box, label=label) if len(nodes) > 1 else box
 
     def _without_repetition(self, block: StepBlock) -> StepBlock:

@@ -122,7 +122,7 @@ def _work(procedure: Procedure, turns: Sequence[Turn], writer: StepWriter) -> It
     if len(turns) > 1:
         sentences.append(
             "Finish all steps for one task before you start the next. Each task has its own "
-            "checkboxes and step numbers."
+            "checkboxes."
         )
     elif len(procedure.turns) > 1 and turns[0].node:
         sentences.append(f"The node is {turns[0].node}, and its partner is {turns[0].partner}.")

@@ -6,7 +6,9 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from planner.change_plan import change_plan
+from planner.change_plan.work import RaiseFunctionalLevel, UpdateVmVersions, UpgradeWindows
 from planner.core.plan import Plan
+from planner.documents.change_chapters.folding.alignment import align
 from planner.documents.change_chapters.folding.steps import (
     Likeness,
     SharedStep,
@@ -98,9 +100,15 @@ def _commands(turns: Sequence[Turn]) -> Iterator[str]:
 
 def _similar_turns(turns: Sequence[Turn], likeness: Likeness) -> list[list[Turn]]:
     contents = {turn: Counter(_contents(turn, likeness)) for turn in turns}
+    outlines = {
+        turn: tuple(likeness.of_step(step) for step in turn.steps if not step.is_own)
+        for turn in turns
+    }
 
     def are_similar(one: Turn, other: Turn) -> bool:
         if one.task.kind != other.task.kind or one.task.kind == "repair":
+            return False
+        if _round(one) != _round(other):
             return False
         shared = (contents[one] & contents[other]).total()
         average = (contents[one].total() + contents[other].total()) / 2
@@ -109,12 +117,28 @@ def _similar_turns(turns: Sequence[Turn], likeness: Likeness) -> list[list[Turn]
     groups: list[list[Turn]] = []
     for turn in turns:
         for group in groups:
-            if any(are_similar(member, turn) for member in group):
+            is_similar = any(are_similar(member, turn) for member in group)
+            if is_similar and _numbers_ascend([outlines[member] for member in (*group, turn)]):
                 group.append(turn)
                 break
         else:
             groups.append([turn])
     return groups
+
+
+def _round(turn: Turn) -> str:
+    """Return the version to which a task's round of an upgrade leads, or "" for other work."""
+    work = turn.task.work
+    if isinstance(work, UpgradeWindows | RaiseFunctionalLevel | UpdateVmVersions):
+        return work.new
+    return ""
+
+
+def _numbers_ascend(outlines: Sequence[tuple[Hashable, ...]]) -> bool:
+    """Return whether later tasks add steps only at the end, so that the numbers stay in order."""
+    distinct_outlines = dict(enumerate(dict.fromkeys(outlines)))
+    first_users = [min(row) for row in align(distinct_outlines, lambda step: step)]
+    return first_users == sorted(first_users)
 
 
 def _contents(turn: Turn, likeness: Likeness) -> Iterator[Hashable]:

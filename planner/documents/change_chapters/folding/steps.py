@@ -73,10 +73,7 @@ def flat_body(step: Step) -> list[Instruction]:
 def merge_steps(
     steps: Mapping[Turn, Sequence[Step]], likeness: Likeness, variables: TaskVariables
 ) -> Iterator[SharedStep]:
-    rows = align(steps, likeness.of_step)
-    # The printed numbers only run in order if they are those of a task that skips no step.
-    unbroken = [turn for turn in steps if all(turn in row for row in rows[: len(steps[turn])])]
-    for row in rows:
+    for row in align(steps, likeness.of_step):
         for title, turns in wordings({turn: step.title for turn, step in row.items()}).items():
             originals = {turn: row[turn] for turn in turns}
             bodies = {turn: flat_body(step) for turn, step in originals.items()}
@@ -87,7 +84,7 @@ def merge_steps(
             results = wordings({turn: step.result for turn, step in originals.items()})
             yield SharedStep(
                 originals,
-                next(row[turn].number for turn in (*unbroken, *turns) if turn in turns),
+                row[turns[0]].number,
                 title,
                 tuple(_with_guards(parts, variables)),
                 variables.merge({turn: step.verify for turn, step in originals.items()}),
