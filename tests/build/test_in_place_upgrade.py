@@ -2,6 +2,7 @@
 
 import pytest
 
+from planner.change_plan import change_plan
 from tests.build.engineer_on_site import CommandError, EngineerOnSite
 from tests.build.test_printed_change import FEW_VMS
 from tests.change_plan.test_upgrade_methods import upgrade
@@ -49,3 +50,12 @@ def test_node_gets_its_network_back_if_the_switch_turns_out_to_have_no_weights(d
     engineer.do(engineer.task("upgrade_windows"))
 
     assert engineer.degradations() == []
+
+
+def test_second_round_refuses_to_start_before_the_level_is_raised(delivered):
+    plan = pool_in_two_rounds()
+    engineer = EngineerOnSite(delivered, plan)
+    upgrades = [task for task in change_plan(plan).tasks if task.kind == "upgrade_windows"]
+
+    with pytest.raises(CommandError, match="functional level"):
+        engineer.do(upgrades[-1], "drain-node", "run-setup")

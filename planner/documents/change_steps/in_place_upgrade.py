@@ -7,9 +7,12 @@ from planner.change_plan.upgrade_methods import teams_to_remove
 from planner.change_plan.work import UpgradeWindows
 from planner.core.formatting import and_list, choice
 from planner.core.labels import version_name
+from planner.core.lifecycle import FUNCTIONAL_LEVELS
+from planner.core.plan import at_least
 from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
+from planner.documents.build_steps.command_line import block
 from planner.documents.build_steps.hosts import QUORUM_BUG
-from planner.documents.build_steps.model import Step
+from planner.documents.build_steps.model import Step, run
 from planner.documents.build_steps.plan_terms import uses_mpio
 from planner.documents.change_steps.draining import drain, resume
 from planner.documents.change_steps.host_network import (
@@ -31,13 +34,32 @@ REQUIRE_NO_LBFO = "if (Get-NetLbfoTeam) { throw 'Remove the LBFO teams first.' }
 
 def upgrade_in_place(change: Transition, work: UpgradeWindows) -> Iterator[Step]:
     yield drain(change, pauses_drives=needs_storage_maintenance_mode(change.before))
-    yield _prepare_node(change, work)
-    yield from _without_teams(change, _run_setup(change, work))
+    preparation, setup = _prepare_node(change, work), _run_setup(change, work)
+    if teams_to_remove(change.after, change.new_node):  # By Setup, it cannot reach the cluster.
+        preparation = with_level_check(preparation, work)
+    else:
+        setup = with_level_check(setup, work)
+    yield preparation
+    yield from _without_teams(change, setup)
     yield _update_node(change, work)
     yield check_node(change, restarts=False)
     # The version at the time of the drain decides whether the drives are in maintenance mode.
     resumption = resume(replace(change, after=change.before), tests_migration=True)
     yield placed(resumption, change.new_node)  # Mixed versions are managed from the newer one.
+
+
+def with_level_check(step: Step, work: UpgradeWindows) -> Step:
+    """Start a step with a command that fails until the previous upgrade has been completed."""
+    if not at_least(work.old, "2016"):  # Earlier versions do not report their level.
+        return step
+    check = run(
+        *block(
+            f"if ((Get-Cluster).ClusterFunctionalLevel -lt {FUNCTIONAL_LEVELS[work.old]})",
+            ["throw 'Finish the previous upgrade, and raise the functional level first.'"],
+        ),
+        lead=f"Check that the cluster has the functional level of {version_name(work.old)}.",
+    )
+    return replace(step, body=(check, *step.body))
 
 
 def _may_have_vendor_dsm(change: Transition) -> bool:
