@@ -4,8 +4,9 @@ The recovery times of the methods are typical for about a hundred VMs. Only a te
 figures.
 """
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 from planner.core.applications import applications_of
 from planner.core.caching import once_per_plan
@@ -77,6 +78,19 @@ class GroupRecovery:
     def quantity(self) -> int:
         return sum(vm.count for vm in self.vms)
 
+    @property
+    def may_miss_rto(self) -> bool:
+        if self.group.down_hours is None or self.method is None:
+            return False
+        _, max_hours = self.method.hours
+        return self.group.down_hours < max_hours
+
+
+class SlowLink(NamedTuple):
+    groups: list[GroupRecovery]
+    needed_mbps: float
+    mbps: float
+
 
 def duration(minutes: float) -> str:
     """Format minutes as a rough duration, such as ``30 seconds`` or ``51 hours``."""
@@ -112,10 +126,59 @@ def recovery_groups(plan: Plan) -> tuple[GroupRecovery, ...]:
     ungrouped_vms = tuple(vm for vm in plan.vms if vm.name.casefold() not in grouped_names)
     recoveries = []
     for group in plan.recovery:
-        listed_vms = tuple(by_name[name.casefold()] for name in group.vms)
+        # Between two waves, some of the VMs are on the other cluster.
+        listed_vms = tuple(by_name[key] for key in map(str.casefold, group.vms) if key in by_name)
         # A group that lists no VMs covers all those that no other group lists.
-        recoveries.append(_estimate_recovery(plan, group, listed_vms or ungrouped_vms))
+        recoveries.append(
+            _estimate_recovery(plan, group, listed_vms if group.vms else ungrouped_vms)
+        )
     return tuple(recoveries)
+
+
+def replica_groups(plan: Plan) -> list[GroupRecovery]:
+    """Return the groups that use Hyper-V Replica, if the cluster's version has it."""
+    if not plan.recovery or not at_least(plan.oldest_version, METHODS["hyper_v_replica"].since):
+        return []
+    return [recovery for recovery in recovery_groups(plan) if recovery.key == "hyper_v_replica"]
+
+
+def replicated_vms(plan: Plan) -> list[Vm]:
+    return list({vm.name: vm for group in replica_groups(plan) for vm in group.vms}.values())
+
+
+def newly_replicated(before: Plan, after: Plan) -> Plan:
+    """Return ``after`` with its recovery groups reduced to the VMs that get their first replica."""
+    existing = {vm.name.casefold() for vm in replicated_vms(before)}
+    groups = []
+    for recovery in replica_groups(after):
+        if names := tuple(vm.name for vm in recovery.vms if vm.name.casefold() not in existing):
+            groups.append(replace(recovery.group, vms=names, method="hyper_v_replica"))
+    return replace(after, recovery=tuple(groups))
+
+
+def first_copy_hours(plan: Plan) -> float | None:
+    """Return the duration of the initial replication, in which groups share the link to a site."""
+    hours_by_site: dict[str | None, float] = {}
+    for recovery in replica_groups(plan):
+        if recovery.copy_hours is None:
+            return None
+        site = recovery.group.target
+        hours_by_site[site] = hours_by_site.get(site, 0) + recovery.copy_hours
+    return max(hours_by_site.values(), default=None)
+
+
+def slow_links(plan: Plan) -> Iterator[SlowLink]:
+    """Yield each link that cannot carry the changes of all groups with its target."""
+    groups_by_target: dict[str, list[GroupRecovery]] = {}
+    for recovery in recovery_groups(plan):
+        if recovery.needed_mbps is not None and recovery.line_mbps:
+            target = (recovery.group.target or "").casefold()
+            groups_by_target.setdefault(target, []).append(recovery)
+    for groups in groups_by_target.values():
+        needed_mbps = sum(recovery.needed_mbps or 0 for recovery in groups)
+        link_mbps = max(recovery.line_mbps or 0 for recovery in groups)
+        if needed_mbps > link_mbps:
+            yield SlowLink(groups, needed_mbps, link_mbps)
 
 
 def _estimate_recovery(plan: Plan, group: RecoveryGroup, vms: tuple[Vm, ...]) -> GroupRecovery:
@@ -165,6 +228,9 @@ def _data_loss_minutes(plan: Plan, group: RecoveryGroup, key: str) -> float:
     choices = METHODS[key].minutes
     if key == "hyper_v_replica" and not at_least(plan.oldest_version, "2012r2"):
         choices = (5,)
+    is_running = plan.is_existing or plan.is_change
+    if key == "hyper_v_replica" and is_running and group.lost_minutes is None:
+        return choices[-1]  # Nobody has said which interval the cluster uses.
     allowed = [choice for choice in choices if choice <= (group.lost_minutes or 0)]
     return max(allowed, default=choices[0])
 

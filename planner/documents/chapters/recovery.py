@@ -75,7 +75,7 @@ def _notes(plan: Plan) -> Iterator[str]:
             "The estimates exclude the time needed to recover "
             f"{join_names(vm.name for vm in needed)}, which protected VMs depend on."
         )
-    if late := [recovery.group.name for recovery in groups if _may_miss_rto(recovery)]:
+    if late := [recovery.group.name for recovery in groups if recovery.may_miss_rto]:
         yield f"Recovery may take longer than the RTO for {and_list(late)}."
     yield from _shared_links(groups)
     yield "All times are estimates until they are confirmed by a test."
@@ -86,14 +86,6 @@ def _notes(plan: Plan) -> Iterator[str]:
             "Replication also copies deletions and ransomware damage, so keep a backup that cannot "
             "be overwritten."
         )
-
-
-def _may_miss_rto(recovery: GroupRecovery) -> bool:
-    hours = recovery.group.down_hours
-    if hours is None or recovery.method is None:
-        return False
-    _, max_hours = recovery.method.hours
-    return hours < max_hours
 
 
 def _shared_links(groups: tuple[GroupRecovery, ...]) -> Iterator[str]:

@@ -27,6 +27,7 @@ from planner.importers.cluster_report.placement import read_enforcement
 from planner.importers.cluster_report.platform import read_cluster, read_windows
 from planner.importers.cluster_report.quorum import read_quorum
 from planner.importers.cluster_report.reading import Part, Reading, Remark, RemarkKind, UnevenValue
+from planner.importers.cluster_report.replication import read_replication
 from planner.importers.cluster_report.report import (
     UPLOAD_ORIGINAL,
     ClusterReport,
@@ -60,6 +61,7 @@ STEPS = (
     read_quorum,
     read_live_migration,
     read_vms,
+    read_replication,
     read_enforcement,
     check_cluster,
     check_paths,

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
+from planner.analysis.recovery import GroupRecovery, duration, recovery_groups, slow_links
 from planner.core.applications import Application, applications_of
 from planner.core.formatting import format_rounded, join_names, pluralize
 from planner.core.labels import choices, version_name
@@ -244,25 +244,17 @@ def line_too_slow(plan: Plan) -> Iterator[Problem | Unknown]:
 
     The link must carry the changed data of all recovery groups that replicate to that target.
     """
-    groups_by_target: dict[str, list[GroupRecovery]] = {}
-    for recovery in recovery_groups(plan):
-        if recovery.needed_mbps is not None and recovery.line_mbps:
-            target = (recovery.group.target or "").casefold()
-            groups_by_target.setdefault(target, []).append(recovery)
-    for groups in groups_by_target.values():
-        needed_mbps = sum(recovery.needed_mbps or 0 for recovery in groups)
-        link_mbps = max(recovery.line_mbps or 0 for recovery in groups)
-        if needed_mbps > link_mbps:
-            names = join_names(f"“{recovery.group.name}”" for recovery in groups)
-            noun = "group" if len(groups) == 1 else "groups"
-            message = (
-                f"Replicating changes for the recovery {noun} {names} requires {needed_mbps:,.0f} "
-                "Mbit/s"
-            )
-            yield Problem(
-                _subject(groups[0]),
-                f"{message}, but the link provides only {format_rounded(link_mbps)} Mbit/s.",
-            )
+    for groups, needed_mbps, link_mbps in slow_links(plan):
+        names = join_names(f"“{recovery.group.name}”" for recovery in groups)
+        noun = "group" if len(groups) == 1 else "groups"
+        message = (
+            f"Replicating changes for the recovery {noun} {names} requires {needed_mbps:,.0f} "
+            "Mbit/s"
+        )
+        yield Problem(
+            _subject(groups[0]),
+            f"{message}, but the link provides only {format_rounded(link_mbps)} Mbit/s.",
+        )
 
 
 @rule(
