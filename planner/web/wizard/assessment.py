@@ -9,6 +9,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 
 from planner.analysis.new_cluster import new_cluster_reason
+from planner.analysis.recovery import recovery_groups
 from planner.core.formatting import and_list, join_names
 from planner.core.labels import lower_first
 from planner.core.pending_purchases import as_change, has_pending_purchases
@@ -57,6 +58,7 @@ def assessment_context(request: PageRequest, opened: OpenedPlan) -> dict[str, An
     context = {
         **recommended_context(request, opened),
         **health_context(opened),
+        "protected_vm_count": _protected_vm_count(opened.plan),
         "headline": assessment_headline(opened.report),
     }
     if opened.edits_for_team:
@@ -70,6 +72,11 @@ def assessment_context(request: PageRequest, opened: OpenedPlan) -> dict[str, An
         context["count"] = in_words(len(recommendation.changes), "change")
         context["downtime"] = recommendation.downtime
     return context
+
+
+def _protected_vm_count(plan: Plan) -> int:
+    counts = {vm.name: vm.count for group in recovery_groups(plan) for vm in group.vms}
+    return sum(counts.values())
 
 
 def _request_context(
@@ -121,6 +128,9 @@ def start_option(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     form = RequestForm(opened.plan, request.POST)
     if button == "other":
         return _create(request, opened, as_change(opened.plan), "Change started", LAST.slug)
+    if button == "recovery":
+        plan = as_change(opened.plan)
+        return _create(request, opened, plan, "Change started", "recovery", "plan-requirements-tab")
     if button in FORMER_BUTTONS:
         return _create_requested(request, opened, *FORMER_BUTTONS[button])
     if button or not form.is_valid() or (form.request and is_outdated(request, opened)):
@@ -154,7 +164,12 @@ def _create_requested(
 
 
 def _create(
-    request: PageRequest, opened: OpenedPlan, plan: Plan, summary: str, slug: str
+    request: PageRequest,
+    opened: OpenedPlan,
+    plan: Plan,
+    summary: str,
+    slug: str,
+    route: str = "plan-wizard",
 ) -> HttpResponse:
     try:
         option = plan_change(row=opened.row, plan=plan, by=request.user, summary=summary)
@@ -163,4 +178,4 @@ def _create(
         return redirect("plan-wizard-result", opened.row.code)
     if has_pending_purchases(opened.plan):
         messages.warning(request, PENDING_PURCHASES)
-    return redirect("plan-wizard", option.code, slug)
+    return redirect(route, option.code, slug)

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
-from django.urls import reverse
+from django.urls import resolve, reverse
 
 from planner.core.assumptions import assumed_places, confirm, is_assumed
 from planner.core.baseline import start_change
@@ -368,3 +368,11 @@ def test_witness_disk_is_a_guess_until_the_witness_is_answered(witness, is_guess
     plan = running_cluster(witness=witness)
 
     assert (plan.quorum.witness.volume in guessed_volumes(plan)) == is_guessed
+
+
+def test_assessment_leads_to_the_recovery_groups_of_a_new_option(web, today):
+    response = web.post(reverse("plan-changes", args=[today.code]), {"planned": "recovery"})
+
+    target = resolve(response.url)
+    assert (target.url_name, target.kwargs["tab"]) == ("plan-requirements-tab", "recovery")
+    assert target.kwargs["code"] != today.code
