@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from enum import Enum, auto
 
 from planner.analysis.connections.multipath import has_paths_without_mpio
+from planner.analysis.recovery import newly_replicated
 from planner.core.baseline import devices, existing_device, renamed_baseline, retired_devices
 from planner.core.caching import once_per_plan
 from planner.core.host_ports import ports
@@ -22,6 +23,7 @@ class Measure(Enum):
     UPGRADE_WINDOWS = auto()
     ADD_SERVERS = auto()
     ADD_ARRAYS = auto()
+    REPLICATE_VMS = auto()
     ADD_SWITCHES = auto()
     REPLACE_SWITCHES = auto()
     ADD_CONTROLLERS = auto()
@@ -90,6 +92,8 @@ def _configuration_measures(plan: Plan) -> Iterator[Measure]:
     today = renamed_baseline(plan)
     if versions_after(plan)[0] != versions_after(today)[0]:
         yield Measure.UPGRADE_WINDOWS
+    if plan.recovery != today.recovery and newly_replicated(today, plan).recovery:
+        yield Measure.REPLICATE_VMS
     if plan.storage.mpio.enabled and has_paths_without_mpio(today):
         yield Measure.ENABLE_MPIO
     if plan.quorum.witness.type not in (today.quorum.witness.type, "none", None):

@@ -1,0 +1,117 @@
+"""The objectives of Hyper-V Replica in a change, and what the recovery site needs for them."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from math import ceil
+
+from planner.analysis.recovery import (
+    METHODS,
+    GroupRecovery,
+    duration,
+    replica_groups,
+    replicated_vms,
+    slow_links,
+)
+from planner.change_plan import change_plan
+from planner.core.formatting import and_list, mbps, number
+from planner.core.plan import Plan
+from planner.core.vms import total_load
+from planner.documents.content.blocks import Block, Callout, Column, Text, table
+from planner.documents.proposal.english.words import storage_size, vms
+
+NOT_AGREED, NOT_MEASURED = "To be agreed", "To be measured"
+RECOVERY_SITE = (
+    "The recovery site needs at least the memory, storage and bandwidth shown, plus capacity for "
+    "its hosts, recovery points and growth. Its equipment, licenses and link are included only if "
+    "listed in the prices. Replication does not replace your backups."
+)
+
+
+def works_on_replication(plan: Plan) -> bool:
+    if not (plan.is_change and replicated_vms(plan)):
+        return False
+    return any(
+        task.kind in ("set_up_replica", "add_replica_broker") for task in change_plan(plan).tasks
+    )
+
+
+def recovery_statement(plan: Plan) -> str:
+    """Return the first page's sentence on the replicas, or "" if there are none."""
+    count = sum(vm.count for vm in replicated_vms(plan))
+    if not count:
+        return ""
+    return (
+        f"If the cluster or its storage is lost, Hyper-V Replica lets you start {vms(count)} at "
+        "the recovery site."
+    )
+
+
+def replication(plan: Plan, option: str) -> Iterator[Block]:
+    """Yield the section for one option. ``option`` ends its heading, as in " in option B"."""
+    if not works_on_replication(plan):
+        return
+    groups = [recovery for recovery in replica_groups(plan) if recovery.vms]
+    fastest, slowest = METHODS["hyper_v_replica"].hours
+    columns: tuple[Column[GroupRecovery], ...] = (
+        Column("Group", 24, _group),
+        Column(
+            "Data loss objective (RPO)",
+            18,
+            lambda row: _objective(row.group.lost_minutes, "minute"),
+        ),
+        Column(
+            "Recovery time objective (RTO)",
+            18,
+            lambda row: _objective(row.group.down_hours, "hour"),
+        ),
+        Column("Memory", 12, lambda row: _memory(plan, row)),
+        Column("Storage", 13, lambda row: storage_size(row.gib) if row.gib else NOT_MEASURED),
+        Column("Bandwidth", 15, _bandwidth),
+    )
+    yield Text(f"Disaster recovery{option}", "heading")
+    yield Text(
+        f"{recovery_statement(plan)} A failover is manual, and typically takes {fastest} to "
+        f"{slowest} hours. We test it without interrupting your VMs.",
+        calculated="risks",
+    )
+    yield replace(table("", groups, columns), calculated="scope")
+    yield Text(RECOVERY_SITE, "small")
+    if shortfalls := " ".join(_shortfalls(plan, groups)):
+        yield Callout("", shortfalls, is_warning=True)
+
+
+def _group(recovery: GroupRecovery) -> str:
+    target = f" to {recovery.group.target}" if recovery.group.target else ""
+    return f"{recovery.group.name} ({vms(recovery.quantity)}{target})"
+
+
+def _objective(amount: float | None, unit: str) -> str:
+    """Return an objective as it was agreed, without rounding it to a larger unit."""
+    if amount is None:
+        return NOT_AGREED
+    return f"{number(amount)} {unit}{'' if amount == 1 else 's'}"
+
+
+def _memory(plan: Plan, recovery: GroupRecovery) -> str:
+    if not all(vm.memory_gib for vm in recovery.vms):
+        return NOT_MEASURED
+    return storage_size(total_load(replace(plan, vms=recovery.vms)).memory_gib)
+
+
+def _bandwidth(recovery: GroupRecovery) -> str:
+    return NOT_MEASURED if recovery.needed_mbps is None else mbps(ceil(recovery.needed_mbps))
+
+
+def _shortfalls(plan: Plan, groups: Sequence[GroupRecovery]) -> Iterator[str]:
+    for recovery in groups:
+        allowed_minutes, minutes = recovery.group.lost_minutes, recovery.minutes or 0
+        if allowed_minutes is not None and minutes > allowed_minutes:
+            yield (
+                f"Hyper-V Replica cannot meet the RPO for {recovery.group.name}, because it can "
+                f"lose {duration(minutes)} of data."
+            )
+    if late := and_list(recovery.group.name for recovery in groups if recovery.may_miss_rto):
+        yield f"Recovery may take longer than the RTO for {late}."
+    for link in slow_links(plan):
+        names = and_list(recovery.group.name for recovery in link.groups)
+        yield f"The planned link of {mbps(link.mbps)} is too slow for {names}."
