@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from planner.change_plan.differences import Difference, differences
+from planner.change_plan.replication import SetUpReplica
 from planner.change_plan.routines import ROUTINES, Routine
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.states import Edits, Operation, States, edited, edits_of
@@ -49,7 +50,7 @@ class Backlog:
         groups = by_key(((change.names[0], device_name(change)), change) for change in changes)
         for (_, device), group in groups.items():
             rest = group
-            for routine in ROUTINES:
+            for routine in (*ROUTINES, SetUpReplica):
                 rest = self.add_routine(routine, rest, device)
             if rest:
                 self.add(Manual(tuple(rest)), edits_of(rest), device)

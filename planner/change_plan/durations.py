@@ -35,6 +35,7 @@ MINUTES = {
     "Replace a drive": 120,
     "Expand an array": 120,
     "Mirror an array": 240,
+    "Set up and test Hyper-V Replica": 240,
     "Split a switch stack": 120,
     "Move links to another route": 60,
     "Move a node to another domain": 45,

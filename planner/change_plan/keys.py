@@ -32,7 +32,9 @@ class TaskKeys:
         name = subject.casefold()
         if work.kind == "add_node":  # It may take over the name of a node that has left.
             self._ids[name] = self._new_ids.get(name, "")  # A name with a slash has no ID.
-        stem = ".".join(filter(None, (work.kind, self._ids.get(name), *self._details(work))))
+        # Stored plans know this task from before it had a procedure.
+        kind = kinds.Manual.kind if work.kind == "set_up_replica" else work.kind
+        stem = ".".join(filter(None, (kind, self._ids.get(name), *self._details(work))))
         self._counts[stem] += 1
         return stem if self._counts[stem] == 1 else f"{stem}.{self._counts[stem]}"
 

@@ -40,6 +40,7 @@ from planner.change_plan.storage_effects import single_path_arrays
 from planner.change_plan.task_list import TaskList, tpm_vms
 from planner.change_plan.temporary_vlans import temporary_vlans
 from planner.change_plan.validation import final_validation, full_validation
+from planner.change_plan.vmm import vmm_confirmations
 from planner.change_plan.windows import dated
 from planner.change_plan.work import Manual, Prepare
 from planner.core.baseline import without_baseline
@@ -97,7 +98,12 @@ def _with_common_checks(plan: Plan, change: ChangePlan) -> ChangePlan:
         return change
     return replace(
         change,
-        confirmations=(*change.confirmations, *free_ports(plan), *leftover_confirmations(change)),
+        confirmations=(
+            *change.confirmations,
+            *free_ports(plan),
+            *leftover_confirmations(change),
+            *vmm_confirmations(change),
+        ),
     )
 
 

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from planner.analysis.new_cluster import clashes
 from planner.analysis.placement.model import vm_instances
+from planner.analysis.recovery import replicated_vms
 from planner.analysis.unnamed_vms import unnamed_vms
 from planner.change_plan.backlog import Backlog, cluster_name, device_name
 from planner.change_plan.confirmations import array_speeds, routine_assumptions, vendor_support
@@ -32,6 +33,7 @@ from planner.change_plan.new_cluster.volumes import ReusedVolumes, reused_volume
 from planner.change_plan.new_cluster.waves import in_own_order, migration_waves
 from planner.change_plan.new_cluster.wording import PILOT_REASON
 from planner.change_plan.operations import add_domain_controllers
+from planner.change_plan.replication import AddReplicaBroker, ended_replication
 from planner.change_plan.routines import ExpandArray, Routine, SplitStack
 from planner.change_plan.shared_cabling import recabled, recabling_effect, shared_cabling
 from planner.change_plan.shared_space import shortfalls, with_interim_volumes
@@ -76,6 +78,11 @@ def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: st
     _add_shared_work(schedule, Backlog(replace(start, cluster=old), new))
     _add_equipment(schedule, new)
     schedule.add(building, schedule.cluster, UNDISTURBED, cluster_name(new))
+    if replicated_vms(new):
+        broker = AddReplicaBroker((), cluster_name(new), old, waves[0].recreates)
+        schedule.add(
+            broker, schedule.cluster, manual_effect(old, broker), broker.subject, key=broker.kind
+        )
     wave_tasks = _wave_tasks(schedule.cluster, new, in_own_order(waves, new.work.order))
     if any_wave_stops_domain(wave_tasks):
         schedule.add(AddTemporaryController(), schedule.cluster, UNDISTURBED, cluster_name(new))
@@ -96,6 +103,7 @@ def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: st
             *array_speeds(old, new),
             *move_confirmations(old, new, waves, retirement),
             *routine_assumptions(schedule.tasks),
+            *ended_replication(old, new),
             *vendor_support(old, schedule.tasks),
         ),
         new_cluster=NewCluster(

@@ -5,12 +5,13 @@ from collections.abc import Iterator, Sequence
 from planner.analysis.recovery import (
     GroupRecovery,
     duration,
+    first_copy_hours,
     recovery_groups,
+    replica_groups,
     unprotected_dependencies,
 )
 from planner.core.applications import applications_of
 from planner.core.formatting import and_list, join_names, mbps
-from planner.core.grouping import by_key
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import (
     OMIT,
@@ -20,9 +21,9 @@ from planner.documents.build_steps.command_line import (
     placeholder,
 )
 from planner.documents.build_steps.data_values import entries, texts
+from planner.documents.build_steps.guesses import blank_label, guess
 from planner.documents.build_steps.model import ARRAY, Step, once, run
 from planner.documents.build_steps.name_lists import vm_list
-from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.psd1 import Data, is_usable, omit_empty
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import encrypted_csvs
@@ -30,6 +31,8 @@ from planner.documents.build_steps.vm_data import has_tpm, vm_names
 from planner.documents.content.steps import Caution, Instruction
 
 OTHER_SITE = "the recovery site"
+PREPARE_STEP = "prepare-replica"
+REPLICATE_STEP = "replicate-vms"
 # The methods that start a copy of the same VM on a Hyper-V host outside the cluster.
 ON_OTHER_HOSTS = ("hyper_v_replica", "storage_replica", "array", "backup")
 
@@ -40,7 +43,7 @@ def replica_data(plan: Plan) -> dict[str, Data]:
     The key ``Replicas`` lists the VM names and the replication interval of each recovery group (a
     set of VMs that are protected the same way). Return {} if no group uses Hyper-V Replica.
     """
-    return omit_empty(Replicas=[_group_data(plan, recovery) for recovery in _replica_groups(plan)])
+    return omit_empty(Replicas=[_group_data(plan, recovery) for recovery in replica_groups(plan)])
 
 
 def _group_data(plan: Plan, recovery: GroupRecovery) -> dict[str, Data]:
@@ -60,13 +63,8 @@ def _group_data(plan: Plan, recovery: GroupRecovery) -> dict[str, Data]:
 
 def replica_link_speeds(plan: Plan) -> str:
     """Return the planned bandwidth of the links that Hyper-V Replica uses, or "" if not set."""
-    speeds = {recovery.line_mbps for recovery in _replica_groups(plan)}
+    speeds = {recovery.line_mbps for recovery in replica_groups(plan)}
     return and_list(map(mbps, sorted(filter(None, speeds))))
-
-
-def _replica_groups(plan: Plan) -> list[GroupRecovery]:
-    groups = () if is_2008r2(plan) else recovery_groups(plan)
-    return [recovery for recovery in groups if recovery.key == "hyper_v_replica"]
 
 
 def _manual_methods(plan: Plan) -> list[str]:
@@ -79,16 +77,20 @@ def _manual_methods(plan: Plan) -> list[str]:
 
 def other_site(plan: Plan) -> Iterator[Step]:
     """Yield the steps that copy each recovery group to the recovery site, and test the copies."""
-    replica_groups = _replica_groups(plan)
-    if replica_groups:
-        yield _prepare_replica(plan)
-        yield _start_replication(plan)
+    if replica_groups(plan):
+        yield prepare_replica(plan)
+        yield start_replication(plan)
+    yield from finish_recovery(plan)
+
+
+def finish_recovery(plan: Plan) -> Iterator[Step]:
+    """Yield the steps for the methods other than Hyper-V Replica, and the test of all groups."""
     protected_groups = []
     for recovery in recovery_groups(plan):
         is_manual = recovery.key in _manual_methods(plan)
         if is_manual:
             yield _manual_step(plan, recovery)
-        if is_manual or recovery in replica_groups:
+        if is_manual or recovery in replica_groups(plan):
             protected_groups.append(recovery)
     if not protected_groups:
         return
@@ -153,7 +155,7 @@ def _test_instructions(plan: Plan, tpm_vms: Sequence[str]) -> Iterator[Instructi
         yield f"Include {tpm_vms[0]}, which has a virtual TPM."
     if needed := unprotected_dependencies(plan):
         yield f"Restore {join_names(vm.name for vm in needed)} from a backup."
-    if _replica_groups(plan):
+    if replica_groups(plan):
         yield run(
             "Start-VMFailover -VMName <replica VM> -AsTest", lead="Create a test copy of a replica."
         )
@@ -165,13 +167,7 @@ def _test_instructions(plan: Plan, tpm_vms: Sequence[str]) -> Iterator[Instructi
 
 
 def _initial_copy_note(plan: Plan) -> str:
-    """Return the duration of the initial replication, in which groups share the link to a site."""
-    copy_hours_by_site = by_key(
-        (recovery.group.target, recovery.copy_hours) for recovery in _replica_groups(plan)
-    )
-    if any(None in hours for hours in copy_hours_by_site.values()):
-        return ""
-    longest = max(sum(filter(None, hours)) for hours in copy_hours_by_site.values())
+    longest = first_copy_hours(plan)
     if not longest:
         return ""
     return f" At {replica_link_speeds(plan)}, it takes about {duration(longest * 60)}."
@@ -187,7 +183,7 @@ def _connection_parameters(plan: Plan) -> dict[str, Data | Code | Switch]:
     }
 
 
-def _prepare_replica(plan: Plan) -> Step:
+def prepare_replica(plan: Plan) -> Step:
     if plan.directory.mode == "workgroup":
         protocol = "HTTPS"
         trust = "Install a replication certificate on every node at both sites."
@@ -202,7 +198,7 @@ def _prepare_replica(plan: Plan) -> Step:
     return once(
         "Prepare both sites for Hyper-V Replica",
         "each node at both sites",
-        key="prepare-replica",
+        key=PREPARE_STEP,
         how=(
             "In Failover Cluster Manager, add the Hyper-V Replica Broker role once to each "
             "cluster, with an IP address and a name of up to 15 characters.",
@@ -220,10 +216,10 @@ def _prepare_replica(plan: Plan) -> Step:
     )
 
 
-def _start_replication(plan: Plan) -> Step:
+def start_replication(plan: Plan) -> Step:
     return once(
         "Replicate the VMs with Hyper-V Replica",
-        key="replicate-vms",
+        key=REPLICATE_STEP,
         before_script="Wait until after business hours, because the script starts the initial "
         "replication.",
         script="Copy-VMs-to-other-site.ps1",
@@ -242,7 +238,9 @@ def _replication_commands(plan: Plan) -> Iterator[str]:
         for name in texts(group["Names"]):
             settings = (group["Seconds"], name in write_order_names)
             names_by_settings.setdefault(settings, []).append(name)
+    guessed = {name for vm in plan.vms if blank_label(vm.name) for name in vm_names(vm)}
     for (seconds, keeps_write_order), names in names_by_settings.items():
+        label = f"real names of {join_names(names).replace(',', '')}"
         enable = command(
             "Enable-VMReplication -VMName $name -ComputerName $node",
             **_connection_parameters(plan),
@@ -251,7 +249,7 @@ def _replication_commands(plan: Plan) -> Iterator[str]:
         )
         yield from for_each(
             "name",
-            names,
+            names if guessed.isdisjoint(names) else guess(", ".join(names), label),
             "$node = (Get-ClusterGroup -Name $name).OwnerNode.Name",
             enable,
             "Start-VMInitialReplication -VMName $name -ComputerName $node",

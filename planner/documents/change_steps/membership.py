@@ -35,12 +35,14 @@ from planner.documents.build_steps.plan_terms import (
 )
 from planner.documents.build_steps.switch_steps import create_switches
 from planner.documents.build_steps.upgrade_preparation import check_upgrade_readiness
+from planner.documents.build_steps.vmm import refresh_vmm
 from planner.documents.change_steps.cabling import new_cables
 from planner.documents.change_steps.draining import drain
 from planner.documents.change_steps.drive_retirement import retire_drives, wait_for_empty_drives
 from planner.documents.change_steps.host_network import new_cluster_networks
-from planner.documents.change_steps.in_place_upgrade import upgrade_in_place
+from planner.documents.change_steps.in_place_upgrade import upgrade_in_place, with_level_check
 from planner.documents.change_steps.installation import fresh_node, install_node
+from planner.documents.change_steps.replication import allow_replication, replica_version_warning
 from planner.documents.change_steps.transition import ALL_VMS, RACK, Transition, on, placed
 from planner.documents.change_steps.validation import ONLINE_TESTS, REPORT, spare_disk_test
 from planner.documents.change_steps.volumes import wait_for_pool
@@ -115,6 +117,8 @@ def _configure_member(change: Transition) -> Iterator[Step]:
     yield from new_cluster_networks(change)
     for step in host_settings(alone, keeps_cluster_settings=True):
         yield adapted(step, {"configure-vm-settings": MATCH_HOSTS})
+    yield from allow_replication(change)
+    yield from refresh_vmm(plan)
     yield put_into_service(
         plan,
         [node.name],
@@ -214,9 +218,12 @@ def upgrade_windows(change: Transition, work: UpgradeWindows) -> Iterator[Step]:
     yield from _check_readiness(change, work, upgrade)
     if work.is_in_place:
         yield from upgrade_in_place(change, work)
+        yield from refresh_vmm(change.after)
         return
     pauses_drives = upgrade_needs_maintenance_mode(upgrade)
-    yield from _leave(change, work.local_vms, pauses_drives=pauses_drives, returns=True)
+    first, *others = _leave(change, work.local_vms, pauses_drives=pauses_drives, returns=True)
+    yield with_level_check(first, work)
+    yield from others
     yield from install_node(change, is_new=False)
     yield validate_upgraded_node(change.after, [change.new_node.name])
     yield join_cluster(change.after, [change.new_node.name], pauses_drives=pauses_drives)
@@ -231,6 +238,7 @@ def raise_functional_level(change: Transition, work: RaiseFunctionalLevel) -> It
         online_validation(change.before),
         *spare_disk_test(change),
         "Spread the VMs across all nodes.",
+        *replica_version_warning(change.before),
         TRIAL_PERIOD,
         key="validate-cluster",
         expected=REPORT,
@@ -251,6 +259,7 @@ def update_vm_versions(change: Transition, _work: UpdateVmVersions) -> Iterator[
         change.peer,
         "Update the VMs",
         Caution("The update cannot be undone. Check that every VM has a current backup."),
+        *replica_version_warning(change.before),
         run(
             *commands,
             lead="Delete these VMs' checkpoints and saved states, and update those that are off.",

@@ -11,13 +11,13 @@ from planner.documents.build_steps.guesses import blank_label, guess
 from planner.documents.build_steps.model import Step, as_unit, once
 from planner.documents.build_steps.plan_terms import volume_folder
 from planner.documents.build_steps.preparation import connect_switches
-from planner.documents.build_steps.recovery import other_site
 from planner.documents.build_steps.vms import place_vms
 from planner.documents.build_steps.waves import arrival, records, rollback, transfer
 from planner.documents.build_steps.waves.methods import transfer_steps, uses_move_vm
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.change_steps.blanks import vm_list
 from planner.documents.change_steps.cabling import new_cables
+from planner.documents.change_steps.replication import check_replication, finish_replication
 from planner.documents.change_steps.retired_vms import retire_vms
 from planner.documents.change_steps.settings import default_folder_commands
 from planner.documents.change_steps.transition import RACK, Transition, on, placed
@@ -75,6 +75,7 @@ def move_vms(change: Transition, wave: MoveVms) -> Iterator[Step]:
             yield from transfer_steps(route, wave, is_last=wave == copies[-1])
         yield arrival.add_roles(route)
     yield arrival.accept(are_recreated=wave.recreates)
+    yield from check_replication(change, wave)
     on_new_cluster = replace(change, before=change.after)
     grown = tuple(
         pair for pair in wave.volumes if (pair.new.size_gib or 0) > (pair.old.size_gib or 0)
@@ -143,4 +144,4 @@ def _after_last_wave(change: Transition) -> Iterator[Step]:
         body = (step.body[0], "Have the storage team delete its LUN.")
         yield replace(step, title="Remove the test VM's volume", body=body)
     yield from (placed(step, change.peer) for step in place_vms(new))
-    yield from other_site(new)
+    yield from finish_replication(change)

@@ -12,6 +12,7 @@ from planner.documents.build_steps.model import Step, run
 from planner.documents.build_steps.plan_terms import is_2008r2, jumbo_mtu, uses_mpio
 from planner.documents.build_steps.tpm_certificates import secure_certificates
 from planner.documents.build_steps.upgrade_preparation import kerberos_actions, verify_backups
+from planner.documents.build_steps.vmm import check_vmm
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.change_steps.transition import Transition, on
 
@@ -23,6 +24,7 @@ def prepare(change: Transition, work: Prepare) -> Iterator[Step]:
     plan = change.before
     yield verify_backups(plan)
     yield _record_hardware(plan) if _keeps_connections(change) else _record_settings(change)
+    yield from check_vmm(change.overview)
     if work.checks_vms:  # The new cluster's build covers certificates and Kerberos.
         yield check_vms(Route(plan, change.overview.tasks[-1].after, name=None))
         yield _check_cluster(change, work)

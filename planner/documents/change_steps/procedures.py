@@ -6,6 +6,7 @@ from typing import Any
 
 from planner.change_plan import change_plan
 from planner.change_plan.model import Task
+from planner.change_plan.replication import AddReplicaBroker
 from planner.change_plan.routines import MoveDomain
 from planner.change_plan.work import (
     AddNode,
@@ -33,6 +34,7 @@ from planner.documents.change_steps import (
     new_cluster,
     node_visit,
     reconnection,
+    replication,
     routines,
     settings,
     switches,
@@ -83,6 +85,8 @@ PROCEDURES: dict[Kind, Callable[[Transition, Any], Iterable[Step]] | None] = {
     "adjust_settings": routines.adjust_settings,
     "add_route": routines.add_route,
     "add_witness_site": routines.add_witness_site,
+    "set_up_replica": replication.set_up_replica,
+    "add_replica_broker": replication.add_replica_broker,
     "move_domain": domain_move.move_domain,
     "manual": settings.change_by_hand,
     "full_validation": validation.validate_fully,
@@ -146,7 +150,9 @@ def _with_downtime(task: Task, change: Transition, steps: Iterable[Step]) -> tup
 
 
 def _transition(plan: Plan, task: Task) -> Transition:
-    if isinstance(task.work, InstallSwitches | InstallArray | MoveVms | RetireCluster):
+    if isinstance(
+        task.work, InstallSwitches | InstallArray | AddReplicaBroker | MoveVms | RetireCluster
+    ):
         old = with_guesses(task.before, plan)
         return Transition(old, printed_plan(plan), task.subject, change_plan(plan))
     earlier = change_plan(plan).tasks[: task.number - 1]

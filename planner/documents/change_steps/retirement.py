@@ -15,9 +15,11 @@ from planner.documents.build_steps.hyper_v_migration import (
 from planner.documents.build_steps.model import DESK, Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.temporary_vlans import remove_temporary_vlans
+from planner.documents.build_steps.vmm import remove_from_vmm
 from planner.documents.build_steps.waves.access import remove_delegation
 from planner.documents.build_steps.waves.methods import uses_move_vm
 from planner.documents.build_steps.waves.route import RECORD_FILES
+from planner.documents.change_steps.replication import replica_version_warning, retire_broker
 from planner.documents.change_steps.retired_vms import retire_vms
 from planner.documents.change_steps.transition import ALL_VMS, RACK, STORAGE_TEAM, Transition, on
 from planner.documents.content.steps import Caution
@@ -39,6 +41,8 @@ def retire_cluster(change: Transition, work: RetireCluster) -> Iterator[Step]:
         yield _list_array_data(work)
     if any(map(uses_move_vm, waves)):
         yield remove_delegation(new)
+    yield from retire_broker(change)
+    yield from remove_from_vmm(old)
     yield _destroy(old, new, has_originals=has_originals)
     yield _power_off(old, work)
     yield from remove_temporary_vlans(change.overview.temporary_vlans)
@@ -49,7 +53,7 @@ def retire_cluster(change: Transition, work: RetireCluster) -> Iterator[Step]:
         how=_cleanup_actions(old, work, new),
         expected="Every volume of the new cluster is Online with all paths, and so is its witness.",
     )
-    yield _erase(work, keeps_versions=not all(wave.recreates for wave in waves))
+    yield _erase(work, new, keeps_versions=not all(wave.recreates for wave in waves))
 
 
 def _confirm_empty(old: Plan, new: Plan, *, has_originals: bool) -> Step:
@@ -183,7 +187,7 @@ def _cleanup_actions(old: Plan, work: RetireCluster, new: Plan) -> Iterator[str 
         yield f"Delete the old nodes' host group on {array.name}."
 
 
-def _erase(work: RetireCluster, *, keeps_versions: bool) -> Step:
+def _erase(work: RetireCluster, new: Plan, *, keeps_versions: bool) -> Step:
     arrays = and_list(array.name for array in work.arrays)
     switches = and_list(switch.name for switch in work.switches)
     return once(
@@ -200,6 +204,7 @@ def _erase(work: RetireCluster, *, keeps_versions: bool) -> Step:
             else "",
             f"Reset {switches} to the factory settings." if switches else "",
             "Record the serial numbers for the disposal.",
+            *(replica_version_warning(new) if keeps_versions else ()),
             "Tell the operations team that Update-VMVersion may now be run at each VM's next "
             "shutdown."
             if keeps_versions
