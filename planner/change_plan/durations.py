@@ -6,6 +6,7 @@ from planner.change_plan import work as kinds
 from planner.change_plan.effect import Effect
 from planner.change_plan.new_cluster.copying import data_gib, estimated_storage_rate
 from planner.change_plan.new_cluster.wave_timing import WAVE_MINUTES, rounded_minutes
+from planner.change_plan.replication import SetUpReplica
 from planner.change_plan.routines import MoveDomain, Routine
 from planner.change_plan.upgrade_methods import teams_to_remove
 from planner.change_plan.vm_files import recreated_volumes, vm_volumes
@@ -107,7 +108,7 @@ def _work_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> float:
 
 def unattended_minutes(work: kinds.Work, cluster: Plan) -> float:
     """Return the part of a task's duration in which data is only being copied."""
-    if isinstance(work, kinds.MoveVms):
+    if isinstance(work, kinds.MoveVms | SetUpReplica):
         return work.copy_minutes
     size_gib = sum(filter(None, _copied_gib(work, cluster)))
     if not size_gib:

@@ -3,7 +3,14 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from planner.analysis.recovery import duration, first_copy_hours, newly_replicated, replicated_vms
+from planner.analysis.recovery import (
+    HOUR,
+    YEAR,
+    duration,
+    first_copy_hours,
+    newly_replicated,
+    replicated_vms,
+)
 from planner.change_plan.model import Confirmation
 from planner.change_plan.routines import Changes, Routine
 from planner.change_plan.states import edited, edits_of
@@ -19,12 +26,9 @@ class SetUpReplica(Routine):
     kind = "set_up_replica"
     title = "Set up Hyper-V Replica"
     outcome = "The VMs are copied while they run, and the test uses isolated copies."
-    way_back = "Remove the replication of these VMs at both sites, and delete their replicas."
+    way_back = "Remove the new replicas."
     activity = "Set up and test Hyper-V Replica"
-    assumption = (
-        "The recovery site has its link, a domain controller if the VMs need one, and Hyper-V "
-        "hosts that can store and run the replicated VMs."
-    )
+    assumption = "The recovery site is connected, and can store and run the replicas."
     how_to_confirm = ASK_RECOVERY_SITE
 
     @staticmethod
@@ -36,12 +40,21 @@ class SetUpReplica(Routine):
         return ()
 
     @property
+    def added(self) -> Plan:
+        return newly_replicated(self.cluster, edited(self.cluster, edits_of(self.differences)))
+
+    @property
+    def copy_minutes(self) -> float:
+        """Return the time to schedule for the first copy, which is 0 if it is unknown."""
+        return min((first_copy_hours(self.added) or 0) * HOUR, YEAR)
+
+    @property
     def summary(self) -> str:
-        added = newly_replicated(self.cluster, edited(self.cluster, edits_of(self.differences)))
+        added = self.added
         vms = pluralize(sum(vm.count for vm in replicated_vms(added)), "VM")
         verb = "Check" if replicated_vms(self.cluster) else "Add"
         hours = first_copy_hours(added)
-        length = f"takes about {duration(hours * 60)}" if hours else "can take days"
+        length = f"takes about {duration(hours * 60)}" if hours else "can add days"
         return (
             f"{verb} the Replica Broker, copy {vms} to the recovery site, and test a failover. "
             f"The test must wait for the first copy, which runs unattended and {length}."

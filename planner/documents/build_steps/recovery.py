@@ -11,7 +11,7 @@ from planner.analysis.recovery import (
     unprotected_dependencies,
 )
 from planner.core.applications import applications_of
-from planner.core.formatting import and_list, join_names, mbps
+from planner.core.formatting import and_list, join_names, mbps, pluralize
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import (
     OMIT,
@@ -223,10 +223,23 @@ def start_replication(plan: Plan) -> Step:
         before_script="Wait until after business hours, because the script starts the initial "
         "replication.",
         script="Copy-VMs-to-other-site.ps1",
-        how=f"Start the initial replication outside business hours.{_initial_copy_note(plan)}",
+        how=(
+            *_guessed_members(plan),
+            f"Start the initial replication outside business hours.{_initial_copy_note(plan)}",
+        ),
         commands=_replication_commands(plan),
         expected="Measure-VMReplication shows the health Normal for every replicated VM.",
     )
+
+
+def _guessed_members(plan: Plan) -> Iterator[str]:
+    for recovery in replica_groups(plan):
+        if any(blank_label(vm.name) for vm in recovery.vms):
+            yield (
+                f"Look up the real names of the VMs in {recovery.group.name} "
+                f"({vm_list([vm.name for vm in recovery.vms])}), which replicate every "
+                f"{pluralize(round((recovery.minutes or 0) * 60), 'second')}."
+            )
 
 
 def _replication_commands(plan: Plan) -> Iterator[str]:
@@ -240,7 +253,9 @@ def _replication_commands(plan: Plan) -> Iterator[str]:
             names_by_settings.setdefault(settings, []).append(name)
     guessed = {name for vm in plan.vms if blank_label(vm.name) for name in vm_names(vm)}
     for (seconds, keeps_write_order), names in names_by_settings.items():
-        label = f"real names of {join_names(names).replace(',', '')}"
+        label = "VMs to replicate"
+        if len(names_by_settings) > 1:
+            label += f" every {seconds} seconds{' in write order' if keeps_write_order else ''}"
         enable = command(
             "Enable-VMReplication -VMName $name -ComputerName $node",
             **_connection_parameters(plan),

@@ -26,7 +26,7 @@ def test_objectives_and_the_needs_of_the_target_are_stated(faults):
     plan = with_groups(today(faults=faults), BOOKS)
 
     assert "Hyper-V Replica" in describe_scope(plan)
-    assert rows(plan) == [["10 minutes", "4 hours", "16 GB", "500 GB", "26 Mbit/s"]]
+    assert rows(plan) == [["10 minutes", "4 hours", "16 GiB", "500 GiB", "26 Mbit/s"]]
 
 
 def test_kept_replication_is_not_sold_as_new_and_gets_no_invented_figures():
