@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from itertools import groupby
+from math import ceil
 from typing import ClassVar
 
 from planner.diagrams.text import Face, width_of
@@ -11,6 +12,7 @@ from planner.diagrams.text import Face, width_of
 UNNUMBERED = 0  # in place of the number of a step's only action
 MAX_UNBROKEN_LINES = 20  # a longer step may continue on the next page
 MAX_UNBROKEN_COMMANDS = 40  # lines; a longer block would leave most of a page empty
+LINE_CHARACTERS = 100  # roughly what fits on a printed line
 LABEL_CHARACTERS, SHORT_COMMAND = 18, 58  # what fits in a label, and beside a wide one
 BOX_CHARACTERS, ROW_CHARACTERS = 3, 22  # the width of a checkbox, and the room beside a check
 MAX_COLUMN_BOXES, BOX_LABEL_PT = 6, 65  # what fits in the last column of the table of tests
@@ -55,7 +57,7 @@ class Commands:
 
     @property
     def is_long(self) -> bool:
-        return len(self.lines) > MAX_UNBROKEN_COMMANDS
+        return _printed_lines(self) > MAX_UNBROKEN_COMMANDS
 
     @property
     def runs(self) -> list[tuple[str, bool]]:
@@ -95,6 +97,17 @@ def _has_content(instruction: Instruction) -> bool:
     if isinstance(instruction, Checklist):
         return bool(instruction.rows)
     return bool(instruction.lines if isinstance(instruction, Commands) else instruction)
+
+
+def _printed_lines(instruction: Instruction) -> int:
+    """Estimate the lines that an instruction takes once its long ones have wrapped."""
+    if isinstance(instruction, Commands):
+        lines = list(instruction.lines)
+    elif isinstance(instruction, Checklist):
+        lines = [" ".join(row) for row in instruction.rows]
+    else:
+        lines = prose([instruction]).splitlines()
+    return sum(max(1, ceil(len(line) / LINE_CHARACTERS)) for line in lines)
 
 
 def prose(body: Iterable[Instruction]) -> str:
@@ -144,8 +157,8 @@ class StepBlock:
 
     @property
     def is_short(self) -> bool:
-        line_count = sum(len(part.lines) if isinstance(part, Commands) else 1 for part in self.body)
-        line_count += sum(len(part.rows) for part in self.body if isinstance(part, Checklist))
+        texts = (self.note, *(value for _, value in self.facts))
+        line_count = sum(map(_printed_lines, (*texts, *self.body)))
         return line_count <= MAX_UNBROKEN_LINES
 
     @property
