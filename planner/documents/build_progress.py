@@ -17,6 +17,7 @@ from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
 from planner.documents.build_steps.beside_cluster import built_plan, replaces_cluster
 from planner.documents.build_steps.own_steps import logged_title
+from planner.documents.build_steps.recovery import PREPARE_STEP
 from planner.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.documents.content.document_info import Attempt
 from planner.documents.work import work_stages
@@ -287,6 +288,8 @@ class TaskIndex:
 
     def _candidates(self, step: str, title: str, script: str, key: str) -> list[Task]:
         """Return the tasks that match equally well, starting with the closest step number."""
+        if key.startswith(f"{PREPARE_STEP}:move_vms."):  # It used to be part of the last wave.
+            key = PREPARE_STEP
         recorded_number = _step_number(script) or _step_number(step)
 
         def distance(task: Task) -> tuple[int, ...]:

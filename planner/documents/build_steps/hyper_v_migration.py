@@ -9,6 +9,7 @@ from planner.change_plan.work import MoveVms
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.model import DESK, Step, once, run
 from planner.documents.build_steps.plan_terms import is_2008r2
+from planner.documents.build_steps.vmm import add_to_vmm
 from planner.documents.build_steps.waves import access
 from planner.documents.build_steps.waves.methods import uses_move_vm
 from planner.documents.build_steps.waves.route import Route
@@ -28,6 +29,7 @@ def prepare_replacement(plan: Plan) -> Iterator[Step]:
     waves = change_plan(plan).vm_moves
     yield _prepare(plan)
     yield from _connect(plan, needs_move_vm=any(map(uses_move_vm, waves)))
+    yield from add_to_vmm(plan)
 
 
 def prepare_hosts(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Step]:
