@@ -66,7 +66,7 @@ def test_new_group_gets_a_broker_a_first_copy_and_a_failover_test(faults):
     assert (task.downtime, task.attended_minutes) == ("none", 240)
     assert actions(steps) == ["prepare-replica", "change-manually", "test-recovery"]
     assert "-ReplicationFrequencySec 300" in text_of(steps)
-    assert round((task.minutes - task.attended_minutes) / 60) == 17
+    assert (task.minutes - task.attended_minutes) // 60 == 17
     assert "Books within 4 hours" in steps[-1].result
 
 

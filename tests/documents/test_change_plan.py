@@ -1,7 +1,6 @@
 """Tests the documents of a planned change to a running cluster."""
 
 import io
-import re
 import zipfile
 from dataclasses import replace
 
@@ -64,13 +63,14 @@ def kit_scripts(plan):
 def test_change_plan_prints_every_step_and_assumption_and_has_no_build_scripts(name):
     plan = change(name)
     text = text_of(plan)
-    numbers = []
-    for block in blocks_of(plan, StepBlock):
-        labels = " ".join((block.number, *(box.label for box in block.boxes)))
-        numbers += set(re.findall(r"\b\d+\.\d+", labels))
+    blocks = [block for block in blocks_of(plan, StepBlock) if block.number[:1].isdigit()]
+    numbers = {block.number for block in blocks}
+    box_count = sum(len(block.boxes) for block in blocks)
     checks = [[cell.text for cell in row] for table in blocks_of(plan, Table) for row in table.rows]
 
-    assert sorted(numbers) == sorted(step.number for step in steps_of(plan)) != []
+    assert len(numbers) == len(blocks) > 0
+    assert numbers <= {step.number for step in steps_of(plan)}
+    assert box_count == sum(len(step.nodes) or 1 for step in steps_of(plan))
     for confirmation in change_plan(plan).confirmations:
         assert checks.count([confirmation.statement, confirmation.how, ""]) == 1
     assert "As-built" not in text

@@ -211,15 +211,15 @@ def test_progress_note_and_own_step_of_one_node_stay_with_that_node():
 
 @pytest.mark.slow
 def test_note_and_downtime_of_one_task_are_in_its_row():
-    task = change_plan(more_memory()).tasks[2]
+    task = change_plan(more_memory()).tasks[1]
     edit = TaskEdit(name=task.key, note="Call Dana first.", downtime="all")
 
     tables = blocks_of(replace(more_memory(), work=OwnWork(edits=(edit,))), Table)
 
     rows = {row[0].text: str(row) for table in tables for row in table.rows}
     for text in ("Call Dana first.", "All VMs stop"):
-        assert text in rows["3"]
-        assert text not in rows["2"]
+        assert text in rows["2"]
+        assert text not in rows["3"]
 
 
 @pytest.mark.slow
