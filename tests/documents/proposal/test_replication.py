@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from planner.documents.proposal.english.measures import describe_scope
 from planner.documents.proposal.english.replication import replication
 from tests.change_plan.test_replication import (
@@ -12,7 +14,7 @@ from tests.change_plan.test_replication import (
     today,
     with_groups,
 )
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import first_table
 
 
@@ -49,3 +51,15 @@ def test_objectives_that_may_be_missed_are_not_promised():
 
 def test_change_that_leaves_the_replication_alone_says_nothing():
     assert list(replication(with_groups(today(BOOKS), BOOKS), "")) == []
+
+
+@pytest.mark.slow
+@beside_a_fault
+def test_first_page_names_the_recovery_and_makes_no_claim_about_licenses(faults):
+    chapters = sections(with_groups(today(faults=faults), BOOKS))
+
+    page = text_of(*chapters[""])
+
+    assert "no additional Windows Server licenses" not in page
+    assert "at the recovery site" in page
+    assert "Mbit/s" in text_of(*chapters["Proposed changes"])

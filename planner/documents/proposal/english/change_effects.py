@@ -28,6 +28,7 @@ from planner.documents.proposal.change_effects import (
 )
 from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.english.measures import describe_measures
+from planner.documents.proposal.english.replication import recovery_statement
 from planner.documents.proposal.english.words import (
     count_with_noun,
     join_with_or,
@@ -100,6 +101,8 @@ def remaining_risks(proposal: Proposal) -> tuple[Text, ...]:
         events = [EVENTS[risk.subject].format(site=site_noun(facts.plan)).lower() for risk in alike]
         effect = REMAINING[impact].format(still=" still" if is_unchanged else "")
         sentences.append(f"{effect} if {join_with_or(events)}.")
+    if recovery := recovery_statement(facts.plan):
+        sentences.append(recovery)
     text = " ".join((*sentences, _remaining_findings(facts))).strip()
     return (Text(text, "small", calculated="risks"),) if text else ()
 

@@ -56,7 +56,8 @@ def _option_title(facts: Facts) -> str:
         return "Modernizing your Hyper-V cluster"
     if titles:
         return titles[0].format(windows=version_name(facts.version))
-    if any(failure.ends_weakness for failure in failure_changes(facts)):
+    adds_recovery = Measure.REPLICATE_VMS in measures(facts.plan)
+    if adds_recovery or any(failure.ends_weakness for failure in failure_changes(facts)):
         return "Keeping your business running"
     return "Changes to your Hyper-V cluster"
 

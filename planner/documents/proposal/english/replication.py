@@ -27,7 +27,7 @@ RECOVERY_SITE = (
 )
 
 
-def works_on_replication(plan: Plan) -> bool:
+def _works_on_replication(plan: Plan) -> bool:
     if not (plan.is_change and replicated_vms(plan)):
         return False
     return any(
@@ -48,7 +48,7 @@ def recovery_statement(plan: Plan) -> str:
 
 def replication(plan: Plan, option: str) -> Iterator[Block]:
     """Yield the section for one option. ``option`` ends its heading, as in " in option B"."""
-    if not works_on_replication(plan):
+    if not _works_on_replication(plan):
         return
     groups = [recovery for recovery in replica_groups(plan) if recovery.vms]
     fastest, slowest = METHODS["hyper_v_replica"].hours

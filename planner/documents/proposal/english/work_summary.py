@@ -13,6 +13,7 @@ from planner.documents.content.blocks import (
     TableCell,
     Text,
 )
+from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.dated_work import deadlines_of
 from planner.documents.proposal.english.change_effects import (
     effects,
@@ -204,5 +205,6 @@ def _may_need_licenses(offer: Offer, key: str, facts: Facts) -> bool:
     return (
         "licences" in sums(offer, key)
         or any(piece.kind == "licences" for piece in pieces(facts.plan))
+        or Measure.REPLICATE_VMS in measures(facts.plan)
         or adds_domain_controller(facts.before.plan, facts.plan)
     )
