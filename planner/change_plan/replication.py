@@ -90,6 +90,5 @@ def ended_replication(old: Plan, new: Plan) -> Iterator[Confirmation]:
         yield Confirmation(
             "replication-ends",
             f"Hyper-V Replica is no longer needed for {names}.",
-            "Ask the client, and remove the replication before the move. Otherwise, plan a "
-            "recovery group.",
+            "Ask the client, and remove the replication first. Otherwise, plan a recovery group.",
         )

@@ -23,7 +23,7 @@ def check_vmm(change: ChangePlan) -> Iterator[Step]:
         how=(
             "Note VMM's version and update rollup, and look up the hosts that it supports.",
             "If it is too old, back up its database and have it upgraded first. Use Failover "
-            "Cluster Manager for any old hosts that the new version no longer supports.",
+            "Cluster Manager for any hosts that the new version no longer supports.",
             "Microsoft has a separate rolling upgrade procedure for VMM. This plan works on the "
             "nodes directly, so do not also run Upgrade Cluster in VMM."
             if upgrades_nodes
@@ -77,5 +77,5 @@ def remove_from_vmm(old: Plan) -> Iterator[Step]:
                 "Refresh the clusters and their VMs. Then select the old cluster, and select "
                 "Remove.",
             ),
-            expected="VMM no longer lists the old hosts, and lists no VM twice.",
+            expected="VMM no longer lists the old cluster, and lists no VM twice.",
         )

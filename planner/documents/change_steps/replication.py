@@ -146,7 +146,7 @@ def _resumption(wave: MoveVms) -> Iterator[Instruction]:
         return
     yield Caution(
         "Until a new first copy is complete, the recovery site has only the data from before the "
-        "move. Keep the old replica's disks until then, and allow space for both."
+        "wave. Keep the old replica's disks until then, and allow space for both."
     )
     yield (
         "A VM that was created again has no replication. Enable it with the settings that you "
