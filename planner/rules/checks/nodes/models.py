@@ -6,7 +6,7 @@ The tables can be wrong or outdated, so these findings are never more than risks
 from collections.abc import Iterator
 
 from planner.core.assumptions import is_assumed
-from planner.core.formatting import choice, gib, pluralize
+from planner.core.formatting import and_list, choice, gib, pluralize
 from planner.core.known_hardware.adapters import find_adapter, lacks_rdma
 from planner.core.known_hardware.nodes import (
     fitting_sockets,
@@ -15,6 +15,7 @@ from planner.core.known_hardware.nodes import (
     server_of,
     socket_limit,
 )
+from planner.core.known_hardware.processor_fit import is_other_generation, known_generations
 from planner.core.known_hardware.processors import (
     find_processor,
     is_processor_model,
@@ -135,6 +136,34 @@ def other_processor_vendor(plan: Plan) -> Iterator[Problem]:
             continue
         message = f"The processor vendor of {node.name} is {VENDOR_NAMES[vendor]}, but {fact}."
         yield Problem(path("nodes", node.name), message)
+
+
+@rule(
+    Level.RISK,
+    title="Processor generation does not suit the server",
+    why="A processor that needs another socket or chipset cannot be installed in the server.",
+    remedy=(
+        "Choose a processor that the vendor lists for this server, or choose another server. If "
+        "the server already runs, correct its model or its processor model."
+    ),
+    source=source("X-DMI"),
+    source_note=(
+        "The source lists the processors that were seen in each model, so the generations next to "
+        "those are not reported. For recent models, the generation follows from the name."
+    ),
+    facts=("CPU-30",),
+    applies=lambda plan: any(server_of(node) and node.processor.model for node in plan.nodes),
+)
+def other_processor_generation(plan: Plan) -> Iterator[Problem]:
+    for node in plan.nodes:
+        server = server_of(node)
+        if server and is_other_generation(node):
+            series = dict.fromkeys(generation.series for generation in known_generations(server))
+            message = (
+                f"The {node.processor.model} in {node.name} is unlikely to fit the {server.model}, "
+                f"which is known to take {and_list(series)} processors."
+            )
+            yield Problem(path("nodes", node.name), message)
 
 
 @rule(
