@@ -29,6 +29,7 @@ from planner.offers.switch_materials import (
     MEDIA,
     switches_without_uplink,
 )
+from planner.offers.temporary_cables import temporary_cables
 
 ROUTES: dict[Purpose, str] = {
     "node": "from a server to a switch",
@@ -40,6 +41,7 @@ ROUTES: dict[Purpose, str] = {
     "site_link": "between switches in different {site}s",
     "uplink": "from a switch to the client's network",
     "bmc": "from a server's BMC to a switch",
+    "temporary": "to link an old and a new switch during the work",
 }
 ADVICE: dict[Purpose, str] = {
     "site_link": "Choose the transceivers and fiber type for the distance between the {site}s.",
@@ -73,6 +75,9 @@ def cable_lines(plan: Plan) -> Iterator[Material]:
         for order, count in _cable_orders(plan, ports_by_kind[kind], total).items():
             yield _cable(plan, kind, order, count, remark)
     yield from _omitted_cables(plan)
+    for kind, count in temporary_cables(plan).items():
+        remark = "The quantity allows one cable for each old switch that may need such a link."
+        yield _cable(plan, kind, _CableOrder(kind.speed_gbps), count, remark)
 
 
 def _cable_orders(plan: Plan, ports: Sequence[CabledPort], total: int) -> Mapping[_CableOrder, int]:

@@ -33,10 +33,13 @@ def owned_cables(plan: Plan) -> Counter[CableKind]:
 
 
 def _reusable_cables(plan: Plan, baseline: Plan) -> Counter[CableKind]:
-    """Count today's cables. A retired server or array needs its own until its successor runs."""
-    retired = [device for device in retired_devices(plan) if not isinstance(device, Switch)]
+    """Count today's cables. A retired device needs its own until its successor runs."""
+    retired = retired_devices(plan)
 
     def is_reusable(port: CabledPort) -> bool:
+        far_switch = baseline.switch_by_name.get((port.switch or "").casefold())
+        if isinstance(port.device, Switch) and far_switch in retired:
+            return False
         return port.name != BMC and port.device not in retired
 
     def is_taken_for_granted(port: CabledPort) -> bool:

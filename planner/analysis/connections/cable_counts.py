@@ -26,6 +26,7 @@ Purpose = Literal[
     "site_link",  # between two switches in different sites
     "uplink",
     "bmc",
+    "temporary",  # between a retired switch and a new one
 ]
 Medium = Literal["ethernet", "fibre_channel", "sas"]
 MEDIA: dict[str | None, Medium] = {
