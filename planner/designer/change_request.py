@@ -22,21 +22,27 @@ REPLACEABLE = ("servers", "array", "switches")
 
 @dataclass(frozen=True)
 class ChangeRequest:
-    """The hardware to ``replace``, from ``REPLACEABLE``, and the other wishes of a client."""
+    """The hardware to ``replace``, from ``REPLACEABLE``, and the other wishes of a client.
+
+    ``kept_switches`` names the exceptions if the switches are replaced.
+    """
 
     replace: frozenset[str] = frozenset()
     windows_server: Version | None = None
     add_nodes: int = 0
+    kept_switches: frozenset[str] = frozenset()
 
     def __bool__(self) -> bool:
         return bool(self.replace or self.windows_server or self.add_nodes)
 
     def including(self, other: ChangeRequest) -> ChangeRequest:
         """Return both requests as one. Where they differ in the version, this one wins."""
+        kept = [request.kept_switches for request in (self, other) if "switches" in request.replace]
         return ChangeRequest(
             self.replace | other.replace,
             self.version or other.version,
             max(self.add_nodes, other.add_nodes),
+            frozenset.intersection(*kept) if kept else frozenset(),
         )
 
     @property
@@ -48,7 +54,10 @@ class ChangeRequest:
     def phrases(self) -> list[str]:
         """Describe the request, as in "replace the servers" and "add 1 node"."""
         phrases = []
-        if hardware := [f"the {kind}" for kind in REPLACEABLE if kind in self.replace]:
+        nouns = {kind: f"the {kind}" for kind in REPLACEABLE}
+        if self.kept_switches:
+            nouns["switches"] = "some of the switches"
+        if hardware := [noun for kind, noun in nouns.items() if kind in self.replace]:
             phrases.append(f"replace {and_list(hardware)}")
         if self.add_nodes:
             phrases.append(f"add {pluralize(self.add_nodes, 'node')}")
@@ -87,7 +96,7 @@ def apply_request(plan: Plan, request: ChangeRequest, others: Sequence[Plan] = (
     elif request.version and change.node_versions != (request.version,):
         change = planned_changes.upgrade_windows(change, request.version)
     if "switches" in request.replace:
-        change = planned_changes.replace_switches(change)
+        change = planned_changes.replace_switches(change, request.kept_switches)
     if "array" in request.replace:
         change = planned_changes.replace_array(change)
     if has_new_servers:

@@ -85,10 +85,10 @@ def replace_array(plan: Plan) -> Plan:
     return follow_new_cluster(start, with_new_array(start))
 
 
-def replace_switches(plan: Plan) -> Plan:
+def replace_switches(plan: Plan, kept: Collection[str] = ()) -> Plan:
     """Replace the Ethernet switches with independent ones, unless a team needs their stack."""
     plan = _start(plan, switches_obstacle)
-    names = _kept_switches(plan)
+    names = [name for name in _kept_switches(plan) if name not in kept]
     plan = with_new_switches(plan, names)
     has_port_channels = any(team.mode not in (None, "switch_independent") for team in plan.teams)
     return plan if has_port_channels else without_stacks(plan, names)

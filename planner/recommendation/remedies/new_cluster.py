@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.analysis.connections.storage_paths import array_cables
+from planner.analysis.connections.storage_paths import array_cables, stack_of
 from planner.analysis.failures.phrases import names_text
 from planner.analysis.new_cluster import is_new_cluster, kept_arrays
 from planner.core.baseline import DEVICE_LISTS, devices, existing_device
@@ -69,6 +69,8 @@ def _replace_on(
     reasons = {"array": _reason_for_storage(plan, version), "switches": _reason_for_switches(plan)}
     extras = {kind: reason for kind, reason in reasons.items() if reason}
     request = ChangeRequest(frozenset({"servers", *extras}), version)
+    if "switches" in extras:
+        request = replace(request, kept_switches=_sound_switches(plan))
     try:
         new_plan = design_request(plan, request, others)
     except ChangeError:  # The replacement is then named as a decision, without purchases.
@@ -116,6 +118,17 @@ def _reason_for_storage(plan: Plan, version: Version) -> str:
         f"New storage is listed because {plan.storage.arrays[0].name} {obstacle}. Keep it if its "
         f"vendor can change that and supports {version_name(version)}."
     )
+
+
+def _sound_switches(plan: Plan) -> frozenset[str]:
+    """Return the client's Ethernet switches that are neither slow nor stacked with a slow one."""
+    slow_stacks = {stack_of(plan, name) for name in slow_switches(plan)}
+    names = set()
+    for switch in plan.switches:
+        is_replaceable = switch.kind == "ethernet" and existing_device(plan, switch)
+        if is_replaceable and stack_of(plan, switch.name) not in slow_stacks:
+            names.add(switch.name)
+    return frozenset(names)
 
 
 def _reason_for_switches(plan: Plan) -> str:

@@ -58,15 +58,20 @@ class RequestForm(forms.Form):
     def wishes(self) -> list[Wish]:
         plan, request = self.plan, self.request
         storage = "A new file server" if plan.storage.type == "smb" else "A new array"
+        covered = self.recommended.replace
+        switches = "New switches"
+        if self.recommended.kept_switches:
+            covered -= {"switches"}
+            switches = "Replace the other switches too"
         replacements = (
             ("servers", "New servers", planned_changes.servers_obstacle),
             ("array", storage, planned_changes.array_obstacle),
-            ("switches", "New switches", planned_changes.switches_obstacle),
+            ("switches", switches, planned_changes.switches_obstacle),
         )
         wishes = [
             Wish("replace", kind, label, kind in request.replace, obstacle(plan))
             for kind, label, obstacle in replacements
-            if kind not in self.recommended.replace
+            if kind not in covered
         ]
         if not self.recommends_node:
             is_single = planned_changes.nodes_to_add(plan) == 1
