@@ -26,6 +26,7 @@ from planner.recommendation.renewals import renewals
 from planner.recommendation.result import Recommendation
 from planner.recommendation.solutions import Search
 from planner.recommendation.trial import KEYS_WITHOUT_PURCHASE, Trial
+from planner.recommendation.two_servers import with_two_server_alternative
 from planner.rules import Report, check
 from planner.rules.stages import Stage
 from planner.rules.team_policy import NO_POLICY, TeamPolicy
@@ -97,6 +98,8 @@ def _advise(plan: Plan, start: Trial, others: Sequence[Plan]) -> Recommendation:
             solution = replace(rival, purposes={**rival.purposes, step: purpose})
             break
     changes = explain_changes(plan, start, solution.trial, solution.purposes)
+    for step, change in changes.items():
+        changes[step] = with_two_server_alternative(change, solution.trial)
     return Recommendation(
         plan, start.without_cache(), solution.trial, changes, search.stopped_early
     )
