@@ -45,6 +45,13 @@ STAGES = (servers.size_nodes, kept_array.plug_new_hbas, cable_ends.number_switch
 def with_usual_node_count(plan: Plan) -> Plan:
     """Remove the nodes that a new design would not have, unless anything depends on them."""
     count = usual_node_count(plan)
+    if count >= len(plan.nodes) or not is_node_count_free(plan):
+        return plan
+    return with_node_count(plan, count, ())
+
+
+def is_node_count_free(plan: Plan) -> bool:
+    """Return whether the workload is known, and nothing else decides the number of nodes."""
     has_bound_vms = any(
         0 < len(vm.owners or ()) < len(plan.nodes) or vm.anti_affinity for vm in plan.vms
     )
@@ -52,9 +59,7 @@ def with_usual_node_count(plan: Plan) -> Plan:
         node.gpu_model or node.gpu_count for node in plan.nodes
     )
     is_fixed = has_bound_vms or has_special_nodes or plan.has_storage(POOL) or has_direct_nics(plan)
-    if is_fixed or count >= len(plan.nodes) or not servers.is_workload_known(plan):
-        return plan
-    return with_node_count(plan, count, ())
+    return not is_fixed and servers.is_workload_known(plan)
 
 
 def with_new_servers(plan: Plan, names: Collection[str] = (), others: Sequence[Plan] = ()) -> Plan:
@@ -171,9 +176,8 @@ def _fastest_speed(plan: Plan, nic: Nic) -> float:
     """Return the highest speed at which a NIC's switch is known to work, or will be ordered."""
     usual_gbps, _ = usual_nics(plan)[0]
     switch = plan.switch_by_name.get((nic.switch or "").casefold())
-    if switch and not any(
-        existing_device(plan, other) for other in plan.switches if other.kind == switch.kind
-    ):
+    kept_kinds = {other.kind for other in plan.switches if existing_device(plan, other)}
+    if switch and (switch.replacement or switch.kind not in kept_kinds):
         return max(usual_gbps, nic.speed_gbps or 0)
     switch_gbps = switch_port_speeds(plan).get((nic.switch or "").casefold(), 0)
     speeds = [nic.speed_gbps or 0, min(switch_gbps, usual_gbps)]
