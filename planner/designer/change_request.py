@@ -24,13 +24,15 @@ REPLACEABLE = ("servers", "array", "switches")
 class ChangeRequest:
     """The hardware to ``replace``, from ``REPLACEABLE``, and the other wishes of a client.
 
-    ``kept_switches`` names the exceptions if the switches are replaced.
+    ``kept_switches`` names the exceptions if the switches are replaced. A request that
+    ``is_planned`` repeats an existing change, whose number of nodes is neither lowered nor refused.
     """
 
     replace: frozenset[str] = frozenset()
     windows_server: Version | None = None
     add_nodes: int = 0
     kept_switches: frozenset[str] = frozenset()
+    is_planned: bool = False
 
     def __bool__(self) -> bool:
         return bool(self.replace or self.windows_server or self.add_nodes)
@@ -43,6 +45,7 @@ class ChangeRequest:
             self.version or other.version,
             max(self.add_nodes, other.add_nodes),
             frozenset.intersection(*kept) if kept else frozenset(),
+            self.is_planned or other.is_planned,
         )
 
     @property
@@ -100,11 +103,12 @@ def apply_request(plan: Plan, request: ChangeRequest, others: Sequence[Plan] = (
     if "array" in request.replace:
         change = planned_changes.replace_array(change)
     if has_new_servers:
-        change = change if request.add_nodes else with_usual_node_count(change)
+        if not (request.add_nodes or request.is_planned):
+            change = with_usual_node_count(change)
         change = planned_changes.replace_servers(change, others=others)
     if request.add_nodes:
         change = planned_changes.add_nodes(change, request.add_nodes)
-    if is_new_cluster(change) and any(array_port_clashes(change)):
+    if not request.is_planned and is_new_cluster(change) and any(array_port_clashes(change)):
         raise ChangeError(
             f"The new servers form a cluster of their own, and {kept_arrays(change)[0].name} has "
             "too few ports for the cables of both clusters. Replace the array too."

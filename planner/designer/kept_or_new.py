@@ -96,11 +96,28 @@ def with_kept_devices(plan: Plan, new_devices: Sequence[Device]) -> Plan:
     today = start_change(plan.baseline)
     replaced = with_new_devices(today, pairs.values())
     successors = dict(zip(devices(today), devices(replaced), strict=True))
-    returning = {new: _returning(old, successors[old], new) for new, old in pairs.items()}
+    new_switches = predecessors(plan, new_devices_of(plan, Switch))
+    switch_names = {old.name: new.name for new, old in new_switches.items()}
+    returning = {}
+    for new, old in pairs.items():
+        suggested = _on_switches(successors[old], switch_names)
+        returning[new] = _returning(_on_switches(old, switch_names), suggested, new)
 
     side_effects = _swap(replaced, {successors[old]: old for old in pairs.values()}, today)
     merged = merge_edits(side_effects, mine=_swap(plan, returning, today), theirs=today).plan
     return with_purchases_marked(plan, follow_new_cluster(plan, without_broken_references(merged)))
+
+
+def _on_switches(device: Any, new_names: Mapping[str, str]) -> Any:
+    """Lead a device's cables to the successors of its switches, which is no redesign."""
+    values = {}
+    for parts in ("nics", "hbas", "ports"):
+        if hasattr(device, parts):
+            values[parts] = tuple(
+                replace(port, switch=new_names.get(port.switch, port.switch))
+                for port in getattr(device, parts)
+            )
+    return replace(device, **values)
 
 
 def _returning(old: Any, suggested: Device, new: Any) -> Device:

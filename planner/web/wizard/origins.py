@@ -14,6 +14,7 @@ from planner.designer.kept_or_new import (
     with_kept_devices,
     with_new_devices,
 )
+from planner.recommendation.exchanged_devices import exchange_devices
 from planner.schema import Switch
 from planner.web.wizard.fields import Choice, Option
 from planner.web.wizard.layout import Include, Live, choice
@@ -32,7 +33,7 @@ def with_origin(plan: Plan, group: Sequence[Device], origin: str) -> Plan:
     others = [device for device in group if origin_of(plan, device) != origin]
     if not others:
         return plan
-    return with_kept_devices(plan, others) if origin == KEPT else with_new_devices(plan, others)
+    return exchange_devices(plan, others, with_kept_devices if origin == KEPT else with_new_devices)
 
 
 def tie_to_origin(form: StepForm, origin_field: str, names: Sequence[str]) -> None:

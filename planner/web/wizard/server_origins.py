@@ -32,15 +32,22 @@ def with_row_origins(plan: Plan, table: RowTable, row_keys: list[int]) -> Plan:
     return with_origins_recorded(plan, [Node])
 
 
+def keeps_all_again(table: RowTable, key: int) -> bool:
+    """Return whether the only row goes back to Kept, with the quantity of the new servers."""
+    changed_columns = table.changed_columns(key)
+    is_kept_again = "origin" in changed_columns and row_origin(table, key) == KEPT
+    return len(table.keys) == 1 and is_kept_again and "count" not in changed_columns
+
+
 def columns_to_carry_over(table: RowTable, key: int) -> list[str]:
     """Return the cells that apply to a row's exchanged servers. Empty ones leave them as they are.
 
-    The model that was to be ordered never describes a server that is kept instead.
+    What was to be ordered never describes a server that is kept instead.
     """
     columns = []
     for column, value in table.values(key).items():
-        is_former_model = column in MODELS and column not in table.changed_columns(key)
-        if value and not (is_former_model and row_origin(table, key) == KEPT):
+        was_ordered = column not in table.changed_columns(key)
+        if value and not (was_ordered and row_origin(table, key) == KEPT):
             columns.append(column)
     return columns
 

@@ -161,6 +161,8 @@ class ServerTable(RowTable):
         counts: Counter[int] = Counter()
         for key in self.keys:
             counts[key] = self.values(key)["count"] or old_counts.get(key, 1)
+            if (today := self.form.plan.baseline) and server_origins.keeps_all_again(self, key):
+                counts[key] = len(today.nodes)
         return counts
 
     def removed_nodes(self) -> tuple[str, ...]:

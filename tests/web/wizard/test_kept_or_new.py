@@ -7,6 +7,7 @@ import pytest
 from planner.comparison.planned_values import planned_values
 from planner.core.baseline import devices, existing_device, retired_devices, start_change
 from planner.core.paths import with_value
+from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import add_node, replace_servers
 from planner.offers.pieces import pieces
 from planner.services.plans.in_place import with_marked_replacements
@@ -220,3 +221,13 @@ def test_kept_array_is_replaced_once_the_api_marks_it_as_a_purchase(web, store):
     plan = with_marked_replacements(now(row), with_value(now(row), "storage/arrays/*/owned", False))
 
     assert [device.name for device in retired_devices(plan)] == ["SAN01"]
+
+
+def test_kept_brings_back_all_servers_as_they_are_although_fewer_replaced_them(web, store):
+    cluster = running_cluster(servers=["Intel, 2 x 6 cores, 96 GB"] * 4)
+    row = store(apply_request(cluster, ChangeRequest(frozenset({"servers"}))))
+    assert len(ordered(row)) == 3
+
+    open_step(web, row, "nodes").apply(server_1_origin="kept")
+
+    assert planned_values(now(row)) == []
