@@ -31,6 +31,7 @@ from planner.core.rename_detection import LISTS, apply_renames, moved_paths
 from planner.core.renaming import rename_all_references, rename_nics, without_broken_references
 from planner.core.stored_baseline import cluster_description, with_shareable_baseline
 from planner.core.subject_labels import position_text
+from planner.core.taken_names import without_taken_names
 from planner.schema import Node, Witness
 
 DEVICE_PATHS = {device_list.names for device_list in DEVICE_LISTS.values()}
@@ -74,10 +75,12 @@ def apply_corrections(
 
     ``choices`` decides conflicts by their key.
     """
-    if change.baseline is None:
+    baseline = change.baseline
+    if baseline is None:
         raise ValueError("only a planned change has a baseline to correct")
+    change, name_conflicts = without_taken_names(change, today, choices or {})
     states = _States(
-        cluster_description(without_health(change.baseline)),
+        cluster_description(without_health(baseline)),
         cluster_description(without_health(today)),
         replace(change, baseline=None),
     )
@@ -106,7 +109,8 @@ def apply_corrections(
     for list_path in DEVICE_PATHS:
         plan = _record_identities(plan, change, list_path, items_by_list[list_path])
     plan = with_keys_updated(change, plan)
-    return Correction(with_shareable_baseline(plan), merged.clashes, tuple(warnings))
+    conflicts = (*name_conflicts, *merged.clashes)
+    return Correction(with_shareable_baseline(plan), conflicts, tuple(warnings))
 
 
 def _match_items(change: Plan, states: _States) -> dict[Names, list[_Item]]:

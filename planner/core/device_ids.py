@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.core.baseline import DEVICE_LISTS, Device, existing_device
-from planner.core.paths import part_at, path
+from planner.core.paths import names_in, part_at, path
 from planner.core.plan import Plan
 from planner.core.rename_detection import follow_path, moved_paths
 from planner.schema import Node, OwnWork, StorageArray, Switch
@@ -28,6 +28,10 @@ class DevicePath(NamedTuple):
     @classmethod
     def of(cls, device: Device, *, is_new: bool) -> "DevicePath":
         return cls(path(*DEVICE_LISTS[type(device)].names, device.name).casefold(), is_new)
+
+    def is_beside(self, other: "DevicePath") -> bool:
+        """Return whether both devices are in the same list of the same plan."""
+        return self.is_new == other.is_new and names_in(self.path)[0] == names_in(other.path)[0]
 
 
 def running_ids(cluster: Plan) -> dict[str, str]:
@@ -66,10 +70,16 @@ def device_predecessors(before: Plan, after: Plan) -> dict[DevicePath, DevicePat
     }
     missing = [device for device in old_devices if device not in predecessors]
     added = predecessors.keys() - old_devices.keys()
-    # Once a new device is installed, a correction of Today moves it into the baseline.
+    # Once a new device is installed, a correction of Today moves it into the baseline. If the
+    # change still orders it under another name, Today's device has only taken the name.
     for device in tuple(missing):
         counterpart = device._replace(is_new=not device.is_new)
         if counterpart in added:
+            if device.is_new:
+                renamed_devices = (
+                    other for other in predecessors if other in added and other.is_beside(device)
+                )
+                counterpart = next(renamed_devices, counterpart)
             predecessors[counterpart] = device
             added.remove(counterpart)
             missing.remove(device)

@@ -48,6 +48,8 @@ def test_corrected_change_has_the_hardware_of_one_planned_afterward(plan_change,
     plan = corrected(plan_change(today()), **correction)
 
     expected = plan_change(answered(today(), **correction))
+    if answer == "storage" and plan_change is replace_everything:  # All cables are numbered again.
+        expected = replace_servers(replace_array(answered(today(), **correction)))
     assert (plan.nodes, plan.storage) == (expected.nodes, expected.storage)
 
 
