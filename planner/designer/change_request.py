@@ -105,7 +105,9 @@ def apply_request(plan: Plan, request: ChangeRequest, others: Sequence[Plan] = (
     if has_new_servers:
         if not (request.add_nodes or request.is_planned):
             change = with_usual_node_count(change)
-        change = planned_changes.replace_servers(change, others=others)
+        change = planned_changes.replace_servers(
+            change, others=others, checks_ports=not request.is_planned
+        )
     if request.add_nodes:
         change = planned_changes.add_nodes(change, request.add_nodes)
     if not request.is_planned and is_new_cluster(change) and any(array_port_clashes(change)):

@@ -1,6 +1,7 @@
 """The usual changes to a running cluster. Each takes Today or a change, and returns a change."""
 
 from collections.abc import Callable, Collection, Sequence
+from functools import partial
 from typing import Any
 
 from planner.analysis.connections.storage_paths import array_cables
@@ -70,9 +71,15 @@ def nodes_to_add(plan: Plan) -> int:
     return ROOM_COUNT if len(sizes) == 1 else 1
 
 
-def replace_servers(plan: Plan, names: Collection[str] = (), others: Sequence[Plan] = ()) -> Plan:
+def replace_servers(
+    plan: Plan,
+    names: Collection[str] = (),
+    others: Sequence[Plan] = (),
+    *,
+    checks_ports: bool = True,
+) -> Plan:
     """Replace today's servers, or only the named ones, with ones sized for the workload."""
-    start = _start(plan, servers_obstacle)
+    start = _start(plan, partial(servers_obstacle, checks_ports=checks_ports))
     plan = with_new_servers(start, names, others)
     if any(existing_device(plan, node) for node in plan.nodes):
         return with_supported_teams(plan, plan.windows_server)
@@ -164,12 +171,12 @@ def node_obstacle(plan: Plan) -> str:
     return _new_server_obstacle(plan)
 
 
-def servers_obstacle(plan: Plan) -> str:
+def servers_obstacle(plan: Plan, *, checks_ports: bool = True) -> str:
     if plan.nodes and not any(existing_device(plan, node) for node in plan.nodes):
         return "This option already replaces all servers."
     if unread := unread_nodes(plan):
         return f"Nothing is known about {unread[0]}. First describe it, or remove it."
-    if any(cable.end is None for cable in array_cables(plan).values()):
+    if checks_ports and any(cable.end is None for cable in array_cables(plan).values()):
         return "The array has too few ports for the nodes' cables. First add ports or switches."
     return _new_server_obstacle(plan)
 
