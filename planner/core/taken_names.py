@@ -1,8 +1,8 @@
 """Moves the suggested name of a new node out of the way when Today gains a node of that name.
 
 Today's node was either overlooked, or is the planned one and has been installed since. Only the
-user knows which, so each such name is a conflict. A volume that Today only assumes cannot be the
-planned one, so that name moves without a question.
+user knows which, so each such name is a conflict. A volume that Today only assumes, or has on
+another array, cannot be the planned one, so that name moves without a question.
 """
 
 from collections.abc import Mapping
@@ -66,9 +66,11 @@ def _with_free_volume_names(change: Plan, today: Plan) -> Plan:
     used_names = [*before.volume_by_name, *today.volume_by_name, *change.volume_by_name]
     names: dict[str, str] = {}
     for volume in change.storage.volumes:
-        if volume.name.casefold() in gained_names and all(
-            is_assumed(state, *VOLUMES, volume.name, "name") for state in (change, today)
-        ):
+        if volume.name.casefold() not in gained_names:
+            continue
+        gained = today.volume_by_name[volume.name.casefold()]
+        is_other = gained.array != volume.array or is_assumed(today, *VOLUMES, gained.name, "name")
+        if is_other and is_assumed(change, *VOLUMES, volume.name, "name"):
             names[volume.name] = next_name(volume.name, [*used_names, *names.values()])
     if not names:
         return change
