@@ -12,10 +12,13 @@ from planner.designer.change_request import ChangeRequest, apply_request
 from planner.documents.build_progress import step_progress
 from planner.documents.change_steps import task_steps
 from planner.documents.content.document_info import Attempt
+from planner.importers.cluster_report import new_plan
 from planner.schema import RecoveryGroup
 from planner.schema.health import Observation
 from tests.change_plan.replacements import ANSWERS, waves_of
+from tests.change_plan.second_opinion import objections
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of
+from tests.importers.test_cluster_report_replication import replicating
 from tests.support.running import running_cluster
 
 BOOKS = RecoveryGroup(
@@ -144,3 +147,25 @@ def test_replacement_that_drops_the_replication_says_so():
 
     assert "add_replica_broker" not in [task.kind for task in change.tasks]
     assert "replication-ends" in [entry.key for entry in change.confirmations]
+
+
+@pytest.mark.slow
+def test_reported_replica_is_checked_in_the_wave_that_moves_its_vm():
+    report, name = replicating("Primary")
+    plan = with_value(replaced(new_plan(report)), "nodes/*/processor/vendor", "amd")
+
+    (wave,) = (task for task in change_plan(plan).waves if name in task.work.vms)
+
+    (check,) = (step for step in task_steps(plan, wave) if step.action == "replicate-vms")
+    assert name in check.how
+
+
+@pytest.mark.slow
+def test_order_that_was_stored_without_the_broker_still_applies():
+    plan = replaced(today(BOOKS))
+    order = tuple(task.key for task in change_plan(replace(plan, recovery=())).tasks)
+
+    change = change_plan(with_value(plan, "work/order", order))
+
+    assert not change.order_refusal
+    assert objections(change) == []
