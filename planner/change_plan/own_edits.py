@@ -20,6 +20,7 @@ from planner.change_plan.task_list import TaskList
 from planner.change_plan.work import MoveVms, Own, Validate
 from planner.core.formatting import shortened
 from planner.core.grouping import by_key
+from planner.core.typed_lists import list_items
 from planner.schema import OwnTask, OwnWork, TaskEdit
 from planner.schema.work import StatedDowntime
 
@@ -80,6 +81,7 @@ def _with_own_tasks(calculated: Sequence[Task], work: OwnWork) -> list[Task]:
 
 def _as_task(own: OwnTask, previous: Task) -> Task:
     instructions = own.text or ""
+    first_action = next(iter(list_items(instructions)), "")
     minutes = own.minutes or MINUTES["Do a manual task"]
     task = Task(
         number=0,
@@ -87,7 +89,7 @@ def _as_task(own: OwnTask, previous: Task) -> Task:
         work=Own(instructions),
         subject=cluster_name(previous.after),
         title=own.title or own.name,
-        summary=shortened(instructions.partition("\n")[0], MAX_SUMMARY_LENGTH),
+        summary=shortened(first_action, MAX_SUMMARY_LENGTH),
         before=previous.after,
         after=previous.after,
         minutes=minutes,

@@ -6,6 +6,7 @@ from string import ascii_lowercase
 
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
+from planner.core.typed_lists import list_items
 from planner.documents.build_steps.model import DESK, EVERY_NODE, Step
 from planner.documents.content.steps import Commands, instructions
 from planner.schema import Node, OwnStep, OwnWork, StepNote
@@ -53,7 +54,7 @@ def _letters(index: int) -> str:
 
 
 def _as_step(own: OwnStep, number: str, nodes: tuple[Node, ...]) -> Step:
-    actions = [line.strip() for line in (own.text or "").splitlines()]
+    actions = list_items(own.text or "")
     commands = Commands(tuple((own.commands or "").splitlines()), is_verbatim=True)
     return Step(
         key=f"own:{own.name}",

@@ -1,13 +1,14 @@
 """The step by which a task that the consultant has added is printed and ticked off."""
 
 from planner.change_plan.model import Task
+from planner.core.typed_lists import list_items
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import Caution
 
 
 def own_task_step(task: Task, instructions: str) -> Step:
     cautions = [Caution("VMs stop during this task.")] if task.downtime in ("some", "all") else []
-    actions = [line.strip() for line in instructions.splitlines()]
+    actions = list_items(instructions)
     return once(
         task.title,
         where="",
