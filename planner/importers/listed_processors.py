@@ -1,18 +1,12 @@
 """Reads the processors that a price list names, as in "R660, 2 x Xeon Gold 6430"."""
 
-import re
 from typing import NamedTuple
 
 from planner.core.known_hardware.nodes import socket_limit
 from planner.core.known_hardware.processors import find_processor
 from planner.core.known_hardware.tables import KnownProcessor
+from planner.core.processor_counts import processor_count
 from planner.schema import Node, Processor
-
-COUNT = re.compile(
-    r"\b(?:(?P<number>[1-8]) ?[x\u00d7*]|dual) ?"
-    r"(?=intel|int |xeon|amd|epyc|bronze|silver|gold|platinum|e[357]-)",
-    re.IGNORECASE,
-)
 
 
 class ListedProcessors(NamedTuple):
@@ -33,9 +27,7 @@ def find_listed_processors(name: str, *cells: str, sockets: int = 0) -> ListedPr
 
 
 def _count(text: str, server: str, known: KnownProcessor) -> int:
-    # The last count before the model is its own, unlike that in "2 x Intel X710, 1 x Xeon 6517P".
-    for match in reversed(list(COUNT.finditer(text))):
-        if find_processor(re.split(r"[,;]", text[match.end() :])[0]):
-            return int(match["number"] or 2)
+    if count := processor_count(text):
+        return count
     limit = socket_limit(Node(name="", model=server, processor=Processor(model=known.model)))
     return 1 if limit and limit.value == 1 else 0

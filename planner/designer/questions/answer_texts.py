@@ -5,6 +5,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, get_args
 
 from planner.core import quantities
+from planner.core.processor_counts import NUMBER_WORDS
 from planner.core.typed_addresses import read_dns_server, read_domain, split_addresses
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.certification import Lookup
@@ -28,7 +29,6 @@ WITH_UNIT = (
 SIZE = re.compile(rf"({WITH_UNIT})(?:\s+(?:ram|memory|usable))?", re.IGNORECASE)
 SEPARATOR = re.compile(r";|,(?=\D|$|\d+\s*x)|(?<=\D),")  # "1,5 TB" is one value
 ONLY_A_NUMBER = re.compile(r"[\d.,]+(?:\s.*)?")  # a number with an unknown unit
-NUMBER_WORDS = {"one": 1, "single": 1, "two": 2, "dual": 2, "four": 4, "quad": 4}
 COUNT = rf"\d{{1,9}}|(?a:{'|'.join(NUMBER_WORDS)})"
 
 LOOKUP = re.compile(

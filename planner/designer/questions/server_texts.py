@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from planner.core import quantities
 from planner.core.hardware import split_vendor
 from planner.core.known_hardware.processors import find_processor, processor_vendor
+from planner.core.processor_counts import BRAND, COUNT_BEFORE, NUMBER, SIGN, split_count
 from planner.core.quantities import MEMORY_TRAITS, PER_NODE, THREADS
 from planner.designer.questions.answer_texts import (
     COUNT,
@@ -37,10 +38,6 @@ from planner.sizing.node_count import THREADS_PER_CORE
 
 NOT_CHOSEN = ("", "to be chosen", "to be decided", "not chosen", "open", "unknown")
 EXAMPLE = "Dell PowerEdge R660, Intel Xeon Gold 6526Y, 2 x 16 cores, 512 GB"
-BRAND = (
-    r"(?:intel(?! server)|xeon|amd|epyc|opteron)(?:\b|(?=\d{4}))|ucsx?-cpu-"
-    r"|(?:bronze|silver|gold|platinum) \d{4}|e[357]-\d{4}"
-)
 PROCESSOR = re.compile(rf"\b(?:{BRAND})", re.IGNORECASE)
 TIMES = r" ?[x\u00d7*] ?"
 CORES = (  # "16 cores", "16-Core" or "16C/32T", but not the model in "Xeon 8375C"
@@ -61,12 +58,7 @@ DETAILS = details_pattern(
         rf"(?!\d{{4}})(?:{COUNT})(?:(?: (?:socket|cpu)s?)?{TIMES}\(?|(?<=[a-z])[ -]){CORES}"
     ),
     cores=CORES,
-    sockets=(
-        r"(?<!-)(?:\d\d?|(?a:one|single|two|dual|four|quad))(?:"
-        rf"(?:{TIMES}|[ -]*)(?:socket|cpu|processor)s?"
-        rf"| ?[x\u00d7*](?= (?:{BRAND}|\d\w\w gen)|$)"
-        rf"|(?:(?<=[a-z])|(?<=^\d))(?=[ -](?:{BRAND})))"  # "dual Xeon" or "2 Xeon"
-    ),
+    sockets=rf"{NUMBER}(?:(?:{TIMES}|[ -]*)(?:socket|cpu|processor)s?| ?{SIGN}$)|{COUNT_BEFORE}",
 )
 # What a quote says about a processor or its memory, and a plan has no field for
 HARMLESS = re.compile(
@@ -75,8 +67,10 @@ HARMLESS = re.compile(
     rf"|cpus?|processors?|fio|kit|oem|box|for hpe|customer install|{MEMORY_TRAITS})\b\)?){{1,9}}",
     re.IGNORECASE,
 )
-TRAILING_COUNT = re.compile(  # "Xeon 6430 *1", "Xeon 6430 x 2" or "Xeon 6430 (2x)"
-    r"(?: ?[\u00d7*]| x) ?([1-8])$| ?\((?:[x\u00d7*] ?([1-8])|([1-8]) ?[x\u00d7*])\)$"
+KIT = re.compile(  # "Processor Kit for HPE ProLiant DL380 Gen10"
+    r"(?: (?:fio|processor|cpu|option|kit)){1,4} for (?P<server>(?:[a-z]+ ){0,3}"
+    r"[a-z]{0,2}\d{2,4}[a-z]{0,3}(?: (?:gen ?\d\d?|[gmv]\d\d?|plus)){0,3})\b",
+    re.IGNORECASE,
 )
 IN_TOTAL = re.compile(r"\b(?:total|in all|together)\b", re.IGNORECASE)
 FEATURE = re.compile(
@@ -99,9 +93,14 @@ def parse_server(text: str, reader: ValueReader, *, is_processor: bool = False) 
         return {}
     description = _Description(reader, is_processor)
     text = re.sub(rf"(?i)(?<=[\d ][x\u00d7*])(?={BRAND})", " ", text)  # "2xEPYC"
+    kit = _find_processor_kit(text)
+    if kit:
+        text = text.replace(kit[0], "")
     for part in sorted(split_parts(text), key=_precedence):
         description.read(part)
     values = description.values
+    if kit and not is_processor and "server_model" not in values:
+        values["server_vendor"], values["server_model"] = split_vendor(kit["server"])
     vendor, processor = values.get("processor_vendor"), values.get("processor")
     is_contradicted = vendor and processor_vendor(processor) not in (None, vendor)
     # In an otherwise clear text, a vendor by itself is left for the question's check to refuse.
@@ -109,6 +108,15 @@ def parse_server(text: str, reader: ValueReader, *, is_processor: bool = False) 
         reader.warn(f"The text names both “{processor}” and another vendor. Remove one.")
         del values["processor_vendor"]
     return values
+
+
+def _find_processor_kit(text: str) -> re.Match[str] | None:
+    """Find the words that say which server a processor fits, unlike those of a rail kit."""
+    for part in text.split(","):
+        kit = KIT.search(part)
+        if kit and PROCESSOR.search(part[: kit.start()]) and names_a_product(kit["server"]):
+            return kit
+    return None
 
 
 def _precedence(part: str) -> int:
@@ -130,21 +138,20 @@ class _Description:
     values: dict[str, Any] = field(default_factory=dict)
 
     def read(self, part: str) -> None:
+        count, counted = split_count(part)
         if size := SIZE.fullmatch(part):
             self._add(part, memory_gib=self.reader.amount(quantities.NODE_MEMORY, size[1]))
         elif feature := FEATURE.fullmatch(part):
             last_word = feature["name"].lower().split()[-1]
             self._add(part, **{FEATURES[last_word]: not feature["no"]})
-        elif (count := TRAILING_COUNT.search(part)) and self._is_one_processor(
-            part[: count.start()]
-        ):
-            self._add(part, sockets=int("".join(count.groups(""))))
-            self.read(part[: count.start()])
+        elif count and self._is_one_processor(counted):
+            self._add(part, sockets=count)
+            self.read(counted)
         else:
             self._read_phrases(part, split_phrases(part, DETAILS))
 
     def _is_one_processor(self, text: str) -> bool:
-        """Return whether a count after a text is of processors, and not of servers or modules."""
+        """Return whether a count beside a text is of processors, and not of servers or modules."""
         phrases = split_phrases(text, DETAILS)
         if any(phrase.kind not in (NAME, "cores") for phrase in phrases):
             return False

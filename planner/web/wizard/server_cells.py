@@ -7,6 +7,7 @@ from planner.core.formatting import plain_text
 from planner.core.hardware import model_name
 from planner.core.known_hardware.processors import processor_vendor
 from planner.core.known_hardware.tables import VENDOR_NAMES
+from planner.core.processor_counts import processor_count
 from planner.designer.questions.descriptions import is_model_name
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import DETAILS, parse_server
@@ -46,7 +47,7 @@ def server_cells(server: Server) -> Values:
 def split_description(column: str, cells: Values) -> dict[str, Any]:
     """Spread the text in one cell over its row, or raise ``AnswersError`` if that loses any."""
     text = str(cells[column])
-    if is_model_name(text) and not DETAILS.search(text):
+    if is_model_name(text) and not DETAILS.search(text) and not processor_count(text):
         return {}
     with strict_reader("server") as reader:
         values = parse_server(text, reader, is_processor=column == "processor")
