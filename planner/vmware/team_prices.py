@@ -5,10 +5,9 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from planner.core.formatting import format_rounded
 from planner.core.price_list import HARDWARE, ListedPrice, plain_name
 from planner.importers.listed_processors import find_listed_processors
-from planner.importers.server_list import ServerOffer
+from planner.importers.server_list import ServerOffer, named_by_size
 from planner.sizing.licenses import CORES_PRICED
 from planner.sizing.prices import Price
 from planner.vmware.move_settings import MoveSettings
@@ -31,10 +30,9 @@ def servers_of(prices: Iterable[ListedPrice], currency: str = "") -> tuple[Serve
         and price.cents
         and (not currency or price.currency in ("", currency))
     ]
-    models = Counter(price.name for price in offers)
-    return tuple(
+    servers = [
         ServerOffer(
-            name=price.name if models[price.name] == 1 else f"{price.name}, {_size(price)}",
+            name=price.name,
             model=price.name,
             cores=price.cores or 0,
             memory_gib=price.memory_gib or 0,
@@ -42,16 +40,13 @@ def servers_of(prices: Iterable[ListedPrice], currency: str = "") -> tuple[Serve
             currency=price.currency,
         )
         for price in offers
-    )
+    ]
+    return tuple(named_by_size(servers))
 
 
 def _with_named_cores(price: ListedPrice) -> ListedPrice:
     processors = None if price.cores else find_listed_processors(price.name)
     return replace(price, cores=processors.cores or None) if processors else price
-
-
-def _size(price: ListedPrice) -> str:
-    return f"{price.cores} cores, {format_rounded(price.memory_gib or 0)} GiB"
 
 
 def currency_of(servers: Sequence[ServerOffer]) -> str:

@@ -47,8 +47,8 @@ def test_currency_is_read_from_symbol_or_code_in_price_cell(price):
         ("R760,64,1024,-5", "Row 2, column Price: “-5” must be a number"),
         (",64,1024,5", "Row 2, column Name: cannot be empty."),
         (
-            "R760,64,1024,5\nr760,64,2048,6",
-            "Row 3, column Name: “r760” is already used in row 2. Give each server a unique name.",
+            "R760,64,1024,5\nr760,64,1024,6",
+            "Row 3, column Name: “r760” is already used in row 2 for the same cores and memory.",
         ),
         (
             "A,64,1024,EUR 5\nB,64,1024,USD 5",

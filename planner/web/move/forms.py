@@ -285,10 +285,10 @@ class ServersForm(UploadForm):
         self.servers = (*listed_servers, *typed_servers.values())
         if not (self.servers or self.errors or self.is_optional):
             self.add_error("file", NO_SERVERS)
-        names = {server_offer.name.casefold() for server_offer in listed_servers}
+        names = {(server.model or server.name).casefold() for server in listed_servers}
         self.currency = next((server.currency for server in self.servers if server.currency), "")
         for number, server in typed_servers.items():
-            if server.name.casefold() in names:
+            if (server.model or server.name).casefold() in names:
                 self.add_error(
                     f"name_{number}", "The price list already contains a server with this name."
                 )
@@ -390,7 +390,8 @@ def _as_rows(servers: Sequence[ServerOffer]) -> str:
     rows = []
     for server in servers:
         price = f"{show_number(server.price)} {server.currency}".strip()
-        rows.append([server.name, str(server.cores), show_number(server.memory_gib), price])
+        model = server.model or server.name
+        rows.append([model, str(server.cores), show_number(server.memory_gib), price])
     if not any(server.processor for server in servers):
         return csv_text([COLUMNS, *rows])
     for row, server in zip(rows, servers, strict=True):
