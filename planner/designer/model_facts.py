@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from planner.core.assumptions import is_assumed
-from planner.core.known_hardware.adapters import find_adapter, lacks_rdma
+from planner.core.known_hardware.adapters import find_adapter, lacks_rdma, usual_rdma
 from planner.core.known_hardware.nodes import known_cores, needs_socket_count
 from planner.core.known_hardware.processors import is_processor_model
 from planner.core.paths import Names, find_value
@@ -83,7 +83,5 @@ def _adapter_facts(nic: Nic) -> Iterator[Fact]:
         return
     if (nic.speed_gbps or 0) > adapter.max_gbps:
         yield ("nics", nic.name, "speed_gbps"), adapter.max_gbps
-    if not adapter.rdma:
-        yield ("nics", nic.name, "rdma"), "none"
-    elif lacks_rdma(adapter, nic.rdma):
-        yield ("nics", nic.name, "rdma"), adapter.rdma[-1]
+    if not adapter.rdma or lacks_rdma(adapter, nic.rdma):
+        yield ("nics", nic.name, "rdma"), usual_rdma(adapter)

@@ -31,6 +31,11 @@ def lacks_rdma(adapter: KnownAdapter, kind: str | None) -> bool:
     return kind not in adapter.rdma
 
 
+def usual_rdma(adapter: KnownAdapter) -> str:
+    """Return the kind of RDMA to plan with instead of one that an adapter lacks."""
+    return adapter.rdma[-1] if adapter.rdma else "none"
+
+
 def may_be_same_adapter(name: str, other_name: str) -> bool:
     """Return False only if two names reveal different controllers or controller vendors.
 

@@ -3,12 +3,13 @@
 import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
-from typing import Any
+from typing import Any, cast
 
 from planner.core import quantities
-from planner.core.formatting import choice, plain_text, pluralize
-from planner.core.known_hardware.adapters import find_adapter
-from planner.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, usual_nics
+from planner.core.formatting import and_list, choice, gbps, plain_text, pluralize
+from planner.core.known_hardware.adapters import find_adapter, lacks_rdma, usual_rdma
+from planner.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, Rdma, usual_nics
+from planner.designer.questions.card_lines import named_rdma, read_card_line
 from planner.designer.questions.cards import CARD_FIELDS, Card, added_card
 from planner.web.wizard.fields import AmountField, TextField, select
 from planner.web.wizard.known_models import describe_adapter
@@ -30,7 +31,7 @@ class CardTable(RowTable):
 
     A value is either *entered* by the user or *assumed* by the designer. The cell of an assumed
     value is empty, and shows it as a placeholder. A card is entered once anything is typed in its
-    row.
+    row. A name from a quote fills the empty cells beside it.
     """
 
     def __init__(
@@ -81,7 +82,7 @@ class CardTable(RowTable):
         changed_columns = self.changed_columns(key)
         if not changed_columns and not self._is_entered_by_button(key):
             return old_card
-        cells = self.values(key)
+        cells = self._filled_cells(key)
 
         def read_cell(column: str, old_value: Any, default: Any) -> Any:
             if cells[column]:
@@ -93,13 +94,39 @@ class CardTable(RowTable):
         speed_gbps = read_cell("speed", old_card.speed_gbps, self.default_card.speed_gbps)
         if not cells["speed"] and (adapter := find_adapter(cells["name"])):
             speed_gbps = min(speed_gbps, adapter.max_gbps)
+        assumed = self._assumed_fields(key, rdma)
+        # The designer adjusts an assumed type to a known model, without renumbering the ports.
+        is_left_to_designer = "rdma" in assumed and find_adapter(cells["name"])
+        if not is_left_to_designer and (model_rdma := self._rdma_of_new_model(key)):
+            rdma = model_rdma
+            assumed -= {"rdma"}
         return Card(
             name=read_cell("name", old_card.name, self.default_card.name),
             ports=read_cell("ports", old_card.ports, self.default_card.ports),
             speed_gbps=speed_gbps,
             rdma=rdma,
-            assumed=self._assumed_fields(key, rdma),
+            assumed=assumed,
         )
+
+    def _filled_cells(self, key: int) -> dict[str, Any]:
+        """Return a row's values, with what its name states in the empty cells."""
+        cells = self.values(key)
+        line = read_card_line(cells["name"] or "")
+        cells["ports"] = cells["ports"] or line.ports
+        cells["speed"] = cells["speed"] or max(line.speeds_gbps, default=None)
+        return cells
+
+    def _rdma_of_new_model(self, key: int) -> Rdma | None:
+        """Return the type of RDMA that replaces an untouched choice, if a new model lacks that."""
+        cells = self.values(key)
+        if "rdma" in self.changed_columns(key) or cells["rdma"] == "none" or not cells["name"]:
+            return None
+        old_name = self.stored_cards.get(key, self.default_card).name
+        if adapter := find_adapter(cells["name"]):
+            follows = adapter != find_adapter(old_name) and lacks_rdma(adapter, cells["rdma"])
+            return cast("Rdma", usual_rdma(adapter)) if follows else None
+        rdma = named_rdma(cells["name"])
+        return None if rdma in (cells["rdma"], named_rdma(old_name)) else rdma
 
     def _is_entered_by_button(self, key: int) -> bool:
         """Adding a row says that its card exists, and removing one says that all the others do."""
@@ -109,7 +136,7 @@ class CardTable(RowTable):
 
     def _assumed_fields(self, key: int, rdma: str) -> frozenset[str]:
         """Return the fields of the card's NICs that its row leaves to the designer."""
-        cells = self.values(key)
+        cells = self._filled_cells(key)
         assumed_fields = set()
         has_typed_cell = cells["name"] or cells["ports"] or cells["speed"]
         if not has_typed_cell and not self._is_entered_by_button(key):
@@ -132,13 +159,23 @@ class CardTable(RowTable):
             self._check_name(key)
 
     def _check_name(self, key: int) -> None:
-        """Do not assume the ports of a card whose name describes them, as in "OCP 4 x 10GbE"."""
+        """Do not assume the ports of a card whose name hints at them, as in "OCP 10GbE"."""
         cells = self.values(key)
         if "name" not in self.changed_columns(key) or (cells["ports"] and cells["speed"]):
             return
-        if detail := PORTS_IN_NAME.search(cells["name"] or ""):
-            message = f"“{detail[0]}” is only part of the name. Enter the ports and their speed too"
-            self.form.add_error(self.field(key, "name"), message)
+        detail = PORTS_IN_NAME.search(cells["name"] or "")
+        if detail is None:
+            return
+        field = self.field(key, "name")
+        cells = self._filled_cells(key)
+        if problem := read_card_line(cells["name"]).problem:
+            self.form.add_error(field, f"{problem}, with its ports and their speed")
+        elif not cells["ports"]:
+            self.form.add_error(
+                field, f"The name says “{detail[0]}”. Enter the number of ports too"
+            )
+        elif not cells["speed"] and not find_adapter(cells["name"]):
+            self.form.add_error(field, f"The name says “{detail[0]}”. Enter the speed too")
 
     def describe_redesign(self, new_cards: Sequence[Card]) -> str:
         """Describe the assumed cards if another answer on the page has changed them."""
@@ -159,7 +196,22 @@ class CardTable(RowTable):
             yield self.field(key, "speed"), card.speed_gbps or None
 
     def describe_models(self) -> None:
-        self.notes = {key: describe_adapter(self.values(key)["name"]) for key in self.keys}
+        self.notes = {key: " ".join(self._describe_model(key)).strip() for key in self.keys}
+
+    def _describe_model(self, key: int) -> Iterator[str]:
+        cells = self._filled_cells(key)
+        yield describe_adapter(cells["name"])
+        if rdma := self._rdma_of_new_model(key):
+            label = RDMA.get(rdma) or choice(rdma, "Nic.rdma")
+            yield f"RDMA will be set to {label}."
+        line = read_card_line(cells["name"] or "")
+        unused = []
+        if line.ports and line.ports != cells["ports"]:
+            unused.append(pluralize(line.ports, "port"))
+        if line.speeds_gbps and cells["speed"] not in line.speeds_gbps:
+            unused.append(gbps(max(line.speeds_gbps)))
+        if unused:
+            yield f"The name says {and_list(unused)}, but the plan uses the values beside it."
 
 
 def _told_apart(card: Card, others: Sequence[Card]) -> Card:

@@ -31,7 +31,7 @@ def test_description_in_one_cell_gives_the_servers_of_an_answer_file(web, row, f
         ("nodes", KNOWN, "server_1_product", "R660 2x480GB SSD", "“2x480GB SSD”"),
         ("nodes", KNOWN | {"server_1_sockets": "2"}, "server_1_processor", "1 x Xeon", "Sockets"),
         ("storage", {}, "array", "MSA 2060 (9 TB)", "“9 TB”"),
-        ("networking", {}, "card_1_name", "OCP 4x10GbE", "“4x10GbE”"),
+        ("networking", {}, "card_1_name", "OCP 10GbE", "“10GbE”"),
         ("addresses", {}, "vlan", "30 (native)", "“native”"),
         ("addresses", {}, "vm_vlan", "2,200", "VLANs 2 and 200"),
         ("addresses", {}, "node_names", "N01-05", "“N01-05”"),
