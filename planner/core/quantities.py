@@ -273,6 +273,35 @@ class CopyRate(Quantity):
         return round(figure * size_gb * PERIODS_PER_HOUR[period])
 
 
+@dataclass(frozen=True)
+class Period(Quantity):
+    """A period, which may be given in an ``other_unit`` that is ``factor`` times as long."""
+
+    unit: str = ""
+    other_unit: str = ""
+    factor: float = 1
+
+    def read(self, text: str) -> float:
+        other = re.fullmatch(rf"(?i)([0-9.,]{{1,9}})[ -]?\(?(?:{self.other_unit})\)?", text.strip())
+        if other is None:
+            return super().read(text)
+        try:
+            value = round(AmountReader().one(other[1]) * self.factor, 6)
+        except AmbiguousError:  # Its spellings would lack the unit.
+            raise ValueError(f"is ambiguous. Enter {self.meaning}") from None
+        if self.amounts.integer and value != int(value):
+            raise ValueError(f"must be a whole number of {self.unit}")
+        return super().read(unambiguous_text(value))
+
+
+class RenewalPeriod(Period):
+    """A period that may have any remark except a unit, as in "12 (agreed)"."""
+
+    def _unread_words(self, text: str) -> str:
+        words = super()._unread_words(text)
+        return words if re.fullmatch(r"(?i)(?:day|week|quarter|year)s?", words) else ""
+
+
 class VlanId(Quantity):
     def read_all(self, text: str) -> tuple[int, ...]:
         """Return each VLAN in a list such as "20, 30 and 40"."""
@@ -436,3 +465,27 @@ ROLLBACK_DAYS = Quantity(
     _count("days?|d"), (0, MAX_ROLLBACK_DAYS), 14, "calendar", "the number of days"
 )
 PAYMENT_DAYS = Quantity(_count("days?"), (0, 10_000), 30, "net", "the number of days")
+DAYS = Period(
+    _count("days?|d"),
+    harmless="calendar",
+    meaning="the number of days",
+    unit="days",
+    other_unit=WEEKS.amounts.words,
+    factor=7,
+)
+RENEWAL_MONTHS = RenewalPeriod(
+    AmountReader(maximum=120, words="months?|mos?"),
+    (0, 120),
+    meaning="the number of months",
+    unit="months",
+    other_unit="years?|yrs?|y",
+    factor=12,
+)
+YEARS = Period(
+    _count("-?years?|yrs?|y"),
+    (0, 10_000),
+    meaning="the number of years",
+    unit="years",
+    other_unit=RENEWAL_MONTHS.amounts.words,
+    factor=1 / 12,
+)

@@ -4,9 +4,11 @@ from django import forms
 from django.contrib import messages
 from django.urls import reverse
 
+from planner.core import quantities
 from planner.models import QuestionLink, ShareLink
 from planner.services import sharing
 from planner.services.dates import date_text
+from planner.web.forms.quantity_fields import WholeQuantityField
 from planner.web.http import PageRequest, public_url
 
 SHOWN = 100
@@ -28,12 +30,12 @@ class PublicLinkForm(forms.Form):
         help_text="This name is visible only to your team.",
         widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )
-    days = forms.IntegerField(
+    days = WholeQuantityField(
+        quantity=quantities.DAYS,
         label="Valid for (days)",
         min_value=1,
         max_value=MAX_DAYS,
         initial=DAYS,
-        widget=forms.TextInput(attrs={"inputmode": "numeric", "autocomplete": "off"}),
     )
     password = forms.CharField(
         label="Password",

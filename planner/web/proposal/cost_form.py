@@ -9,6 +9,7 @@ from django.utils import timezone
 
 from planner.core.formatting import date, pluralize
 from planner.core.money import currency_in, read_cents
+from planner.core.quantities import RENEWAL_MONTHS
 from planner.sizing.prices import MIN_ORDER_PAGE, Price
 from planner.vm_moves.choices import choices_of
 from planner.vmware.costs import (
@@ -106,10 +107,11 @@ class CostForm(forms.Form):
         today = timezone.localdate()
         is_running = self.vmware_ends_on and self.vmware_ends_on > today.isoformat()
         start = "the end of the subscription" if is_running else date(today)
-        self.fields["months_until_moved"] = amount_field(
-            "VMware renewal needed during migration (months)",
-            settings.months_until_moved,
-            maximum=120,
+        self.fields["months_until_moved"] = ParsedField(
+            read=RENEWAL_MONTHS.read,
+            show=show_number,
+            label="VMware renewal needed during migration (months)",
+            original=settings.months_until_moved,
             required=False,
             help_text=(
                 "VMware subscriptions are sold in whole years. Leave blank to use "
