@@ -7,6 +7,7 @@ from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.array_claims import drains_for_claim
 from planner.change_plan.config_store import config_store_confirmations
+from planner.change_plan.lun_replacement import replacement_lun
 from planner.change_plan.model import Confirmation, Task, moves_to_new_processors, task_numbers
 from planner.change_plan.new_cluster.copying import fastest_link
 from planner.change_plan.routines import Routine
@@ -34,7 +35,7 @@ from planner.change_plan.work import (
     VisitNode,
 )
 from planner.core.assumptions import assumed_fields, is_assumed
-from planner.core.formatting import and_list, gbps, join_names, pluralize
+from planner.core.formatting import and_list, gbps, gib, join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.labels import version_name
 from planner.core.paths import parts_at
@@ -64,6 +65,7 @@ def confirmations(today: Plan, target: Plan, tasks: Sequence[Task]) -> tuple[Con
         *_core_scheduler(today, target),
         *routine_assumptions(tasks),
         *_vm_features(today, tasks),
+        *_lun_space(tasks),
         *config_store_confirmations(today, tasks),
         *_surroundings(today, target, tasks),
     ]
@@ -200,6 +202,17 @@ def vendor_support(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]
     installed = [task.work.new for task in tasks if isinstance(task.work, UpgradeWindows)]
     versions = and_list(version_name(version) for version in dict.fromkeys((*installed, newest)))
     yield Confirmation("vendor-support", f"{products} {versions}.", how)
+
+
+def _lun_space(tasks: Sequence[Task]) -> Iterator[Confirmation]:
+    luns = filter(None, (replacement_lun(task.work) for task in tasks))
+    for array, sizes in by_key((lun.array, lun.size_gib or 0) for lun in luns).items():
+        amount = gib(max(sizes)) if all(sizes) else "enough space"
+        yield Confirmation(
+            f"lun-space:{array}",
+            f"{array} has {amount} unallocated, so that each new LUN fits beside the old one.",
+            "Check the array's console.",
+        )
 
 
 def _in_place_upgrade(tasks: Sequence[Task]) -> Iterator[Confirmation]:

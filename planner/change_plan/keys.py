@@ -10,6 +10,7 @@ from dataclasses import replace
 from hashlib import sha256
 
 from planner.change_plan import work as kinds
+from planner.change_plan.lun_replacement import replacement_lun
 from planner.change_plan.model import Task
 from planner.core.device_ids import new_ids, running_ids
 from planner.core.paths import names_in
@@ -53,6 +54,8 @@ class TaskKeys:
                     yield "add" if new else "remove"
             case kinds.MoveStorage(is_last_batch=False):
                 yield f"batch-{work.batch}"
+            case kinds.MoveStorage() if replacement_lun(work):
+                yield "new-lun"
             case kinds.Reconnect():
                 yield "reconnect"
             case kinds.ChangeSettings():

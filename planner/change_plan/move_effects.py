@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from planner.analysis.plan_field import PlanField
 from planner.change_plan.effect import Effect, stopping
+from planner.change_plan.lun_replacement import lun_shortfall, replacement_lun
 from planner.change_plan.node_effects import overfills_pool
 from planner.change_plan.vm_files import immovable_vms
 from planner.change_plan.work import MoveStorage
@@ -13,9 +14,9 @@ from planner.core.paths import path
 from planner.core.plan import Plan, at_least
 
 
-def move_effect(cluster: Plan, work: MoveStorage) -> Effect:
+def move_effect(today: Plan, cluster: Plan, work: MoveStorage) -> Effect:
     effect = _shutdown_effect(cluster, work)
-    doubt = _doubt(cluster, work)
+    doubt = lun_shortfall(today, cluster, work) or _doubt(cluster, work)
     if not doubt or effect.downtime == "all":
         return effect
     outcome = f"{effect.outcome} {doubt}" if effect.stopped_vms else doubt
@@ -53,6 +54,6 @@ def _doubt(cluster: Plan, work: MoveStorage) -> str:
     if work.unlocated_vms or not cluster.vms:
         return "The plan does not say where the disks of every VM are stored."
     guests = [vm.name for vm in cluster.vms if vm.has_virtual_hba]
-    if guests and any(volume.array for volume in work.new_volumes):
+    if guests and not replacement_lun(work) and any(volume.array for volume in work.new_volumes):
         return f"The virtual Fibre Channel LUNs of {join_names(guests)} need their own migration."
     return ""

@@ -211,6 +211,7 @@ def _change_storage(backlog: Backlog) -> None:
     storage.add_arrays(backlog)
     nodes.visit_nodes(backlog)  # Ports that both arrays need are divided between them.
     storage.replace_pool_volumes(backlog)
+    storage.replace_luns(backlog)
     storage.grow_volumes(backlog)
     if storage.has_witness(backlog.target):
         storage.set_witness(backlog)

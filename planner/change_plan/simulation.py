@@ -104,7 +104,7 @@ class Simulation:
             case CableArray() as work:
                 return cabling_effect(self.states, cluster, work)
             case MoveStorage() as work:
-                return move_effect(cluster, work)
+                return move_effect(self.states.start, cluster, work)
             case ChangeSettings(needs_shutdown=True) as work:
                 return _shutdown_effect(cluster, work)
             case UpdateVmVersions() as work:

@@ -10,6 +10,7 @@ from planner.analysis.failures.cluster_state import witness_disk
 from planner.analysis.failures.volume_state import array_of_volume
 from planner.change_plan.backlog import Backlog
 from planner.change_plan.differences import differences
+from planner.change_plan.lun_replacement import reformatted_luns
 from planner.change_plan.states import Edits, edited, edits_of
 from planner.change_plan.storage_batches import in_batches
 from planner.change_plan.vm_files import (
@@ -218,19 +219,30 @@ def replace_pool_volumes(backlog: Backlog) -> None:
     if not backlog.current.has_storage("storage_spaces_direct"):
         return
     for old, new in _pool_successors(backlog):
-        current = backlog.current
-        edits: dict[Names, Any] = {(*VOLUMES, old.name): None, (*VOLUMES, new.name): new}
-        edits |= _relocations(current, old, new)
-        if new.name.casefold() in (backlog.target.host.vm_path or "").casefold().split("\\"):
-            edits |= edits_of(backlog.left("host/vm_path"))
-        work = MoveStorage(
-            moves=tuple(disk_moves(current, edited(current, edits))),
-            new_volumes=(new,),
-            retired_volumes=(old,),
-            successors=(VolumeChange(old, new),),
-            unlocated_vms=tuple(unlocated_vms(current)),
-        )
-        backlog.add(work, edits)
+        _replace_volume(backlog, old, new)
+
+
+def replace_luns(backlog: Backlog) -> None:
+    """Give each CSV whose format changes a new LUN, so that no LUN with VMs is ever formatted."""
+    for old, planned in reformatted_luns(backlog.current, backlog.target):
+        new = _on_its_array(backlog.target, planned)
+        _replace_volume(backlog, old, new, new.array or "")
+
+
+def _replace_volume(backlog: Backlog, old: Volume, new: Volume, subject: str = "") -> None:
+    current = backlog.current
+    edits: dict[Names, Any] = {(*VOLUMES, old.name): None, (*VOLUMES, new.name): new}
+    edits |= _relocations(current, old, new)
+    if new.name.casefold() in (backlog.target.host.vm_path or "").casefold().split("\\"):
+        edits |= edits_of(backlog.left("host/vm_path"))
+    work = MoveStorage(
+        moves=tuple(disk_moves(current, edited(current, edits))),
+        new_volumes=(new,),
+        retired_volumes=(old,),
+        successors=(VolumeChange(_on_its_array(current, old), new),),
+        unlocated_vms=tuple(unlocated_vms(current)),
+    )
+    backlog.add(work, edits, subject)
 
 
 def _pool_successors(backlog: Backlog) -> list[VolumeChange]:

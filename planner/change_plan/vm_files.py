@@ -12,7 +12,13 @@ from planner.core.plan import Plan
 from planner.core.vms import has_shared_disk
 from planner.schema import Volume
 
-FIXED_AT_CREATION = ("storage/volumes/*/resiliency", "storage/volumes/*/file_system")
+FIXED_AT_CREATION = (
+    "storage/volumes/*/allocation_unit_kib",
+    "storage/volumes/*/dynamic_disk",
+    "storage/volumes/*/file_system",
+    "storage/volumes/*/partition_style",
+    "storage/volumes/*/resiliency",
+)
 
 
 def vm_volumes(plan: Plan) -> list[Volume]:
@@ -41,9 +47,13 @@ def recreated_volumes(work: Manual) -> set[str]:
 
 
 def reformatted_pool_volumes(today: Plan, target: Plan) -> Iterator[VolumeChange]:
-    """Yield the pool's CSVs that keep their name, but must be created again."""
-    planned = target.volumes_on("storage_spaces_direct")
-    for old in today.volumes_on("storage_spaces_direct"):
+    return reformatted_volumes(today, target, "storage_spaces_direct")
+
+
+def reformatted_volumes(today: Plan, target: Plan, *storage_types: str) -> Iterator[VolumeChange]:
+    """Yield the CSVs that keep their name, but must be created again."""
+    planned = target.volumes_on(*storage_types)
+    for old in today.volumes_on(*storage_types):
         new = target.volume_by_name.get(old.name.casefold())
         if new is None or new not in planned or not old.purpose == new.purpose == "csv":
             continue

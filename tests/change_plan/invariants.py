@@ -59,8 +59,8 @@ def assert_nothing_is_lost(task, preparation):
     if task.kind == "add_volumes":
         formatted += work.volumes
     existing = {(volume.name, volume.array) for volume in before.storage.volumes}
-    # A pool's volume is renamed before its successor is created under the old name.
-    existing -= {(old.name, None) for old, _ in getattr(work, "successors", ())}
+    # A replaced volume is renamed before its successor is created under the old name.
+    existing -= {(old.name, old.array) for old, _ in getattr(work, "successors", ())}
     assert existing.isdisjoint((volume.name, volume.array) for volume in formatted if volume)
     # A disk or a volume whose storage was removed would have lost its reference.
     assert None not in disks_by_volume(after) or None in disks_by_volume(before), task.title

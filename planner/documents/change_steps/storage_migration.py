@@ -1,7 +1,9 @@
 """Steps that migrate the VMs' files to other volumes."""
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
+from planner.change_plan.lun_replacement import replacement_lun
 from planner.change_plan.model import Task
 from planner.change_plan.work import MoveStorage
 from planner.core.grouping import by_key
@@ -9,12 +11,12 @@ from planner.core.paths import with_value
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import Code, block, literal
 from planner.documents.build_steps.guesses import derived, guess
-from planner.documents.build_steps.model import Step, as_unit, run
+from planner.documents.build_steps.model import Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.change_steps.blanks import individual_vms, vm_list
 from planner.documents.change_steps.settings import default_folder_commands
-from planner.documents.change_steps.transition import ALL_VMS, Transition, on
+from planner.documents.change_steps.transition import ALL_VMS, STORAGE_TEAM, Transition, on
 from planner.documents.change_steps.volumes import (
     CSV_PATH,
     as_retired,
@@ -38,12 +40,31 @@ MOVE_VM = (
 
 
 def move_storage(change: Transition, work: MoveStorage) -> Iterator[Step]:
-    yield from create_volumes(change, work.new_volumes)
+    lun = replacement_lun(work)
+    # The planned LUN ID still belongs to the old LUN, which must never be formatted.
+    yield from create_volumes(change, (replace(lun, lun_id=None),) if lun else work.new_volumes)
     if work.targets:
         yield _move_vms(change, work)
     if _changes_folder(change) or (work.targets and work.retired_volumes):
         yield _default_folders(change, work)
     yield from retire_volumes(change, work.retired_volumes)
+    if lun:
+        yield _delete_old_lun()
+
+
+def _delete_old_lun() -> Step:
+    return once(
+        "Delete the old LUN",
+        STORAGE_TEAM,
+        key="delete-lun",
+        how=(
+            Caution("Deleting a LUN cannot be undone. Back up the migrated VMs first."),
+            "Identify the unmapped LUN by its serial number. Give the new LUN the same snapshot "
+            "schedule, and then delete the old one.",
+            "After the change, enter the volume's new LUN ID in the plan.",
+        ),
+        expected="The array shows the old LUN's space as free, and the VMs are running.",
+    )
 
 
 def with_real_vm_path(state: Plan, finished: Iterable[Task]) -> Plan:
@@ -96,13 +117,14 @@ def _move_vms(change: Transition, work: MoveStorage) -> Step:
     targets_by_vm = by_key((move.vm, move.target) for move in work.moves)
     vms_by_target: dict[Volume, list[str]] = {}
     by_hand = set()
+    successors = [(old.name, new) for old, new in work.successors]
     sources_by_vm = by_key((move.vm, move.source) for move in work.moves)
     for name, targets in targets_by_vm.items():
         vm = vms.get(name)
         source, *other_sources = set(sources_by_vm[name])
         if not vm or not _moves_as_a_whole(vm, targets) or is_2008r2(plan):
             by_hand.add(name)
-        elif other_sources or (source, targets[0]) not in work.successors:
+        elif other_sources or source is None or (source.name, targets[0]) not in successors:
             vms_by_target.setdefault(targets[0], []).append(derived(name, vm.name))
     how: list[Instruction] = [
         Caution(

@@ -260,9 +260,9 @@ def retire_volumes(change: Transition, volumes: Iterable[Volume]) -> Iterator[St
     in_pool = [volume for volume in retired if plan.storage_of(volume) == POOL]
     if in_pool != retired:
         how.append(
-            "Unmap their LUNs from the nodes, but keep them. To roll back, map them again and add "
-            "them to the cluster without formatting them. Make each former CSV a CSV again, and "
-            "check its folder name."
+            "Unmap their LUNs from the nodes, but keep them for now. To roll back, map them again "
+            "and add them to the cluster without formatting them. Make each former CSV a CSV "
+            "again, and check its folder name."
         )
     yield on(
         change.peer,

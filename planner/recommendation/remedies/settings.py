@@ -44,7 +44,7 @@ NEW_SET_CAUTION = "A SET team is switch independent, so its switch ports need no
 CAUTIONS = {
     **dict.fromkeys(
         ("basic-disk", "gpt", "ntfs", "refs", "large-allocation-unit"),
-        "On an existing volume, this erases the data. Move the VMs to another volume first.",
+        "Formatting erases a volume, so its data must move to a new one in the right format.",
     ),
     **dict.fromkeys(
         ("generation-1", "generation-2"),
