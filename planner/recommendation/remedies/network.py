@@ -89,9 +89,6 @@ def _options(
     if switch_port_speeds(plan) and any(fault.rule.id.startswith(SPEED_RULES) for fault in faults):
         cabling = [replace_slow_switches, *cabling]
         yield cabling
-    if all(fault.rule.id == "aggregation.one-card" for fault in faults):
-        yield [_move_live_migration]  # The VMs can then leave a node whose card has failed.
-        yield [_allow_fallback_migration]
     for rewiring in _layouts(others, declined, plan, faults):
         if _fits_same_switches(plan, rewiring):
             yield [*cabling, rewiring]  # New cables then go straight to their final switch.
@@ -121,6 +118,12 @@ def _fits_same_switches(plan: Plan, rewiring: Rewiring) -> bool:
 
 def _switch_port_speeds(plan: Plan) -> list[float | None]:
     return [nic.speed_gbps for node in plan.nodes for nic in node.nics if nic.switch]
+
+
+def _one_card_options(*_: object) -> Iterator[Option]:
+    """Yield the settings that let the VMs leave a node whose card has failed."""
+    yield [_move_live_migration]
+    yield [_allow_fallback_migration]
 
 
 def _live_migration_options(*_: object) -> Iterator[Option]:
@@ -160,6 +163,7 @@ def _allow_fallback_migration(plan: Plan) -> Outcome | None:
 def remedies(others: Sequence[Plan], declined: Collection[str]) -> tuple[Remedy, ...]:
     """Return the remedies. ``others`` are the project's other clusters."""
     return (
+        Remedy(("aggregation.one-card",), _one_card_options),
         Remedy((*SWITCH_RULES, *PORT_RULES), partial(_options, others, declined)),
         Remedy((NO_RDMA,), lambda *_: [[order_rdma]]),
         Remedy(("roles.live-migration-beside-vms",), _live_migration_options),
