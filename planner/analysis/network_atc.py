@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Hashable
 from dataclasses import dataclass, replace
 
+from planner.analysis.new_cluster import upgraded_from
 from planner.core.accepted_findings import move_accepted
 from planner.core.caching import once_per_plan
 from planner.core.paths import path
@@ -48,8 +49,8 @@ class Intent:
 
 def uses_network_atc(plan: Plan) -> bool:
     """Return whether Network ATC sets up the network, which it never does for an upgrade."""
-    new = plan.cluster.upgrade_from is None and at_least(plan.oldest_version, "2025")
-    return plan.network_setup == "network_atc" and new
+    is_selected = plan.network_setup == "network_atc"
+    return is_selected and at_least(plan.oldest_version, "2025") and upgraded_from(plan) is None
 
 
 def typical_node(plan: Plan) -> Node | None:

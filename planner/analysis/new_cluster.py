@@ -16,7 +16,7 @@ from planner.core.paths import Names, parts_at
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.core.vms import disks_by_volume
 from planner.schema import StorageArray, Volume
-from planner.schema.fields import same_name
+from planner.schema.fields import Version, same_name
 
 NEEDS_NEW_CLUSTER = "This change needs a new cluster beside the old one, because {}."
 SEPARATE_STORAGE = "the old and the new servers cannot reach each other's storage"
@@ -46,6 +46,16 @@ class Clash(NamedTuple):
 def is_new_cluster(plan: Plan) -> bool:
     """Return whether a change builds a cluster on new servers, beside the running one."""
     return replaces_all_servers(plan) and bool(new_cluster_cause(plan))
+
+
+def upgraded_from(plan: Plan) -> Version | None:
+    """Return the version that a rolling upgrade starts from, whether declared or in a baseline."""
+    if plan.cluster.upgrade_from or plan.baseline is None:
+        return plan.cluster.upgrade_from
+    old_version = plan.baseline.oldest_version
+    if at_least(old_version, plan.oldest_version) or is_new_cluster(plan):
+        return None
+    return old_version
 
 
 def replaces_all_servers(plan: Plan) -> bool:

@@ -98,6 +98,8 @@ def _is_work(field: str, info: FieldInfo, old: Any, new: Any) -> bool:
         return False
     if new is None:
         return bool(old) and info.removable
+    if old is None and field == "network_setup":
+        return bool(new != "scripts")  # An unset value already stands for scripts.
     if old is None:
         is_off_by_default = field in ("direct_cable", "processor_compatibility") and not new
         return info.work != "if_changed" and not is_off_by_default and new != "none"

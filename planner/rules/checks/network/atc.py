@@ -14,6 +14,7 @@ from planner.analysis.network_atc import (
     uses_network_atc,
     with_network_atc,
 )
+from planner.analysis.new_cluster import upgraded_from
 from planner.core.formatting import and_list, join_names, pluralize
 from planner.core.host_ports import host_networks, is_direct, uses_weights
 from planner.core.labels import version_name
@@ -71,8 +72,8 @@ def too_early(plan: Plan) -> Iterator[Problem | Unknown]:
     applies=_is_atc_selected,
 )
 def existing_cluster(plan: Plan) -> Iterator[Problem | Unknown]:
-    if plan.cluster.upgrade_from is not None:
-        old_version = version_name(plan.cluster.upgrade_from)
+    if version := upgraded_from(plan):
+        old_version = version_name(version)
         yield Problem(
             SETUP,
             "Network ATC is selected, but the nodes will keep their existing virtual switches "
