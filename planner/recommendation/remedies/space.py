@@ -7,6 +7,7 @@ from math import ceil
 
 from planner.analysis.capacity.array_space import array_spaces, may_be_rated_in_tib
 from planner.analysis.capacity.volume_space import volume_spaces
+from planner.analysis.resiliency import MIN_SERVERS
 from planner.core.added_parts import upgraded_server
 from planner.core.formatting import and_list, choice, gib, gib_to_tb, join_names, pluralize, tb
 from planner.core.grouping import by_key
@@ -49,6 +50,7 @@ from planner.sizing.pool import MAX_DRIVES, NESTED, Pool, Resiliency
 SPACE_RULES = ("space.", "storage.array-too-small", "storage.luns-beyond-array")
 MIRROR_RULES = (
     "pool.room-for-nested-mirror",
+    "pool.too-few-nodes",
     "pool.two-way-mirror",
     "resiliency.fewer-copies-than-failures",
 )
@@ -214,6 +216,7 @@ def _use_resiliency(
     to_replace = {"two_way_mirror"}
     if len(plan.nodes) > 2:
         to_replace.update(NESTED)  # Nested resiliency exists only for two nodes.
+    to_replace.update(kind for kind, needed in MIN_SERVERS.items() if 1 < len(plan.nodes) < needed)
     to_replace.discard(resiliency)
     names = [volume.name for volume in plan.storage.volumes if volume.resiliency in to_replace]
     if not names:
