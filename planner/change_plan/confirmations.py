@@ -37,6 +37,7 @@ from planner.change_plan.work import (
 from planner.core.assumptions import assumed_fields, is_assumed
 from planner.core.formatting import and_list, gbps, gib, join_names, pluralize
 from planner.core.grouping import by_key
+from planner.core.known_hardware.nodes import unlisted_processor_note
 from planner.core.labels import version_name
 from planner.core.paths import parts_at
 from planner.core.plan import Plan, at_least
@@ -202,6 +203,12 @@ def vendor_support(today: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]
     installed = [task.work.new for task in tasks if isinstance(task.work, UpgradeWindows)]
     versions = and_list(version_name(version) for version in dict.fromkeys((*installed, newest)))
     yield Confirmation("vendor-support", f"{products} {versions}.", how)
+    if installed and (note := unlisted_processor_note(tasks[-1].after.nodes, newest)):
+        yield Confirmation(
+            "processor-list",
+            f"The server vendor supports these processors after the upgrade. {note}",
+            "Look up the servers in the Windows Server Catalog, and ask the vendor.",
+        )
 
 
 def _lun_space(tasks: Sequence[Task]) -> Iterator[Confirmation]:

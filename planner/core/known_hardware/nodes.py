@@ -4,8 +4,10 @@ A *limit* rules a size out, so a rule can report it. What is *offered* is known 
 designer and the advice stay within it.
 """
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
+from planner.core.formatting import and_list
 from planner.core.hardware import model_name
 from planner.core.known_hardware import tables, unknown_models
 from planner.core.known_hardware.processors import (
@@ -17,6 +19,7 @@ from planner.core.known_hardware.processors import (
 from planner.core.known_hardware.servers import find_server
 from planner.core.known_hardware.tables import Generation, KnownServer, Vendor
 from planner.schema import Node
+from planner.schema.fields import Version
 
 FIRST_YEAR_ON_SALE = 2021  # Earlier processor generations are rarely sold new.
 LAST_OLD_YEAR = 2016
@@ -154,6 +157,21 @@ def is_old(node: Node) -> bool:
     if year := launch_year(node):
         return year <= LAST_OLD_YEAR
     return unknown_models.is_server_until_2016(model_name(node))
+
+
+def unlisted_processor_note(nodes: Iterable[Node], version: Version) -> str:
+    """Say which processors are too old for Microsoft's list for a version, or return "".
+
+    Only the list for 2025 is known. It binds manufacturers, and does not say what runs.
+    """
+    generations = filter(None, (generation_of(node.processor.model) for node in nodes))
+    series = {generation.series for generation in generations if generation.predates_2025_list}
+    if version != "2025" or not series:
+        return ""
+    return (
+        "Microsoft's processor list for Windows Server 2025 does not include the "
+        f"{and_list(sorted(series))} series."
+    )
 
 
 def _generations(node: Node) -> tuple[Generation, ...]:

@@ -29,6 +29,7 @@ class Generation(NamedTuple):
     max_memory_gib: int | None
     usual_memory_gib: int | None
     large_memory_suffixes: tuple[str, ...]
+    predates_2025_list: bool
 
 
 class KnownProcessor(NamedTuple):
@@ -89,6 +90,7 @@ def generations() -> Mapping[str, Generation]:
             max_memory_gib=_number(row["max_memory_gib"]),
             usual_memory_gib=_number(row["usual_memory_gib"] or row["max_memory_gib"]),
             large_memory_suffixes=tuple(row["large_memory_suffixes"].split()),
+            predates_2025_list=row["on_2025_list"] == "no",
         )
         for row in _rows("generations")
     }

@@ -7,6 +7,7 @@ from functools import partial
 from planner.core.added_parts import new_cards
 from planner.core.formatting import day, join_names
 from planner.core.guest_os import SERVERS
+from planner.core.known_hardware.nodes import unlisted_processor_note
 from planner.core.labels import version_name
 from planner.core.lifecycle import SUPPORT, upgrade_declared
 from planner.core.paths import with_value
@@ -33,7 +34,9 @@ def _options(plan: Plan, findings: Sequence[Finding]) -> Iterator[Option]:
     if at_least(plan.oldest_version, "2016" if plan.is_existing else "2012r2"):
         is_urgent = any(finding.rule.id in END_OF_SUPPORT_RULES for finding in findings)
         remedy = partial(_upgrade, is_urgent=is_urgent) if plan.is_existing else _build_on
-        for version in reversed(VERSIONS[-2:]):
+        previous, latest = VERSIONS[-2:]
+        is_unlisted = bool(unlisted_processor_note(plan.nodes, latest))
+        for version in (previous, latest) if is_unlisted else (latest, previous):
             yield [partial(remedy, version)]
 
 
@@ -87,10 +90,14 @@ def _change(title: str, before: Plan, after: Plan) -> RecommendedChange:
         actions.append(f"Use SET for {join_names(teams)}, without port channels on the switches.")
         if any(map(new_cards, before.nodes, after.nodes)):
             actions.append("SET needs identical cards, so replace those that do not match.")
+    alternative = ""
+    if note := unlisted_processor_note(after.nodes, VERSIONS[-1]):
+        alternative = f"{note} Choose that version only if the server vendor supports it."
     return RecommendedChange(
         key="windows-version",
         title=title,
         actions=tuple(actions),
+        alternative=alternative,
         objection="The version must stay",
     )
 
