@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from planner.analysis.connections.port_overlap import port_overlap
+from planner.analysis.placement.live_migration import can_live_migrate
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.array_claims import drains_for_claim
@@ -50,8 +51,9 @@ ALL_VMS = "Get-VM -ComputerName (Get-ClusterNode).Name"
 def confirmations(today: Plan, target: Plan, tasks: Sequence[Task]) -> tuple[Confirmation, ...]:
     found = list(_single_paths(tasks))
     if any(task.drain or drains_for_claim(task.before, task.work) for task in tasks):
+        is_quick_only = len(today.nodes) > 1 and not can_live_migrate(today)
         found += [
-            *_live_migration(tasks),
+            *(_quick_migration(target) if is_quick_only else _live_migration(tasks)),
             *_drains(today),
             *drain_assumptions(today),
         ]
@@ -124,6 +126,22 @@ def _live_migration(tasks: Sequence[Task]) -> Iterator[Confirmation]:
             "Running VMs can move to the new processors. A VM that was started there needs a "
             "shutdown to move back.",
             "Ask the server vendor whether the new processors lack any feature of the old ones.",
+        )
+
+
+def _quick_migration(target: Plan) -> Iterator[Confirmation]:
+    yield Confirmation(
+        "quick-migration",
+        "Quick migration works in both directions. It interrupts each VM, but a workgroup cluster "
+        "has no live migration until every node runs Windows Server 2025.",
+        "Move a test VM there and back.",
+    )
+    if target.directory.mode == "workgroup" and can_live_migrate(target):
+        yield Confirmation(
+            "workgroup-migration",
+            "The upgraded workgroup cluster can use certificates for live migration without being "
+            "created again.",
+            "Try the upgrade in a lab, or ask Microsoft before you order.",
         )
 
 

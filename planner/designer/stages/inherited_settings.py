@@ -45,7 +45,9 @@ def follow_version(plan: Plan, edit: Edit) -> Plan:
         return plan
     plan = with_current_settings(plan)
     if plan.windows_server in today.node_versions:
-        return plan
+        if at_least(plan.windows_server, "2025"):
+            return plan
+        return with_workgroup_authentication(plan, plan.windows_server)
     return with_version_requirements(plan, plan.windows_server)
 
 
@@ -57,7 +59,19 @@ def with_version_requirements(plan: Plan, version: Version) -> Plan:
         plan = with_value(plan, "live_migration/authentication", "kerberos")
     if plan.edition in DISCONTINUED_EDITIONS and plan.edition not in CLUSTER_EDITIONS[version]:
         plan = assume_fields(with_value(plan, "edition", "standard"), "edition")
-    return with_supported_teams(plan, version)
+    return with_supported_teams(with_workgroup_authentication(plan, version), version)
+
+
+def with_workgroup_authentication(plan: Plan, version: Version) -> Plan:
+    """Use certificates for live migration in a workgroup, if the version has them (fact AD-18)."""
+    if plan.directory.mode != "workgroup":
+        return plan
+    if at_least(version, "2025"):
+        return with_value(plan, "live_migration/authentication", "certificate")
+    if plan.baseline and plan.live_migration.authentication == "certificate":
+        today = plan.baseline.live_migration
+        return with_value(plan, "live_migration/authentication", today.authentication)
+    return plan
 
 
 def with_supported_teams(plan: Plan, version: Version) -> Plan:

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from planner.analysis.placement.live_migration import can_live_migrate
 from planner.change_plan.differences import Difference, differences
 from planner.change_plan.work import ChangeSettings, Manual, VisitNode
 from planner.core.paths import find_item
@@ -13,6 +14,7 @@ from planner.documents.build_steps.data_file import HEARTBEAT, hyper_v_data
 from planner.documents.build_steps.data_values import gigabytes
 from planner.documents.build_steps.guesses import derived
 from planner.documents.build_steps.hosts import host_commands
+from planner.documents.build_steps.joining import migration_test
 from planner.documents.build_steps.model import DESK, Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.repetition import for_each
@@ -149,6 +151,22 @@ def change_settings(change: Transition, work: ChangeSettings) -> Iterator[Step]:
         key="change-settings",
         expected="The settings have their new values, and all nodes are Up.",
     )
+    if any(_enables_certificates(plan, setting) for setting in work.differences):
+        others = [node.name for node in plan.nodes if node.name != change.peer.name]
+        yield on(
+            change.peer,
+            "Test live migration",
+            "Check that every node has a local administrator with the same name and password.",
+            *migration_test(plan, others[0], change.peer.name),
+            "Repeat the test with each of the other nodes." if others[1:] else "",
+            key="test-live-migration",
+            expected="The test VM keeps responding. Until it does, use quick migration.",
+        )
+
+
+def _enables_certificates(plan: Plan, setting: Difference) -> bool:
+    is_set = setting.field == "live_migration/authentication" and setting.new == "certificate"
+    return is_set and plan.directory.mode == "workgroup" and can_live_migrate(plan)
 
 
 def _cluster_commands(plan: Plan, setting: Difference) -> Iterator[str]:
@@ -159,6 +177,8 @@ def _cluster_commands(plan: Plan, setting: Difference) -> Iterator[str]:
         properties["cluster/properties/csv_cache_mib"] = "BlockCacheSize"
     if field in properties:
         yield f"(Get-Cluster).{properties[field]} = {int(setting.new)}"
+    elif _enables_certificates(plan, setting):  # Hyper-V has no setting for the certificates.
+        yield "Enable-VMMigration -ComputerName (Get-ClusterNode).Name"
     elif field in HOST_PARAMETERS:
         parameter, key = HOST_PARAMETERS[field]
         if value := hyper_v_data(plan).get(key):

@@ -1,9 +1,10 @@
-"""Moves a design or a running cluster off a Windows Server version at the end of its support."""
+"""Moves a design or a running cluster off a Windows Server version that no longer suits it."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
+from planner.analysis.placement.live_migration import can_live_migrate
 from planner.core.added_parts import new_cards
 from planner.core.formatting import day, join_names
 from planner.core.guest_os import SERVERS
@@ -15,6 +16,7 @@ from planner.core.plan import VERSIONS, Plan, at_least
 from planner.core.vms import vms_by_guest_system
 from planner.designer.change_request import ChangeRequest
 from planner.designer.planned_changes import ChangeError
+from planner.designer.stages.inherited_settings import with_workgroup_authentication
 from planner.designer.teaming import TEAMINGS
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.recommendation.completion import design_request
@@ -25,6 +27,7 @@ from planner.rules import Finding
 from planner.schema.fields import Version
 
 END_OF_SUPPORT_RULES = ("lifecycle.out-of-support", "lifecycle.support-ends-soon")
+QUICK_MIGRATION_ONLY = "membership.workgroup-without-live-migration"
 
 
 def _options(plan: Plan, findings: Sequence[Finding]) -> Iterator[Option]:
@@ -78,6 +81,7 @@ def _build_on(version: Version, plan: Plan) -> Outcome:
         new_plan = with_value(new_plan, pattern, None)
     teams = [team.name for team in plan.teams if team.kind != "set"]
     new_plan = change_items(new_plan, "teams/*", teams, **TEAMINGS["set"])
+    new_plan = with_workgroup_authentication(new_plan, version)
     return new_plan, _change(f"Build the cluster on {version_name(version)}", plan, new_plan)
 
 
@@ -90,16 +94,18 @@ def _change(title: str, before: Plan, after: Plan) -> RecommendedChange:
         actions.append(f"Use SET for {join_names(teams)}, without port channels on the switches.")
         if any(map(new_cards, before.nodes, after.nodes)):
             actions.append("SET needs identical cards, so replace those that do not match.")
-    alternative = ""
+    alternatives = []
+    if can_live_migrate(after) and not can_live_migrate(before):
+        alternatives.append("Joining the nodes to a domain would also allow live migration.")
     if note := unlisted_processor_note(after.nodes, VERSIONS[-1]):
-        alternative = f"{note} Choose that version only if the server vendor supports it."
+        alternatives.append(f"{note} Choose that version only if the server vendor supports it.")
     return RecommendedChange(
         key="windows-version",
         title=title,
         actions=tuple(actions),
-        alternative=alternative,
+        alternative=" ".join(alternatives),
         objection="The version must stay",
     )
 
 
-REMEDY = Remedy((*END_OF_SUPPORT_RULES, EXTENDED_SUPPORT), _options)
+REMEDY = Remedy((*END_OF_SUPPORT_RULES, EXTENDED_SUPPORT, QUICK_MIGRATION_ONLY), _options)
