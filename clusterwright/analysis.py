@@ -101,7 +101,8 @@ def changes(
         plan = with_baseline(plan, require_plan(today, "today"))
     request = read_request(replace, windows_server, add_nodes)
     if request or recommended:
-        plan = plan_request(plan, request, recommend, keys=None if recommended else ()).plan
+        planned = plan_request(plan, request, recommend, keys=None if recommended else ())
+        return change_overview(planned.plan).with_warnings(planned.warnings)
     return change_overview(plan)
 
 

@@ -118,6 +118,8 @@ def _details(change: Mapping[str, Any]) -> Iterator[str]:
     yield f"Problem: {change['reason']}."
     yield f"Finding: {change['evidence']}"
     yield from (f"Assumption: {premise['text']}" for premise in change.get("assumptions", ()))
+    if change.get("missing_procedure"):
+        yield f"Caution: {change['missing_procedure']}"
     if change.get("alternative"):
         yield f"Alternative: {change['alternative']}"
     yield from (f"Buy: {line['quantity']} x {line['item']}" for line in change["purchases"])

@@ -19,6 +19,20 @@ class RequestedChange(NamedTuple):
     plan: Plan
     request: ChangeRequest
     repairs: tuple[RecommendedChange, ...] = ()
+    advice: Recommendation | None = None  # from which the repairs were selected
+
+    @property
+    def warnings(self) -> tuple[str, ...]:
+        """Name the changes that are left out because they have no procedure."""
+        if self.advice is None:
+            return ()
+        reasons = self.advice.missing_procedures
+        left_out = reasons.keys() - {repair.key for repair in self.repairs}
+        return tuple(
+            f"The recommended change “{change.title}” is left out. {reasons[change.key]}"
+            for change in self.advice.changes
+            if change.key in left_out
+        )
 
     def includes(self, change: RecommendedChange) -> bool:
         """Return False for a selected change whose place the request has taken."""
@@ -35,7 +49,7 @@ def plan_request(
     keys: Collection[str] | None = None,
     others: Sequence[Plan] = (),
 ) -> RequestedChange:
-    """Plan a request with the recommended changes that have these ``keys``, or with all of them.
+    """Plan a request with the recommended changes that have these ``keys``, or the default ones.
 
     The request goes first, and the advice is computed again for what remains, so that nothing is
     both repaired and replaced. Raise ``ChangeError`` if the request does not suit the cluster.
@@ -43,19 +57,25 @@ def plan_request(
     if keys is not None and not keys:
         return RequestedChange(design_request(plan, request, others), request)
     advice = advise(plan)
-    selected = [change for change in advice.changes if keys is None or change.key in keys]
+    unwanted = [change for change in advice.changes if keys and change.key not in keys]
+    if keys is None:
+        keys = advice.default_keys
+    selected = [change for change in advice.changes if change.key in keys]
     if not request:
         selection = advice.select([change.key for change in selected])
-        return RequestedChange(begin_change(selection.plan), request, selection.changes)
+        return RequestedChange(begin_change(selection.plan), request, selection.changes, advice)
 
     for change in selected:
         request = request.including(change.request)
-    unwanted = [change for change in advice.changes if change not in selected]
     remaining = advise(design_request(plan, request, others))
-    selection = remaining.select(
-        [change.key for change in remaining.changes if _is_wanted(change, request, unwanted)]
-    )
-    return RequestedChange(selection.plan, request, selection.changes)
+    wanted = []
+    for change in remaining.changes:
+        if not _is_wanted(change, request, unwanted):
+            continue
+        if change.key in keys or change.key in remaining.default_keys:
+            wanted.append(change.key)
+    selection = remaining.select(wanted)
+    return RequestedChange(selection.plan, request, selection.changes, remaining)
 
 
 def _is_wanted(

@@ -17,6 +17,7 @@ from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.considerations import Consideration, considerations
 from planner.recommendation.declining import DeclinedChange, describe_declined
 from planner.recommendation.goals import is_order
+from planner.recommendation.procedures import missing_procedures
 from planner.recommendation.trial import Trial, fault_key
 from planner.rules import Finding, Report
 from planner.rules.problems import Problem, problems
@@ -52,6 +53,21 @@ class Recommendation:
     def changes(self) -> tuple[RecommendedChange, ...]:
         """Return the changes, worst problem first, but each after those that it builds on."""
         return tuple(self._changes.values())
+
+    @cached_property
+    def missing_procedures(self) -> Mapping[str, str]:
+        """Map the key of each change that is not selected by default to the reason."""
+        reasons = missing_procedures(self._after)
+        others = [change.key for change in self.changes if change.key not in reasons]
+        if reasons and others:  # The other changes get different tasks by themselves.
+            reasons.update(self.select(others).missing_procedures)
+        return reasons
+
+    @property
+    def default_keys(self) -> tuple[str, ...]:
+        """Return the changes to select. On a running cluster, they must have a procedure."""
+        keys = (change.key for change in self.changes)
+        return tuple(key for key in keys if key not in self.missing_procedures)
 
     @property
     def repairs(self) -> tuple[Observation, ...]:
@@ -167,6 +183,7 @@ class Recommendation:
                     "assumptions": [premise._asdict() for premise in change.assumptions],
                     "alternative": change.alternative,
                     "objection": change.objection,
+                    "missing_procedure": self.missing_procedures.get(change.key, ""),
                     "actions": list(change.actions),
                     "purchases": [purchase._asdict() for purchase in change.purchases],
                     "purchase_notes": list(change.purchase_notes),

@@ -74,9 +74,10 @@ def _response(
         request = read_request(wishes.replace, wishes.windows_server, wishes.add_nodes)
         if not (request or wishes.recommended):
             return change_overview(plan, dates).as_json()
-        plan = plan_request(plan, request, advise, None if wishes.recommended else (), others).plan
+        planned = plan_request(plan, request, advise, None if wishes.recommended else (), others)
     except ArgumentError as error:
         raise ValidationError([{"loc": ("query", error.argument), "msg": error.message}]) from None
     except ChangeError as error:
         raise HttpError(422, str(error)) from None
-    return {**change_overview(plan, dates).as_json(), "plan": json.loads(plan_json.dumps(plan))}
+    overview = change_overview(planned.plan, dates).with_warnings(planned.warnings)
+    return {**overview.as_json(), "plan": json.loads(plan_json.dumps(planned.plan))}

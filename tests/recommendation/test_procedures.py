@@ -1,0 +1,110 @@
+"""A change to a running cluster is selected by default only if it has a procedure."""
+
+from dataclasses import replace
+
+import pytest
+
+import clusterwright
+from planner.change_plan import change_plan
+from planner.change_plan.work import Manual, Reconnect
+from planner.core.formatting import gib
+from planner.core.paths import with_value
+from planner.documents.change_steps import task_steps
+from planner.recommendation import recommend
+from planner.recommendation.remedies import CHANGE_KEYS, all_remedies
+from planner.recommendation.remedies.settings import NOT_RECOMMENDED
+from planner.recommendation.search import first_trial, recommend_from
+from planner.recommendation.trial import fault_key
+from planner.rules import RULES, check
+from planner.rules.fixes import FIXES
+from planner.web.rules.examples import examples
+from tests.change_plan.test_replaced_luns import two_csvs
+from tests.recommendation.designs import keys
+from tests.support.generated import EXHAUSTIVE
+
+REMEDIES = all_remedies((), ())
+
+
+def with_two_faults():
+    """Return a cluster with ReFS, which has a procedure, and DHCP, which has none."""
+    return with_value(two_csvs(file_system="refs"), "networks/*/dhcp", True)
+
+
+def has_procedures(plan):
+    change = change_plan(plan)
+    is_manual = any(type(task.work) in (Manual, Reconnect) for task in change.tasks)
+    return not is_manual and not change.is_blocked
+
+
+def advice_for_examples(remedy):
+    """Yield the advice for each of a remedy's failing rule examples, as a running cluster."""
+    for rule_id in RULES:
+        if not rule_id.startswith(remedy.rules):
+            continue
+        example = examples()[rule_id][0]
+        if not isinstance(example.fails, dict):
+            continue
+        plan = example.plan(example.fails, example.versions[-1])
+        plan = replace(plan, scenario="existing_cluster")
+        start = first_trial(plan, check, ())
+        others = [finding for finding in start.report.findings if finding.rule.id != rule_id]
+        start = replace(start, accepted_at_start=frozenset(map(fault_key, others)))
+        yield recommend_from(plan, start, ())
+
+
+@pytest.mark.very_slow
+@pytest.mark.parametrize("remedy", REMEDIES, ids=lambda remedy: remedy.rules[0])
+def test_remedy_has_a_procedure_or_is_left_out_with_a_reason(remedy):
+    for advice in advice_for_examples(remedy):
+        if not advice.changes:
+            continue
+        plan = advice.select(advice.default_keys).plan
+
+        assert has_procedures(plan)
+        assert all(task_steps(plan, task) for task in change_plan(plan).tasks)
+        for key in set(keys(advice)) - set(advice.default_keys):
+            assert advice.missing_procedures[key]
+        if not EXHAUSTIVE:
+            break
+
+
+def test_every_fix_is_a_remedy_or_never_recommended():
+    for name, fix in FIXES.items():
+        if name in NOT_RECOMMENDED:
+            assert name not in CHANGE_KEYS
+        else:
+            assert fix.resolves in [remedy.rules for remedy in REMEDIES]
+
+
+@pytest.mark.slow
+def test_only_the_change_without_a_procedure_is_left_out():
+    advice = recommend(with_two_faults())
+    listed = {change["key"]: change["missing_procedure"] for change in advice.as_json()["changes"]}
+
+    assert advice.default_keys == ("ntfs",)
+    assert (listed["ntfs"], bool(listed["dhcp-off"])) == ("", True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("added_nodes", [0, 1])
+def test_planning_the_recommended_changes_warns_of_the_one_left_out(added_nodes):
+    overview = clusterwright.changes(with_two_faults(), recommended=True, add_nodes=added_nodes)
+    (warning,) = overview.as_json()["warnings"]
+
+    assert has_procedures(overview.plan)
+    assert {volume.file_system for volume in overview.plan.storage.volumes} == {"ntfs"}
+    assert FIXES["dhcp-off"].title in warning
+
+
+@pytest.mark.slow
+def test_new_format_on_a_full_array_is_left_out_with_the_missing_space():
+    advice = recommend(two_csvs(free_gib=1700, file_system="refs"))
+
+    assert advice.default_keys == ()
+    assert gib(300) in advice.missing_procedures["ntfs"]
+
+
+def test_design_that_is_not_built_needs_no_procedure():
+    advice = recommend(replace(with_two_faults(), scenario=None))
+
+    assert {"ntfs", "dhcp-off"} <= set(advice.default_keys)
