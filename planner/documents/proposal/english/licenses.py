@@ -37,8 +37,8 @@ NOT_TRANSFERABLE = (
     "If that is not so, tell us before you order, because you may need fewer licenses."
 )
 OVERLAP = (
-    "A license covers one server at a time. While existing and new hosts run side by side, you will "
-    "reassign the licenses as each existing host is emptied, or license the overlap separately."
+    "A license covers one server at a time. While existing and new hosts run side by side, you "
+    "will reassign the licenses as each existing host is emptied, or license the overlap separately."
 )
 ACCESS_LICENSES = (
     "Newer hosts alone need no new client access licenses (CALs). You will need them if a VM gets "
