@@ -8,9 +8,10 @@ from hypothesis import given, settings, strategies as st
 from planner import plan_json, sandbox
 from planner.core.renaming import canonical
 from planner.importers import table_export
+from planner.importers.columns import ColumnIndex
 from planner.importers.known_headers import SPELLINGS
 from planner.importers.left_out import TOTALS
-from planner.importers.vms import reader, rvtools
+from planner.importers.vms import rvtools
 from planner.importers.vms.files import MissingColumnsError
 from planner.importers.vms.merge import RowOutcome, merge_inventory
 from planner.importers.vms.own_list import vm_table
@@ -92,7 +93,7 @@ def test_reimporting_exported_vm_list_changes_nothing(vms):
 
 def test_rvtools_vinfo_sheet_is_recognized_by_headers():
     kinds = {
-        sheet: reader.ColumnIndex([headers[0] for headers in fields.values()])
+        sheet: ColumnIndex([headers[0] for headers in fields.values()])
         for sheet, fields in rvtools.HEADERS.items()
     }
 
