@@ -28,7 +28,13 @@ ColumnsByList = Mapping[str, Sequence[AssignedColumn]]  # by the fingerprint of 
 
 
 def request_reading(
-    *, row: PlanRow, by: User, files: Sequence[bytes], name: str, origin: str = ImportOrigin.VMS
+    *,
+    row: PlanRow,
+    by: User,
+    files: Sequence[bytes],
+    name: str,
+    file_names: Sequence[str] = (),
+    origin: str = ImportOrigin.VMS,
 ) -> VmImportJob:
     """Start reading the uploaded ``files``, and return the job. ``name`` is the name to show."""
     return _start(
@@ -37,6 +43,7 @@ def request_reading(
             requested_by=by,
             file_name=name[:200],
             sizes=[len(file) for file in files],
+            file_names=list(file_names),
             content=b"".join(files),
             origin=origin,
         )
@@ -53,6 +60,7 @@ def read_again(
             requested_by=upload.read_by,
             file_name=upload.file_name,
             sizes=upload.sizes,
+            file_names=upload.file_names,
             content=upload.files,
             origin=upload.origin,
             columns=[asdict(column) for assigned in columns.values() for column in assigned],
@@ -88,7 +96,9 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
     concatenated_files = io.BytesIO(job.content)
     files = [concatenated_files.read(size) for size in job.sizes]
     try:
-        inventory = read_inventory(*files, assigned=_assigned_columns(job), roles=job.roles)
+        inventory = read_inventory(
+            *files, names=job.file_names, assigned=_assigned_columns(job), roles=job.roles
+        )
     except MissingColumnsError as error:  # Keep the upload, so that the user can assign columns.
         inventory = error.inventory
     except NotAnExportError as error:
@@ -107,7 +117,8 @@ def read_vms(claim: Claim[VmImportJob]) -> None:
         by=job.requested_by,
         inventory=inventory,
         file_name=job.file_name,
-        files=files if inventory.lists or inventory.sheets else (),  # to read them again
+        files=files if inventory.lists or inventory.selectable_sheets else (),  # to read them again
+        file_names=job.file_names,
         origin=job.origin,
     )
     claim.finish(vm_import=upload, content=b"")
@@ -131,6 +142,7 @@ def hold_inventory(
     inventory: Inventory,
     file_name: str,
     files: Sequence[bytes] = (),
+    file_names: Sequence[str] = (),
     origin: str = ImportOrigin.VMS,
 ) -> VmImport:
     """Store a parsed VM export as a pending import for the user who uploaded it.
@@ -149,6 +161,7 @@ def hold_inventory(
         content=moves.pack_inventory(inventory),
         files=b"".join(files),
         sizes=[len(file) for file in files],
+        file_names=list(file_names),
         origin=origin,
     )
 

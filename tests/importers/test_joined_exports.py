@@ -33,7 +33,7 @@ def test_second_export_of_same_vcenter_adds_only_new_vms():
     assert rows(found) == [
         ("WEB", ""),
         ("DB", ""),
-        ("WEB-renamed", "Duplicate of row 2 in file 1"),
+        ("WEB-renamed", "Duplicate of row 2 in File 1"),
         ("NEW", ""),
     ]
 
@@ -47,13 +47,8 @@ def test_same_vm_name_in_two_vcenters_counts_as_two_vms():
 def test_vms_without_ids_are_deduplicated_by_name_across_files_but_not_within_one_file():
     found = read("Name,RAM\nweb,8\nweb,4\ndb,8", "Name,RAM\nWEB,8\nweb,4\nweb,2\nnew,8")
 
-    assert rows(found)[:3] == [("web", ""), ("web", ""), ("db", "")]
-    assert rows(found)[3:] == [
-        ("WEB", "Duplicate of row 2 in file 1"),
-        ("web", "Duplicate of row 3 in file 1"),
-        ("web", ""),
-        ("new", ""),
-    ]
+    counted = [(vm.name, vm.memory_gib) for vm in found.machines if not vm.set_aside]
+    assert counted == [("db", 8), ("WEB", 8), ("web", 4), ("web", 2), ("new", 8)]
 
 
 def test_value_missing_in_first_file_is_taken_from_next_file():
@@ -61,7 +56,7 @@ def test_value_missing_in_first_file_is_taken_from_next_file():
     web = found.machines[0]
 
     assert (web.memory_gib, web.guest_os) == (8, "Windows Server 2022")
-    assert web.remarks == ("Guest OS imported from file 2",)
+    assert web.remarks == ("Guest OS imported from File 2",)
     assert (found.source, found.by_hand) == ("RVTools and A list", False)
 
 

@@ -20,7 +20,7 @@ def as_rvtools(rows):
 
 
 UPLOADS = {
-    "sheets": [workbook({"May": OLD, "Hosts": HOSTS, "July": VMS})],
+    "sheets": [workbook({"May": OLD, "July": VMS})],
     "archive": [packed({"may/vms.csv": as_csv(OLD), "july/vms.csv": as_csv(VMS)})],
     "workbooks": [packed({"a.xlsx": workbook({"VMs": OLD}), "b.xlsx": workbook({"VMs": VMS})})],
     "files": [as_csv(OLD), as_csv(VMS)],
@@ -45,7 +45,7 @@ def test_hidden_sheets_add_neither_vms_nor_disks(state):
 
     assert imported(file) == WITH_DISKS
     assert any("“May”" in note for note in read(file).notes)
-    assert totals(read_as([file], "vms", "skipped", "skipped")) == (4, 30)
+    assert totals(read_as([file], "vms", "skipped", "skipped", "disks")) == (4, 30)
 
 
 def test_hidden_sheet_is_read_if_it_is_the_only_vm_list():

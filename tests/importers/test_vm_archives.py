@@ -8,6 +8,7 @@ import pytest
 from planner.importers import error_messages
 from planner.importers.sheets import read_tables
 from planner.importers.vms import workbook as limits
+from planner.importers.vms.archives import MAX_LISTS
 from tests.importers.test_vm_exports import SAMPLES, VDISK, VINFO, read, refusal, sizes
 from tests.support.workbooks import packed, workbook
 
@@ -71,10 +72,10 @@ def test_archive_has_the_size_limits_of_a_workbook(monkeypatch, limit, value):
     assert "vms.xlsx: The workbook is too large" in refusal(packed({"vms.xlsx": book}))
 
 
-def test_archive_has_no_more_lists_than_a_workbook_has_sheets():
-    files = {f"{number}.csv": LIST for number in range(limits.MAX_SHEETS + 1)}
+def test_archive_has_a_limited_number_of_lists():
+    files = {f"{number}.csv": LIST for number in range(MAX_LISTS + 1)}
 
-    assert "more than 40 lists" in refusal(packed(files))
+    assert "more than 200 lists" in refusal(packed(files))
 
 
 def test_archive_within_an_archive_is_not_extracted():

@@ -18,14 +18,14 @@ from tests.support.workbooks import workbook
 SAMPLES = Path(__file__).parent.parent / "data" / "rvtools"
 
 
-def read(*files, assigned=(), roles=None):
+def read(*files, names=(), assigned=(), roles=None):
     """Parse VM export files, given as text or bytes, and return the ``Inventory`` of their VMs.
 
     Unlike in production, the files are parsed in this process rather than in a sandbox subprocess.
     """
     data = [each.encode() if isinstance(each, str) else each for each in files]
     with patch.object(sandbox, "run", lambda _, request, __: reader.inventory_as_json(request)):
-        return read_inventory(*data, assigned=assigned, roles=roles)
+        return read_inventory(*data, names=names, assigned=assigned, roles=roles)
 
 
 def refusal(*files):

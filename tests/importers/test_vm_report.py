@@ -48,7 +48,7 @@ def test_sheets_and_files_that_were_not_read_are_named():
     rows = [["Name", "vCPUs"], ["a", 2]]
 
     assert "More sheet" in read(workbook({"One": rows, "More": [["b", 2]]})).report.ignored
-    assert "File 2 was skipped" in remarks(read("Name,vCPUs\na,2", "b,2"))
+    assert "“File 2” was not read" in remarks(read("Name,vCPUs\na,2", "b,2"))
 
 
 @pytest.mark.parametrize(

@@ -30,8 +30,8 @@ ADDED_LATER = {
     ("ClientReply", "optional_items"),
     ("Release", "sent_at"),
     ("TeamBranding", "paper"),
-    *(("VmImport", each) for each in ("files", "sizes", "origin")),
-    *(("VmImportJob", each) for each in ("columns", "origin", "roles")),
+    *(("VmImport", each) for each in ("files", "sizes", "origin", "file_names")),
+    *(("VmImportJob", each) for each in ("columns", "origin", "roles", "file_names")),
 }
 
 

@@ -8,8 +8,9 @@ from pathlib import PurePosixPath
 
 from planner import sandbox
 from planner.importers import error_messages
-from planner.importers.vms.workbook import MAX_SHEETS, ZIP, ZIP_ENCRYPTED, check_unpacked_size
+from planner.importers.vms.workbook import ZIP, ZIP_ENCRYPTED, check_unpacked_size
 
+MAX_LISTS = 200  # RVTools writes about 27 files for each vCenter.
 LIST_SUFFIXES = (".xlsx", ".xlsm", ".xls", ".csv", ".tsv", ".txt")
 # Workbooks are ZIP archives too, and each format has one of these members.
 WORKBOOK_MEMBERS = frozenset({"xl/workbook.xml", "xl/workbook.bin", "content.xml"})
@@ -47,6 +48,13 @@ def extract_lists(data: bytes) -> list[tuple[PurePosixPath, bytes]]:
         raise sandbox.Refusal(error_messages.DAMAGED_ARCHIVE) from None
 
 
+def other_files(data: bytes) -> list[PurePosixPath]:
+    """Return the paths of the files that ``extract_lists`` has left in the archive."""
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        members = filter(_has_content, archive.infolist())
+        return [_path(member) for member in members if not _may_be_list(member)]
+
+
 def _extract(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> bytes:
     with archive.open(member) as content:
         return content.read(member.file_size)  # only as much as was checked
@@ -56,17 +64,19 @@ def _path(member: zipfile.ZipInfo) -> PurePosixPath:
     return PurePosixPath(member.filename.replace("\\", "/"))  # Compress-Archive writes backslashes.
 
 
+def _has_content(member: zipfile.ZipInfo) -> bool:
+    return member.file_size > 0 and not _path(member).name.startswith(HIDDEN_PREFIXES)
+
+
 def _may_be_list(member: zipfile.ZipInfo) -> bool:
-    name = _path(member).name.casefold()
-    is_hidden = name.startswith(HIDDEN_PREFIXES)
-    return member.file_size > 0 and name.endswith(LIST_SUFFIXES) and not is_hidden
+    return _has_content(member) and member.filename.casefold().endswith(LIST_SUFFIXES)
 
 
 def _check_limits(members: list[zipfile.ZipInfo]) -> None:
     if not members:
         raise sandbox.Refusal(error_messages.NO_LISTS_IN_ARCHIVE)
-    if len(members) > MAX_SHEETS:
-        raise sandbox.Refusal(error_messages.TOO_MANY_FILES.format(most=MAX_SHEETS))
+    if len(members) > MAX_LISTS:
+        raise sandbox.Refusal(error_messages.TOO_MANY_FILES.format(most=MAX_LISTS))
     if any(member.flag_bits & ZIP_ENCRYPTED for member in members):
         raise sandbox.Refusal(error_messages.PROTECTED_ARCHIVE)
     check_unpacked_size(members, error_messages.ARCHIVE_TOO_LARGE)

@@ -2,6 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from planner import sandbox
@@ -14,7 +15,7 @@ from planner.importers.vms.no_list import (
     UnreadListError,
     explain_missing_list,
 )
-from planner.importers.vms.sheet_roles import SheetUse
+from planner.importers.vms.sheet_roles import EXPORT_ROLES, LIST_ROLES, SheetUse
 from planner.importers.vms.source_files import VM_NAMES, Format, SourceFile, possible_lists
 
 NUTANIX = "Nutanix Collector"
@@ -26,11 +27,21 @@ Tables = dict[str, list[SourceTable]]
 
 
 class Export(NamedTuple):
-    """The tables of one VM export: a file that lists VMs, plus its related files."""
+    """The tables of one VM export: a tool's list with its details, or all plain lists."""
 
     reader: Format
     tables: Tables
-    file: SourceFile
+    files: list[SourceFile]  # those that list VMs
+
+    @property
+    def is_plain(self) -> bool:
+        if self.reader is not plain_list or self.files[0].is_nutanix:
+            return False
+        return not plain_list.is_from_live_optics(self.tables[plain_list.MAIN])
+
+    @property
+    def label(self) -> str:
+        return join_names(file.label for file in self.files)
 
     @property
     def sheets(self) -> list[SheetUse]:
@@ -41,6 +52,8 @@ class Export(NamedTuple):
         lists = [table.sheet for table in self.tables[self.reader.MAIN]]
         if len(lists) > 1 and self.reader is rvtools:
             raise sandbox.Refusal(error_messages.TWO_LISTS.format(sheets=" and ".join(lists)))
+        for sheet in self.sheets if self.reader is plain_list else self.sheets[:1]:
+            sheet.choices = LIST_ROLES if self.is_plain else EXPORT_ROLES
         inventory = self.reader.inventory(self.tables)
         if self.reader is not plain_list:  # A tool's export is selected as a whole.
             inventory["machines"] = self.sheets[0].select(inventory["machines"])
@@ -54,17 +67,18 @@ class Export(NamedTuple):
             raise UnreadListError(self.tables[self.reader.MAIN][0], error_messages.EMPTY_NAMES)
         _note_repeated_names(inventory)
         hidden = [table for table in self.tables[self.reader.MAIN] if table.hidden]
-        notes = [
-            *(hidden_rows_note(table.sheet, table.hidden) for table in hidden),
-            *self.file.notes,
-        ]
-        if self.file.is_nutanix:
+        notes = [hidden_rows_note(table.sheet, table.hidden) for table in hidden]
+        for file in self.files:
+            prefix = f"{file.label}: " if len(self.files) > 1 else ""
+            notes += [prefix + note for note in file.notes]
+        if self.files[0].is_nutanix:
             inventory |= {"source": NUTANIX, "by_hand": False}
             notes.append(NUTANIX_NOTE)
-        used_sheets = {table.sheet for tables in self.tables.values() for table in tables}
-        inventory["ignored"] += [
-            f"{name} sheet" for name in self.file.names if name not in used_sheets
-        ]
+        used_sheets = {table.use for tables in self.tables.values() for table in tables}
+        for file in self.files:
+            inventory["ignored"] += [
+                f"{name} sheet" for name in file.names if file.uses[name] not in used_sheets
+            ]
         return {**inventory, "notes": [*notes, *inventory["notes"]]}
 
 
@@ -84,24 +98,37 @@ def _note_repeated_names(inventory: dict[str, Any]) -> None:
 
 
 def group_into_exports(files: Sequence[SourceFile]) -> list[Export]:
-    """Return an export for each file that lists VMs, with the tables of its related files."""
-    exports = []
-    details: Tables = defaultdict(list)
+    """Return each tool's export, followed by one that has all plain lists as its sheets."""
+    exports: list[Export] = []
+    plain_exports: list[Export] = []
     for file in files:
-        reader = file.reader
-        if reader is None:
+        if reader := file.reader:
+            export = Export(reader, defaultdict(list), [file])
             for match in file.recognized:
-                details[match.kind].append(match.table)
-            continue
-        tables: Tables = defaultdict(list)
-        for match in file.recognized:
-            if match.reader is reader:
-                tables[match.kind].append(match.table)
-        exports.append(Export(reader, tables, file))
+                if match.reader is reader:
+                    export.tables[match.kind].append(match.table)
+            (plain_exports if export.is_plain else exports).append(export)
+    if plain_exports:
+        exports.append(_as_one_workbook(plain_exports))
     if not exports:
         raise _no_list_error(files)
-    _add_details(details, exports)
+    for file in files:
+        if file.reader is None:
+            _add_details(file, exports)
     return exports
+
+
+def _as_one_workbook(exports: Sequence[Export]) -> Export:
+    tables: Tables = defaultdict(list)
+    for export in exports:
+        for kind, own_tables in export.tables.items():
+            tables[kind] += own_tables
+    name_counts = Counter(table.sheet for table in tables[plain_list.MAIN])
+    tables[plain_list.MAIN] = [
+        replace(table, sheet=table.use.name) if name_counts[table.sheet] > 1 else table
+        for table in tables[plain_list.MAIN]
+    ]
+    return Export(plain_list, tables, [file for export in exports for file in export.files])
 
 
 def _no_list_error(files: Sequence[SourceFile]) -> Exception:
@@ -118,26 +145,35 @@ def _no_list_error(files: Sequence[SourceFile]) -> Exception:
     if tables:
         return UnreadListError(max(tables, key=lambda table: len(table.rows)))
     cause = explain_missing_list(sheet for file in files for sheet in file.unknown)
-    return sandbox.Refusal(cause or error_messages.NO_VMS)
+    faults = (f"{file.label}: {file.fault}" for file in files if file.fault)
+    return sandbox.Refusal(cause or next(faults, error_messages.NO_VMS))
 
 
-def _add_details(details: Tables, exports: Sequence[Export]) -> None:
-    """Assign each detail table, such as a list of disks or NICs, to the export it belongs to.
-
-    That is the export with which the table shares the most VM names. A table that mentions no known
-    VM is added to every export of its format.
-    """
-    for kind, tables in details.items():
-        candidates = [export for export in exports if kind in export.reader.PARTS]
-        if not candidates:
+def _add_details(file: SourceFile, exports: Sequence[Export]) -> None:
+    """Assign each of a file's tables, such as a list of disks, to the export it belongs to."""
+    for match in file.recognized:
+        candidates = [export for export in exports if match.kind in export.reader.PARTS]
+        if not candidates and match.kind in ("vdisk", "vnetwork") and not file.is_archived:
             raise sandbox.Refusal(error_messages.DETAILS_WITHOUT_VMS.format(what="disks or NICs"))
-        names = [_vm_names(export.tables[export.reader.MAIN]) for export in candidates]
-        for table in tables:
-            shared_counts = [len(vm_names & _vm_names([table])) for vm_names in names]
-            best_export = candidates[shared_counts.index(max(shared_counts))]
-            owners = [best_export] if any(shared_counts) else candidates
-            for export in owners:
-                export.tables[kind].append(table)
+        neighbors = [
+            export for export in candidates if export.files[0].path.parent == file.path.parent
+        ]
+        for export in _owners(match.table, match.kind, neighbors or candidates):
+            export.tables[match.kind].append(match.table)
+
+
+def _owners(table: SourceTable, kind: str, exports: Sequence[Export]) -> Sequence[Export]:
+    """Return the export that shares the most VM names with a table, or all if none shares any."""
+    if len(exports) < 2:
+        return exports
+    names = _vm_names([table])
+
+    def fit(export: Export) -> tuple[int, bool]:
+        return len(names & _vm_names(export.tables[export.reader.MAIN])), kind not in export.tables
+
+    best_export = max(exports, key=fit)
+    shared_count, _ = fit(best_export)
+    return [best_export] if shared_count else exports
 
 
 def _vm_names(tables: Iterable[SourceTable]) -> set[str]:

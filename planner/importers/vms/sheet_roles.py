@@ -1,6 +1,6 @@
-"""Records how each VM list of an upload is used, and where the lists disagree.
+"""Records how each sheet of an upload is used, and where its VM lists disagree.
 
-Here, a sheet is any list that a user can select: a worksheet, a text file or a tool's whole export.
+Here, a sheet is a worksheet, or a file that has no worksheets.
 """
 
 import math
@@ -8,10 +8,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from planner.core.formatting import pluralize
+from planner.core.formatting import join_names, pluralize
 
 Document = dict[str, Any]
-SheetRole = Literal["vms", "new_vms", "skipped"]  # "new_vms" are those that no other sheet has.
+# "new_vms" are those that no other sheet has, and "details" belong to the VMs of a tool's export.
+SheetRole = Literal["vms", "new_vms", "disks", "hosts", "details", "skipped"]
+VM_ROLES: tuple[SheetRole, ...] = ("vms", "new_vms")
+EXPORT_ROLES: tuple[SheetRole, ...] = (*VM_ROLES, "skipped")
+LIST_ROLES: tuple[SheetRole, ...] = (*VM_ROLES, "disks", "hosts", "skipped")
+UNKNOWN_LIST_ROLES: tuple[SheetRole, ...] = (*VM_ROLES, "disks", "skipped")
 
 # Lists round their sizes, and confuse decimal with binary units.
 MEMORY_TOLERANCE = 0.03
@@ -20,13 +25,19 @@ DISK_TOLERANCE = 0.1
 
 @dataclass(frozen=True, slots=True)
 class SheetPreview:
-    """A sheet as the import preview shows it. Its totals include the VMs that it repeats."""
+    """A sheet as the import preview shows it. Its totals include the VMs that it repeats.
+
+    ``count`` is the number of VMs or hosts, or of rows if the sheet holds details.
+    """
 
     key: str
     name: str
     role: SheetRole
-    vm_count: int
+    choices: tuple[SheetRole, ...]
+    unread_reason: str
+    count: int
     memory_gib: float
+    disk_gib: float
     is_hidden: bool
     is_assigned: bool
 
@@ -36,6 +47,7 @@ class SheetUse:
     """What becomes of a sheet while an upload is read. Its rows refer to it as their "sheet".
 
     ``key`` stays the same when the upload is read again, and ``assigned`` is the user's choice.
+    A sheet without ``choices`` has a fixed role. ``may_hide_vms`` is about an unread sheet.
     ``differences`` describes each VM that has another size on a sheet that takes precedence.
     """
 
@@ -44,13 +56,23 @@ class SheetUse:
     is_hidden: bool = False
     assigned: SheetRole | None = None
     detected: SheetRole = "vms"
-    vm_count: int = 0
+    choices: tuple[SheetRole, ...] = ()
+    unread_reason: str = ""
+    may_hide_vms: bool = False
+    count: int = 0
     memory_gib: float = 0
+    disk_gib: float = 0
+    shared_names: list[str] = field(default_factory=list)
     differences: dict["SheetUse", list[str]] = field(default_factory=dict)
 
     @property
     def role(self) -> SheetRole:
         return self.assigned or self.detected
+
+    def mark_unread(self, reason: str, *, may_hide_vms: bool = False) -> None:
+        self.detected = "skipped"
+        self.unread_reason = reason
+        self.may_hide_vms = may_hide_vms
 
     def select(self, rows: list[Document]) -> list[Document]:
         """Count the sheet's VMs, and return its rows unless it is skipped."""
@@ -58,8 +80,9 @@ class SheetUse:
             if vm.get("left_out"):
                 continue
             vm["sheet"] = self
-            self.vm_count += vm.get("count", 1)
+            self.count += vm.get("count", 1)
             self.memory_gib += vm.get("count", 1) * (vm.get("memory_gib") or 0)
+            self.disk_gib += vm.get("count", 1) * (_disk_gib(vm) or 0)
         return [] if self.role == "skipped" else rows
 
     def preview(self) -> SheetPreview:
@@ -67,8 +90,11 @@ class SheetUse:
             key=self.key,
             name=self.name,
             role=self.role,
-            vm_count=self.vm_count,
+            choices=self.choices,
+            unread_reason=self.unread_reason,
+            count=self.count,
             memory_gib=round(self.memory_gib, 1),
+            disk_gib=round(self.disk_gib, 1),
             is_hidden=self.is_hidden,
             is_assigned=self.assigned is not None,
         )
@@ -76,10 +102,15 @@ class SheetUse:
     def notes(self) -> Iterator[str]:
         if self.assigned == "skipped":
             yield f"“{self.name}” was skipped."
-        elif self.role == "skipped":
+        elif self.role == "skipped" and not self.unread_reason:
             yield f"The “{self.name}” sheet was skipped because it is hidden."
 
     def warnings(self) -> Iterator[str]:
+        if self.shared_names:
+            yield (
+                f"“{self.name}” and another list both contain {join_names(self.shared_names)}. The "
+                "totals count these as different VMs, because the lists have little else in common."
+            )
         for preferred, differences in self.differences.items():
             lead = "For example, " if len(differences) > 1 else ""
             yield (

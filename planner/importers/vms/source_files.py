@@ -2,6 +2,8 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
+from pathlib import PurePosixPath
 from typing import Any, NamedTuple, Protocol
 
 from planner.importers.column_headers import MAX_HEADER_ROW, join_second_row, read_headers
@@ -71,7 +73,8 @@ class SourceFile:
     """What was found in an uploaded file.
 
     ``names`` holds the names of all its sheets, and ``unknown`` the sheets that were searched in
-    vain. ``notes`` are about rows that were skipped above a VM list.
+    vain. ``notes`` are about rows that were skipped above a VM list. ``label`` tells the file
+    from the others in its upload, and ``fault`` says why it could not be opened.
     """
 
     assigned: Sequence[AssignedColumn]
@@ -81,7 +84,19 @@ class SourceFile:
     unknown: list[Sheet] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     is_nutanix: bool = False
-    path: str = ""  # within its archive, if it came from one
+    path: PurePosixPath = field(default_factory=PurePosixPath)
+    is_archived: bool = False
+    label: str = ""
+    fault: str = ""
+    row_count: int = 0
+
+    @cached_property
+    def uses(self) -> dict[str, SheetUse]:
+        """Return the use of each sheet by its name. Other files have one, without a name."""
+        return {name: SheetUse() for name in self.names or [""]}
+
+    def use_of(self, sheet: Sheet) -> SheetUse:
+        return self.uses[sheet.name if self.names else ""]
 
     @property
     def reader(self) -> Format | None:
@@ -95,19 +110,15 @@ class SourceFile:
         number = sheet.first + first
         rows = sheet.rows[first:]
         hidden = sum(number <= row < number + len(rows) for row in sheet.hidden)
-        use = SheetUse(name=sheet.name if len(self.names) > 1 else "", is_hidden=sheet.is_hidden)
+        use = self.use_of(sheet)
         return SourceTable(
             headers, rows, number, sheet.name, hidden, self.delimiter, self.assigned, use
         )
 
-    def prefix_names(self, place: str) -> None:
-        """Add the file's path or number to the names under which its lists are offered."""
-        for match in self.recognized:
-            use = match.table.use
-            use.name = f"{place} / {use.name}" if use.name else place
-
     def add(self, sheet: Sheet, formats: Sequence[Format] = ()) -> None:
         """Search a sheet for a table. If ``formats`` are given, it must have one of them."""
+        self.row_count += len(sheet.rows)
+        self.use_of(sheet).is_hidden = sheet.is_hidden
         match = _find_table(sheet, self)
         if match is None or (formats and match.reader not in formats):
             self.unknown.append(sheet)

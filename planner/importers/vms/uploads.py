@@ -1,13 +1,15 @@
 """Opens the text files, workbooks and archives of an upload."""
 
+import re
+from collections import Counter
 from collections.abc import Sequence
-from dataclasses import replace
+from pathlib import PurePosixPath
 
 from planner import sandbox
 from planner.importers import error_messages
-from planner.importers.text_tables import read_text_table
-from planner.importers.vms import plain_list
-from planner.importers.vms.archives import extract_lists, is_archive
+from planner.importers.text_tables import MAX_ROWS, TooManyRowsError, read_text_table
+from planner.importers.vms import rvtools
+from planner.importers.vms.archives import extract_lists, is_archive, other_files
 from planner.importers.vms.column_meanings import (
     AssignedColumn,
 )
@@ -20,6 +22,8 @@ from planner.importers.vms.workbook import (
     sheet_names,
 )
 
+RVTOOLS_FILE = re.compile(r"rvtools_tab([a-z0-9_]+)\.csv")
+ARCHIVE_SUFFIXES = (".zip", ".7z", ".rar", ".tar", ".gz", ".tgz")
 NUTANIX_LIST = "vmlist"
 NUTANIX_SHEETS = (  # any of these pairs identifies its workbook
     {"vcpu", "vhosts"},
@@ -29,24 +33,65 @@ NUTANIX_SHEETS = (  # any of these pairs identifies its workbook
 )
 
 
-def read_upload(data: bytes, assigned: Sequence[AssignedColumn]) -> list[SourceFile]:
-    """Read a file, or each file of an archive, whose plain .csv lists become one workbook."""
-    if not is_archive(data):
-        return [_read_file(data, assigned)]
+def read_upload(
+    contents: Sequence[bytes], names: Sequence[str], assigned: Sequence[AssignedColumn]
+) -> list[SourceFile]:
+    """Return the uploaded files, with the files of each archive in its place."""
+    if len(contents) == 1 and not is_archive(contents[0]):
+        return [_read_file(contents[0], assigned)]
     files = []
-    plain_lists = SourceFile(assigned)
+    for number, content in enumerate(contents, 1):
+        name = names[number - 1] if names else f"File {number}"
+        if is_archive(content):
+            files += _read_archive(content, name if len(contents) > 1 else "", assigned)
+            continue
+        try:
+            file = _read_named_file(content, PurePosixPath(name), assigned)
+        except sandbox.Refusal as refusal:
+            raise sandbox.Refusal(f"{name}: {refusal}") from None
+        file.path = PurePosixPath(name)
+        files.append(file)
+    seen_paths: Counter[PurePosixPath] = Counter()
+    for file in files:
+        seen_paths[file.path] += 1
+        count = seen_paths[file.path]
+        file.label = f"{file.path} ({count})" if count > 1 else str(file.path)
+    return files
+
+
+def _read_archive(data: bytes, folder: str, assigned: Sequence[AssignedColumn]) -> list[SourceFile]:
+    """Read the files of an archive. One that cannot be opened does not stop the others."""
+    files = []
+    too_long = error_messages.LONG_ARCHIVE.format(most=MAX_ROWS)
+    row_count = 0
     for path, content in extract_lists(data):
         try:
-            file = _read_file(content, assigned, sheet_name=path.stem)
+            file = _read_named_file(content, path, assigned)
+        except TooManyRowsError:
+            raise sandbox.Refusal(too_long) from None
         except sandbox.Refusal as refusal:
-            raise sandbox.Refusal(f"{path}: {refusal}") from None
-        file.prefix_names(str(path))
-        if file.reader is plain_list and file.delimiter:
-            plain_lists.recognized += file.recognized
-            plain_lists.notes += file.notes
-        else:
-            files.append(replace(file, path=str(path)))
-    return [*files, plain_lists]
+            file = SourceFile(assigned, fault=str(refusal))
+        row_count += file.row_count
+        if row_count > MAX_ROWS:
+            raise sandbox.Refusal(too_long)
+        file.path = folder / path
+        file.is_archived = True
+        files.append(file)
+    for path in other_files(data):
+        is_inner_archive = path.suffix.casefold() in ARCHIVE_SUFFIXES
+        fault = error_messages.INNER_ARCHIVE if is_inner_archive else error_messages.OTHER_TYPE
+        files.append(SourceFile(assigned, path=folder / path, is_archived=True, fault=fault))
+    return files
+
+
+def _read_named_file(
+    data: bytes, path: PurePosixPath, assigned: Sequence[AssignedColumn]
+) -> SourceFile:
+    """Read a file, unless it is named after a sheet that an RVTools workbook does not need."""
+    match = RVTOOLS_FILE.fullmatch(path.name.casefold())
+    if match and not match[1].startswith(tuple(rvtools.SHEETS)):
+        return SourceFile(assigned)
+    return _read_file(data, assigned, sheet_name=path.stem)
 
 
 def _read_file(data: bytes, assigned: Sequence[AssignedColumn], sheet_name: str = "") -> SourceFile:

@@ -34,7 +34,7 @@ LEADING = ("clusters", "power", "other_sheets", "replaces")  # the others are fo
 class ImportForm(UploadForm):
     """Accepts VM export files or pasted rows.
 
-    After ``is_valid()``, ``contents`` holds their bytes and ``name`` the file names.
+    After ``is_valid()``, ``contents`` holds their bytes and ``names`` the file names.
     """
 
     file = FilesField(
@@ -52,7 +52,11 @@ class ImportForm(UploadForm):
     )
 
     contents: tuple[bytes, ...] = ()
-    name = ""
+    names: tuple[str, ...] = ()
+
+    @property
+    def name(self) -> str:
+        return ", ".join(self.names)
 
     def clean(self) -> dict[str, Any]:
         """Check the upload's size and keep its contents."""
@@ -66,7 +70,7 @@ class ImportForm(UploadForm):
             self.add_error("file", size_error())
         else:
             self.contents = tuple(file.read() for file in files) or (rows.encode(),)
-            self.name = ", ".join(file.name or "" for file in files)
+            self.names = tuple(file.name or "" for file in files)
         return self.cleaned_data
 
 

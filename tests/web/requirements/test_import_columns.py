@@ -119,3 +119,23 @@ def test_skipped_list_is_previewed_first_and_reaches_neither_plan_nor_migration(
 
     assert [vm.memory_gib for vm in stored().vms] == [8, 48, 4]
     assert stored_move(row).inventory.vm_count == 3
+
+
+def test_unread_file_is_imported_once_it_has_a_role_and_columns(web, row):
+    files = {
+        "bonn.csv": b"Name,vCPUs,RAM GB\nWEB01,2,8",
+        "hosts.csv": b"Name,Cores,RAM GB\nNODE1,24,384",
+        "ulm.csv": b"Thing,Brains,Room\nCAD01,4,32",
+    }
+    page = upload(web, row, file=[SimpleUploadedFile(*file) for file in files.items()])
+    bonn, _, ulm = page.context["sheets"].fields
+    assert page.context["found"] == 1
+    assert "“ulm.csv” was not read" in page.text
+    assert bring_in(web, page, **{bonn: "hosts", ulm: "vms"}).context["sheets"].errors
+
+    page = bring_in(web, page, **{ulm: "vms"})
+    page = bring_in(web, page, meaning_2_0="name", meaning_2_1="vcpus", meaning_2_2="memory_gib")
+    assert page.context["inventory"].warnings == ()
+    bring_in(web, page)
+
+    assert [(vm.name, vm.memory_gib) for vm in stored().vms] == [("WEB01", 8), ("CAD01", 32)]
