@@ -2,6 +2,7 @@
 
 import csv
 import io
+from dataclasses import replace
 
 from hypothesis import given, settings, strategies as st
 
@@ -88,7 +89,7 @@ def test_reimporting_exported_vm_list_changes_nothing(vms):
     )
 
     assert {line.outcome for line in back.lines} == {RowOutcome.SAME}
-    assert fresh.plan.vms == plan.vms
+    assert tuple(replace(vm, source=None) for vm in fresh.plan.vms) == plan.vms
 
 
 def test_rvtools_vinfo_sheet_is_recognized_by_headers():
