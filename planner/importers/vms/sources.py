@@ -23,23 +23,25 @@ def with_sources(plan: Plan, inventory: Inventory, rows: Mapping[str, SourceVm])
             vms.append(vm)
             continue
         row = rows[vm.name]
-        source = replace(_source_of(row, inventory), host=host_names.planned(row.host) or None)
-        if vm.source:
+        source = _source_of(row, inventory, host_names.planned(row.host))
+        if vm.source and vm.source != source:
             source = _completed(source, vm.source, row, inventory)
-        vms.append(replace(vm, source=source))
+        # Saving skips the VMs that are still the same objects.
+        vms.append(vm if source == vm.source else replace(vm, source=source))
     return replace(plan, vms=tuple(vms))
 
 
 def describes_source(row: SourceVm, inventory: Inventory) -> bool:
     """Return whether a row has more than sizes, unlike those in the plan's own VM list."""
-    only_sizes = VmSource(inventory=inventory.source)
-    return not inventory.by_hand or _source_of(row, inventory) != only_sizes
+    if not inventory.by_hand:
+        return True
+    return _source_of(row, inventory, row.host) != VmSource(inventory=inventory.source)
 
 
-def _source_of(row: SourceVm, inventory: Inventory) -> VmSource:
+def _source_of(row: SourceVm, inventory: Inventory, host: str) -> VmSource:
     return VmSource(
         inventory=inventory.source or None,
-        host=row.host or None,
+        host=host or None,
         used_gib=row.used_gib,
         folder=row.group or None,
         networks=tuple(dict.fromkeys(nic.network for nic in row.nics if nic.network)),

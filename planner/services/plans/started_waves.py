@@ -42,9 +42,9 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
     return with_waves_kept(old, new, names)
 
 
-def was_regrouped(row: PlanRow) -> bool:
+def was_regrouped(row: PlanRow, plan: Plan | None = None) -> bool:
     """Return whether the latest save has changed any waves beside the fixed ones."""
-    plan = load_stored_plan(row)
+    plan = plan or load_stored_plan(row)
     if not plan.work.waves or row.version <= row.history_from:
         return False
     before, after = wave_contents(plan_as_of(row, row.version - 1, plan)), wave_contents(plan)

@@ -95,7 +95,7 @@ def message_done(
         before = plan_as_of(row, row.version - 1, plan)
         if designer_changes := describe_followed(before, plan):
             message = f"{message.removesuffix('.')}. {designer_changes}"
-    message_with_undo(request, row, with_changed_options(request, row, message))
+    message_with_undo(request, row, with_changed_options(request, row, message), plan=plan)
     if has_earlier_revision:
         for saved_row in (row, *saved_together(row, request.user)):
             _offer_held_back(request, saved_row)
@@ -132,10 +132,15 @@ def _offer_held_back(request: PageRequest, row: PlanRow) -> None:
 
 
 def message_with_undo(
-    request: PageRequest, row: PlanRow, text: str, undo: str = "Undo", level: int = messages.SUCCESS
+    request: PageRequest,
+    row: PlanRow,
+    text: str,
+    undo: str = "Undo",
+    level: int = messages.SUCCESS,
+    plan: Plan | None = None,
 ) -> None:
     messages.add_message(request, level, text, extra_tags=f"undo {row.code} {row.version} {undo}")
-    if any(map(was_regrouped, (row, *saved_together(row, request.user)))):
+    if was_regrouped(row, plan) or any(map(was_regrouped, saved_together(row, request.user))):
         messages.info(request, REGROUPED)
 
 
