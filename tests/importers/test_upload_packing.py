@@ -87,7 +87,7 @@ def test_each_sheet_has_a_role_and_totals():
     assert [(sheet.role, sheet.count, sheet.memory_gib, sheet.disk_gib) for sheet in sheets] == [
         ("vms", 3, 60, 0),
         ("hosts", 1, 384, 0),
-        ("disks", 2, 0, 250),
+        ("disks", 3, 0, 250),
         ("skipped", 0, 0, 0),
     ]
 

@@ -44,6 +44,12 @@ class SheetsForm(forms.Form):
         }
 
     @property
+    def upload_kind(self) -> str:
+        if self.rows:
+            return "upload"
+        return "list" if self.inventory.by_hand else f"{self.inventory.source} export"
+
+    @property
     def fixed_rows(self) -> list[tuple[SheetPreview, str]]:
         """Return the sheets that were read in the only possible way, each with its role's label."""
         return [(sheet, ROLES[sheet.role]) for sheet in self._fixed() if not sheet.unread_reason]
@@ -68,7 +74,8 @@ class SheetsForm(forms.Form):
     @property
     def is_open(self) -> bool:
         """Return whether the lists need attention, because they are not simply added up."""
-        return self.is_assigned or any(sheet.role != "vms" for sheet, _ in self.rows)
+        has_other_roles = any(sheet.role != "vms" for sheet, _ in self.rows)
+        return self.is_assigned or has_other_roles or bool(self.inventory.sheet_warnings)
 
     def clean(self) -> dict[str, Any]:
         has_vms = any(field.data in VM_ROLES and sheet.count for sheet, field in self.rows)
