@@ -169,4 +169,4 @@ def test_new_inventory_data_is_one_line_in_a_comparison():
 def test_first_migration_choice_is_summarized_like_any_other_value():
     after = a_plan(migration=MigrationChoices(hosts=(OldHost(name="ESX1"),)))
 
-    assert changes_summary(a_plan(), after) == "Old host added: ESX1"
+    assert changes_summary(a_plan(), after) == "Existing host added: ESX1"
