@@ -21,6 +21,20 @@ def read_with_count(headers):
     return read_servers(text.encode())
 
 
+@pytest.mark.parametrize(
+    "headers", ["Processor,CPU Qty", "CPU,Processor quantity", "CPU,CPU count"]
+)
+def test_column_with_the_processor_count_multiplies_the_cores(headers):
+    assert read_with_count(headers).servers[0].cores == 32
+
+
+def test_cores_of_an_unknown_processor_are_the_total_with_a_remark():
+    servers, report = read_servers(b"Name,CPU Qty,Cores,RAM,Price\nF100,2,48,384,9000")
+
+    assert servers[0].cores == 48
+    assert "total for all 2 processors" in report.remarks[0].text
+
+
 def test_unread_column_that_may_count_processors_gets_a_remark():
     servers, report = read_with_count("Processor,CPUs fitted")
 
