@@ -38,7 +38,7 @@ NOT_TRANSFERABLE = (
 )
 OVERLAP = (
     "A license covers one server at a time. While existing and new hosts run side by side, you "
-    "will reassign the licenses as each existing host is emptied, or license the overlap separately."
+    "will reassign the licenses as each existing host is emptied, or license the overlap."
 )
 ACCESS_LICENSES = (
     "Newer hosts alone need no new client access licenses (CALs). You will need them if a VM gets "
