@@ -31,7 +31,6 @@ def with_two_server_alternative(change: RecommendedChange, final: Trial) -> Reco
     node = pair.nodes[0]
     offer = (
         f"Two servers with {node.processor.cores} cores and {gib(node.memory_gib)} of memory each "
-        "would cost less, but leave no failover while one is being updated. To plan them, lower "
-        "the quantity on the option's Nodes step."
+        "would cost less than three, but leave no failover while one is being updated."
     )
     return replace(change, alternative=f"{change.alternative} {offer}".strip())

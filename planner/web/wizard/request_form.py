@@ -6,6 +6,7 @@ from typing import NamedTuple
 from django import forms
 from django.http import QueryDict
 
+from planner.core.formatting import and_list
 from planner.core.labels import version_name
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.designer import planned_changes
@@ -62,7 +63,7 @@ class RequestForm(forms.Form):
         switches = "New switches"
         if self.recommended.kept_switches:
             covered -= {"switches"}
-            switches = "Replace the other switches too"
+            switches = f"Also replace {and_list(sorted(self.recommended.kept_switches))}"
         replacements = (
             ("servers", "New servers", planned_changes.servers_obstacle),
             ("array", storage, planned_changes.array_obstacle),
