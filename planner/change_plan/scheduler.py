@@ -138,6 +138,7 @@ class Scheduler:
             clock.wait_business_days(wait.business_days)
             if wait.days_after_waves:
                 clock.wait_for_day(last_wave.start.date() + (wait.days_after_waves + 1) * DAY)
+                clock.wait_until(last_wave.end + wait.days_after_waves * DAY)
         for task in group.tasks:
             ready_on = max(_project_limits(task, dates))
             clock.wait_for_day(max(ready_on, self._not_before.get(task.number, ready_on)))

@@ -307,3 +307,14 @@ def test_short_live_wave_is_not_left_unfinished_overnight():
         waves = dated_tasks(plan, MARCH).waves
 
         assert [wave.ends_on for wave in waves] == [wave.starts_on for wave in waves]
+
+
+def test_rollback_period_counts_from_the_end_of_a_long_wave():
+    edits = (TaskEdit(name="move_vms.wave-3", minutes=3 * 24 * 60),)
+    waves = on_days((None, None, "2027-04-12"))
+    choices = MigrationChoices(rollback_days=7)
+
+    change = dated_tasks(migration("hyper_v_migration", choices, edits=edits, waves=waves), MARCH)
+
+    assert change.waves[-1].when == "12 to 15 April 2027"
+    assert change.rollback_until == date(2027, 4, 22)
