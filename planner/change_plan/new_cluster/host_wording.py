@@ -16,7 +16,7 @@ from planner.change_plan.work import (
 )
 from planner.core.formatting import and_list, join_names, pluralize
 from planner.core.plan import Plan
-from planner.vm_moves.choices import source_platform
+from planner.vm_moves.choices import choices_of, source_platform
 from planner.vm_moves.methods import METHODS, START_SOURCE
 
 MAX_NAMES_IN_TITLE = 2
@@ -74,13 +74,19 @@ def wave_title(plan: Plan, wave: MoveVms, number: int) -> str:
 
 
 def _contents(plan: Plan, wave: MoveVms) -> str:
-    """Name a wave's largest applications or VMs, and count the other VMs."""
+    """Name a wave's largest applications or VMs, and count the other VMs.
+
+    A shared proposal shows the title, so it must not reveal a source folder or port group.
+    """
+    entered = {application.name for application in choices_of(plan).applications}
     application_sizes = Counter(member.application for member in wave.members)
     counts: Counter[str] = Counter()
     for member in sorted(wave.members, key=lambda member: -member.data_gib):
         row = unnamed_vms(plan).get(member.name)
-        if member.application and application_sizes[member.application] > 1:
-            counts[member.application] += 1
+        application = member.application
+        is_public = application in entered or application.casefold() in member.name.casefold()
+        if application and is_public and application_sizes[application] > 1:
+            counts[application] += 1
         elif row is None:
             counts[member.name] += 1
         elif not has_invented_name(plan, row):

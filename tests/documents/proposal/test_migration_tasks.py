@@ -18,8 +18,9 @@ from planner.offers import offer_json
 from planner.offers.clauses import Clause
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.schema import Migration, MoveWave, Offer, Phase, Scope
-from planner.schema import MaintenanceWindow, MigrationChoices, OldHost, OwnWork
+from planner.schema import Application, MaintenanceWindow, MigrationChoices, OldHost, OwnWork
 from planner.sizing import quick_start
+from tests.change_plan.migrations import vm
 from tests.documents.proposal.reading import word_text
 from tests.documents.proposal.test_own_tasks import client_page
 from tests.documents.proposal.test_promises import INFO, sections, text_of
@@ -148,6 +149,17 @@ def test_client_page_does_not_name_the_existing_hosts():
     plan = replace(moving("hyper_v_migration"), migration=MigrationChoices(hosts=hosts))
 
     assert "10.20.0.7" not in text_of(*client_page(plan).migration)
+
+
+def test_client_page_names_applications_but_no_source_folder():
+    in_folder = [vm(name, 600, folder="Merger talks") for name in ("Oak", "Elm")]
+    vms = (vm("Small", 5), *in_folder, vm("Ash", 600), vm("Fir", 600))
+    choices = MigrationChoices(applications=(Application(name="Payroll", vms=("Ash", "Fir")),))
+
+    text = text_of(*client_page(replace(moving(), vms=vms, migration=choices)).migration)
+
+    assert "Payroll" in text
+    assert "Merger talks" not in text
 
 
 def test_renewal_is_stated_for_an_option_that_is_not_recommended():
