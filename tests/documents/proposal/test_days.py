@@ -13,8 +13,9 @@ from planner.documents.proposal.proposal import complete_offer
 from planner.offers import offer_json
 from planner.offers.phases import CHANGE_PHASES, MIGRATION
 from planner.offers.prices import total
-from planner.offers.schema import Offer
+from planner.offers.schema import Offer, Option
 from planner.schema import MaintenanceWindow, OwnWork, TaskEdit
+from planner.services.offers.quantities import with_change, with_option
 from tests.change_plan.test_repairs import more_memory
 from tests.support.faults import NODE_DOWN
 
@@ -92,3 +93,14 @@ def test_waves_cost_the_same_in_a_replacement_and_a_migration_however_long_they_
 
     assert days == [1] * 4
     assert minutes[1] > 2 * minutes[0]
+
+
+def test_days_at_the_second_rate_are_copied_to_a_new_option_only_with_the_days():
+    phase = replace(IMPLEMENTATION, days={"A": 4}, after_hours_days={"A": 3})
+    offer = Offer(options=(Option(key="A"),), phases=(phase,))
+
+    (copied,) = with_option(offer, Option(key="B")).phases
+    (calculated,) = with_change(offer, Option(key="B"), in_windows()).phases
+
+    assert copied.after_hours_days == {"A": 3, "B": 3}
+    assert calculated.after_hours_days == {"A": 3}
