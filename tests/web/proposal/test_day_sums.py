@@ -41,8 +41,9 @@ def test_visits_and_second_rate_add_up_to_the_amount(web, team, alice):
 def test_accepted_days_of_a_migration_follow_its_waves(web, team, alice):
     plan = replace(example("iscsi-2node-2025"), scenario="vmware_migration")
     row = create_plan(team=team, plan=plan, by=alice)
-    create(web, row)
-    edit(web, row, {"use-estimates": ""})
+    assert "or use the rough estimates" in create(web, row).text
+    accepted = edit(web, row, {"use-estimates": "", "day_rate": ""})
+    assert "Enter the days of work" not in accepted.text
     before = days_of(row, alice)
 
     save(row, alice, lambda plan: replace(plan, vms=plan.vms[:1]))
