@@ -238,6 +238,7 @@ def test_running_cluster_keeps_the_purchases_that_an_earlier_version_stored():
 def test_any_running_cluster_and_its_unchanged_option_buy_nothing(plan):
     cluster = replace(plan.cluster, upgrade_from=None)  # A pending upgrade buys licenses.
     stored = without_baseline(replace(plan, scenario="existing_cluster", cluster=cluster))
+    stored = replace(stored, licenses=None)  # So does an option for a client who has too few.
 
     for state in (as_today(stored), start_change(as_today(stored)), start_change(stored)):
         assert (purchases(state), pieces(state)) == ((), {})
