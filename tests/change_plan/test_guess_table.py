@@ -124,7 +124,7 @@ CASES = {
         ["windows-version", "cores", "node-memory", "drives", "switches", "cards"],
     ),
     "pool": (
-        SMALL | {"nodes": 3, "storage": "S2D, 4 x 4 TB SSD", "vms": "12 x 2/8/800"},
+        SMALL | {"nodes": 4, "storage": "S2D, 4 x 4 TB SSD", "vms": "16 x 2/8/900"},
         advice,
         ["resiliency"],
     ),
