@@ -78,8 +78,9 @@ class SheetsForm(forms.Form):
         return self.is_assigned or has_other_roles or bool(self.inventory.sheet_warnings)
 
     def clean(self) -> dict[str, Any]:
-        has_vms = any(field.data in VM_ROLES and sheet.count for sheet, field in self.rows)
-        if self.has_changed() and not has_vms:
+        has_vm_list = any(field.data in VM_ROLES for _, field in self.rows)
+        has_rows = any(sheet.count and field.data != "skipped" for sheet, field in self.rows)
+        if self.has_changed() and not (has_vm_list and has_rows):
             _, first_field = self.rows[0]
             message = "No VMs are left. Select “VMs” for at least one list that shows totals."
             self.add_error(first_field.name, message)

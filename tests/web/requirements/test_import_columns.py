@@ -131,11 +131,11 @@ def test_unread_file_is_imported_once_it_has_a_role_and_columns(web, row):
     bonn, _, ulm = page.context["sheets"].fields
     assert page.context["found"] == 1
     assert "“ulm.csv” was not read" in page.text
-    assert bring_in(web, page, **{bonn: "hosts", ulm: "vms"}).context["sheets"].errors
+    assert bring_in(web, page, **{bonn: "hosts"}).context["sheets"].errors
 
-    page = bring_in(web, page, **{ulm: "vms"})
+    page = bring_in(web, page, **{bonn: "skipped", ulm: "vms"})
     page = bring_in(web, page, meaning_2_0="name", meaning_2_1="vcpus", meaning_2_2="memory_gib")
     assert page.context["inventory"].warnings == ()
     bring_in(web, page)
 
-    assert [(vm.name, vm.memory_gib) for vm in stored().vms] == [("WEB01", 8), ("CAD01", 32)]
+    assert [(vm.name, vm.memory_gib) for vm in stored().vms] == [("CAD01", 32)]
