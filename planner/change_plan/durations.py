@@ -190,7 +190,7 @@ def _copied_gib(work: kinds.Work, cluster: Plan) -> Iterator[float | None]:
             names = recreated_volumes(work)
             for name in names:
                 for vm, disk in disks_by_volume(cluster).get(name, ()):
-                    yield disk.size_gib and vm.count * data_gib(cluster, disk)
+                    yield disk.size_gib and vm.count * data_gib(cluster, vm, disk)
             kept = {volume for volume in vm_volumes(cluster) if volume.name.casefold() not in names}
             yield from _unlocated_gib(cluster, len(names), len(kept))
 

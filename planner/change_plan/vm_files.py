@@ -68,7 +68,7 @@ def disk_moves(before: Plan, after: Plan) -> Iterator[DiskMove]:
             source = before.volume_by_name.get((old.volume or "").casefold())
             target = after.volume_by_name.get((new.volume or "").casefold())
             if target and source != target:
-                size_gib = None if old.size_gib is None else data_gib(before, old)
+                size_gib = None if old.size_gib is None else data_gib(before, instance.vm, old)
                 yield DiskMove(name, old.name, source, target, size_gib)
 
 

@@ -7,9 +7,11 @@ import pytest
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan import change_plan
 from planner.change_plan.durations import unattended_minutes
+from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.documents.build_progress import DONE, Attempt, step_progress
 from planner.documents.change_steps import task_steps
+from planner.schema import VmSource
 from tests.change_plan.replacements import ANSWERS
 from tests.support.running import running_cluster
 
@@ -40,6 +42,18 @@ def copy_hours(plan):
 def test_same_data_takes_as_long_with_and_without_new_servers(answers, hours):
     assert copy_hours(new_array(**answers)) == pytest.approx(hours, abs=0.05)
     assert copy_hours(new_array("servers", **answers)) == pytest.approx(hours, abs=0.05)
+
+
+@pytest.mark.parametrize("parts", [{"array"}, {"array", "servers"}])
+@pytest.mark.parametrize(("kind", "hours"), [("dynamic", 6.5), ("fixed", 26.0)])
+def test_imported_vm_copies_only_its_used_space_unless_its_disk_is_fixed(parts, kind, hours):
+    today = running_cluster(**ANSWERS | {"vms": "App: 16 x 2/4/500", "nics": "4 x 1"})
+    vms = tuple(replace(vm, source=VmSource(used_gib=125)) for vm in today.vms)
+    today = with_value(replace(today, vms=vms), "vms/*/disks/*/kind", kind)
+
+    plan = apply_request(today, ChangeRequest(frozenset(parts)))
+
+    assert copy_hours(plan) == pytest.approx(hours, abs=0.05)
 
 
 def test_storage_move_is_never_faster_than_its_link():

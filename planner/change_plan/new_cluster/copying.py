@@ -61,11 +61,15 @@ def vm_data_gib(cluster: Plan, vm: Vm) -> float:
     """Return the space that a VM uses according to its inventory, or else that of its disks."""
     if vm.source and vm.source.used_gib is not None:
         return vm.source.used_gib
-    return sum(data_gib(cluster, disk) for disk in vm.disks)
+    return sum(data_gib(cluster, vm, disk) for disk in vm.disks)
 
 
-def data_gib(cluster: Plan, disk: VmDisk) -> float:
-    """Return a disk's full size, or its share of the volume's used space if that is less."""
+def data_gib(cluster: Plan, vm: Vm, disk: VmDisk) -> float:
+    """Return a disk's share of the space that its VM, or else its volume, is known to use."""
+    used_gib = vm.source.used_gib if vm.source else None
+    if used_gib is not None and disk.size_gib and disk.kind != "fixed":
+        full_gib = sum(other.size_gib or 0 for other in vm.disks)
+        return disk.size_gib * min(used_gib / full_gib, 1)
     return (disk.size_gib or 0) * _fill_levels(cluster).get((disk.volume or "").casefold(), 1)
 
 

@@ -83,7 +83,7 @@ def vm_moves(old: Plan, new: Plan, volumes: ReusedVolumes) -> Iterator[VmMove]:
         group = MoveGroup(
             name=name,
             vms=1,
-            data_gib=sum(data_gib(old, disk) for disk in disks),
+            data_gib=sum(data_gib(old, vm, disk) for disk in disks),
             criticality=criticality_of(vm),
             names=(name,),
             systems=frozenset([parse_guest_os(vm.guest_os).family] if vm.guest_os else []),
