@@ -5,11 +5,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from planner.change_plan import ChangePlan, Task
-from planner.change_plan.work import MoveVms
+from planner.change_plan.work import MoveVms, copy_minutes
 from planner.core.formatting import hours
 from planner.core.plan import Plan
 from planner.vm_moves.choices import source_platform
-from planner.vm_moves.methods import MoveMethod, method_for
+from planner.vm_moves.methods import METHODS, MoveMethod, method_for
 
 GUESSED_VMS = "The plan only guesses which VMs are on this wave's volumes. Check them on site."
 
@@ -35,9 +35,12 @@ class ListedWave:
 
     @property
     def copy_hours(self) -> float:
-        """Return the time of all copies before, during and after the cutover."""
+        """Return the time of all copies before, during and after the cutover, without rounding."""
         work = self.work
-        return (work.advance_copy_minutes + work.copy_minutes + work.background_copy_minutes) / 60
+        outside_cutover_gib = sum(
+            vm.data_gib for vm in work.members if METHODS[vm.method].changes_only
+        )
+        return (work.copy_minutes + copy_minutes(outside_cutover_gib, work.gb_per_hour)) / 60
 
 
 def listed_waves(change: ChangePlan) -> list[ListedWave]:
