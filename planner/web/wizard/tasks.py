@@ -25,6 +25,7 @@ from planner.core.formatting import hours, join_names
 from planner.core.plan import Plan
 from planner.documents.chapters.resilience import capitalize, in_words
 from planner.rules.problems import problems
+from planner.services.done_tasks import done_tasks
 from planner.services.plans.started_waves import has_waves_to_free, started_waves
 from planner.services.plans.typed_fault import typed_fault
 from planner.services.project_dates import project_dates
@@ -33,7 +34,6 @@ from planner.web.plan_access import OpenedPlan
 from planner.web.wizard.migration import migration_context, migration_headline
 from planner.web.wizard.new_cluster import board_context, new_cluster_headline
 from planner.web.wizard.task_list import (
-    done_tasks,
     find_task,
     hidden_waves,
     shortened_groups,

@@ -15,7 +15,9 @@ from planner.designer.answering import answers_of, change_answers
 from planner.schema import MaintenanceWindow, MigrationChoices, OwnWork
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
+from planner.vmware.listed_waves import listed_waves
 from planner.vmware.task_calendar import task_calendar
+from tests.services.test_started_migration import tick
 from tests.support.stored import now
 from tests.web.wizard.pages import visit
 
@@ -168,3 +170,25 @@ def test_former_settings_form_says_that_nothing_was_saved(open_page):
 
     assert "Nothing was saved" in response.text
     assert page.row.version == 1
+
+
+def test_finished_wave_is_marked_as_done(open_page):
+    page = open_page(migration())
+    tick(page.row, "migrate:the pilot")
+
+    page = visit(page.client, page.path)
+
+    assert page.tree.xpath("//tr[th/span[.='Done']]/@id") == ["wave-1"]
+
+
+@pytest.mark.parametrize("method", ["starwind", "instant_recovery", "wac"])
+def test_copy_time_follows_the_rate_with_every_method(method):
+    plan = replace(
+        migration(vms="App: 1 x 2/8/112"),
+        migration=MigrationChoices(method=method),
+        work=OwnWork(copy_gb_per_hour=500),
+    )
+
+    (wave,) = listed_waves(change_plan(plan))
+
+    assert 60 * wave.copy_hours == pytest.approx(15, abs=1)
