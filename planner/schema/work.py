@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 
 from planner.schema.field_info import optional, plan_model, required
 from planner.schema.fields import Date, FreeText, Name, Number, TimeOfDay, Title, WholeNumber
+from planner.schema.migration import Method
 
 MAX_TEXT_LENGTH = 2_000
 MAX_STEP_NAME_LENGTH = 100
@@ -107,7 +108,8 @@ class FixedWave:
 
     ``vms`` are single VMs, such as ``RDS-3``. A handover has ``volumes`` instead, because it moves
     whichever VMs are on them. With ``keeps_date``, ``not_before`` is an agreed date, which holds on
-    any weekday unless it is closed, or precedes the delivery or an earlier wave.
+    any weekday unless it is closed, or precedes the delivery or an earlier wave. A ``method``
+    overrules that of the migration.
     """
 
     name: Name = required("Wave", added=True)
@@ -115,6 +117,7 @@ class FixedWave:
     volumes: tuple[Name, ...] = optional("Volumes", default=(), added=True)
     not_before: Date | None = optional("Earliest date", added=True)
     keeps_date: bool | None = optional("The date is agreed", added=True)
+    method: Method | None = optional("Method", added=True)
 
 
 MAX_ITEMS: dict[type, int] = {

@@ -39,9 +39,25 @@ def source_platform(plan: Plan) -> Platform:
 
 def chosen_method(plan: Plan) -> Method:
     """Return the plan's method, unless that is known not to work on the source platform."""
-    platform, method = source_platform(plan), choices_of(plan).method
-    suitable = METHODS_BY_PLATFORM[platform]
-    return method if method and (method in suitable or platform == "other") else suitable[0]
+    default = METHODS_BY_PLATFORM[source_platform(plan)][0]
+    return _if_suitable(plan, choices_of(plan).method) or default
+
+
+def wave_method(plan: Plan, name: str) -> Method:
+    """Return the method that a fixed wave has kept, or else the plan's."""
+    own_method = next((wave.method for wave in plan.work.waves if wave.name == name), None)
+    return _if_suitable(plan, own_method) or chosen_method(plan)
+
+
+def wanted_methods(plan: Plan) -> list[Method]:
+    """Return the methods that fixed waves have kept, and then the plan's."""
+    kept = (_if_suitable(plan, wave.method) for wave in plan.work.waves)
+    return [*filter(None, kept), chosen_method(plan)]
+
+
+def _if_suitable(plan: Plan, method: Method | None) -> Method | None:
+    platform = source_platform(plan)
+    return method if method in METHODS_BY_PLATFORM[platform] or platform == "other" else None
 
 
 def offered_methods(plan: Plan) -> dict[str, MoveMethod]:

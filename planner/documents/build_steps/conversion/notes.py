@@ -21,7 +21,7 @@ from planner.documents.build_steps.vm_commands import (
 from planner.documents.build_steps.vm_data import vm_groups
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.schema import Vm
-from planner.vm_moves.choices import chosen_method, source_platform
+from planner.vm_moves.choices import source_platform, wanted_methods
 
 SOURCE_VLAN = (
     "If the source VM uses a different VLAN, keep that VLAN and make sure that the physical "
@@ -142,7 +142,7 @@ def configure(plan: Plan, title: str, opening: str, notes: Sequence[str]) -> Ste
     else:
         settings = "processors and memory"
         network_note = _source_networks(plan)
-    runs_from_backup = chosen_method(plan) == "instant_recovery"
+    runs_from_backup = "instant_recovery" in wanted_methods(plan)
     if len(plan.nodes) > 1:
         timing = ", but move none that still runs from its backup" if runs_from_backup else ""
         notes = [*notes, f"Spread the VMs across the nodes{timing}."]
