@@ -92,7 +92,7 @@ def test_vm_migration_issues_are_detected_from_rvtools_sheets():
         "tools_not_running",
         "vsan",
     }
-    assert (sql.used_gib, sql.group, sql.site) == (50, "ERP", "DC")
+    assert (sql.used_gib, sql.group, sql.site) == (42, "ERP", "DC")
     assert (web.traits, web.group) == ((), "Shop")
 
 

@@ -334,6 +334,18 @@ def test_decimal_commas_are_not_treated_as_delimiters():
     assert sizes(found) == [("a", None, 8.5), ("b", None, 16.5)]
 
 
+@pytest.mark.parametrize(
+    ("power", "used_mib", "used_gib"),
+    [("poweredOn", 30720, 14), ("poweredOff", 30720, 30), ("poweredOn", 10240, 10)],
+)
+def test_used_space_excludes_the_swap_file_if_it_can_contain_one(power, used_mib, used_gib):
+    headers = "VM,Powerstate,CPUs,Memory,Provisioned MiB,In Use MiB"
+
+    (vm,) = read(f"{headers}\na,{power},2,16384,36864,{used_mib}").machines
+
+    assert vm.used_gib == used_gib
+
+
 def test_disk_size_without_vdisk_is_provisioned_space_minus_swap():
     found = read(
         f'{INFO}a,poweredOn,False,2,8192,2,"110,592",1\nb,poweredOff,False,2,8192,2,40960,2'

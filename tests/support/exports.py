@@ -13,7 +13,8 @@ NEW, OLD = "Microsoft Windows Server 2019 (64-bit)", "Microsoft Windows Server 2
 def vm_row(name, *, vcpus=2, mib=8192, power="poweredOn", template=False, guest=NEW):
     """Return a vInfo row for a VM with 100 GiB of disks, half of which is in use."""
     swap = mib if power == "poweredOn" else 0
-    return (name, power, str(template), vcpus, mib, 102400 + swap, 51200, guest, f"vm-{name}")
+    provisioned, used = 102400 + swap, 51200 + swap
+    return (name, power, str(template), vcpus, mib, provisioned, used, guest, f"vm-{name}")
 
 
 def rvtools(rows, hosts=2):
