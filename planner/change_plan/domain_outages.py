@@ -36,7 +36,7 @@ def any_wave_stops_domain(waves: Sequence[Task]) -> bool:
     if any(_outage(wave, cluster) == "certain" for wave in waves):
         return True
     # A single domain controller stops with one of the volumes, whichever that is.
-    is_alone = _has_all_controllers(cluster) and len(_controller_vms(cluster)) == 1
+    is_alone = _has_all_controllers(cluster) and len(controller_vms(cluster)) == 1
     return is_alone and all(wave.has_guessed_vms for wave in waves)
 
 
@@ -50,9 +50,9 @@ def domain_condition(change: ChangePlan) -> str:
 
 
 def _outage(task: Task, cluster: Plan) -> DomainOutage | None:
-    if task.is_own or task.downtime not in ("some", "all") or _is_domain_safe(cluster):
+    if task.is_own or task.downtime not in ("some", "all") or is_domain_safe(cluster):
         return None
-    controllers = _controller_vms(cluster)
+    controllers = controller_vms(cluster)
     if task.downtime == "some":
         are_vms_open = task.has_guessed_vms or task.memory_to_free_gib or task.is_estimate
         if are_vms_open or not controllers:
@@ -63,7 +63,7 @@ def _outage(task: Task, cluster: Plan) -> DomainOutage | None:
     return "certain" if _has_all_controllers(cluster) and not can_take_turns else "possible"
 
 
-def _is_domain_safe(cluster: Plan) -> bool:
+def is_domain_safe(cluster: Plan) -> bool:
     directory = cluster.directory
     is_listed = any(server.on_cluster is False for server in directory.domain_controllers)
     is_guess = is_assumed(cluster, "directory", "domain_controllers_outside_cluster")
@@ -81,6 +81,6 @@ def _has_all_controllers(cluster: Plan) -> bool:
 
 
 @once_per_plan
-def _controller_vms(cluster: Plan) -> frozenset[str]:
+def controller_vms(cluster: Plan) -> frozenset[str]:
     rows = [vm for vm in cluster.vms if is_domain_controller(vm.name, vm.roles)]
     return frozenset(name for vm in rows for name in instance_names(vm))

@@ -6,6 +6,7 @@ from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.effect import Effect
 from planner.change_plan.model import Confirmation
+from planner.change_plan.new_cluster.controllers import controller_confirmations
 from planner.change_plan.new_cluster.effects import COMPATIBLE, MOVABLE_VMS, UNTIL_FIRST_MOVE
 from planner.change_plan.new_cluster.old_hosts import (
     Answer,
@@ -86,6 +87,7 @@ def host_confirmations(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Confirm
             "which no wave moves.",
             "Archive such VMs or add them to the plan before the existing hosts are erased.",
         )
+    yield from controller_confirmations(plan)
     if imports := [wave for wave in waves if "hyper_v" in wave.methods and not wave.recreates]:
         yield from _about_imports(plan, _hosts(plan, imports))
     if live := [wave for wave in waves if not wave.needs_shutdown]:

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from planner.analysis.unnamed_vms import describe_vms, has_invented_name, unnamed_vms
 from planner.change_plan.model import Task
+from planner.change_plan.new_cluster.controllers import copied_controllers
 from planner.change_plan.new_cluster.wave_names import PILOT, is_numbered
 from planner.change_plan.wording import Wording, describe
 from planner.change_plan.work import (
@@ -99,6 +100,17 @@ def _contents(plan: Plan, wave: MoveVms) -> str:
 
 
 def _rollback(plan: Plan, wave: MoveVms) -> str:
+    controllers = copied_controllers(plan, wave)
+    if not controllers:
+        return _usual_rollback(plan, wave, controllers)
+    names = describe_vms(plan, controllers)
+    exception = f"Never roll back a domain controller ({names}). Build a new one instead."
+    if len(controllers) == len(wave.vms):
+        return exception
+    return f"{exception} For the other VMs: {_usual_rollback(plan, wave, controllers)}"
+
+
+def _usual_rollback(plan: Plan, wave: MoveVms, excepted: list[str]) -> str:
     if wave.keeps_source:
         way_back = START_SOURCE if wave.method == "hyper_v" else METHODS[wave.method].rollback
         removes_tools = any(METHODS[key].removes_tools for key in wave.methods)
@@ -106,6 +118,7 @@ def _rollback(plan: Plan, wave: MoveVms) -> str:
             way_back += " Then reinstall VMware Tools."
         return way_back
     way_back = METHODS["hyper_v"].rollback
-    if copied := [member.name for member in wave.members if member.method != "hyper_v"]:
+    members = [member for member in wave.members if member.name not in excepted]
+    if copied := [member.name for member in members if member.method != "hyper_v"]:
         way_back += f" For {join_names(copied)}, shut down the new VM and start the source instead."
     return f"{way_back} Do not update a moved VM's version until the existing hosts are retired."
