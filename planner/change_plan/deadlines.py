@@ -22,6 +22,7 @@ class MissedDeadline:
     last_day: datetime.date
     needed_until: datetime.date
     has_extended_updates: bool = False  # Microsoft sells security updates for the whole gap.
+    last_wave_on: datetime.date | None = None
 
     @property
     def days_late(self) -> int:
@@ -32,10 +33,13 @@ class MissedDeadline:
         """Return a sentence that holds on whichever day it is read."""
         later = f"{pluralize(self.days_late, 'day')} later, on {date(self.needed_until)}"
         if self.kind == "vmware":
-            return (
-                f"The last day of the VMware subscription is {date(self.last_day)}, but the "
-                f"existing hosts are retired {later}."
-            )
+            use = f"the existing hosts are retired {later}"
+            if self.last_wave_on and self.last_wave_on > self.last_day:
+                use = (
+                    f"VMs still run on VMware until {date(self.last_wave_on)}, and the existing "
+                    f"hosts are retired on {date(self.needed_until)}"
+                )
+            return f"The last day of the VMware subscription is {date(self.last_day)}, but {use}."
         return (
             f"The last day of support for {self.product} is {date(self.last_day)}, but the work "
             f"ends {later}."
@@ -44,6 +48,8 @@ class MissedDeadline:
     @property
     def remedy(self) -> str:
         if self.kind == "vmware":
+            if self.last_wave_on and self.last_wave_on >= self.last_day:
+                return "Renew the subscription, or schedule the waves earlier."
             return "Renew the subscription, start earlier, or shorten the rollback period."
         if self.has_extended_updates:
             return "Cover the gap with Extended Security Updates, or do the work earlier."
@@ -69,7 +75,10 @@ def missed_deadlines(
         and source_platform(plan) != "hyper_v"
     ):
         last_day = datetime.date.fromisoformat(subscription_end)
-        deadlines.append(MissedDeadline("vmware", "VMware", last_day, retired_on))
+        last_wave_on = max((wave.ends_on for wave in change.waves if wave.ends_on), default=None)
+        deadlines.append(
+            MissedDeadline("vmware", "VMware", last_day, retired_on, last_wave_on=last_wave_on)
+        )
 
     done_on = change.without_full_validation.ends_on or change.ends_on
     versions = _current_versions(plan, change)
