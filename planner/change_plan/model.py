@@ -130,6 +130,12 @@ class Task:
         return self.work.background_copy_minutes if isinstance(self.work, MoveVms) else 0
 
     @property
+    def background_copy_ends_at(self) -> datetime.datetime | None:
+        if self.ends_at is None:
+            return None
+        return self.ends_at + datetime.timedelta(minutes=self.background_copy_minutes)
+
+    @property
     def has_guessed_vms(self) -> bool:
         """Return whether ``stopped_vms`` only stands for the VMs on some volumes."""
         return isinstance(self.work, MoveVms) and self.work.has_guessed_vms

@@ -29,6 +29,10 @@ GO_OR_NO_GO = (
     "Make the go/no-go decision: confirm that the latest backup is valid and the testers are "
     "available."
 )
+CHECK_COPY = (
+    "Check that Migrate to production has finished for every VM. Never select Stop publishing "
+    "before then, because that deletes the VM."
+)
 
 
 def wave_workbook(plan: Plan, change: ChangePlan) -> bytes:
@@ -112,8 +116,12 @@ def _step_rows(plan: Plan, wave: ListedWave) -> Iterator[Row]:
     steps.append((*end, "Finish testing the applications on the cluster."))
     steps.append((*end, f"Rollback, if a test fails: {task.way_back}"))
     if minutes := wave.work.background_copy_minutes:
-        text = f"Run Migrate to production, and let it finish (about {hours(minutes / 60)})."
+        text = f"Start Migrate to production, which takes about {hours(minutes / 60)}."
         steps.append((*end, text))
+        copied_at = task.background_copy_ends_at
+        end = (_day(copied_at.date() if copied_at else None), _time(copied_at))
+        steps.append((*end, CHECK_COPY))
+    steps.append((*end, "Add each VM to backup and monitoring, and run its first backup."))
     if wave.work.keeps_source:
         text = "Keep the source VMs powered off and unchanged until the existing hosts are retired."
         steps.append((_day(wave.kept_until), "", text))
