@@ -37,6 +37,18 @@ def may_run_from_backup(plan: Plan, method: Method) -> bool:
     return method == "instant_recovery"
 
 
+def fixed_disk_note(plan: Plan, method: Method) -> str:
+    """Return how to get the plan's fixed disks, if the method may not create them."""
+    has_fixed_disks = any(disk.kind == "fixed" for vm in plan.vms for disk in vm.disks)
+    if not has_fixed_disks or not may_run_from_backup(plan, method):
+        return ""
+    return (
+        "With Veeam Instant Recovery, even a disk that is listed as Fixed arrives as dynamically "
+        "expanding. If it must be fixed, convert it later with Edit Disk in Hyper-V Manager, "
+        "which takes another shutdown and space for a second copy."
+    )
+
+
 def before_cutover(plan: Plan, method: Method) -> Iterator[Step]:
     if method == "instant_recovery":
         may_have_linux = any(not vm.guest_os or is_linux(vm.guest_os) for vm in plan.vms)
@@ -87,11 +99,12 @@ def before_cutover(plan: Plan, method: Method) -> Iterator[Step]:
 
 def transfer(plan: Plan, method: Method) -> Step:
     disks = () if method in ("wac", "instant_recovery") else disk_notes(plan)
+    notes = (*disks, fixed_disk_note(plan, method), *firmware_notes(plan))
     return once(
         TITLES[method],
         TOOL,
         key="convert-vms" if method == chosen_method(plan) else f"convert-vms-with-{method}",
-        how=(KEEP_SOURCE, *_actions(plan, method), " ".join((*disks, *firmware_notes(plan)))),
+        how=(KEEP_SOURCE, *_actions(plan, method), " ".join(filter(None, notes))),
         expected="Hyper-V Manager lists each VM with all of its disks.",
     )
 
