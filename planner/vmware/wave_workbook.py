@@ -4,10 +4,12 @@ import datetime
 from collections.abc import Iterator
 
 from planner.analysis.placement.model import vm_instances
+from planner.analysis.unnamed_vms import describe_vms, unnamed_vms
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.wave_members import WaveMember
 from planner.change_plan.work import MoveVms
-from planner.core.formatting import hours, join_names
+from planner.core.assumptions import is_assumed
+from planner.core.formatting import hours
 from planner.core.plan import Plan
 from planner.importers.table_export import ExportTable, write_workbook
 from planner.vm_moves.methods import METHODS
@@ -22,13 +24,14 @@ WAVE_HEADS = (
 )
 VM_HEADS = (
     *("Wave", "Date", "Application", "Criticality", "VM", "Guest OS", "vCPUs", "Memory GiB"),
-    *("Data GiB", "Downtime, hours", "Blocked by", "Work before", "Done", "Method"),
+    *("Data GiB", "Downtime, hours", "Blocked by", "Work before", "Done", "Method", "Note"),
 )
 STEP_HEADS = ("Wave", "Date", "Time", "Step", "By", "Done")
 GO_OR_NO_GO = (
     "Make the go/no-go decision: confirm that the latest backup is valid and the testers are "
     "available."
 )
+PLACEHOLDER = "This name is a placeholder. Agree with the client on which VM it stands for."
 CHECK_COPY = (
     "Check that Migrate to production has finished for every VM. Never select Stop publishing "
     "before then, because that deletes the VM."
@@ -39,14 +42,14 @@ def wave_workbook(plan: Plan, change: ChangePlan) -> bytes:
     """Return waves.xlsx. A date, size or downtime that is not known leaves its cell empty."""
     waves = listed_waves(change)
     return write_workbook(
-        ExportTable("Waves", WAVE_HEADS, map(_wave_row, waves)),
+        ExportTable("Waves", WAVE_HEADS, (_wave_row(change, wave) for wave in waves)),
         ExportTable("VMs", VM_HEADS, (row for wave in waves for row in _vm_rows(change, wave))),
         ExportTable("Steps", STEP_HEADS, (row for wave in waves for row in _step_rows(plan, wave))),
         ExportTable("Method", ("", ""), _method_rows(plan, change)),
     )
 
 
-def _wave_row(wave: ListedWave) -> Row:
+def _wave_row(change: ChangePlan, wave: ListedWave) -> Row:
     task, work = wave.task, wave.work
     return (
         wave.number,
@@ -54,7 +57,7 @@ def _wave_row(wave: ListedWave) -> Row:
         _day(task.starts_on),
         _time(task.starts_at),
         _time(task.ends_at),
-        ", ".join(dict.fromkeys(member.application or member.name for member in work.members)),
+        _applications(change.tasks[0].before, work),
         len(work.vms),
         round(work.data_gib, 1) if work.is_size_known else "",
         round(wave.copy_hours, 2) if work.is_size_known else "",
@@ -70,17 +73,35 @@ def _wave_row(wave: ListedWave) -> Row:
     )
 
 
+def _applications(source: Plan, work: MoveVms) -> str:
+    """Name a wave's applications and its other VMs, but only count those without a real name."""
+    names, unnamed = [], []
+    for member in work.members:
+        if member.application or member.name not in unnamed_vms(source):
+            names.append(member.application or member.name)
+        else:
+            unnamed.append(member.name)
+    if unnamed:
+        names.append(describe_vms(source, unnamed))
+    return ", ".join(dict.fromkeys(names))
+
+
 def _vm_rows(change: ChangePlan, wave: ListedWave) -> Iterator[Row]:
-    instances = vm_instances(change.tasks[0].before)
+    """Yield each VM under the plan's name for it, by which an upload of the sheet finds it."""
+    source = change.tasks[0].before
+    instances = vm_instances(source)
     for member in wave.work.members:
         vm = instances[member.name].vm
+        guest_os = vm.guest_os or ""
+        if guest_os and is_assumed(source, "vms", vm.name, "guest_os"):
+            guest_os += " (assumed)"
         yield (
             wave.number,
             _day(wave.task.starts_on),
             member.application or member.name,
             member.criticality,
             member.name,
-            vm.guest_os or "",
+            guest_os,
             vm.vcpus or "",
             vm.memory_gib or "",
             round(member.data_gib, 1) if member.is_size_known else "",
@@ -88,6 +109,7 @@ def _vm_rows(change: ChangePlan, wave: ListedWave) -> Iterator[Row]:
             *_describe_issues(member),
             "",
             METHODS[member.method].title,
+            PLACEHOLDER if member.name in unnamed_vms(source) else "",
         )
 
 
@@ -147,7 +169,7 @@ def _cutover(plan: Plan, task: Task, work: MoveVms) -> Iterator[str]:
             text = f"{task.outcome} {text}"
         if len(work.methods) > 1:
             names = [member.name for member in work.members if member.method == key]
-            text = f"For {join_names(names, len(names))}: {text}"
+            text = f"For {describe_vms(plan, names)}: {text}"
         yield text
 
 
