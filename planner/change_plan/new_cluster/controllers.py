@@ -1,4 +1,4 @@
-"""What the domain controllers among the VMs mean for a migration."""
+"""What the domain controllers among the VMs mean for their move to a new cluster."""
 
 from collections.abc import Iterator
 
@@ -20,6 +20,18 @@ def copied_controllers(plan: Plan, wave: MoveVms) -> list[str]:
     without_copy = ("guest",) if wave.keeps_source else ("guest", "hyper_v")
     members = (member for member in wave.members if member.method not in without_copy)
     return [member.name for member in members if member.name in controllers]
+
+
+def except_controllers(plan: Plan, wave: MoveVms, way_back: str) -> str:
+    """Return a wave's rollback, limited so that it starts no outdated domain controller."""
+    controllers = copied_controllers(plan, wave)
+    if not controllers:
+        return way_back
+    names = describe_vms(plan, controllers)
+    exception = f"Never roll back a domain controller ({names}). Build a new one instead."
+    if len(controllers) == len(wave.vms):
+        return exception
+    return f"{exception} For any other VM: {way_back}"
 
 
 def controller_confirmations(plan: Plan) -> Iterator[Confirmation]:

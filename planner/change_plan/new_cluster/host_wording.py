@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.analysis.unnamed_vms import describe_vms, has_invented_name, unnamed_vms
 from planner.change_plan.model import Task
-from planner.change_plan.new_cluster.controllers import copied_controllers
+from planner.change_plan.new_cluster.controllers import copied_controllers, except_controllers
 from planner.change_plan.new_cluster.wave_names import PILOT, is_numbered
 from planner.change_plan.wording import Wording, describe
 from planner.change_plan.work import (
@@ -62,7 +62,8 @@ def worded_for_hosts(task: Task) -> Task:
         case MoveVms() as wave:
             vms = describe_vms(plan, wave.vms, MAX_NAMES_IN_SUMMARY) or "the VMs"
             summary = f"{'Migrate' if wave.needs_shutdown else 'Live migrate'} {vms}."
-            return replace(task, title=wave.title, summary=summary, way_back=_rollback(plan, wave))
+            way_back = except_controllers(plan, wave, _rollback(plan, wave))
+            return replace(task, title=wave.title, summary=summary, way_back=way_back)
     return task
 
 
@@ -100,17 +101,6 @@ def _contents(plan: Plan, wave: MoveVms) -> str:
 
 
 def _rollback(plan: Plan, wave: MoveVms) -> str:
-    controllers = copied_controllers(plan, wave)
-    if not controllers:
-        return _usual_rollback(plan, wave, controllers)
-    names = describe_vms(plan, controllers)
-    exception = f"Never roll back a domain controller ({names}). Build a new one instead."
-    if len(controllers) == len(wave.vms):
-        return exception
-    return f"{exception} For the other VMs: {_usual_rollback(plan, wave, controllers)}"
-
-
-def _usual_rollback(plan: Plan, wave: MoveVms, excepted: list[str]) -> str:
     if wave.keeps_source:
         way_back = START_SOURCE if wave.method == "hyper_v" else METHODS[wave.method].rollback
         removes_tools = any(METHODS[key].removes_tools for key in wave.methods)
@@ -118,6 +108,7 @@ def _usual_rollback(plan: Plan, wave: MoveVms, excepted: list[str]) -> str:
             way_back += " Then reinstall VMware Tools."
         return way_back
     way_back = METHODS["hyper_v"].rollback
+    excepted = copied_controllers(plan, wave)
     members = [member for member in wave.members if member.name not in excepted]
     if copied := [member.name for member in members if member.method != "hyper_v"]:
         way_back += f" For {join_names(copied)}, shut down the new VM and start the source instead."

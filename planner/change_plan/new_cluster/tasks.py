@@ -18,6 +18,7 @@ from planner.change_plan.effect import Effect
 from planner.change_plan.leftover_data import other_data_gib
 from planner.change_plan.model import ChangePlan, NewCluster, Task
 from planner.change_plan.new_cluster.capacity import NewMemory
+from planner.change_plan.new_cluster.controllers import except_controllers
 from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.effects import move_confirmations, wave_effect, wave_risk
 from planner.change_plan.new_cluster.handovers import with_space_to_avoid_outage
@@ -162,7 +163,8 @@ def _wave_tasks(old: Plan, new: Plan, waves: Sequence[MoveVms]) -> list[Task]:
         schedule.add(work, after, effect, cluster_name(new), reason, wave.key)
         # Unlike other risks, that of a live move affects one VM at a time, and needs no window.
         task = schedule.tasks[-1]
-        schedule.tasks[-1] = replace(task, risk=wave_risk(wave) or task.risk)
+        way_back = except_controllers(old, wave, task.way_back)
+        schedule.tasks[-1] = replace(task, risk=wave_risk(wave) or task.risk, way_back=way_back)
     return schedule.tasks
 
 
