@@ -1,6 +1,7 @@
 """Finds data on retired storage that no task moves, so that nobody erases it unknowingly."""
 
 from collections.abc import Collection, Iterator
+from dataclasses import dataclass
 
 from planner.analysis.capacity.array_space import array_spaces, is_calculated_minimum
 from planner.analysis.capacity.saved_state import saved_state_gib
@@ -18,27 +19,39 @@ MIN_LEFTOVER_GIB = 100
 MIN_LEFTOVER_SHARE = 0.03
 
 
-def leftover_confirmations(change: ChangePlan) -> Iterator[Confirmation]:
+@dataclass(frozen=True, slots=True, kw_only=True)
+class LeftoverData(Confirmation):
+    """A point that takes work by the client. ``location`` names the array or the volumes."""
+
+    amount_gib: int
+    location: str
+
+
+def leftover_confirmations(change: ChangePlan) -> Iterator[LeftoverData]:
     """Yield a point to confirm for each kind of data that the change would leave behind."""
     if not change.tasks:
         return
     old, new = prepared_cluster(change.tasks), change.tasks[-1].after
     for array, amount_gib in other_data_gib(old, new):
-        yield Confirmation(
+        yield LeftoverData(
             "other-data",
             f"The client moves or gives up about {gib(amount_gib)} of other data on {array} before "
             "it is retired. No task copies that data.",
             "List all of the array's LUNs and snapshots, including those that are not mapped.",
+            amount_gib=amount_gib,
+            location=array,
         )
     volumes = _retired_volumes(change)
     amount_gib = _unlisted_gib(old, volumes)
     if amount_gib and not change.duration_caveat:  # Disks of unknown size could explain it.
         names = join_names(volume.name for volume in volumes)
-        yield Confirmation(
+        yield LeftoverData(
             "unlisted-data",
             f"The listed VMs leave about {gib(amount_gib)} of the used space on {names} "
             "unexplained. The client moves or gives up that data, because no task copies it.",
             "Compare the folders with the VM list, and add any missing VMs or disks to Today.",
+            amount_gib=amount_gib,
+            location=names,
         )
 
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.deadlines import MissedDeadline
+from planner.change_plan.leftover_data import LeftoverData
 from planner.change_plan.model import task_numbers
 from planner.change_plan.waits import planned_trials, wait_statements
 from planner.core.formatting import gib, hours
@@ -93,6 +94,15 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
 
 
 def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
+    checks, duties = [], []
+    for point in work.confirmations:
+        if isinstance(point, LeftoverData):
+            duties.append(
+                f"Moves or gives up about {gib(point.amount_gib)} of data on {point.location} "
+                "that we do not copy with the VMs, before that storage is retired"
+            )
+        else:
+            checks.append(point.statement)
     return OfferedWork(
         downtime=work.downtime,
         stopped_vms=work.stopped_vms,
@@ -102,7 +112,8 @@ def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
         introduction=" ".join(_introduction(work)),
         shortfalls=work.shortfalls,
         tasks=tuple(_offered_task(work, task) for task in work.tasks),
-        confirmations=tuple(confirmation.statement for confirmation in work.confirmations),
+        confirmations=tuple(checks),
+        client_duties=tuple(duties),
     )
 
 
