@@ -96,6 +96,7 @@ class OfferedWork:
     tasks: tuple[OfferedTask, ...] = ()
     confirmations: tuple[Text, ...] = ()
     client_duties: tuple[Text, ...] = ()
+    exclusions: tuple[Text, ...] = ()
     omitted_tests: tuple[Text, ...] = ()
     support_gaps: tuple[Text, ...] = ()
     issues: tuple[OfferedIssue, ...] = ()

@@ -21,6 +21,12 @@ def repair_tasks(plan: Plan) -> dict[Observation, Task]:
     return tasks
 
 
+def allowed_repair_hours(plan: Plan) -> float:
+    """Return the time for the repairs that the price includes."""
+    repairs = (task for task in change_plan(plan).tasks if task.is_repair and not task.done_by)
+    return sum(task.minutes for task in repairs) / 60
+
+
 def fault_outcomes(plan: Plan) -> dict[Observation, FaultOutcome]:
     """Return what becomes of each fault, except the minor ones that no task repairs."""
     if plan.baseline is None or not plan.baseline.observed:

@@ -6,7 +6,11 @@ from planner.core.formatting import and_list, hours
 from planner.core.grouping import by_key
 from planner.core.health import summarize_faults
 from planner.core.plan import Plan
-from planner.documents.proposal.fault_outcomes import fault_outcomes, repair_tasks
+from planner.documents.proposal.fault_outcomes import (
+    allowed_repair_hours,
+    fault_outcomes,
+    repair_tasks,
+)
 from planner.offers.published import FaultOutcome
 from planner.recommendation.headline import needs_offline_witness
 from planner.schema import Observation
@@ -37,5 +41,5 @@ def _consequence(plan: Plan, outcome: FaultOutcome, faults: Sequence[Observation
     if outcome == "client_repair":
         names = and_list(dict.fromkeys(task.done_by for task in tasks.values()))
         return f"You must first have {pronoun} repaired by {names}, which our price does not cover."
-    allowance = hours(sum(task.minutes for task in tasks.values()) / 60)
+    allowance = hours(allowed_repair_hours(plan))
     return f"We repair {pronoun} first. The price allows {allowance} for that, but no spare parts."

@@ -20,6 +20,7 @@ from planner.documents.proposal.english.deadlines import describe_support_gap, s
 from planner.documents.proposal.english.migration_work import migration_work, with_arrangements
 from planner.documents.proposal.english.scope import for_options
 from planner.documents.proposal.english.words import sentence
+from planner.documents.proposal.english.work_exclusions import work_exclusions
 from planner.documents.proposal.english.work_overview import work_overview
 from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
@@ -88,6 +89,7 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
         work,
         overview=work_overview(proposal, key, work.issues, gap_summary) if work.tasks else None,
         client_duties=(*work.client_duties, *duties),
+        exclusions=tuple(work_exclusions(proposal, key, work.issues)),
         omitted_tests=tuple("".join(paragraph.text) for paragraph in omissions),
         support_gaps=tuple(describe_support_gap(proposal, gap) for gap in gaps),
     )
@@ -128,6 +130,10 @@ def client_duties(proposal: Proposal) -> tuple[str, ...]:
     """Return the client's responsibilities, followed by the tasks that others do."""
     listed = proposal.offer.duties.client if proposal.offer.duties else ()
     return (*listed, *_of_all_options(proposal, lambda work: work.client_duties))
+
+
+def excluded_work(proposal: Proposal) -> tuple[str, ...]:
+    return _of_all_options(proposal, lambda work: work.exclusions)
 
 
 def tests_left_out(proposal: Proposal) -> tuple[str, ...]:

@@ -83,6 +83,13 @@ def _unless_ordered(text: str, keywords: str, offer: Offer, keys: list[str]) -> 
     return _add_before_period(text, f", unless you order the optional item {join_with_or(names)}")
 
 
+def exclusion_unless_covered(text: str, keywords: str, offer: Offer, key: str) -> Iterator[str]:
+    """Yield an exclusion, unless the option prices the item or the offer already excludes it."""
+    is_listed = any(mentions(keywords, listed) for listed in offer.exclusions or ())
+    if not (is_listed or _is_priced(offer, keywords, key)):
+        yield _unless_ordered(text, keywords, offer, [key])
+
+
 def _add_before_period(text: str, addition: str) -> str:
     return f"{text[:-1]}{addition}." if text.endswith(".") else text + addition
 

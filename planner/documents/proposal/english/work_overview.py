@@ -12,6 +12,7 @@ from planner.documents.proposal.english.task_phrases import (
     describe_time,
     describe_work,
 )
+from planner.documents.proposal.english.work_exclusions import work_of_others
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.visits import after_hours_days, visits_for
 from planner.documents.proposal.work_periods import Tasks, outages, work_periods
@@ -32,7 +33,7 @@ def work_overview(
         summary=f"The work is planned for {describe_dates(tasks)}. {effect}",
         caveats=" ".join(dict.fromkeys(filter(None, _caveats(proposal, key, tasks)))),
         support_gap=support_gap,
-        coverage=" ".join(_coverage(proposal, key, tasks, issues)),
+        coverage=" ".join(_coverage(proposal, key, issues)),
     )
 
 
@@ -74,9 +75,7 @@ def _conditions(change: ChangePlan) -> Iterator[str]:
         yield "Microsoft's full validation can be scheduled separately."
 
 
-def _coverage(
-    proposal: Proposal, key: str, tasks: Tasks, issues: Sequence[OfferedIssue]
-) -> Iterator[str]:
+def _coverage(proposal: Proposal, key: str, issues: Sequence[OfferedIssue]) -> Iterator[str]:
     groups = sums(proposal.offer, key)
     covered = []
     if goods := [name for group, name in GOODS.items() if group in groups]:
@@ -90,12 +89,7 @@ def _coverage(
     if not covered:
         return
     yield f"{price} covers {' as well as '.join(covered)}."
-    excluded = []
-    if others := dict.fromkeys(task.done_by for task in tasks if task.done_by):
-        excluded.append(f"the work done by {and_list(others)}")
-    if any(issue.is_client_duty for issue in issues):
-        excluded.append("your part in getting the VMs ready")
-    if excluded:
+    if excluded := list(work_of_others(proposal.work[key], issues)):
         yield f"It does not cover {' or '.join(excluded)}."
 
 
