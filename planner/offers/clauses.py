@@ -55,6 +55,10 @@ class Clause(Enum):
         "Supplies and installs the hardware and licenses in this proposal, except for any that "
         "you provide"
     )
+    SUPPLIES_WITH_OTHERS = (
+        "Supplies the hardware and licenses that are priced in this proposal, and installs them "
+        "except where a task is done by others"
+    )
     SUPPLIES_LICENSES = "Supplies the licenses in this proposal, except for any that you provide"
     BUILDS = "Builds the cluster according to the approved build plan and performs failover testing"
     MIGRATES = "Migrates the agreed VMs to the new servers"

@@ -6,13 +6,21 @@ from dataclasses import dataclass, replace
 
 from planner.change_plan import ChangePlan, ProjectDates, dated_clusters
 from planner.change_plan.deadlines import MissedDeadline, missed_deadlines
+from planner.change_plan.work import Kind
 from planner.core.plan import Plan
 from planner.core.working_days import WorkingDays, working_days
+from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.schedule import without_phase_dates
 from planner.offers.schema import Offer
 from planner.offers.scope import vm_work
+from planner.offers.tailoring import Tailoring
 from planner.offers.task_dates import TaskDays, dated_phases
+
+INSTALLATIONS: frozenset[Kind] = frozenset({
+    "add_switch", "install_switches", "add_array", "install_array", "expand_array", "cable_array",
+    "add_node", "visit_node", "build_cluster", "add_drives", "replace_drives", "upgrade_windows",
+})  # fmt: skip
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +57,16 @@ def work_in_scope(
         if (plan.is_change or offers_waves) and (clusters := option_work(plan, dates)):
             work[key] = clusters
     return work
+
+
+def with_other_installers(offer: Offer, work: Mapping[str, OptionWork]) -> Offer:
+    """Return the offer without a promise to install what a task leaves to somebody else."""
+    changes = (cluster.change for clusters in work.values() for cluster in clusters)
+    delegated = {task.kind for change in changes for task in change.tasks if task.done_by}
+    if delegated.isdisjoint(INSTALLATIONS):
+        return offer
+    promises = (Clause.SUPPLIES, Clause.SUPPLIES_THE_REST)
+    return Tailoring((dict.fromkeys(promises, Clause.SUPPLIES_WITH_OTHERS),)).apply(offer)
 
 
 def with_dated_phases(offer: Offer, plans: Mapping[str, Plan], dates: ProjectDates) -> Offer:
