@@ -4,6 +4,7 @@ The entered durations give the earliest days for the tasks (``task_dates``). The
 then make a phase longer (``dated_phases``), which never changes those days.
 """
 
+import math
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -59,10 +60,23 @@ def dated_phases(offer: Offer, days: WorkingDays, tasks: Iterable[TaskDays]) -> 
         if task.first < work_start and not task.is_migration:
             index = _preparation_index(offer.phases, work_index)
         tasks_by_phase.setdefault(index, []).append(task)
+    sequence = _in_sequence(offer, days, tasks_by_phase)
+    if work_index < waves_index and work_index in tasks_by_phase:
+        sequence[work_index] = _unrounded(sequence[work_index], days, tasks_by_phase[work_index])
     return tuple(
         replace(planned.phase, starts_on=planned.start.isoformat(), ends_on=planned.end.isoformat())
-        for planned in _in_sequence(offer, days, tasks_by_phase)
+        for planned in sequence
     )
+
+
+def _unrounded(build: PlannedPhase, days: WorkingDays, tasks: Sequence[TaskDays]) -> PlannedPhase:
+    """End the build with its tasks and its days of work, rather than after whole weeks."""
+    if build.phase.weeks is not None:
+        return build
+    day_count = math.ceil(max([1, *build.phase.days.values()]))
+    day_count = min(day_count, (build.end - build.start).days + 1)
+    end = max(days.last_of(day_count, build.start), *(task.last for task in tasks))
+    return PlannedPhase(build.phase, build.start, min(end, build.end))
 
 
 def usual_end(phase: Phase, first_day: date, days: WorkingDays) -> date:
