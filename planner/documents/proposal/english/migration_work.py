@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
+from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task
 from planner.change_plan.model import DOWNTIME_LABELS
 from planner.change_plan.work import MoveVms
@@ -20,6 +21,7 @@ from planner.offers.published import OfferedTask, OfferedWork
 from planner.vm_moves.choices import source_platform
 
 MAX_DESCRIBED_WAVES = 16  # With more, the table does not name each wave's VMs.
+MAX_NAMES_PER_WAVE = 50  # names and ranges
 MAX_LISTED_WAVES = 120  # With more, the table summarizes them by month.
 OFFLINE = "A VM is offline while its data is transferred."
 # How each method works and what it means for users.
@@ -202,13 +204,13 @@ def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
         first = tasks[0]
         waves = [task.work for task in tasks if isinstance(task.work, MoveVms)]
         overrun_count = sum(task.number in overruns for task in tasks)
-        title, overrun = f"{first.number} {first.title}", "Exceeds the window"
+        title, overrun = f"{first.number}. {first.title}", "Exceeds the window"
         if len(tasks) > 1:
             title = f"{first.number} to {tasks[-1].number}: {len(tasks)} waves"
             overrun += f" in {count_with_noun(overrun_count, 'wave')}"
         summary = SUMMARIES.get(first.kind, "")
         if waves and wave_count <= MAX_DESCRIBED_WAVES:
-            summary = first.summary
+            summary = describe_vms(first.after, waves[0].vms, MAX_NAMES_PER_WAVE)
         yield OfferedTask(
             title=title,
             summary=with_arrangements(summary, first),

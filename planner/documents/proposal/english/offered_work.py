@@ -186,14 +186,21 @@ def _introduction(work: ChangePlan) -> Iterator[str]:
 
 def _offered_task(work: ChangePlan, task: Task) -> OfferedTask:
     return OfferedTask(
-        title=f"{task.number} {task.title}",
+        title=f"{task.number}. {task.title}",
         summary=with_arrangements(_scope_of(task), task),
-        effect=task.downtime_label,
+        effect=_effect(task),
         affected=_affected_vms(work, task),
         may_stop_vms=task.downtime != "none",
         period=work.timetable.period_of(task.number).title if work.timetable else "",
         when=task.when,
     )
+
+
+def _effect(task: Task) -> str:
+    """Return a task's downtime. A test takes a maintenance window only as a precaution."""
+    if task.kind == "validate" and task.needs_window and task.downtime == "none":
+        return "No downtime planned"
+    return task.downtime_label
 
 
 def _scope_of(task: Task) -> str:
