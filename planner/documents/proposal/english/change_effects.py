@@ -38,6 +38,7 @@ from planner.documents.proposal.english.words import (
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failures import Subject
 from planner.documents.proposal.fault_outcomes import outcomes_by_kind
+from planner.documents.proposal.headroom import Usage
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.pieces import has_pool
 from planner.schema import Node
@@ -139,7 +140,8 @@ def effects_table(proposal: Proposal) -> Table:
         changed += _age_row(facts)
     widths = {"Situation": 26, "Today": 23, "What we propose": 27, "Afterward": 24}
     headings = tuple(Heading(label, width, "text") for label, width in widths.items())
-    rows = (*changed, *_updates_row(facts), *_load_rows(facts), *_storage_row(facts), *unchanged)
+    loads = _load_rows(facts, with_growth=not proposal.has_former_layout)
+    rows = (*changed, *_updates_row(facts), *loads, *_storage_row(facts), *unchanged)
     return Table("", headings, rows, dense=True, calculated="risks")
 
 
@@ -237,7 +239,7 @@ def _updates_row(facts: Facts) -> Iterator[Row]:
         )
 
 
-def _load_rows(facts: Facts) -> Iterator[Row]:
+def _load_rows(facts: Facts, *, with_growth: bool) -> Iterator[Row]:
     """Yield the load with one server down, unless the row for a server failure says it all."""
     today, afterward = (state.load_with(servers_down=1) for state in (facts.before, facts))
     if today is None or afterward is None or (today.offline and not afterward.offline):
@@ -247,17 +249,24 @@ def _load_rows(facts: Facts) -> Iterator[Row]:
         ("CPU", today.cpu, afterward.cpu, Measure.ADD_PROCESSORS),
     )
     for name, old, new, upgrade in resources:
-        if old and new and _is_noticeable(old.today, new.today):
+        if not (old and new):
+            continue
+        crosses_limit = with_growth and (old.grown > 1) != (new.grown > 1)
+        if crosses_limit or _is_noticeable(old.today, new.today):
             label = TableCell(f"{name}, one server down", "strong")
-            yield label, _share(old.today), _work(facts, (*SERVERS, upgrade)), _share(new.today)
+            before, after = (_share(usage, with_growth=with_growth) for usage in (old, new))
+            yield label, before, _work(facts, (*SERVERS, upgrade)), after
 
 
 def _is_noticeable(old_share: float, new_share: float) -> bool:
     return abs(new_share - old_share) >= MIN_LOAD_CHANGE or (old_share > 1) != (new_share > 1)
 
 
-def _share(share: float) -> TableCell:
-    return TableCell(f"{share:.0%} allocated", tone="bad" if share > 1 else "")
+def _share(usage: Usage, *, with_growth: bool) -> TableCell:
+    share, basis = usage.today, "allocated"
+    if with_growth and usage.grown > usage.today:
+        share, basis = usage.grown, "after growth"
+    return TableCell(f"{share:.0%} {basis}", tone="bad" if share > 1 else "")
 
 
 def _storage_row(facts: Facts) -> Iterator[Row]:
