@@ -1,23 +1,27 @@
 """Words what the first page says about an option's dates, downtime and price."""
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from planner.change_plan import ChangePlan
 from planner.change_plan.domain_outages import domain_condition
 from planner.core.formatting import and_list, date
 from planner.documents.proposal.dated_work import OptionWork
+from planner.documents.proposal.english.scope import client_hardware
 from planner.documents.proposal.english.task_phrases import (
     describe_dates,
     describe_effect,
     describe_time,
     describe_work,
 )
+from planner.documents.proposal.english.words import count_with_noun
 from planner.documents.proposal.english.work_exclusions import work_of_others
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.visits import after_hours_days, visits_for
 from planner.documents.proposal.work_periods import Tasks, outages, work_periods
 from planner.offers.prices import sums
 from planner.offers.published import OfferedIssue, OfferedPeriod, WorkOverview
+from planner.offers.schema import Offer
 
 GOODS = {"hardware": "hardware", "licences": "licenses"}
 
@@ -78,7 +82,11 @@ def _conditions(change: ChangePlan) -> Iterator[str]:
 def _coverage(proposal: Proposal, key: str, issues: Sequence[OfferedIssue]) -> Iterator[str]:
     groups = sums(proposal.offer, key)
     covered = []
-    if goods := [name for group, name in GOODS.items() if group in groups]:
+    names = dict(GOODS)
+    is_named_in_opening = proposal.plans[key].is_change
+    if not is_named_in_opening and (devices := and_list(_sold_devices(proposal.offer, key))):
+        names["hardware"] += f" ({devices})"
+    if goods := [name for group, name in names.items() if group in groups]:
         covered.append(f"the listed {and_list(goods)}")
     if "services" in groups:
         is_late = _works_after_hours(proposal.work[key])
@@ -91,6 +99,20 @@ def _coverage(proposal: Proposal, key: str, issues: Sequence[OfferedIssue]) -> I
     yield f"{price} covers {' as well as '.join(covered)}."
     if excluded := list(work_of_others(proposal.work[key], issues)):
         yield f"It does not cover {' or '.join(excluded)}."
+
+
+def _sold_devices(offer: Offer, key: str) -> Iterator[str]:
+    provided = client_hardware(offer)
+    counts: Counter[str] = Counter()
+    for line in offer.prices or ():
+        if line.piece and not line.is_extra and line not in provided:
+            counts[line.piece.kind] += round(line.quantity.get(key, 0))
+    if counts["server"]:
+        yield count_with_noun(counts["server"], "server")
+    if counts["storage"]:
+        yield "shared storage"
+    if counts["switch"]:
+        yield count_with_noun(counts["switch"], "switch", "switches")
 
 
 def _works_after_hours(work: OptionWork) -> bool:
