@@ -60,7 +60,7 @@ def test_every_wave_has_its_date_method_and_downtime(scenario, method):
     assert method in table.note
     for task in change.waves:
         minutes = task.downtime_minutes
-        downtime = f"Up to {hours(minutes / 60)}" if minutes else "None expected"
+        downtime = f"About {hours(minutes / 60)}" if minutes else "None expected"
         expected = [task.when, str(len(task.work.vms)), downtime]
         assert rows_of(table)[task.number - 1][1:] == expected
     phase = proposal.phases[-2]

@@ -210,7 +210,8 @@ def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
             overrun += f" in {count_with_noun(overrun_count, 'wave')}"
         summary = SUMMARIES.get(first.kind, "")
         if waves and wave_count <= MAX_DESCRIBED_WAVES:
-            summary = describe_vms(first.after, waves[0].vms, MAX_NAMES_PER_WAVE)
+            names = describe_vms(first.after, waves[0].vms, MAX_NAMES_PER_WAVE)
+            summary = f"Migrate {names}." if names else ""
         yield OfferedTask(
             title=title,
             summary=with_arrangements(summary, first),
@@ -229,5 +230,5 @@ def _effect(tasks: Sequence[Task]) -> str:
         return "None" if tasks[0].downtime == "none" else tasks[0].downtime_label
     if stopping := [task for task in tasks if task.downtime in ("some", "all")]:
         longest = _longest_downtime(stopping)
-        return f"Up to {longest}" if longest else "Length not known yet"
+        return f"About {longest}" if longest else "Length not known yet"
     return "None" if all(task.downtime == "none" for task in tasks) else "None expected"
