@@ -265,7 +265,7 @@ def _is_noticeable(old_share: float, new_share: float) -> bool:
 def _share(usage: Usage, *, with_growth: bool) -> TableCell:
     share, basis = usage.today, "allocated"
     if with_growth and usage.grown > usage.today:
-        share, basis = usage.grown, "after growth"
+        share, basis = usage.grown, "load after growth"
     return TableCell(f"{share:.0%} {basis}", tone="bad" if share > 1 else "")
 
 
