@@ -1,6 +1,7 @@
 """Combines the steps of the methods that a migration uses into one procedure."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from planner.analysis.capacity.licenses import windows_guests
 from planner.core.plan import Plan, at_least
@@ -20,7 +21,7 @@ from planner.documents.build_steps.vm_commands import (
 from planner.documents.build_steps.vms import assign_gpus
 from planner.documents.content.steps import Caution
 from planner.schema.migration import Method
-from planner.vm_moves.choices import chosen_method, source_platform
+from planner.vm_moves.choices import source_platform, wanted_methods
 from planner.vm_moves.methods import METHODS
 
 SOURCE = "the existing platform"
@@ -32,11 +33,16 @@ ENCRYPT_AGAIN = "Re-enable any disk encryption that you suspended or removed."
 
 def conversion_steps(plan: Plan, methods: Sequence[Method]) -> Iterator[Step]:
     """Yield the steps of some methods. A step has the same key in every combination of them."""
-    if "guest" in methods:  # It can move every VM, so it has no fallback beside it.
-        yield from _rebuild(plan)
-    else:
-        yield from _convert(plan, methods)
-    yield _verify(plan, methods)
+    # Both procedures use the same keys, which stay with the one that the migration began with.
+    began_in_guest = wanted_methods(plan)[0] == "guest"
+    if "guest" in methods:
+        for step in _rebuild(plan):
+            yield step if began_in_guest else replace(step, key=f"{step.key}-in-guest")
+    conversions: list[Method] = [method for method in methods if method != "guest"]
+    if conversions:
+        for step in _convert(plan, conversions):
+            yield replace(step, key=f"{step.key}-in-conversion") if began_in_guest else step
+    yield _verify(plan, conversions or methods)
 
 
 def _convert(plan: Plan, methods: Sequence[Method]) -> Iterator[Step]:
@@ -89,7 +95,7 @@ def _shut_down(plan: Plan) -> Step:
         "Remove VMware Tools and shut down the source VMs",
         GUEST,
         # Windows Admin Center removes the tools in a later step, which then has this key.
-        key="shut-down-source-vms" if chosen_method(plan) == "wac" else REMOVE_TOOLS,
+        key="shut-down-source-vms" if "wac" in wanted_methods(plan) else REMOVE_TOOLS,
         how=(
             "In the downtime window, stop the applications.",
             "Uninstall VMware Tools before the conversion, because the uninstaller can fail "
@@ -183,7 +189,9 @@ def _rollback_actions(plan: Plan, methods: Sequence[Method]) -> Iterator[str | C
         yield Caution("Any newer data that you do not copy back is lost.")
         yield "If a new VM has taken over its source VM's name or address, change that first."
         yield METHODS["guest"].rollback
-        return
+        if len(methods) == 1:
+            return
+        yield "If the VM was converted or restored, do the following instead."
     yield Caution(
         "If the VM is a domain controller, never roll it back. Build a new one instead. Any "
         "changes made after the cutover are lost."

@@ -12,7 +12,7 @@ from planner.documents.build_steps.conversion.notes import disk_notes, firmware_
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import Caution, Instruction
 from planner.schema.migration import Method
-from planner.vm_moves.choices import chosen_method, source_platform
+from planner.vm_moves.choices import source_platform, wanted_methods
 
 TOOL = "the migration tool"
 KEEP_SOURCE = Caution("Keep the source VMs powered off after the transfer, and do not delete them.")
@@ -103,7 +103,7 @@ def transfer(plan: Plan, method: Method) -> Step:
     return once(
         TITLES[method],
         TOOL,
-        key="convert-vms" if method == chosen_method(plan) else f"convert-vms-with-{method}",
+        key="convert-vms" if method == wanted_methods(plan)[0] else f"convert-vms-with-{method}",
         how=(KEEP_SOURCE, *_actions(plan, method), " ".join(filter(None, notes))),
         expected="Hyper-V Manager lists each VM with all of its disks.",
     )
