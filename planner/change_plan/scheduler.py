@@ -65,6 +65,11 @@ class Scheduler:
         windows = [group.tasks[0].number for group in self.groups if group.is_in_window]
         waves = [group.tasks[0].number for group in self.groups if _has_wave(group)]
         numbers = windows + waves if plan.moves_from_hosts else windows or waves
+        agreed_earlier = [number for number, day in self._agreed_days.items() if day < first_day]
+        last_agreed = max(agreed_earlier, default=0)
+        numbers = [number for number in numbers if number > last_agreed]
+        if agreed_earlier and not numbers:
+            return
         first = min(numbers, default=1)
         self._not_before[first] = max(first_day, self._not_before.get(first, first_day))
 
