@@ -1,7 +1,8 @@
 """Fixes the VMs of waves that have progress or edits, so that a later edit cannot regroup them."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
+from datetime import date
 
 from planner.change_plan.new_cluster.states import old_cluster
 from planner.change_plan.new_cluster.successors import vm_successors
@@ -17,7 +18,7 @@ from planner.core.paths import names_in, path
 from planner.core.plan import Plan
 from planner.core.rename_detection import find_renames, follow_path, moved_paths
 from planner.schema import Application, FixedWave, OwnWork
-from planner.vm_moves.choices import choices_of
+from planner.vm_moves.choices import choices_of, wave_method
 
 WAVE_IN_STEP_KEY = f":{MoveVms.kind}."
 
@@ -86,20 +87,61 @@ def with_waves_kept(before: Plan, after: Plan, names: Collection[str]) -> Plan:
     )
     if has_same_vms and not loses_date:
         return after
+    return _with_fixed(after, kept, earlier)
 
+
+def with_methods_kept(
+    before: Plan, after: Plan, names: Collection[str], started: Collection[str]
+) -> Plan:
+    """Let the ``started`` waves keep their method, unless the edit gives them their own.
+
+    Fixing one wave can regroup the others, so all that have one of the ``names`` are fixed with it.
+    """
+    if not (before.moves_from_hosts and after.moves_from_hosts):
+        return after
+    methods = {}
+    for name in started:
+        if (method := wave_method(before, name)) != wave_method(after, name):
+            methods[name] = method
+    if not methods:
+        return after
+    waves = [
+        replace(wave, method=wave.method or methods.get(wave.name))
+        for wave in _fixed_with(after, names)
+    ]
+    return _with_waves(after, waves)
+
+
+def with_dates_kept(plan: Plan, names: Collection[str], days: Mapping[str, date]) -> Plan:
+    """Fix the named waves, and hold those in ``days`` on their day."""
+    waves = {wave.name: wave for wave in _fixed_with(plan, names)}
+    for name in days.keys() & waves.keys():
+        waves[name] = replace(waves[name], not_before=days[name].isoformat(), keeps_date=True)
+    return _with_waves(plan, waves.values())
+
+
+def _fixed_with(plan: Plan, names: Collection[str]) -> tuple[FixedWave, ...]:
+    """Return the fixed waves together with the named ones."""
+    waves = wave_contents(plan) | {wave.name: wave for wave in plan.work.waves}
+    named = [wave for name, wave in waves.items() if name in names]
+    return _with_fixed(plan, named, waves).work.waves
+
+
+def _with_fixed(after: Plan, kept: Collection[FixedWave], order: Iterable[str]) -> Plan:
+    fixed = {wave.name for wave in after.work.waves}
     kept_vms = {name for wave in kept for name in wave.vms}
     waves = {}
     for wave in after.work.waves:
         other_vms = tuple(name for name in wave.vms if name not in kept_vms)
         waves[wave.name.casefold()] = replace(wave, vms=other_vms)
     for wave in kept:
-        stored = waves.get(wave.name.casefold(), wave)
+        stored = waves.get(wave.name.casefold(), replace(wave, method=None))
         waves[wave.name.casefold()] = replace(
             stored, name=wave.name, vms=wave.vms, volumes=wave.volumes
         )
     if all(wave.name in fixed for wave in kept):
         return _with_waves(after, waves.values())
-    return _with_waves(after, rearranged(waves, [name.casefold() for name in earlier]))
+    return _with_waves(after, rearranged(waves, [name.casefold() for name in order]))
 
 
 def is_regrouped(key: str, before: Plan, after: Plan) -> bool:

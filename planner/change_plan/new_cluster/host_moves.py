@@ -21,8 +21,14 @@ from planner.core.plan import Plan, at_least
 from planner.importers.vms.inventory import SourceVm
 from planner.rules.checks.vms.guest_systems import is_unlisted_linux
 from planner.schema import Application, Vm
-from planner.schema.migration import Criticality
-from planner.vm_moves.choices import choices_of, chosen_method, max_vms_per_wave, source_platform
+from planner.schema.migration import Criticality, Method
+from planner.vm_moves.choices import (
+    choices_of,
+    chosen_method,
+    max_vms_per_wave,
+    source_platform,
+    wave_method,
+)
 from planner.vm_moves.groups import DATABASE, Grouping, Halves, group_vms, moves_last
 from planner.vm_moves.method_limits import leaves_disks_unattached, method_for_vm
 from planner.vm_moves.obstacles import ASK, BLOCKED, OBSTACLES, obstacles_of
@@ -58,10 +64,21 @@ def host_moves(plan: Plan) -> tuple[VmMove, ...]:
     max_vms = min(max_vms_per_wave(plan), VMS_IN_WAVE)
     grouping = group_vms(list(rows.values()), max_vms, list(_applications(plan)))
     places = dict(_places(grouping, vms))
-    return tuple(
-        _move(plan, vms[name], row, places[name], grouping.separation.halves([row]))
-        for name, row in rows.items()
-    )
+    methods = _methods_in_fixed_waves(plan)
+    moves = []
+    for name, row in rows.items():
+        wanted = methods.get(name.casefold()) or chosen_method(plan)
+        apart = grouping.separation.halves([row])
+        moves.append(_move(plan, vms[name], row, places[name], apart, wanted))
+    return tuple(moves)
+
+
+def _methods_in_fixed_waves(plan: Plan) -> dict[str, Method]:
+    """Return the methods by case-folded VM name. A VM counts where it is listed first."""
+    methods: dict[str, Method] = {}
+    for wave in reversed(plan.work.waves):
+        methods |= dict.fromkeys(map(str.casefold, wave.vms), wave_method(plan, wave.name))
+    return methods
 
 
 def groups_of(plan: Plan) -> tuple[MoveGroup, ...]:
@@ -104,9 +121,11 @@ def _as_spelled(group: str, vm: str) -> str:
     return vm[: len(group)] if vm[: len(group)].casefold() == group else group
 
 
-def _move(plan: Plan, vm: Vm, row: SourceVm, place: _Place, apart: Halves) -> VmMove:
+def _move(
+    plan: Plan, vm: Vm, row: SourceVm, place: _Place, apart: Halves, wanted: Method
+) -> VmMove:
     platform = source_platform(plan)
-    method, fallback_reason = method_for_vm(row, chosen_method(plan), platform)
+    method, fallback_reason = method_for_vm(row, wanted, platform)
     issues = obstacles_of(row, plan.windows_server)
     if "hyper_v" in (platform, method):
         issues = tuple(key for key in issues if key in HYPER_V_ISSUES)
@@ -136,7 +155,7 @@ def _move(plan: Plan, vm: Vm, row: SourceVm, place: _Place, apart: Halves) -> Vm
         blockers=tuple(key for key in issues if OBSTACLES[key].level is BLOCKED),
         complications=remediation_count + bool(DATABASE.search(row.name)),
         apart=apart,
-        moves_last=chosen_method(plan) != "hyper_v" and moves_last([row]),
+        moves_last=wanted != "hyper_v" and moves_last([row]),
     )
     return VmMove(
         member,

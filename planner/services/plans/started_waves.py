@@ -1,19 +1,26 @@
-"""Keeps a save from regrouping the waves on which somebody has already worked."""
+"""Keeps a save from changing the waves on which somebody has already worked."""
+
+from collections.abc import Collection
+from datetime import date
 
 from django.db.models import Q
 
+from planner.change_plan import ChangePlan, dated_tasks
 from planner.change_plan.new_cluster.dropped_vms import with_retirement_decided
 from planner.change_plan.new_cluster.fixed_waves import (
     WAVE_IN_STEP_KEY,
     edited_waves,
     wave_contents,
     waves_in_keys,
+    with_dates_kept,
+    with_methods_kept,
     with_waves_kept,
 )
 from planner.change_plan.new_cluster.wave_names import MIGRATION_STEP
 from planner.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.services.clients.client_change import since_client_change
+from planner.services.done_tasks import done_tasks
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.stored_plan import load_stored_plan
 
@@ -27,6 +34,8 @@ def started_waves(row: PlanRow) -> set[str]:
 def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool = False) -> Plan:
     """Return the plan to store, in which the waves with progress or edits keep their VMs.
 
+    A wave with progress also keeps its method, and a finished one its date.
+
     Edits do not overrule a wave that ``new`` fixes itself, or the waves of a restored revision,
     which brings its own edits. Progress does, because it is not part of any revision.
     """
@@ -35,11 +44,50 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
     new = with_retirement_decided(new)
     if not old.has_tasks or old.is_change != new.is_change:
         return new
-    names = started_waves(row)
+    started = started_waves(row)
+    names = set(started)
     if not is_restored:
         edited = edited_waves(old.work) & edited_waves(new.work)
         names |= edited - {wave.name for wave in new.work.waves}
-    return with_waves_kept(old, new, names)
+    new = with_waves_kept(old, new, names)
+    new = with_methods_kept(old, new, names, started)
+    redated = set() if is_restored else _redated_waves(old, new)
+    days = _days_to_keep(row, old, new, started - redated)
+    return with_dates_kept(new, names, days) if days else new
+
+
+def _redated_waves(old: Plan, new: Plan) -> set[str]:
+    """Return the waves for which the edit itself enters a date."""
+    days = {wave.name: wave.not_before for wave in old.work.waves}
+    return {
+        wave.name for wave in new.work.waves if wave.not_before not in (None, days.get(wave.name))
+    }
+
+
+def _days_to_keep(row: PlanRow, old: Plan, new: Plan, names: Collection[str]) -> dict[str, date]:
+    """Return the days of the finished waves among ``names``, if the edit would move any of them."""
+    # The tasks of a change need the rules, on which saving a design must not depend.
+    if not names or (new.is_change and new.work == old.work):
+        return {}
+    # The dates come from the offer, whose services save plans and so depend on this module.
+    from planner.services.project_dates import project_dates
+
+    dates = project_dates(row)
+    change = dated_tasks(old, dates)
+    old_days, new_days = _wave_days(change, names), _wave_days(dated_tasks(new, dates), names)
+    moved = {name for name, day in old_days.items() if new_days.get(name) != day}
+    if not moved:
+        return {}
+    finished = waves_in_keys(done_tasks(row, old, change)) & set(names)
+    return _wave_days(change, finished) if moved & finished else {}
+
+
+def _wave_days(change: ChangePlan, names: Collection[str]) -> dict[str, date]:
+    days = {}
+    for task, wave in zip(change.waves, change.vm_moves, strict=True):
+        if wave.name in names and (day := task.window or task.starts_on):
+            days[wave.name] = day
+    return days
 
 
 def was_regrouped(row: PlanRow, plan: Plan | None = None) -> bool:

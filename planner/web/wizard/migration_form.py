@@ -22,8 +22,8 @@ from planner.web.wizard.task_forms import TaskForm
 
 NO_METHOD = "Select one of the listed methods."
 WAVES_ARE_FIXED = (
-    "The fixed waves keep their VMs. To fit those without progress or edits to these settings, "
-    "select “Regroup the waves” below the tasks."
+    "The fixed waves keep their VMs, and started waves also keep their method. If a fixed wave has "
+    "no progress or edits, select “Regroup the waves” below the tasks to fit it to these settings."
 )
 
 
