@@ -206,3 +206,13 @@ def test_regrouping_keeps_the_order_and_dates_of_started_waves(names):
 def test_pilot_is_a_small_vm_from_a_group_rather_than_a_large_one_without():
     plan = migration([*servers(12), vm("ERP", 2000)], method="instant_recovery")
     assert contents(plan)["pilot"] == {"SRV001"}
+
+
+def test_title_that_counts_vms_accounts_for_all_of_them():
+    applications = (Application(name="Shop", vms=("shop*",)),)
+    vms = [vm("SHOP-WEB", 20), vm("SHOP-APP", 20), *map(vm, ("ASH", "ELM", "FIR", "OAK"))]
+
+    wave = wave_with(migration(vms, applications=applications), "SHOP-WEB")
+
+    assert len(wave.vms) == 5
+    assert wave.title == "Wave 2: Shop (2 VMs), ELM and 2 more VMs"

@@ -96,6 +96,7 @@ def _contents(plan: Plan, wave: MoveVms) -> str:
     named = dict(counts.most_common(MAX_NAMES_IN_TITLE))
     names = list(named)
     if other_count := len(wave.vms) - sum(named.values()):
+        names = [f"{name} ({count} VMs)" if count > 1 else name for name, count in named.items()]
         names.append(pluralize(other_count, "more VM" if named else "VM"))
     return and_list(names)
 
