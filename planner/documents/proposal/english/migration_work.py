@@ -7,6 +7,7 @@ from itertools import groupby
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task
 from planner.change_plan.model import DOWNTIME_LABELS
+from planner.change_plan.new_cluster.controllers import copied_controllers
 from planner.change_plan.work import MoveVms
 from planner.core.formatting import and_list, date, hours
 from planner.documents.proposal.dated_work import ClusterWork, OptionWork, deadlines_of
@@ -133,6 +134,9 @@ def _introduction(work: OptionWork) -> Iterator[str]:
     counts = Counter(member.method for wave in waves for member in wave.members)
     method = max(counts, key=counts.__getitem__, default=waves[0].method)
     yield APPROACHES[method]
+    if minutes := max(wave.background_copy_minutes for wave in waves):
+        duration = hours(minutes / 60)
+        yield f"We estimate that VMs run from the backup for up to {duration} after their cutover."
     if other_count := counts.total() - counts[method]:
         yield f"We will use another method for {vms(other_count)}, as the table shows."
     if len(waves) > 1 and waves[0].is_pilot:
@@ -152,6 +156,8 @@ def _rollback(proposal: Proposal, work: OptionWork) -> Iterator[str]:
         yield f"A wave can be rolled back until we retire the existing hosts on {date(min(days))}."
     if any(wave.keeps_source for _, _, wave in waves_of(work)):
         yield "A rollback starts the original VM, which lacks any data written since its cutover."
+    if any(copied_controllers(cluster.plan, wave) for cluster, _, wave in waves_of(work)):
+        yield "A domain controller is never rolled back, but replaced with a new one."
     is_vmware = any(source_platform(cluster.plan) == "vmware" for cluster in work)
     if is_vmware or (proposal.offer.migration and proposal.offer.migration.platform == "VMware"):
         yield "Keep your VMware licenses active until the hosts are retired."
