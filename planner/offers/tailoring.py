@@ -139,12 +139,16 @@ class Tailoring:
 
 def tailoring_for(offer: Offer, plans: Mapping[str, Plan]) -> Tailoring:
     if are_changes(plans):
-        return Tailoring(
-            (*_changes_for_purchases(offer, plans), CHANGE, *_changes_for_faults(plans))
-        )
-    if is_assessment(offer, plans):
-        return Tailoring((NO_DELIVERY, ASSESSMENT))
-    return Tailoring((*_changes_for_work(offer, plans), *_changes_for_hardware(offer, plans)))
+        changes = [*_changes_for_purchases(offer, plans), CHANGE, *_changes_for_faults(plans)]
+    elif is_assessment(offer, plans):
+        changes = [NO_DELIVERY, ASSESSMENT]
+    else:
+        changes = [*_changes_for_work(offer, plans), *_changes_for_hardware(offer, plans)]
+    if offer.after_hours_rate_cents:
+        changes.append({Clause.ADDITIONAL_WORK: Clause.ADDITIONAL_WORK_AT_TWO_RATES})
+    else:
+        changes.append({Clause.ADDITIONAL_WORK_AT_TWO_RATES: Clause.ADDITIONAL_WORK})
+    return Tailoring(tuple(changes))
 
 
 def tailor(offer: Offer, plans: Mapping[str, Plan]) -> Offer:
