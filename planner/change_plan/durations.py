@@ -5,7 +5,8 @@ from collections.abc import Iterator
 from planner.change_plan import work as kinds
 from planner.change_plan.effect import Effect
 from planner.change_plan.new_cluster.copying import data_gib, estimated_storage_rate
-from planner.change_plan.new_cluster.wave_timing import WAVE_MINUTES, rounded_minutes
+from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.change_plan.new_cluster.wave_timing import WAVE_MINUTES, copy_minutes, rounded_minutes
 from planner.change_plan.replication import SetUpReplica
 from planner.change_plan.routines import MoveDomain, Routine
 from planner.change_plan.upgrade_methods import teams_to_remove
@@ -80,14 +81,14 @@ MAX_TIMED_SHUTDOWNS = 24  # Any more VMs are shut down in parallel.
 
 def estimate_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> int:
     """Return a task's duration. ``cluster`` is the state after it."""
-    if isinstance(work, kinds.MoveVms):
+    if isinstance(work, MoveVms):
         return work.minutes
     return rounded_minutes(_work_minutes(work, effect, cluster) + unattended_minutes(work, cluster))
 
 
 def attended_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> int:
     """Return the time that an engineer spends on a task, however much data it copies."""
-    if isinstance(work, kinds.MoveVms):
+    if isinstance(work, MoveVms):
         return work.attended_minutes
     return rounded_minutes(_work_minutes(work, effect, cluster))
 
@@ -108,13 +109,13 @@ def _work_minutes(work: kinds.Work, effect: Effect, cluster: Plan) -> float:
 
 def unattended_minutes(work: kinds.Work, cluster: Plan) -> float:
     """Return the part of a task's duration in which data is only being copied."""
-    if isinstance(work, kinds.MoveVms | SetUpReplica):
+    if isinstance(work, MoveVms | SetUpReplica):
         return work.copy_minutes
     size_gib = sum(filter(None, _copied_gib(work, cluster)))
     if not size_gib:
         return 0
     gb_per_hour = cluster.work.copy_gb_per_hour or estimated_storage_rate(cluster)
-    return kinds.copy_minutes(size_gib, gb_per_hour)
+    return copy_minutes(size_gib, gb_per_hour)
 
 
 def is_duration_known(work: kinds.Work, cluster: Plan) -> bool:
@@ -184,7 +185,7 @@ def _copied_gib(work: kinds.Work, cluster: Plan) -> Iterator[float | None]:
             yield from (move.size_gib for move in work.moves)
             kept = set(vm_volumes(cluster)) - {*work.new_volumes, *work.targets}
             yield from _unlocated_gib(cluster, len(work.successors), len(kept))
-        case kinds.MoveVms():
+        case MoveVms():
             yield work.data_gib if work.is_size_known else None
         case kinds.Manual():
             names = recreated_volumes(work)

@@ -10,18 +10,10 @@ from planner.analysis.placement.drain import Drain
 from planner.analysis.placement.processors import processor_mismatches
 from planner.analysis.plan_field import PlanField
 from planner.analysis.unnamed_vms import describe_vms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.optional_tests import OptionalTest
 from planner.change_plan.timetable import Timetable, date_range
-from planner.change_plan.work import (
-    AddNode,
-    Kind,
-    MoveVms,
-    Own,
-    Prepare,
-    RetireCluster,
-    VisitNode,
-    Work,
-)
+from planner.change_plan.work import AddNode, Kind, Own, Prepare, RetireCluster, VisitNode, Work
 from planner.core.formatting import and_list, gib, pluralize
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan

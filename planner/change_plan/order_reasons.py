@@ -1,15 +1,8 @@
 """Says why one task cannot overtake another, where the prerequisite has no reason of its own."""
 
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.operations import VM_PLACEMENT
-from planner.change_plan.work import (
-    AddNode,
-    ChangeSettings,
-    Kind,
-    MoveVms,
-    Reconnect,
-    RemoveNode,
-    Work,
-)
+from planner.change_plan.work import AddNode, ChangeSettings, Kind, Reconnect, RemoveNode, Work
 
 UNCHECKED = "The effect of a manual task is unknown, so no other order around it can be checked."
 VM_VERSIONS = "The VMs are updated just before newer nodes need it, since the update is final."

@@ -10,6 +10,7 @@ from planner.change_plan.backlog import cluster_name
 from planner.change_plan.durations import MINUTES
 from planner.change_plan.keys import own_key
 from planner.change_plan.model import ChangePlan, Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.optional_tests import (
     STORAGE_TEST,
     SWITCH_TEST,
@@ -17,7 +18,7 @@ from planner.change_plan.optional_tests import (
     optional_tests,
 )
 from planner.change_plan.task_list import TaskList
-from planner.change_plan.work import MoveVms, Own, Validate
+from planner.change_plan.work import Own, Validate
 from planner.core.formatting import shortened
 from planner.core.grouping import by_key
 from planner.core.typed_lists import list_items

@@ -5,10 +5,10 @@ from collections.abc import Iterator, Sequence
 from datetime import date, datetime, time
 
 from planner.change_plan.model import ChangePlan, Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.timetable import USABLE_SHARE
 from planner.change_plan.waits import planned_waits
 from planner.change_plan.window_groups import Group, one_by_one, window_groups
-from planner.change_plan.work import MoveVms
 from planner.change_plan.work_clock import MINUTE, Span, WorkClock
 from planner.core.grouping import by_key
 from planner.core.maintenance_window import WEEKDAYS, is_open, window_faults

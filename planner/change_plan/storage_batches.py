@@ -4,8 +4,9 @@ from dataclasses import replace
 from math import ceil
 
 from planner.change_plan.new_cluster.copying import estimated_storage_rate
+from planner.change_plan.new_cluster.wave_timing import copy_minutes
 from planner.change_plan.vm_files import immovable_vms
-from planner.change_plan.work import DiskMove, MoveStorage, copy_minutes
+from planner.change_plan.work import DiskMove, MoveStorage
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 

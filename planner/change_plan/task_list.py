@@ -16,8 +16,9 @@ from planner.change_plan.explanations import (
 )
 from planner.change_plan.keys import RENAME
 from planner.change_plan.model import Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.wording import describe
-from planner.change_plan.work import Kind, MoveVms, Work
+from planner.change_plan.work import Kind, Work
 from planner.core.plan import Plan, at_least
 
 HARMLESS = Effect()

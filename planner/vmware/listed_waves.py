@@ -5,7 +5,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from planner.change_plan import ChangePlan, Task
-from planner.change_plan.work import MoveVms, copy_minutes
+from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.change_plan.new_cluster.wave_timing import copy_minutes
 from planner.core.formatting import hours
 from planner.core.plan import Plan
 from planner.vm_moves.choices import source_platform

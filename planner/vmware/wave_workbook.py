@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms, unnamed_vms
 from planner.change_plan import ChangePlan, Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.wave_members import WaveMember
-from planner.change_plan.work import MoveVms
 from planner.core.assumptions import is_assumed
 from planner.core.formatting import hours
 from planner.core.plan import Plan

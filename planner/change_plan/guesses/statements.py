@@ -8,11 +8,12 @@ from planner.analysis.placement.model import vm_instances
 from planner.analysis.placement.processors import Mismatch, processor_mismatches
 from planner.change_plan.guesses.situation import Situation
 from planner.change_plan.live_paths import reached_ports
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.repairs import prepared_cluster
 from planner.change_plan.shared_space import space_assumptions
 from planner.change_plan.starting_point import starting_point
 from planner.change_plan.vm_files import unlocated_vms
-from planner.change_plan.work import BuildCluster, CableArray, MoveVms
+from planner.change_plan.work import BuildCluster, CableArray
 from planner.core.assumptions import has_assumed_growth
 from planner.core.formatting import (
     and_list,

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.change_plan.effect import Effect, undecided
-from planner.change_plan.work import MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.formatting import gib
 from planner.core.paths import path
 from planner.core.plan import Plan

@@ -12,8 +12,9 @@ from planner.change_plan.new_cluster.methods import (
     may_lack_features,
     missing_for_live_move,
 )
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.wording import STOP_REASONS
-from planner.change_plan.work import MoveVms, RetireCluster
+from planner.change_plan.work import RetireCluster
 from planner.core.formatting import join_names
 from planner.core.plan import Plan
 from planner.vm_moves.methods import METHODS

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from datetime import date
 
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.states import old_cluster
 from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.new_cluster.volumes import ReusedVolumes, reused_volumes
@@ -11,7 +12,6 @@ from planner.change_plan.new_cluster.wave_names import MIGRATION_STEP, PILOT, PI
 from planner.change_plan.new_cluster.waves import migration_waves
 from planner.change_plan.own_order import rearranged
 from planner.change_plan.starting_point import starting_point
-from planner.change_plan.work import MoveVms
 from planner.core.baseline import without_baseline
 from planner.core.caching import once_per_plan
 from planner.core.paths import names_in, path

@@ -16,6 +16,7 @@ from planner.change_plan.new_cluster.effects import wave_risk
 from planner.change_plan.new_cluster.fixed_waves import planned_waves
 from planner.change_plan.new_cluster.host_effects import host_confirmations, host_wave_effect
 from planner.change_plan.new_cluster.host_wording import wave_title, worded_for_hosts
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.old_hosts import erasing_obstacle, has_same_processors
 from planner.change_plan.new_cluster.wave_remarks import wave_remarks
 from planner.change_plan.new_cluster.waves import in_own_order
@@ -26,7 +27,6 @@ from planner.change_plan.work import (
     BuildCluster,
     InstallArray,
     InstallSwitches,
-    MoveVms,
     PrepareMigration,
     RetireHosts,
 )

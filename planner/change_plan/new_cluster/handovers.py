@@ -8,12 +8,13 @@ from planner.analysis.waves import ORDER
 from planner.change_plan.model import Task
 from planner.change_plan.new_cluster.copying import vm_data_gib
 from planner.change_plan.new_cluster.methods import cause_for_all
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.moves import VmMove, has_guessed_placement, wave_of
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.new_cluster.wave_names import unused_name
 from planner.change_plan.shared_space import missing_for_copies
 from planner.change_plan.vm_files import vm_volumes
-from planner.change_plan.work import MoveVms, VolumeChange
+from planner.change_plan.work import VolumeChange
 from planner.core.formatting import and_list, gib
 from planner.core.grouping import by_key
 from planner.core.plan import Plan

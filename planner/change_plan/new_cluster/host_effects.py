@@ -8,6 +8,7 @@ from planner.change_plan.effect import Effect
 from planner.change_plan.model import Confirmation
 from planner.change_plan.new_cluster.controllers import controller_confirmations
 from planner.change_plan.new_cluster.effects import COMPATIBLE, MOVABLE_VMS, UNTIL_FIRST_MOVE
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.old_hosts import (
     Answer,
     has_proven_processors,
@@ -22,7 +23,6 @@ from planner.change_plan.vm_versions import (
     drops_old_versions,
     knows_all_versions,
 )
-from planner.change_plan.work import MoveVms
 from planner.core.formatting import and_list, hours, join_names, pluralize, version
 from planner.core.grouping import by_key
 from planner.core.plan import Plan

@@ -6,15 +6,10 @@ from dataclasses import replace
 from planner.analysis.unnamed_vms import describe_vms, has_invented_name, unnamed_vms
 from planner.change_plan.model import Task
 from planner.change_plan.new_cluster.controllers import copied_controllers, except_controllers
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.wave_names import PILOT, is_numbered
 from planner.change_plan.wording import Wording, describe
-from planner.change_plan.work import (
-    BuildCluster,
-    InstallSwitches,
-    MoveVms,
-    PrepareMigration,
-    RetireHosts,
-)
+from planner.change_plan.work import BuildCluster, InstallSwitches, PrepareMigration, RetireHosts
 from planner.core.formatting import and_list, join_names, pluralize
 from planner.core.plan import Plan
 from planner.vm_moves.choices import choices_of, source_platform

@@ -9,12 +9,12 @@ from planner.analysis.waves import DOMAIN_CONTROLLERS, MoveGroup, is_domain_cont
 from planner.change_plan.new_cluster.copying import data_gib
 from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.methods import cause_for_all, cause_for_vm
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.new_cluster.wave_members import WaveMember
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.vm_files import unlocated_vms, vm_volumes
-from planner.change_plan.work import MoveVms
 from planner.core.assumptions import is_assumed
 from planner.core.guest_os import parse_guest_os
 from planner.core.name_ranges import natural_sorted

@@ -18,9 +18,13 @@ from planner.analysis.waves import (
     parts_that_fit,
 )
 from planner.change_plan.new_cluster.moves import VmMove, stop_cause
-from planner.change_plan.new_cluster.wave_timing import ROUNDED_TO, WAVE_MINUTES, minutes_per_vm
+from planner.change_plan.new_cluster.wave_timing import (
+    GB_PER_GIB,
+    ROUNDED_TO,
+    WAVE_MINUTES,
+    minutes_per_vm,
+)
 from planner.change_plan.timetable import USABLE_SHARE
-from planner.change_plan.work import GB_PER_GIB
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 

@@ -6,8 +6,9 @@ from typing import NamedTuple
 
 from planner.analysis.placement.model import instance_names, vm_instances
 from planner.change_plan.model import ChangePlan, Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.starting_point import StartingPoint
-from planner.change_plan.work import BuildCluster, MoveVms
+from planner.change_plan.work import BuildCluster
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
 from planner.core.rename_detection import apply_renames

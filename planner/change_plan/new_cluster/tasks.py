@@ -24,6 +24,7 @@ from planner.change_plan.new_cluster.effects import move_confirmations, wave_eff
 from planner.change_plan.new_cluster.handovers import with_space_to_avoid_outage
 from planner.change_plan.new_cluster.inherited_guesses import network_confirmations
 from planner.change_plan.new_cluster.methods import may_lack_features
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.states import (
     old_cluster,
     running_only,
@@ -50,7 +51,6 @@ from planner.change_plan.work import (
     ExtendVolumes,
     InstallArray,
     InstallSwitches,
-    MoveVms,
     Prepare,
     RetireCluster,
     VolumeChange,

@@ -5,8 +5,8 @@ from collections.abc import Iterator, Mapping
 
 from planner.analysis.waves import DOMAIN_CONTROLLERS
 from planner.change_plan.new_cluster.host_moves import host_moves
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.packing import window_hours
-from planner.change_plan.work import MoveVms
 from planner.core.caching import once_per_plan
 from planner.core.formatting import hours, join_names, whole_gib
 from planner.core.grouping import by_key

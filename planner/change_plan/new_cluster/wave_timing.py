@@ -1,4 +1,4 @@
-"""How long the work on a wave takes, apart from copying its data."""
+"""How long it takes to copy data, and to do the other work on a wave."""
 
 from math import ceil
 from typing import Literal
@@ -16,6 +16,11 @@ WAVE_MINUTES = {
     "Prepare a VM for its conversion": 20,
     "Hand over a volume": 30,
 }
+GB_PER_GIB = 2**30 / 10**9
+
+
+def copy_minutes(size_gib: float, gb_per_hour: float) -> float:
+    return 60 * size_gib * GB_PER_GIB / gb_per_hour
 
 
 def work_minutes(cause: StopCause | None, vm_count: int, volume_count: int = 0) -> int:

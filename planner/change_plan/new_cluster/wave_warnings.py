@@ -5,10 +5,11 @@ from collections.abc import Iterator, Sequence
 from math import ceil
 
 from planner.change_plan.model import ChangePlan
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.packing import window_hours, windows_per_week
 from planner.change_plan.new_cluster.shared_disks import separated_vms, separation_message
 from planner.change_plan.timetable import USABLE_SHARE
-from planner.change_plan.work import MoveVms, PrepareMigration
+from planner.change_plan.work import PrepareMigration
 from planner.core.formatting import join_names, pluralize
 from planner.core.plan import Plan
 from planner.schema import OwnWork

@@ -15,6 +15,7 @@ from planner.change_plan.new_cluster.copying import copy_rate, estimated_rate
 from planner.change_plan.new_cluster.handovers import handovers
 from planner.change_plan.new_cluster.host_moves import host_moves
 from planner.change_plan.new_cluster.methods import cause_for_all
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.moves import (
     VmMove,
     stop_cause,
@@ -38,7 +39,6 @@ from planner.change_plan.new_cluster.wave_names import (
     unused_name,
 )
 from planner.change_plan.own_order import rearranged
-from planner.change_plan.work import MoveVms
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.schema import FixedWave

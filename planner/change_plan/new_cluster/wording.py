@@ -1,5 +1,6 @@
 """Words the tasks that replace a cluster."""
 
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.wording import Wording, describe
 from planner.change_plan.work import (
@@ -7,7 +8,6 @@ from planner.change_plan.work import (
     BuildCluster,
     InstallArray,
     InstallSwitches,
-    MoveVms,
     RetireCluster,
 )
 from planner.core.formatting import and_list, join_names, pluralize, storage_size

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.change_plan import change_plan
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.vm_versions import can_import
-from planner.change_plan.work import MoveVms
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.model import DESK, Step, once, run
 from planner.documents.build_steps.plan_terms import is_2008r2

@@ -6,7 +6,7 @@ from dataclasses import replace
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import ChangePlan, Task
-from planner.change_plan.work import MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.formatting import date, hours, pluralize, storage_size
 from planner.core.grouping import by_key
 from planner.core.plan import Plan

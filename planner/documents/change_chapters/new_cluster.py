@@ -4,7 +4,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.change_plan import change_plan
-from planner.change_plan.work import ExtendVolumes, MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.change_plan.work import ExtendVolumes
 from planner.core.formatting import gib
 from planner.core.plan import Plan
 from planner.documents.build_steps.beside_cluster import built_plan, printed_plan

@@ -4,7 +4,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.analysis.connections.port_numbers import with_port_numbers
-from planner.change_plan.work import ExtendVolumes, InstallArray, InstallSwitches, MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.change_plan.work import ExtendVolumes, InstallArray, InstallSwitches
 from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.build_steps.command_line import OMIT, command
 from planner.documents.build_steps.guesses import blank_label, guess

@@ -6,6 +6,7 @@ from typing import Any
 
 from planner.change_plan import change_plan
 from planner.change_plan.model import Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.replication import AddReplicaBroker
 from planner.change_plan.routines import MoveDomain
 from planner.change_plan.work import (
@@ -14,7 +15,6 @@ from planner.change_plan.work import (
     InstallArray,
     InstallSwitches,
     Kind,
-    MoveVms,
     Reconnect,
     RemoveNode,
     RetireCluster,

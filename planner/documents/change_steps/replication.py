@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from planner.analysis.placement.model import instance_names
 from planner.analysis.recovery import newly_replicated, replicated_vms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.repairs import prepared_cluster
 from planner.change_plan.replication import AddReplicaBroker, SetUpReplica
-from planner.change_plan.work import MoveVms
 from planner.core.plan import Plan
 from planner.documents.build_steps import recovery
 from planner.documents.build_steps.guesses import blank_label

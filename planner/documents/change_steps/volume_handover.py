@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
-from planner.change_plan.work import MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import Code, block, literal
 from planner.documents.build_steps.model import Step, as_unit, once, run

@@ -7,8 +7,8 @@ from datetime import time
 from typing import Literal, NamedTuple
 
 from planner.change_plan import ChangePlan, Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.waits import planned_waits
-from planner.change_plan.work import MoveVms
 from planner.change_plan.work_clock import TASK_MINUTES_PER_DAY
 from planner.core.grouping import by_key
 from planner.core.maintenance_window import weekday_numbers

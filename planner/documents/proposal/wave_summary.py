@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from planner.change_plan import Task
-from planner.change_plan.work import MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.formatting import hours
 from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan

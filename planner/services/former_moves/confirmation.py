@@ -3,7 +3,7 @@
 import hashlib
 from collections.abc import Sequence
 
-from planner.change_plan.work import MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.formatting import hours
 from planner.core.plan import Plan
 from planner.documents.proposal.dated_work import OptionWork

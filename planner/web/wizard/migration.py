@@ -3,8 +3,8 @@
 from typing import Any
 
 from planner.change_plan import ChangePlan, Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.states import running_only
-from planner.change_plan.work import MoveVms
 from planner.core.formatting import date, pluralize
 from planner.core.plan import Plan
 from planner.documents.chapters.resilience import in_words

@@ -4,8 +4,8 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from planner.change_plan import ChangePlan, Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.states import clusters_after
-from planner.change_plan.work import MoveVms
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.core.quantities import COPY_RATE

@@ -12,6 +12,7 @@ from planner.change_plan.drawing import task_drawing
 from planner.change_plan.editing import with_suggestions
 from planner.change_plan.keys import TYPED_REPAIR, own_key
 from planner.change_plan.new_cluster.copying import estimated_storage_rate
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.remaining_findings import after_work
 from planner.change_plan.unused_edits import (
     own_work_warnings,
@@ -20,7 +21,7 @@ from planner.change_plan.unused_edits import (
     unknown_vms,
 )
 from planner.change_plan.waits import wait_statements
-from planner.change_plan.work import MoveVms, Own
+from planner.change_plan.work import Own
 from planner.core.formatting import hours, join_names
 from planner.core.plan import Plan
 from planner.documents.chapters.resilience import capitalize, in_words

@@ -9,13 +9,13 @@ from django.http import QueryDict
 
 from planner.change_plan import ProjectDates, dated_tasks
 from planner.change_plan.new_cluster.fixed_waves import wave_contents
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.wave_editing import (
     WaveEditError,
     with_earliest_date,
     with_vms_moved,
 )
 from planner.change_plan.new_cluster.wave_members import WaveMember
-from planner.change_plan.work import MoveVms
 from planner.core.formatting import date, join_names, storage_size
 from planner.core.plan import Plan
 from planner.schema import OwnWork

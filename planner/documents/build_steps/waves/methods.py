@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan.work import MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.waves import arrival, attached_disks, transfer
 from planner.documents.build_steps.waves.route import Route

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
-from planner.change_plan.work import MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.vms import volumes_of

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.placement.model import vm_instances
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.old_hosts import hosts_of, missing_answers
-from planner.change_plan.work import MoveVms
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import placeholder
 from planner.documents.build_steps.model import DESK, Step, once

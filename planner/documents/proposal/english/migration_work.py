@@ -8,7 +8,7 @@ from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task
 from planner.change_plan.model import DOWNTIME_LABELS
 from planner.change_plan.new_cluster.controllers import copied_controllers
-from planner.change_plan.work import MoveVms
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.formatting import and_list, date, hours
 from planner.documents.proposal.dated_work import ClusterWork, OptionWork, deadlines_of
 from planner.documents.proposal.english.deadlines import describe_renewal

@@ -3,8 +3,9 @@
 from collections.abc import Iterator
 
 from planner.change_plan import Task
+from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.timetable import date_range
-from planner.change_plan.work import Kind, MoveVms, VisitNode
+from planner.change_plan.work import Kind, VisitNode
 from planner.core.formatting import date, hours
 from planner.core.grouping import by_key
 from planner.core.maintenance_window import WEEKDAYS
