@@ -89,7 +89,9 @@ def test_started_wave_outlasts_another_scenario(row, alice):
 def test_regrouping_keeps_the_order_and_dates_of_started_waves(row, alice, names):
     waves = []
     for day, (name, wave) in enumerate(zip(names, planned_waves(migration()), strict=False), 1):
-        waves.append(FixedWave(name=name, vms=wave.vms, not_before=f"2027-03-0{day}", keeps_date=True))
+        waves.append(
+            FixedWave(name=name, vms=wave.vms, not_before=f"2027-03-0{day}", keeps_date=True)
+        )
     save(row, alice, lambda plan: replace(plan, work=OwnWork(waves=tuple(waves))))
     tick(row, *(wave.step_key for wave in planned_waves(now(row)) if wave.name in names))
 
