@@ -9,6 +9,7 @@ from planner.core.project_dates import ProjectDates
 from planner.documents.proposal.dated_work import with_dated_phases
 from planner.documents.proposal.proposal import earliest_dates, with_schedule
 from planner.models import Plan as PlanRow
+from planner.offers.offer_json import InvalidOfferError
 from planner.offers.options import without_options
 from planner.offers.schedule import Calendar, calendar
 from planner.offers.schema import Offer
@@ -27,7 +28,10 @@ def offered_dates(row: PlanRow) -> ProjectDates | None:
     stored = current_offer(row)
     if stored is None:
         return None
-    offer, plans = with_plans(row, read_offer(stored))
+    try:
+        offer, plans = with_plans(row, read_offer(stored))
+    except InvalidOfferError:  # The proposal's pages report it. It must not hide the tasks.
+        return None
     return earliest_dates(offer, plans, timezone.localdate())
 
 

@@ -62,3 +62,12 @@ def test_documents_follow_the_draft_until_a_proposal_is_published(option, alice)
     stored.revisions.all().delete()  # The release below numbers its own revision.
     release_offer({"A": option.proposal_plan}, {"A": now(option)}, alice, start_on="2090-05-08")
     assert printed_start() == "2090-05-08"
+
+
+def test_unreadable_draft_leaves_the_tasks_undated(ask, option, alice):
+    stored = create_offer(row=option, offer=offer_of(option), by=alice)
+    type(stored).objects.filter(pk=stored.pk).update(document="{}")
+
+    tasks = ask(alice, "GET", f"plans/{option.code}/changes/").json()["tasks"]
+
+    assert {task["starts_on"] for task in tasks} == {None}
