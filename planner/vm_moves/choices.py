@@ -52,7 +52,7 @@ def wave_method(plan: Plan, name: str) -> Method:
 def wanted_methods(plan: Plan) -> list[Method]:
     """Return the methods that fixed waves have kept, and then the plan's."""
     kept = (_if_suitable(plan, wave.method) for wave in plan.work.waves)
-    return [*filter(None, kept), chosen_method(plan)]
+    return [method for method in (*kept, chosen_method(plan)) if method]
 
 
 def _if_suitable(plan: Plan, method: Method | None) -> Method | None:
