@@ -18,7 +18,7 @@ from tests.agreement.phrases import (
 )
 from tests.documents.corpus import texts_of
 
-WAVE_TITLE = re.compile(r"(?:\d+ )?((?:Wave|Move) .*)")
+WAVE_TITLE = re.compile(r"(?:\d+\.? )?((?:Wave|Move) .*)")
 
 
 def _blocks(document, kind):
