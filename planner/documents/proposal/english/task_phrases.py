@@ -54,7 +54,7 @@ MINOR_KINDS = ("prepare", "cable_array", "change_settings", "adjust_settings", "
 
 def describe_dates(tasks: Tasks) -> str:
     days = [day for task in tasks for day in (task.starts_on, task.ends_on) if day]
-    return date_range(min(days), max(days))
+    return date_range(min(days), max(days)) if days else "to be agreed"
 
 
 def describe_time(tasks: Tasks) -> str:
