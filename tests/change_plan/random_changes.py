@@ -11,7 +11,7 @@ from planner.designer.questions.pool import Cache
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
 from planner.designer.questions.volumes import VolumeRow
-from planner.schema import Certification
+from planner.schema import Certification, OwnedLicenses
 from tests.support.clusters import any_cluster, seeded
 from tests.support.usual_changes import available_changes
 
@@ -112,6 +112,7 @@ def other_values(plan, random):
             (replace(first_vm, count=first_vm.count + 5), *other_vms),
             (replace(first_vm, memory_gib=first_vm.memory_gib + 4), *other_vms),
         ),
+        "licenses": (OwnedLicenses(kind="oem"), OwnedLicenses(kind="software_assurance")),
         "nodes": (count - 1, count + 1, count + 2),
         "servers": (tuple(Server(memory_gib=random.choice([128, 768])) for _ in plan.nodes),),
         "node_rooms": (answers.node_rooms[::-1],),

@@ -35,7 +35,7 @@ NODE_LISTS = {"presented_to", "owners", "no_vote"}
 # The fields of the running cluster that each change is about
 MAY_CHANGE = {
     "add-node": {*NODE_LISTS, "volume", "more_volumes", "vm_path"},
-    "replace-servers": NODE_LISTS,
+    "replace-servers": {*NODE_LISTS, "edition"},
     "replace-array": {"volume", "more_volumes", "vm_path", "path", "switch_port"},
     "upgrade-windows": {"windows_server", "update_level"},
 }

@@ -29,6 +29,8 @@ ANSWERED = (
     "vms/*/name vms/*/count vms/*/vcpus vms/*/memory_gib vms/*/guest_os vms/*/generation",
     "vms/*/disks/*/name vms/*/disks/*/size_gib vms/*/disks/*/kind",
     "vms/*/nics/*/name vms/*/nics/*/vlan vms/*/nics/*/address",
+    "vms/*/source/inventory vms/*/source/host vms/*/source/networks vms/*/source/traits",
+    "vms/*/source/used_gib vms/*/source/folder vms/*/source/together vms/*/source/apart",
     "capacity/node_failures_to_tolerate capacity/growth_percent_per_year",
 )
 

@@ -28,6 +28,7 @@ OLD_FIELDS = {
 }
 ADDED_LATER = {
     ("ClientReply", "optional_items"),
+    ("Export", "typed_fault"),
     ("Release", "sent_at"),
     ("TeamBranding", "paper"),
     *(("VmImport", each) for each in ("files", "sizes", "origin", "file_names")),

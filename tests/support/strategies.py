@@ -15,6 +15,7 @@ from zlib import crc32
 from hypothesis import strategies as st
 
 from planner.core.caching import cache_for_process
+from planner.core.closed_dates import calendar_faults
 from planner.core.maintenance_window import window_faults
 from planner.core.plan import Plan
 from planner.core.references import ref_of
@@ -176,6 +177,8 @@ def repaired(plan: Plan) -> Plan:
     plan = _single(replace(plan, assumed=tuple(map(_of_a_field, plan.assumed))))
     if plan.work.window and any(window_faults(plan.work.window)):
         plan = replace(plan, work=replace(plan.work, window=None))
+    if any(calendar_faults(plan.work)):
+        plan = replace(plan, work=replace(plan.work, closed=(), holidays="DE-BY"))
     names = {
         "sites": _names(plan.sites),
         "switches": _names(plan.switches),

@@ -28,7 +28,7 @@ def test_conversion_cites_only_the_disk_values_that_are_set(values, cited):
     how = migration(Vm(name="A", disks=(VmDisk(name="Disk", **values),)))["convert-vms"].how
 
     assert re.findall(r"Use the ([a-z ]+) listed in", how) == cited
-    assert ("dynamically expanding" in how) == ("kind" not in values)
+    assert ("Use dynamically expanding" in how) == ("kind" not in values)
 
 
 def test_migration_without_vms_does_not_cite_their_chapter():

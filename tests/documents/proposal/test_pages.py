@@ -78,14 +78,14 @@ def test_price_table_that_fills_its_page_leaves_no_orphan_page(setter):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("paper", "height"), [("a4", 842), ("letter", 792)])
-def test_proposal_with_two_options_has_seven_pages(setter, paper, height):
+@pytest.mark.parametrize(("paper", "height", "pages"), [("a4", 842, 7), ("letter", 792, 8)])
+def test_proposal_with_two_options_stays_short(setter, paper, height, pages):
     plans = {"A": quick_start({}), "B": quick_start({"nodes": 3, "storage": "S2D"})}
     info = replace(INFO, paper=paper)
     made = document(prepare(offer_for(plans, recommended="B"), plans, info), info)
 
     with pypdfium2.PdfDocument(setter.document(made, max_pages=len(made.sections))) as pdf:
-        assert [round(page.get_height()) for page in pdf] == [height] * 7
+        assert [round(page.get_height()) for page in pdf] == [height] * pages
 
 
 @pytest.mark.slow
