@@ -106,7 +106,7 @@ def _part(part, filling):
     changes = {}
     for key, annotation in field_annotations(type(part)).items():
         value = getattr(part, key)
-        if key in ("format", "rule", "subject"):
+        if key in ("format", "rule", "subject", "holidays"):
             continue
         if is_dataclass(value):
             changes[key] = _part(value, filling)
