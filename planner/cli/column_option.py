@@ -39,6 +39,7 @@ KEYS = {
     "vlans": "nics.vlan",
     "addresses": "nics.address",
     "cluster": "cluster",
+    "current-host": "host",
     "application": "application",
     "power-state": "power",
     "is-running": "running",
