@@ -53,7 +53,10 @@ def as_text(caption, lines):
 def assert_documents_list_the_named_design(plan):
     changed = plan_json.loads(plan_json.dumps(advise(plan, INFO).plan))
     lines = with_cables_combined(purchases(changed))
-    assert sum(line.quantity for line in lines) == ordered(changed).total()
+    counts = ordered(changed)
+    packs = [line for line in bill_of_materials(changed) if line.group == "Licenses"]
+    counts["Licenses"] = sum(line.quantity or 1 for line in packs)  # of either size
+    assert sum(line.quantity for line in lines) == counts.total()
 
     summary, design = (build_plan_document(plan, INFO, part) for part in ("summary", "design"))
 
