@@ -21,8 +21,6 @@ from tests.documents.proposal.test_running_cluster import improved, prepared, to
 from tests.support.projects import a_running_project, with_node
 from tests.support.running import running_cluster
 
-pytestmark = pytest.mark.slow
-
 MORE_MEMORY = with_node("HD-HV2", memory_gib=384)
 
 
@@ -49,6 +47,7 @@ def test_exclusion_of_upgrades_makes_an_exception_for_a_priced_one(service, is_c
     assert (f"“{service}”" in exclusion) == is_conflict
 
 
+@pytest.mark.slow
 def test_guess_about_sas_cards_leaves_the_result_for_an_ethernet_switch_certain():
     ports = {"NIC1, NIC5": "management, VMs, heartbeat, live migration"}
     plan = running_cluster(storage="SAS, 12 TB", storage_cabling=None, networks=None, ports=ports)
@@ -74,6 +73,7 @@ def test_new_option_is_charged_only_for_its_own_cables(edit, unit):
     assert offer.prices[0].quantity == expected
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_new_option_gets_the_maintenance_window_of_the_client(team, alice):
     window = MaintenanceWindow(days=("friday",), starts="19:00", hours=6)

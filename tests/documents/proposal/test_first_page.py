@@ -23,8 +23,6 @@ from tests.documents.proposal.test_running_cluster import first_table, improved,
 from tests.support.faults import WITNESS
 from tests.support.offers import offer_for
 
-pytestmark = pytest.mark.slow
-
 
 @cache
 def repair():
@@ -51,6 +49,7 @@ def schedule_of(blocks):
     return next(table for table in tables if table.headings[0].label == "Date")
 
 
+@pytest.mark.slow
 def test_outage_has_its_date_and_length_in_the_pdf_and_on_the_page_of_the_client():
     (cluster,) = prepared(repair()).proposal.work["A"]
     task = next(task for task in cluster.change.tasks if task.is_own)
@@ -104,6 +103,7 @@ def test_migration_names_the_end_of_the_subscription(ends_on, is_met):
     assert ("need no renewal" in page) == is_met
 
 
+@pytest.mark.slow
 def test_replacement_explains_the_age_the_gap_in_updates_and_the_higher_load():
     page = client_page(replacement())
 
@@ -155,6 +155,7 @@ def test_version_that_was_published_earlier_keeps_its_layout():
     assert (page.schedule, page.price_coverage) == ((), "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("paper", "keys"), [("a4", "A"), ("letter", "AB")])
 @pytest.mark.parametrize("job", [repair, replacement, migration])
 def test_first_page_is_one_page(setter, job, paper, keys):
