@@ -5,6 +5,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+SKIP_PREVIEW = ".offer-pages .skip-link"
 MAX_STOPS = 80  # Tab key presses per page
 
 # Filling all fields of an object in one call is faster. Each field still has to exist and be
@@ -55,10 +56,13 @@ def press(page, button):
 
 
 def tab_to(page, control):
+    """Move the focus to a control by keyboard, past the many links in a proposal's preview."""
+    has_preview = page.locator(SKIP_PREVIEW).count()
     for _ in range(MAX_STOPS):
         if control.and_(page.locator(":focus")).count():
             return
-        page.keyboard.press("Tab")
+        can_skip = has_preview and page.locator(f"{SKIP_PREVIEW}:focus").count()
+        page.keyboard.press("Enter" if can_skip else "Tab")
     pytest.fail(f"The Tab key does not reach {control}")
 
 
