@@ -19,7 +19,7 @@ from tests.support.projects import reloaded, save
 from tests.web.proposal.test_own_words import PLAN, stored
 from tests.web.proposal.test_running_cluster import create, draft_of, edit, publish
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 LINK = re.compile(r'<a class="passage([^"]*)" href="([^"]+)" target="_top">(.*?)</a>', re.DOTALL)
 SERVERS, HOLIDAYS = "The platform consists of", "public holidays"
