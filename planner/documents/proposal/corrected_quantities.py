@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from planner.core.formatting import number
-from planner.offers.schema import CHANGE_PLAN, DESIGN, Offer, Piece, SidePurchase
+from planner.offers.schema import DESIGN, Offer, Piece, SidePurchase
 
 
 def corrected_quantities(earlier: Offer, current: Offer) -> Iterator[str]:
@@ -28,7 +28,7 @@ def corrected_quantities(earlier: Offer, current: Offer) -> Iterator[str]:
             if old_count := _supplied(earlier, key, kind):
                 amounts.append((name, old_count, _supplied(current, key, kind)))
         for phase in current.phases or ():
-            if phase.source == CHANGE_PLAN and key in earlier_days.get(phase.name, ()):
+            if phase.follows_plan and key in earlier_days.get(phase.name, ()):
                 old_days = earlier_days[phase.name][key]
                 amounts.append((f"Days for {phase.name}", old_days, phase.days.get(key, 0)))
         option = f" (option {key})" if len(current.keys) > 1 else ""
