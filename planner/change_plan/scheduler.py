@@ -57,12 +57,17 @@ class Scheduler:
             return one_by_one(tasks)
         waiting = set(self._waits)
         kept_before = {task.number + 1 for task in tasks if task.window_of == "next"}
+        # The preparation is a phase of its own, because its results can still change the plan.
+        after_preparation = {task.number + 1 for task in tasks if task.kind == "prepare"}
         for task in tasks:
             starts_window = task.number in self._not_before or task.advance_copy_minutes
             starts_window = starts_window or self._is_left_over(task, tasks)
+            if self.window.holds_all_work and task.number in after_preparation:
+                starts_window = True
             if starts_window and task.number not in kept_before and task.window_of != "previous":
                 waiting.add(task.number)
-        return window_groups(tasks, waiting, self._single_waves, USABLE_SHARE * self.window_minutes)
+        capacity = USABLE_SHARE * self.window_minutes
+        return window_groups(tasks, waiting, self._single_waves, self.window, capacity)
 
     def _is_left_over(self, task: Task, tasks: Sequence[Task]) -> bool:
         """Return whether an open task follows one that was finished in a window that is over."""

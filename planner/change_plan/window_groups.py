@@ -8,6 +8,8 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from planner.change_plan.model import Task
+from planner.change_plan.work import BUILD_KINDS
+from planner.schema import MaintenanceWindow
 
 
 @dataclass(slots=True)
@@ -22,8 +24,18 @@ class Group:
         return sum(task.minutes for task in self.tasks)
 
 
+def takes_window(task: Task, window: MaintenanceWindow | None) -> bool:
+    """Return whether a task must wait for a window. A new cluster's build touches no running VM."""
+    holds_all_work = bool(window and window.holds_all_work)
+    return task.needs_window or (holds_all_work and task.kind not in BUILD_KINDS)
+
+
 def window_groups(
-    tasks: Sequence[Task], waiting: Collection[int], single_waves: Collection[int], capacity: float
+    tasks: Sequence[Task],
+    waiting: Collection[int],
+    single_waves: Collection[int],
+    window: MaintenanceWindow,
+    capacity: float,
 ) -> list[Group]:
     """Group the tasks. One that needs no window joins one if that saves waiting for the next.
 
@@ -33,7 +45,7 @@ def window_groups(
     groups: list[Group] = []
     between: list[Task] = []
     for chain in _chains(tasks, waiting):
-        if not any(task.needs_window for task in chain):
+        if not any(takes_window(task, window) for task in chain):
             between += chain
             continue
         joined = [*groups[-1].tasks, *between, *chain] if groups else []

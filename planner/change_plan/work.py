@@ -32,6 +32,7 @@ Kind = Literal[
     "expand_array", "mirror_array", "replace_drives", "split_stack", "add_route",
     "add_witness_site", "move_domain", "adjust_settings", "repair", "empty_host",
 ]  # fmt: skip
+BUILD_KINDS = ("install_switches", "install_array", "build_cluster")
 
 
 class Work:

@@ -34,6 +34,7 @@ class MaintenanceWindow:
     starts: TimeOfDay | None = optional("Start time", added=True)
     hours: Number | None = optional("Length", unit="hours", added=True)
     first_day: Date | None = optional("Earliest date", added=True)
+    holds_all_work: bool | None = optional("All work takes place in the window", added=True)
 
 
 @plan_model

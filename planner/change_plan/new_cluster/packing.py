@@ -53,14 +53,15 @@ class Pace:
     max_vms: int | None = None
     max_windows: int = MAX_WINDOWS
     is_smallest_first: bool = False
+    window_holds_all_work: bool = False
 
     def rules_for(self, batch: Sequence[VmMove]) -> MoveRules:
-        """Return the limits of a wave. VMs that keep running need no window."""
+        """Return the limits of a wave. VMs that keep running usually need no window."""
         cause = stop_cause(batch)
         usable_minutes = self.window_hours * 60 * USABLE_SHARE // ROUNDED_TO * ROUNDED_TO
         rules = MoveRules(
             mib_per_second=self.gb_per_hour / GB_PER_GIB * MIB_PER_GIB / 3600,
-            window_hours=usable_minutes / 60 if cause else math.inf,
+            window_hours=usable_minutes / 60 if cause or self.window_holds_all_work else math.inf,
             most_vms=self.max_vms,
             fixed_minutes=WAVE_MINUTES["Prepare and check a wave"],
             minutes_per_vm=minutes_per_vm(cause),

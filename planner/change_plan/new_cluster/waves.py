@@ -83,6 +83,8 @@ def in_own_order(waves: Sequence[MoveVms], keys: Sequence[str]) -> tuple[MoveVms
 
 def pace_of(old: Plan | None, new: Plan) -> Pace:
     pace = Pace(copy_rate(old, new), window_hours(new))
+    if new.work.window and new.work.window.holds_all_work:
+        pace = replace(pace, window_holds_all_work=True)
     if old:
         return pace
     return replace(

@@ -4,6 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from planner.change_plan import ProjectDates, Task, change_plan, dated_clusters
+from planner.change_plan.window_groups import takes_window
+from planner.change_plan.work import BUILD_KINDS
 from planner.core.plan import Plan
 from planner.documents.proposal.visits import Visit, after_hours_days, visits_for
 from planner.offers.clauses import Clause
@@ -14,7 +16,6 @@ from planner.offers.schema import CHANGE_PLAN, Offer, Phase
 from planner.offers.stored_texts import phase_clause
 
 HANDOVER_DAYS = 0.5
-BUILD_KINDS = ("install_switches", "install_array", "build_cluster")
 
 
 def suggested_phases(plans: Mapping[str, Plan]) -> tuple[Phase, ...]:
@@ -99,7 +100,7 @@ def _preparation_count(plan: Plan) -> int:
     count = next((task.number for task in tasks if task.kind == "prepare"), 0)
     if buys_hardware(plan):
         for task in tasks[count:]:
-            if task.needs_delivery or task.needs_window:
+            if task.needs_delivery or takes_window(task, plan.work.window):
                 return task.number - 1
     return count
 

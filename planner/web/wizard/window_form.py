@@ -21,7 +21,7 @@ MISSING = {
     "starts": "Enter the time at which the window starts.",
     "hours": "Enter the length of the window.",
 }
-WINDOW_FIELDS = (*MISSING, "first_day")
+WINDOW_FIELDS = (*MISSING, "first_day", "holds_all_work")
 CLOSED_DAYS = "No work is scheduled on closed dates or public holidays."
 
 
@@ -59,15 +59,24 @@ class WindowForm(TaskForm):
         help_text="The first window is on or after this date. The tasks also follow the "
         "proposal's start and delivery. Without either, windows are numbered.",
     )
+    holds_all_work = forms.BooleanField(
+        label="Do all work on running servers in the window",
+        required=False,
+        help_text="This includes checks and other tasks without downtime. Only building a new "
+        "cluster and preparing VMs for conversion remain in business hours.",
+    )
     closed = closed_dates_field()
     holidays = holidays_field("These apply at the client's site.")
 
     def set_up(self) -> None:
         self.initial.update(closed=show_closed_dates(self.work.closed), holidays=self.work.holidays)
+        has_tasks = self.plan.has_tasks or self.change.tasks
         if window := self.work.window:
             self.initial.update(asdict(window), hours=show_number(window.hours or 0))
             self.delete_label = "Remove window"
-        elif not (self.plan.has_tasks or self.change.tasks):
+            if not (has_tasks or window.holds_all_work):
+                del self.fields["holds_all_work"]
+        elif not has_tasks:
             self.heading, self.introduction = "Closed dates and public holidays", CLOSED_DAYS
             self.save_label, self.saved_message = "Save dates", "Closed dates saved."
             for name in WINDOW_FIELDS:
@@ -112,6 +121,7 @@ class WindowForm(TaskForm):
             starts=values["starts"],
             hours=round(values["hours"], 4),
             first_day=values["first_day"] and values["first_day"].isoformat(),
+            holds_all_work=values.get("holds_all_work") or None,
         )
 
     def save_in(self, work: OwnWork) -> OwnWork:

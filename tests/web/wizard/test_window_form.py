@@ -5,6 +5,7 @@ import time_machine
 from django import forms
 from django.http import QueryDict
 
+import clusterwright
 from planner.change_plan import change_plan
 from planner.models import CompanyDetails
 from planner.schema import ClosedDates, OwnWork
@@ -149,3 +150,17 @@ def test_team_region_reaches_new_changes_and_is_suggested_for_older_ones(web, te
     assert stored(older).work.holidays is None
     press(open_form(web, older, "window"), "Save")
     assert stored(older).work == OwnWork(holidays="CH-ZH")
+
+
+@pytest.mark.parametrize(("typed", "value"), [({"holds_all_work": "on"}, True), ({}, None)])
+def test_choice_of_all_work_is_stored_with_the_window(plan, typed, value):
+    assert saved(filled(WindowForm, plan, **WINDOW | typed)).window.holds_all_work is value
+
+
+def test_choice_of_all_work_needs_a_window_and_tasks(plan):
+    window = saved(filled(WindowForm, plan, **WINDOW)).window
+    new_cluster = clusterwright.quick_start({"nodes": 2})
+
+    assert "days" in filled(WindowForm, plan, holds_all_work="on").errors
+    for without_tasks in (new_cluster, with_work(new_cluster, window=window)):
+        assert "holds_all_work" not in filled(WindowForm, without_tasks).fields
