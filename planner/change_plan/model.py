@@ -23,7 +23,7 @@ from planner.change_plan.timetable import Timetable
 from planner.change_plan.work import (
     Prepare,
 )
-from planner.core.formatting import and_list, gib, pluralize
+from planner.core.formatting import and_list, gib, hours, pluralize
 from planner.core.name_ranges import natural_sorted
 from planner.rules.report import Finding
 from planner.schema import Network
@@ -253,6 +253,10 @@ class ChangePlan:
     @property
     def minutes(self) -> int:
         return sum(task.minutes for task in self.tasks)
+
+    @property
+    def duration(self) -> str:
+        return hours(self.minutes / 60)
 
     @property
     def duration_caveat(self) -> str:

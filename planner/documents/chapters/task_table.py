@@ -35,7 +35,7 @@ def task_table(change: ChangePlan, remark: str = "") -> Table:
                 TableCell(_rollback(task, first_numbers[task.way_back])),
             )
         )
-    total = f"The work takes about {hours(change.minutes / 60)}."
+    total = f"The work takes about {change.duration}."
     note = " ".join(filter(None, (total, change.duration_caveat, remark)))
     return Table("Order of work", HEADINGS, tuple(rows), note=note, dense=True)
 

@@ -79,7 +79,6 @@ def tasks_context(request: PageRequest, opened: OpenedPlan) -> dict[str, Any]:
         context["rollback_deadline"] = work.rollback_deadline(task)
     return context | {
         **_drawing_context(plan, work, task),
-        "duration": in_words(round(work.minutes / 60) or 1, "hour"),
         "wait_statements": wait_statements(work),
         "task_groups": list(shortened_groups(task_groups(plan, work, dates), hidden, task)),
         "done_tasks": done_tasks(opened.row, plan, work),

@@ -19,7 +19,6 @@ from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import ChangeError
-from planner.documents.chapters.resilience import in_words
 from planner.web.http import PageRequest
 from planner.web.own_work import save_work
 from planner.web.plan_access import open_plan, plan_page
@@ -72,8 +71,8 @@ def _with_new_servers(plan: Plan) -> str:
             continue
         if change.tasks and not change.shortfalls:
             estimate = "at least" if change.duration_caveat else "about"
-            duration = in_words(round(change.minutes / 60), "hour")
-            return f"{subject} would get there in one move, with {estimate} {duration} of work."
+            duration = f"{estimate} {change.duration}"
+            return f"{subject} would get there in one move, with {duration} of work."
     return ""
 
 

@@ -4,6 +4,7 @@ import pytest
 from django.urls import reverse
 
 import clusterwright
+from planner.core.formatting import hours
 from planner.core.paths import with_value
 from planner.services.plans.today import create_project
 from tests.change_plan.test_upgrade_methods import upgrade
@@ -49,4 +50,4 @@ def test_several_rounds_are_compared_with_new_servers(web, team, alice):
 
     page = open_step(web, row, "build-plan")
 
-    assert f"about {round(minutes / 60)} hours of work" in page.texts(SECTION)[0]
+    assert " ".join(f"about {hours(minutes / 60)} of work".split()) in page.texts(SECTION)[0]
