@@ -1,5 +1,7 @@
 """Names the method of a Windows upgrade for those who approve it."""
 
+from collections.abc import Iterable
+
 from planner.change_plan.model import ChangePlan, Task, task_numbers
 from planner.change_plan.work import UpgradeWindows
 from planner.core.formatting import and_list
@@ -11,10 +13,16 @@ def is_in_place(task: Task) -> bool:
     return isinstance(task.work, UpgradeWindows) and task.work.is_in_place
 
 
-def upgrade_rounds(change: ChangePlan) -> list[Version]:
+def upgrade_rounds(tasks: Iterable[Task]) -> list[Version]:
     """Return the versions that the nodes are upgraded to, in order."""
-    versions = [task.work.new for task in change.tasks if isinstance(task.work, UpgradeWindows)]
+    versions = [task.work.new for task in tasks if isinstance(task.work, UpgradeWindows)]
     return list(dict.fromkeys(versions))
+
+
+def describe_rounds(tasks: Iterable[Task]) -> str:
+    """Return a phrase such as "Windows Server 2022 and 2025", or "" without an upgrade."""
+    rounds = upgrade_rounds(tasks)
+    return and_list([version_name(rounds[0]), *rounds[1:]]) if rounds else ""
 
 
 def method_statement(change: ChangePlan) -> str:
@@ -32,8 +40,7 @@ def method_statement(change: ChangePlan) -> str:
             f"In {task_numbers(erasing)}, a server's system disk is erased and Windows is "
             "reinstalled. The other upgrades are done in place."
         )
-    first, *later = upgrade_rounds(change)
-    if later:
-        versions = and_list([version_name(first), *later])
+    if len(upgrade_rounds(upgrades)) > 1:
+        versions = describe_rounds(upgrades)
         statement += f" A cluster cannot skip a version, so there is a round each for {versions}."
     return statement

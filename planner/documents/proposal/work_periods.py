@@ -4,6 +4,7 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from itertools import groupby
 
 from planner.change_plan import Task
+from planner.change_plan.upgrade_summary import upgrade_rounds
 from planner.core.grouping import by_key
 from planner.documents.proposal.dated_work import OptionWork
 
@@ -24,6 +25,8 @@ def work_periods(work: OptionWork) -> list[Tasks]:
     """Return all tasks in at most ``MAX_PERIODS`` groups, with as much detail as that allows."""
     tasks = [task for cluster in work for task in cluster.change.tasks]
     tasks.sort(key=lambda task: str(task.starts_on))
+    if 0 < len(rounds := _upgrade_periods(tasks)) <= MAX_PERIODS:
+        return rounds
     days = list(by_key(((task.starts_on, task.window), task) for task in tasks).values())
     stages = list(_stages(days))
     outage_days = [index if outages(day) else None for index, day in enumerate(days)]
@@ -33,6 +36,14 @@ def work_periods(work: OptionWork) -> list[Tasks]:
             return periods
     periods = _merged(days, outage_days)
     return periods if len(periods) <= MAX_PERIODS else _merged(days, stages)
+
+
+def _upgrade_periods(tasks: Tasks) -> list[Tasks]:
+    """Return a period for each round of upgrades and each day's outages, if there are rounds."""
+    if len(upgrade_rounds(tasks)) < 2:
+        return []
+    keys = [(task.after.node_versions[-1], task.stops_vms and task.starts_on) for task in tasks]
+    return _merged([[task] for task in tasks], keys)
 
 
 def _stages(days: Sequence[Tasks]) -> Iterator[str]:

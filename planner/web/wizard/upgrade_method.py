@@ -39,7 +39,7 @@ class MethodForm(forms.Form):
 
 def upgrade_context(plan: Plan) -> dict[str, Any]:
     change = change_plan(plan)
-    rounds = upgrade_rounds(change)
+    rounds = upgrade_rounds(change.tasks)
     if plan.baseline is None or not rounds:
         return {}
     upgrade = {

@@ -4,17 +4,35 @@ import datetime
 import re
 from dataclasses import replace
 
+import pytest
+
 from planner.change_plan import ProjectDates, dated_tasks
 from planner.change_plan.deadlines import missed_deadlines
 from planner.core.baseline import start_change
+from planner.documents.proposal.dated_work import option_work
 from planner.documents.proposal.english.deadlines import summarize_support_gap
+from planner.documents.proposal.english.task_phrases import describe_work
+from planner.documents.proposal.work_periods import work_periods
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.documents.proposal.test_promises import sections, text_of
 
 
-def test_security_updates_resume_after_the_first_round_of_upgrades():
+@pytest.fixture(scope="module")
+def plan():
     running = start_change(replace(sound(), baseline=None, windows_server="2016"))
-    plan = replace(running, windows_server="2025")
+    return replace(running, windows_server="2025")
+
+
+def test_first_page_has_a_row_for_each_round_of_upgrades(plan):
+    work = option_work(plan, ProjectDates(datetime.date(2027, 3, 1)))
+
+    rows = [describe_work(period) for period in work_periods(work)]
+
+    assert [re.findall(r"20\d\d", row) for row in rows] == [[], ["2019"], ["2022"], ["2025"]]
+    assert "Windows Server 2019, 2022 and 2025" in describe_work(work[0].change.tasks)
+
+
+def test_security_updates_resume_after_the_first_round_of_upgrades(plan):
     change = dated_tasks(plan, ProjectDates(datetime.date(2027, 3, 1)))
     upgrades = [task for task in change.tasks if task.kind == "upgrade_windows"]
 

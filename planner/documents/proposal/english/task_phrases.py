@@ -11,6 +11,7 @@ from planner.change_plan.kept_hosts.work import (
 )
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.timetable import date_range
+from planner.change_plan.upgrade_summary import describe_rounds
 from planner.change_plan.work import BuildCluster, Kind, RetireHosts, VisitNode
 from planner.core.formatting import date, hours
 from planner.core.grouping import by_key
@@ -44,7 +45,7 @@ PHRASES: dict[Kind, str] = {
     "mirror_array": "Mirror the storage",
     "move_storage": "Move your data",
     "remove_array": "Retire the existing storage",
-    "upgrade_windows": "Upgrade Windows on {servers}",
+    "upgrade_windows": "Upgrade {servers} to {versions}",
     "raise_functional_level": "Complete the upgrade",
     "update_vm_versions": "Update the VMs' format",
     "change_settings": "Change settings",
@@ -124,6 +125,7 @@ def _phrase(template: str, tasks: Tasks) -> str:
     return template.format(
         servers=count_with_noun(count, "server"),
         switches=count_with_noun(count, "switch", "switches"),
+        versions=describe_rounds(tasks),
     )
 
 
