@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
@@ -81,6 +82,7 @@ def changes(
     windows_server: str | int | None = None,
     add_nodes: int = 0,
     recommended: bool = False,
+    date: Date | None = None,
 ) -> ChangeOverview:
     """Return the ordered ``tasks`` and the ``purchases`` of a change, and its ``plan``.
 
@@ -90,6 +92,8 @@ def changes(
     Otherwise, ``plan`` is the changed cluster, and ``today`` is the running one. That is needed
     only if ``plan`` has no baseline, or to replace that baseline. A migration from VMware or from
     standalone hosts needs neither.
+
+    No task is scheduled before ``date`` (default: today), unless the plan's earliest date is.
     """
     # These load the designer, the prices and the analysis.
     from planner.change_plan.overview import change_overview
@@ -100,10 +104,12 @@ def changes(
     if today is not None:
         plan = with_baseline(plan, require_plan(today, "today"))
     request = read_request(replace, windows_server, add_nodes)
+    planned_on = datetime.date.fromisoformat(day_of(date))
     if request or recommended:
         planned = plan_request(plan, request, recommend, keys=None if recommended else ())
-        return change_overview(planned.plan).with_warnings(planned.warnings)
-    return change_overview(plan)
+        overview = change_overview(planned.plan, planned_on=planned_on)
+        return overview.with_warnings(planned.warnings)
+    return change_overview(plan, planned_on=planned_on)
 
 
 def capacity(plan: Plan, failures: int | None = None) -> PlanCapacity:

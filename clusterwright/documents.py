@@ -8,6 +8,7 @@ is done. ``paper`` is "a4" or "letter". ``part`` limits the build plan to its "s
 
 from __future__ import annotations
 
+import datetime
 from typing import TYPE_CHECKING
 
 from clusterwright.arguments import require_plan
@@ -17,6 +18,7 @@ from planner.core.paper import DEFAULT_PAPER
 from planner.core.plan import Plan
 
 if TYPE_CHECKING:
+    from planner.core.project_dates import ProjectDates
     from planner.documents.content.document_info import DocumentInfo
 
 
@@ -31,7 +33,8 @@ def pdf(
     """Generate the build plan as a PDF, with ``date`` (default: today) on its cover."""
     from planner.documents.pdf.process import render
 
-    return write_if_requested(render(require_plan(plan), _info(date, paper), part=part), file)
+    plan = require_plan(plan)
+    return write_if_requested(render(plan, _info(plan, date, paper), part=part), file)
 
 
 def word(
@@ -45,16 +48,16 @@ def word(
     """Generate the build plan as a Word document (.docx)."""
     from planner.documents.pdf.process import render
 
-    return write_if_requested(
-        render(require_plan(plan), _info(date, paper), form="docx", part=part), file
-    )
+    plan = require_plan(plan)
+    return write_if_requested(render(plan, _info(plan, date, paper), form="docx", part=part), file)
 
 
 def registers(plan: Plan, file: FilePath | None = None, *, date: Date | None = None) -> bytes:
     """Generate the build workbook (.xlsx): nodes, cables, addresses, volumes, VMs and tests."""
     from planner.documents.registers import register_workbook
 
-    return write_if_requested(register_workbook(require_plan(plan), day_of(date)), file)
+    plan = require_plan(plan)
+    return write_if_requested(register_workbook(plan, day_of(date), dates=_dates(plan, date)), file)
 
 
 def build_kit(
@@ -72,10 +75,19 @@ def build_kit(
     """
     from planner.documents.build_zip import build_zip
 
-    return write_if_requested(build_zip(require_plan(plan), _info(date, paper), annex=annex), file)
+    plan = require_plan(plan)
+    return write_if_requested(build_zip(plan, _info(plan, date, paper), annex=annex), file)
 
 
-def _info(date: Date | None, paper: str) -> DocumentInfo:
+def _info(plan: Plan, date: Date | None, paper: str) -> DocumentInfo:
     from planner.documents.content.document_info import DocumentInfo
 
-    return DocumentInfo(made_on=day_of(date), paper=paper)
+    return DocumentInfo(made_on=day_of(date), paper=paper, dates=_dates(plan, date))
+
+
+def _dates(plan: Plan, date: Date | None) -> ProjectDates | None:
+    if not (plan.work.window or plan.work.waves):  # This saves loading the planning of tasks.
+        return None
+    from planner.change_plan.dating import short_notice_dates
+
+    return short_notice_dates(plan, datetime.date.fromisoformat(day_of(date)))

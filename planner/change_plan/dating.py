@@ -33,6 +33,25 @@ def _results(_plan: Plan) -> dict[ProjectDates, ChangePlan]:
     return {}
 
 
+def first_entered_day(plan: Plan) -> date | None:
+    days = [wave.not_before for wave in plan.work.waves]
+    if plan.work.window:
+        days.append(plan.work.window.first_day)
+    return min((date.fromisoformat(day) for day in days if day), default=None)
+
+
+def short_notice_dates(plan: Plan, planned_on: date) -> ProjectDates | None:
+    """Start on ``planned_on`` if the preparation for the plan's first date would precede that day.
+
+    If that first date has passed, the work is taken to be under way, and keeps its dates.
+    """
+    first_day = first_entered_day(plan)
+    if first_day is None or first_day < planned_on:
+        return None
+    start = change_plan(plan).starts_on
+    return ProjectDates(planned_on) if start and start < planned_on else None
+
+
 def dated_clusters(plans: Sequence[Plan], dates: ProjectDates | None) -> list[ChangePlan]:
     """Return the tasks of a project's clusters on one calendar."""
     return list(map(dated_tasks, plans, cluster_dates(plans, dates)))

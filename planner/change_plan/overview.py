@@ -1,14 +1,17 @@
 """A change's tasks and purchases, as the command line, REST and Python return them."""
 
+import datetime
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from planner.change_plan import ChangePlan, ProjectDates, Task, dated_clusters
+from planner.change_plan.dating import short_notice_dates
 from planner.change_plan.deadlines import deadline_warnings
 from planner.change_plan.guesses import open_guesses
 from planner.change_plan.model import Downtime
 from planner.change_plan.unused_edits import own_work_warnings, unknown_keys
+from planner.core.formatting import date
 from planner.core.plan import Plan
 from planner.offers.clusters import clusters_of
 from planner.offers.purchases import Purchase, purchases
@@ -100,14 +103,26 @@ def has_starting_point(plan: Plan) -> bool:
     return plan.has_tasks or plan.cluster.upgrade_from is not None
 
 
-def change_overview(plan: Plan, dates: ProjectDates | None = None) -> ChangeOverview:
-    """Return the tasks and purchases of a change or a migration, or raise ``InvalidPlanError``."""
+def change_overview(
+    plan: Plan, dates: ProjectDates | None = None, planned_on: datetime.date | None = None
+) -> ChangeOverview:
+    """Return the tasks and purchases of a change or a migration, or raise ``InvalidPlanError``.
+
+    A plan that is not stored has no ``dates``. Its work is planned on the day ``planned_on``.
+    """
     if not has_starting_point(plan):
         message = "is missing. Add the plan of the running cluster that the change starts from."
         raise InvalidPlanError([PlanError("baseline", message)])
     clusters = dict(clusters_of(plan))
-    changes = dict(zip(clusters, dated_clusters(list(clusters.values()), dates), strict=True))
+    first_cluster = next(iter(clusters.values()))
     warnings = []
+    if planned_on and (later_dates := short_notice_dates(first_cluster, planned_on)):
+        dates = later_dates
+        warnings.append(
+            "The earliest date leaves too little time to prepare, so the tasks are scheduled from "
+            f"{date(planned_on)}."
+        )
+    changes = dict(zip(clusters, dated_clusters(list(clusters.values()), dates), strict=True))
     for name, cluster in clusters.items():
         for warning in _warnings(cluster, changes[name]):
             warnings.append(f"{name}: {warning}" if name else warning)

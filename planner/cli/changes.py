@@ -10,6 +10,7 @@ from planner.cli.files import UnusableError, errors_about, read_plan, write_outp
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
 from planner.core.formatting import pluralize
+from planner.schema.fields import normalize_date
 
 BLOCKED = 1
 NO_BASELINE = (
@@ -36,7 +37,7 @@ def run_changes(options: argparse.Namespace) -> int:
             today = read_plan(options.today)
     elif not (has_starting_point(plan) or any(request.values())):
         raise UnusableError(NO_BASELINE)
-    overview = clusterwright.changes(plan, today, **request)
+    overview = clusterwright.changes(plan, today, date=options.date, **request)
     if options.output:
         write_output(options.output, plan_json.dumps(overview.plan))
     if options.output != "-":
@@ -73,6 +74,12 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument(
         "--recommended", action="store_true", help="plan the recommended changes too"
+    )
+    parser.add_argument(
+        "--date",
+        metavar="DATE",
+        type=normalize_date,
+        help="date from which to schedule the preparation, as YYYY-MM-DD (default: today)",
     )
     parser.add_argument(
         "-o",

@@ -1,12 +1,12 @@
 """Finds the dates that a project's tasks follow. They are all that guests learn of the offer."""
 
 from bisect import bisect_left
-from datetime import date, timedelta
+from datetime import timedelta
 
 from django.utils import timezone
 
 from planner.change_plan import change_plan
-from planner.change_plan.dating import cluster_dates
+from planner.change_plan.dating import cluster_dates, first_entered_day, short_notice_dates
 from planner.core.plan import Plan
 from planner.core.project_dates import FinishedTask, ProjectDates
 from planner.models import Plan as PlanRow
@@ -23,7 +23,7 @@ MIN_HOURS_TO_RECORD = 24  # for the rest of a window's work, before it counts as
 def project_dates(row: PlanRow) -> ProjectDates | None:
     """Return the ``planned_dates`` together with the tasks that are finished."""
     plan, dates = load_stored_plan(row), planned_dates(row)
-    if not (plan.has_tasks and (dates or _first_entered_day(plan)) and records_of(row).exists()):
+    if not (plan.has_tasks and (dates or first_entered_day(plan)) and records_of(row).exists()):
         return dates
     finished = _finished_tasks(row, plan)
     if dates is None and finished and (start := change_plan(plan).starts_on):
@@ -64,7 +64,7 @@ def _start_at_short_notice(row: PlanRow) -> ProjectDates | None:
     Starting today instead would postpone work that is under way, day after day.
     """
     plan = load_stored_plan(row)
-    first_day = _first_entered_day(plan)
+    first_day = first_entered_day(plan)
     start = change_plan(plan).starts_on if first_day else None
     if not (first_day and start) or start >= timezone.localdate():
         return None
@@ -73,18 +73,9 @@ def _start_at_short_notice(row: PlanRow) -> ProjectDates | None:
         saves,
         True,
         hi=len(saves) - 1,
-        key=lambda save: _first_entered_day(plan_as_of(row, save[0], plan)) == first_day,
+        key=lambda save: first_entered_day(plan_as_of(row, save[0], plan)) == first_day,
     )
     _, entered_at = saves[index]
     entered_on = timezone.localdate(entered_at)
     was_under_way = records_of(row).filter(ended_at__lte=entered_at).exists()
-    return (
-        ProjectDates(entered_on) if start < entered_on <= first_day and not was_under_way else None
-    )
-
-
-def _first_entered_day(plan: Plan) -> date | None:
-    days = [wave.not_before for wave in plan.work.waves]
-    if plan.work.window:
-        days.append(plan.work.window.first_day)
-    return min((date.fromisoformat(day) for day in days if day), default=None)
+    return None if was_under_way else short_notice_dates(plan, entered_on)

@@ -2,10 +2,12 @@
 
 import json
 from collections.abc import Sequence
+from datetime import date
 from typing import Any
 from uuid import UUID
 
 from django.http import HttpRequest
+from django.utils import timezone
 from ninja import Field, Query, Router, Schema
 from ninja.errors import HttpError, ValidationError
 
@@ -60,7 +62,8 @@ def get_change_plan(request: HttpRequest, code: UUID, wishes: Query[Wishes]) -> 
 @router.post("tools/changes/", response=dict[str, Any], openapi_extra=TAKES_PLAN, tags=["Tools"])
 def plan_changes(request: HttpRequest, wishes: Query[Wishes]) -> dict[str, Any]:
     """List the tasks and purchases for the plan in the request body without saving it."""
-    return _response(plan_json.loads(request.body), wishes, clusterwright.recommend)
+    plan = plan_json.loads(request.body)
+    return _response(plan, wishes, clusterwright.recommend, planned_on=timezone.localdate())
 
 
 def _response(
@@ -69,15 +72,16 @@ def _response(
     advise: Advisor,
     others: Sequence[Plan] = (),
     dates: ProjectDates | None = None,
+    planned_on: date | None = None,
 ) -> dict[str, Any]:
     try:
         request = read_request(wishes.replace, wishes.windows_server, wishes.add_nodes)
         if not (request or wishes.recommended):
-            return change_overview(plan, dates).as_json()
+            return change_overview(plan, dates, planned_on).as_json()
         planned = plan_request(plan, request, advise, None if wishes.recommended else (), others)
     except ArgumentError as error:
         raise ValidationError([{"loc": ("query", error.argument), "msg": error.message}]) from None
     except ChangeError as error:
         raise HttpError(422, str(error)) from None
-    overview = change_overview(planned.plan, dates).with_warnings(planned.warnings)
+    overview = change_overview(planned.plan, dates, planned_on).with_warnings(planned.warnings)
     return {**overview.as_json(), "plan": json.loads(plan_json.dumps(planned.plan))}
