@@ -3,14 +3,24 @@
 # The anchors that each renamed heading used to have, which bookmarks still use. A plan page's
 # Help link leads to the heading that has the page's slug as its current or former anchor.
 FORMER_ANCHORS = {
-    "new-plans": ("get-started", "first-plan", "other-ways-to-start"),
+    "new-plans": ("get-started", "first-plan", "other-ways-to-start", "choosing-the-job"),
     "designing-a-new-cluster": ("wizard", "quick-start"),
     "importing-vms": ("import-vms",),
     "sizing-servers": ("servers",),
     "planning-networks-and-switches": ("networks",),
     "planning-storage": ("storage",),
     "setting-up-the-cluster-and-hosts": ("cluster",),
-    "choosing-a-replacement-for-vcenter": ("what-replaces-vcenter",),
+    "starting-from-a-vmware-export": (
+        "what-replaces-vcenter",
+        "choosing-a-replacement-for-vcenter",
+    ),
+    "improving-a-running-cluster": (
+        "proposing-work-on-a-running-cluster",
+        "printing-a-change-plan",
+        "answering-the-guesses-that-matter",
+    ),
+    "documenting-an-existing-cluster": ("describing-what-the-client-keeps",),
+    "values-that-follow-your-edits": ("confirming-assumptions",),
     "resolving-findings": ("findings",),
     "simulating-failures": ("failures", "failure-analysis"),
     "checking-capacity-and-licenses": ("capacity",),

@@ -29,7 +29,9 @@ documents failure-analysis failures findings first-plan for-clients get-started 
 migration move netbox networks other-ways-to-start outside-a-plan overview plan proposal questions
 quick-start requirements search servers storage teams teams-accounts-and-integrations
 the-cluster-drawing the-list-of-plans the-plan validation what-replaces-vcenter wizard
-working-with-a-plan
+working-with-a-plan answering-the-guesses-that-matter choosing-a-replacement-for-vcenter
+choosing-the-job confirming-assumptions describing-what-the-client-keeps printing-a-change-plan
+proposing-work-on-a-running-cluster
 """
 # The section that Help opens from each page of a plan.
 PAGE_SECTIONS = {
