@@ -11,6 +11,7 @@ from typing import Any, NamedTuple, TypeVar, cast
 
 from planner.core.added_parts import differs
 from planner.core.caching import once_per_plan
+from planner.core.far_ends import rename_far_ends
 from planner.core.health import without_health
 from planner.core.paths import Names, names_in, part_at, path, replace_at
 from planner.core.plan import Plan
@@ -113,7 +114,18 @@ def renamed_baseline(plan: Plan) -> Plan:
             )
             baseline = replace_at(baseline, device_list.names, renamed)
             baseline = rename_all_references(baseline, device_list.kind, new_names)
+            baseline = rename_far_ends(baseline, _names_left_on_cables(plan, new_names))
     return baseline
+
+
+def _names_left_on_cables(plan: Plan, new_names: dict[str, str]) -> dict[str, str]:
+    """Map new names to former ones that the cables still have, so that no task moves them."""
+    used_names = {device.name for device in devices(plan)}
+    former_names = {}
+    for old, new in new_names.items():
+        if old not in used_names and rename_far_ends(plan, {old: new}) is not plan:
+            former_names[new] = old
+    return former_names
 
 
 def with_renames_recorded(before: Plan, after: Plan) -> Plan:

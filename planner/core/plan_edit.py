@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Any, NamedTuple
 
+from planner.core.far_ends import renamed_far_end
 from planner.core.paths import Names, names_in, path
 from planner.core.plan import Plan
 from planner.core.references import ref_of
@@ -77,6 +78,18 @@ class PlanEdit:
             for new_path, old_name in self._former_name_by_path.items()
         }
 
+    @cached_property
+    def _new_far_ends(self) -> dict[str, str]:
+        """Map the former names of devices and NICs to their new ones, as a cable names them."""
+        new_names = {}
+        for new_path, old_name in self._former_name_by_path.items():
+            match names_in(new_path):
+                case ("nodes", device) | ("storage", "arrays", device):
+                    new_names[old_name] = device
+                case ("nodes", node, "nics", nic):
+                    new_names[f"{self.former_name('nodes', node)} {old_name}"] = f"{node} {nic}"
+        return new_names
+
     @property
     def has_renames(self) -> bool:
         return bool(self._former_name_by_path)
@@ -104,6 +117,8 @@ class PlanEdit:
         old, new = pair.old_value, pair.value
         if old == new:
             return True
+        if old and pair.names[-1] == "switch_port":
+            return bool(new == renamed_far_end(old, self._new_far_ends))
         annotation = field_annotations(type(pair.owner))[pair.names[-1]]
         is_reference = ref_of(annotation) is not None
         if old is None or not is_reference:

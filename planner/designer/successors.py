@@ -49,21 +49,7 @@ def with_own_names(plan: Plan, others: Sequence[Plan] = ()) -> Plan:
         draft = replace_at(plan, (*list_path, listed.index(new)), successor)
         draft = remove_accepted(draft, path(*list_path, new.name))
         draft = follow_assumed(plan, apply_renames(draft, list_path, kind, {new.name: name}))
-        draft = _with_far_ends_renamed(draft, new.name, name)
         plan = assume_values(draft, [(*list_path, name, "name")])
-    return plan
-
-
-def _with_far_ends_renamed(plan: Plan, old_name: str, new_name: str) -> Plan:
-    """Update the direct cables, whose far end names a device and its port, as in "HV02 NIC3"."""
-
-    def rename(_: Names, port: Any) -> Any:
-        if port.switch or not (port.switch_port or "").startswith(f"{old_name} "):
-            return port
-        return replace(port, switch_port=new_name + port.switch_port.removeprefix(old_name))
-
-    for pattern in PORTS:
-        plan = map_parts(plan, pattern, rename)
     return plan
 
 
