@@ -7,12 +7,11 @@ from planner.change_plan import change_plan
 from planner.change_plan.build_obstacle import build_obstacle
 from planner.change_plan.durations import MINUTES
 from planner.change_plan.kept_hosts.work import FailoverTests, ReuseHost
-from planner.change_plan.work import BuildCluster
+from planner.change_plan.work import BUILD_KINDS, BuildCluster
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.core.vms import total_load
 from planner.documents.proposal.change_days import (
-    BUILD_KINDS,
     HANDOVER_DAYS,
     suggested_days,
 )
@@ -20,7 +19,7 @@ from planner.documents.proposal.visits import as_days, billed_minutes
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.phases import lacks_days
-from planner.offers.schema import CHANGE_PLAN, Phase
+from planner.offers.schema import CHANGE_PLAN, ESTIMATE, Phase
 from planner.offers.stored_texts import clause_of
 
 TEST_MINUTES_PER_SITE = 180
@@ -40,13 +39,23 @@ def missing_days(phase: Phase, plans: Mapping[str, Plan]) -> dict[str, float]:
 
 
 def with_estimates(phase: Phase, plans: Mapping[str, Plan]) -> Phase:
-    """Fill in the missing days. If all of them come from tasks, they go on following those."""
+    """Fill in the missing days. If all of them are calculated, they go on following the plans."""
     estimates = missing_days(phase, plans)
     if not estimates:
         return phase
     days = {**phase.days, **estimates}
     follows_tasks = all(days.get(key) == suggested_days(phase, plan) for key, plan in plans.items())
-    return replace(phase, days=days, source=CHANGE_PLAN if follows_tasks else phase.source)
+    if follows_tasks:
+        return replace(phase, days=days, source=CHANGE_PLAN)
+    return replace(phase, days=days, source=phase.source if phase.days else ESTIMATE)
+
+
+def with_current_estimate(phase: Phase, plans: Mapping[str, Plan]) -> Phase:
+    """Recalculate an accepted estimate. An option that cannot be estimated keeps its days."""
+    if phase.source != ESTIMATE:
+        return phase
+    estimates = missing_days(replace(phase, days={}), plans)
+    return replace(phase, days={**phase.days, **estimates})
 
 
 def build_days(phase: Phase, plan: Plan) -> float:

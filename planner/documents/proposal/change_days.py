@@ -48,11 +48,11 @@ def with_after_hours_days(offer: Offer, plans: Mapping[str, Plan], dates: Projec
 
 
 def with_edited_days_kept(before: Offer, after: Offer) -> Offer:
-    """Return the edited offer ``after``, in which changed days no longer follow the tasks."""
+    """Return the edited offer ``after``, in which changed days no longer follow the plans."""
     old_days = {phase.name: phase.days for phase in before.phases or ()}
     phases = []
     for phase in after.phases or ():
-        is_edited = phase.source == CHANGE_PLAN and phase.days != old_days.get(phase.name)
+        is_edited = phase.follows_plan and phase.days != old_days.get(phase.name)
         phases.append(replace(phase, source=None) if is_edited else phase)
     return replace(after, phases=after.phases and tuple(phases))
 

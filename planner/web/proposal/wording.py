@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from dataclasses import fields, replace
 
 from planner.core.plan import Plan
+from planner.documents.proposal.build_days import with_current_estimate
 from planner.documents.proposal.change_days import (
     with_current_days,
 )
@@ -29,6 +30,7 @@ class PrintedWording:
         current = replace(with_current_wording(stored), migration=migration)
         phases = current.phases and with_vm_phase(current.phases, current, plans)
         phases = phases and with_current_days(phases, plans)
+        phases = phases and tuple(with_current_estimate(phase, plans) for phase in phases)
         tailoring = tailoring_for(replace(current, phases=phases), plans)
         self.tailoring = tailoring
         printed = {text: tailoring.printed(text) for _, text in standard_fields(stored)}

@@ -6,18 +6,23 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.build_days import build_days, missing_days
+from planner.documents.proposal.build_days import build_days, missing_days, with_estimates
+from planner.documents.proposal.change_days import with_edited_days_kept
+from planner.documents.proposal.proposal import with_schedule
 from planner.offers.phases import DEPLOYMENT, MIGRATION
 from planner.offers.schema import Offer
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import options_of
+from planner.services.offers.schedule import calendar_of_draft
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan
 from tests.support.builders import example
-from tests.support.offers import offer_for
+from tests.support.offers import TODAY, offer_for
 from tests.support.pages import form_data
+from tests.support.projects import save
 from tests.web.proposal.test_proposal import rows_of
+from tests.web.proposal.test_running_cluster import create, days_of, draft_of, edit
 
 pytestmark = pytest.mark.django_db
 
@@ -124,3 +129,41 @@ def test_program_gets_this_projects_days_for_the_phases_billed_before(team, alic
     create_first_offer(row=moving, by=alice)
 
     assert days_by_phase(read_offer(current_offer(moving))) == {"Handover": 0.5}
+
+
+def with_vm_count(count):
+    return lambda plan: replace(plan, vms=(replace(plan.vms[0], count=count, nics=()),))
+
+
+def test_accepted_estimates_follow_the_design_until_they_are_edited(web, team, alice):
+    row = create_plan(team=team, plan=with_vm_count(40)(NEW), by=alice)
+    create(web, row)
+    edit(web, row, {"use-estimates": ""})
+    assert days_of(row, alice)["Deployment"] == {"A": 3.5}
+
+    row = save(row, alice, with_vm_count(70))
+
+    page = web.get(reverse("plan-proposal", args=[row.code]))
+    assert "Days for Deployment: 6 instead of 3.5" in page.text
+    assert form_data(page)["days-3-A"] == ["6"]
+    assert calendar_of_draft(row).end == draft_of(row, alice).prepared.proposal.calendar.end
+
+    edit(web, row, {"days-3-A": "4"})
+    save(row, alice, with_vm_count(10))
+
+    assert days_of(row, alice)["Deployment"] == {"A": 4}
+
+
+def test_days_that_a_person_or_a_program_entered_do_not_follow():
+    plans = {"A": NEW, "B": NEW}
+    estimated = with_estimates(DEPLOYMENT, plans)
+    sent = Offer(phases=(replace(estimated, days={"A": 9, "B": 9}),))
+    phases = (
+        with_estimates(replace(DEPLOYMENT, days={"A": 9}), plans),
+        replace(DEPLOYMENT, days={"A": 9}, source="Rough estimate"),  # as 1.4.0 stored them
+        *with_edited_days_kept(Offer(phases=(estimated,)), sent).phases,
+    )
+
+    current = with_schedule(Offer(phases=phases), plans, TODAY)
+
+    assert [phase.days["A"] for phase in current.phases] == [9, 9, 9]
