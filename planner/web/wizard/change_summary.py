@@ -2,7 +2,7 @@
 
 import datetime
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from planner.analysis.new_cluster import new_cluster_reason
@@ -11,52 +11,18 @@ from planner.core.baseline import devices
 from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
 from planner.designer.running_cluster import is_description
-from planner.documents.proposal.hardware_prices import with_pieces
-from planner.documents.proposal.languages import LANGUAGES
-from planner.models import Plan as PlanRow
-from planner.offers.pieces import priced_quantities, with_times_sign
-from planner.offers.prices import part_of
+from planner.models import Plan as PlanRow, User
 from planner.offers.purchases import Purchase, purchases
-from planner.offers.schema import Offer, Piece
-from planner.services.offer_defaults import find_list_price
+from planner.rules import Level
 from planner.services.offers.released import released_calendar
 from planner.services.offers.schedule import calendar_of_draft
-from planner.services.offers.storing import current_offer, read_offer
-from planner.services.prices import price_list
+from planner.services.plans.shared_changes import PlanChange
 from planner.services.projects.status_cache import status_of
 from planner.web.findings.change_preview import ChangePreview
-from planner.web.migration_refusals import migration_refusals
 from planner.web.wizard.design_changes import describe_design
 from planner.web.wizard.finding_effects import FindingEffects, finding_effects
 from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
-
-TEXTS = LANGUAGES["en"].texts
-
-
-@dataclass(frozen=True, slots=True)
-class PriceChange:
-    """The price difference in cents that a change of requirements causes.
-
-    ``missing`` names the added or removed items that have no price. If there are any, ``cents`` is
-    None.
-    """
-
-    cents: int | None
-    currency: str
-    missing: tuple[str, ...]
-
-    @property
-    def amount(self) -> str:
-        """Return the absolute difference, formatted in whole units of the currency."""
-        return f"{self.currency} {abs(self.cents or 0) / 100:,.0f}".strip()
-
-    @property
-    def text(self) -> str:
-        if self.cents is None:
-            return "price change not yet known"
-        if not self.cents:
-            return "no price change"
-        return f"{self.amount} {'more' if self.cents > 0 else 'less'}"
+from planner.web.wizard.price_change import PriceChange, price_change
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +52,7 @@ class ChangeSummary:
 
     ``hardware``, ``licenses`` and ``design`` hold one sentence for each difference. ``order`` is
     set if the design reuses the client's hardware, where not every difference is a purchase.
-    ``obstacles`` are the new reasons why a new cluster cannot be built or the VMs cannot migrate.
+    ``obstacles`` are the new reasons why a new cluster cannot be built beside the running one.
     """
 
     asked: str
@@ -98,6 +64,10 @@ class ChangeSummary:
     obstacles: list[str]
     price: PriceChange | None
     dates: DateChange | None
+
+    @property
+    def is_blocked(self) -> bool:
+        return bool(self.obstacles) or Level.BLOCKER in self.findings.new_levels
 
     @property
     def effect(self) -> str:
@@ -115,13 +85,13 @@ class ChangeSummary:
 
 
 def summarize_change(
-    answers: Sequence[str], row: PlanRow, preview: ChangePreview, *, with_price: bool
+    answers: Sequence[str], row: PlanRow, preview: ChangePreview, *, priced_for: User | None
 ) -> ChangeSummary:
     """Return the effects of changed answers on hardware, risks, price and dates.
 
     ``answers`` describes the changed answers, and ``preview`` compares the plan before and after
-    the change. Price and dates are only for team members, and are included only if ``with_price``
-    is true.
+    the change. Price and dates are only for team members, and are included only if one is given as
+    ``priced_for``.
     """
     before = preview.before.plan
     after = preview.after.plan
@@ -131,8 +101,8 @@ def summarize_change(
     old_obstacles = _obstacles(before)
     price = dates = None
     is_correction = is_description(after)
-    if with_price and not is_correction:
-        price = _price_change(row, before, after)
+    if priced_for and not is_correction:
+        price = price_change(PlanChange(row, before, after), priced_for)
         dates = _date_change(row)
     return ChangeSummary(
         asked=and_list(answers),
@@ -148,8 +118,6 @@ def summarize_change(
 
 
 def _obstacles(plan: Plan) -> tuple[str, ...]:
-    if refusals := migration_refusals(plan):
-        return tuple(refusal.reason for refusal in refusals)
     new_cluster = change_plan(plan).new_cluster if new_cluster_reason(plan) else None
     return new_cluster.shortfalls if new_cluster else ()
 
@@ -184,64 +152,3 @@ def _date_change(row: PlanRow) -> DateChange | None:
     if old_calendar and new_calendar and old_calendar.end != new_calendar.end:
         return DateChange(old_calendar.end, new_calendar.end)
     return None
-
-
-def _offer_for(row: PlanRow, plan: Plan) -> Offer:
-    """Return the proposal's offer with a price line for each item that ``plan`` needs.
-
-    If no offer has been saved for the plan ``row``, start from an empty offer.
-    """
-    stored = current_offer(row)
-    return with_pieces(read_offer(stored) if stored else Offer(), {"": plan}, TEXTS)
-
-
-def _price_change(row: PlanRow, old: Plan, new: Plan) -> PriceChange | None:
-    """Return the net price difference between two plans, or None if no price was ever entered.
-
-    Prices come from the proposal, or else from the team's price list.
-    """
-    offer = _offer_for(row, old)
-    list_prices = price_list(row.team)
-    has_offer_price = any(line.unit_price_cents is not None for line in offer.prices or ())
-    has_list_price = any(price.cents is not None for price in list_prices)
-    if not has_offer_price and not has_list_price:
-        return None
-    currency = offer.currency or next((price.currency for price in list_prices), "")
-
-    total_cents = 0
-    unpriced_names = []
-    for piece, name, difference in _quantity_changes(old, new):
-        unit_cents = _price_in_offer(offer, piece, is_removed=difference < 0)
-        if unit_cents is None and not piece.lacks:
-            list_price = find_list_price(list_prices, piece, currency)
-            unit_cents = list_price.cents if list_price else None
-        if unit_cents is None:
-            unpriced_names.append(name)
-        else:
-            total_cents += part_of(unit_cents, difference)
-    return PriceChange(None if unpriced_names else total_cents, currency, tuple(unpriced_names))
-
-
-def _quantity_changes(old: Plan, new: Plan) -> Iterator[tuple[Piece, str, float]]:
-    """Yield each price item whose quantity changes, with its name and the difference."""
-    old_counts = priced_quantities(old)
-    new_counts = priced_quantities(new)
-    piece_by_displayed = {with_times_sign(piece): piece for piece in (*old_counts, *new_counts)}
-    for displayed, name in TEXTS.price_names(piece_by_displayed).items():
-        piece = piece_by_displayed[displayed]
-        if difference := new_counts.get(piece, 0) - old_counts.get(piece, 0):
-            yield piece, name, difference
-
-
-def _price_in_offer(offer: Offer, piece: Piece, *, is_removed: bool) -> int | None:
-    """Return an item's unit price in cents.
-
-    A price of 0 means that the client already owns the item. It does not apply to additional
-    units, because they have to be bought.
-    """
-    lines = [line for line in offer.prices or () if line.piece == piece and not line.is_extra]
-    for line in reversed(lines):
-        if line.unit_price_cents:
-            return line.unit_price_cents
-    is_owned = any(line.unit_price_cents == 0 for line in lines)
-    return 0 if is_owned and is_removed else None

@@ -1,16 +1,20 @@
 """Works out which blockers, unsupported configurations and risks a change causes or resolves."""
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from planner.analysis.new_cluster import changes_vendor, is_new_cluster, upgraded_from
+from planner.change_plan import change_plan
+from planner.change_plan.kept_hosts.periods import UnprotectedPeriod
 from planner.core.formatting import and_list, pluralize
+from planner.core.kept_hosts import kept_hosts
 from planner.core.known_hardware.nodes import unlisted_processor_note
 from planner.core.plan import Plan
 from planner.rules import Finding, Level, Report
 from planner.rules.causes import group_by_cause
 from planner.web.findings.change_preview import ChangePreview
+from planner.web.migration_refusals import migration_refusals
 
 FAULT_NOUNS = {
     Level.BLOCKER: "blocker",
@@ -24,18 +28,19 @@ class FindingEffects:
     """The problems that a change affects, each represented by its worst finding.
 
     A problem is ``new`` if it had no finding that was as severe, and has ``spread`` if it only has
-    more findings than before. It is ``resolved`` once its last finding is gone. ``processor_risks``
-    are the new risks of the work on a running cluster, which no rule reports.
+    more findings than before. It is ``resolved`` once its last finding is gone. ``of_work`` has
+    the level and text of each new problem of a change or a migration, which no rule reports.
     """
 
     new: list[Finding]
     spread: list[Finding]
     resolved: list[Finding]
-    processor_risks: list[str]
+    of_work: list[tuple[Level, str]]
 
     @property
     def new_levels(self) -> list[Level]:
-        return [finding.level for finding in self.new] + [Level.RISK] * len(self.processor_risks)
+        levels = [finding.level for finding in self.new] + [level for level, _ in self.of_work]
+        return sorted(levels, key=lambda level: level.rank)
 
     @property
     def text(self) -> str:
@@ -67,9 +72,27 @@ def finding_effects(preview: ChangePreview) -> FindingEffects:
     vanished_groups = [
         findings for cause, findings in old_groups.items() if cause not in new_groups
     ]
-    old_risks = _processor_risks(preview.before.plan)
-    new_risks = [risk for risk in _processor_risks(preview.after.plan) if risk not in old_risks]
-    return FindingEffects(new, spread, _resolved_findings(vanished_groups, preview), new_risks)
+    of_work = list(_new_work_problems(preview.before.plan, preview.after.plan))
+    return FindingEffects(new, spread, _resolved_findings(vanished_groups, preview), of_work)
+
+
+def _new_work_problems(before: Plan, after: Plan) -> Iterator[tuple[Level, str]]:
+    for refusal in migration_refusals(after):
+        if refusal not in migration_refusals(before):
+            yield Level.BLOCKER, f"The VMs cannot be migrated yet. {refusal.reason}"
+    for risk in _processor_risks(after):
+        if risk not in _processor_risks(before):
+            yield Level.RISK, risk
+    if periods := _lost_failover(after):
+        old_sides = {period.side for period in _lost_failover(before)}
+        if any(period.side not in old_sides for period in periods):
+            vms = pluralize(max(len(period.vms) for period in periods), "VM")
+            yield Level.RISK, f"For part of the migration, there is no failover for up to {vms}."
+
+
+def _lost_failover(plan: Plan) -> list[UnprotectedPeriod]:
+    periods = change_plan(plan).periods_without_failover if kept_hosts(plan) else ()
+    return [period for period in periods if not period.is_as_today]
 
 
 def _processor_risks(plan: Plan) -> list[str]:

@@ -14,6 +14,7 @@ from planner.designer.answering import replaces_entered_values
 from planner.designer.questions.answers import Answers
 from planner.designer.running_cluster import is_description
 from planner.designer.shared_workload import follow_workload, has_same_workload
+from planner.models import Plan as PlanRow
 from planner.rules import check
 from planner.services.offers.options import letter_to_add
 from planner.services.offers.storing import current_offer
@@ -72,10 +73,9 @@ class Review:
         after = self.opened.check(self.plan)
         return preview_changes(before, after, self.opened.row.code)
 
-    @cached_property
-    def summary(self) -> ChangeSummary:
-        with_price = not self.opened.is_guest
-        return summarize_change(self.phrases, self.opened.row, self.preview, with_price=with_price)
+    def _summarize(self, row: PlanRow, preview: ChangePreview) -> ChangeSummary:
+        member = None if self.opened.is_guest else self.request.user
+        return summarize_change(self.phrases, row, preview, priced_for=member)
 
     @property
     def has_other_client(self) -> bool:
@@ -108,7 +108,7 @@ class Review:
         before = check(option.old, *verdict_terms(row, option.old))
         after = check(option.new, *verdict_terms(row, option.new))
         preview = preview_changes(before, after, row.code)
-        return summarize_change((), row, preview, with_price=not self.opened.is_guest).effect
+        return self._summarize(row, preview).effect
 
     @property
     def is_needed(self) -> bool:
@@ -122,7 +122,7 @@ class Review:
         if self.has_nothing_to_lose and not self.options:
             return False
         changed = self.answers.changed_from(self.draft.before)
-        summary = self.summary
+        summary = summarize_change((), self.opened.row, self.preview, priced_for=None)
         is_relied_on = current_offer(self.opened.row) or is_committed(self.opened.row)
         is_redesign = bool(changed & REDESIGNS) or ("vms" in changed and is_relied_on)
         is_worse = summary.findings.new_levels or summary.findings.spread
@@ -134,7 +134,7 @@ class Review:
         may_add = opened.edits_for_team and not self.has_other_client and not opened.row.is_today
         stage = status_of(opened.row.project).stage
         return {
-            "summary": self.summary,
+            "summary": self._summarize(opened.row, self.preview),
             "is_correction": is_description(self.plan),
             "outlook": self.preview,
             "differences": changed_values(opened.plan, self.plan),

@@ -16,13 +16,11 @@ from planner.offers.open_prices import group_of
 from planner.offers.pieces import pieces
 from planner.offers.schedule import with_dates
 from planner.offers.schema import Offer, Option, Price
-from planner.rules import check
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.storing import create_offer, save_offer
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
-from planner.web.findings.change_preview import preview_changes
-from planner.web.wizard import change_summary
+from planner.web.wizard import price_change
 from tests.documents.change_steps.changes import sound
 from tests.documents.test_beside_cluster import with_unassigned_space
 from tests.support.builders import example
@@ -177,8 +175,8 @@ def test_zero_price_does_not_apply_to_additional_servers(web, row, alice):
 
 def test_reworded_name_of_unpriced_item_is_shown_as_written(web, row, alice, monkeypatch):
     name = "Server with 24 x 7 support"
-    texts = replace(change_summary.TEXTS, price_names=lambda items: dict.fromkeys(items, name))
-    monkeypatch.setattr(change_summary, "TEXTS", texts)
+    texts = replace(price_change.TEXTS, price_names=lambda items: dict.fromkeys(items, name))
+    monkeypatch.setattr(price_change, "TEXTS", texts)
     rack = Price(group="hardware", name="Rack", unit_price_cents=100_000, quantity={"A": 1})
     offer_with(row, [rack], alice)
 
@@ -277,11 +275,13 @@ def test_review_warns_only_once_of_a_move_from_intel_to_amd(web, store):
     assert "no new risks" in headline(one_more_node(web, row))
 
 
-def test_review_names_a_new_refusal_of_the_migration(store):
-    fitting, crowded = standalone_hosts(2), standalone_hosts(2, vms="12 x 2/24/150")
-    row = store(fitting)
-    preview = preview_changes(check(fitting), check(crowded), row.code)
+def test_review_names_a_new_refusal_of_the_migration(web, store, alice):
+    row = store(standalone_hosts(2, vms="Small: 12 x 2/8/150"))
+    offer_with(row, [], alice)
+    page = open_step(web, row, "workload")
 
-    summary = change_summary.summarize_change(["Larger VMs"], row, preview, with_price=False)
+    page = page.submit(**{page.name_of("Small: memory"): "24"})
 
-    assert "1 problem to resolve before the build" in summary.headline
+    assert "1 new blocker" in headline(page)
+    assert any(effect.startswith("Blocker The VMs cannot be migrated") for effect in effects(page))
+    assert "nothing more to buy" not in page.text
