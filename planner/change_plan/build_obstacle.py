@@ -1,9 +1,19 @@
 """Tells pages and documents whether a migration's cluster can be built."""
 
 from planner.change_plan.kept_hosts.obstacles import obstacles
+from planner.change_plan.kept_hosts.turns import planned_turns
 from planner.change_plan.planning import change_plan
+from planner.core.caching import once_per_plan
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
+
+
+@once_per_plan
+def is_refused(plan: Plan) -> bool:
+    """Return whether there is an obstacle, without taking the time to plan the tasks."""
+    if not plan.moves_from_hosts:
+        return False
+    return bool(obstacles(plan) or (kept_hosts(plan) and planned_turns(plan).obstacle))
 
 
 def build_obstacle(plan: Plan) -> str:

@@ -2,11 +2,9 @@
 
 from typing import NamedTuple
 
-from planner.change_plan.build_obstacle import build_obstacle
+from planner.change_plan.build_obstacle import build_obstacle, is_refused
 from planner.change_plan.kept_hosts.obstacles import Subject, obstacles_by_subject
-from planner.change_plan.kept_hosts.turns import planned_turns
 from planner.core.caching import once_per_plan
-from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.documents.chapters.verdict_reason import supported_sentence
 from planner.rules import Report
@@ -20,14 +18,14 @@ class Refusal(NamedTuple):
 @once_per_plan
 def migration_refusals(plan: Plan) -> tuple[Refusal, ...]:
     """Return the obstacles without planning the tasks, which is too slow for a live check."""
-    if not plan.moves_from_hosts:
+    if not is_refused(plan):
         return ()
     refusals = tuple(
         Refusal(step, reason)
         for step, reasons in obstacles_by_subject(plan).items()
         for reason in reasons
     )
-    if not refusals and kept_hosts(plan) and planned_turns(plan).obstacle:
+    if not refusals:
         has_sized_vms = plan.vms and all(vm.memory_gib is not None for vm in plan.vms)
         return (Refusal("nodes" if has_sized_vms else "workload", build_obstacle(plan)),)
     return refusals
@@ -35,6 +33,6 @@ def migration_refusals(plan: Plan) -> tuple[Refusal, ...]:
 
 def supported_unless_refused(report: Report) -> str:
     """Explain the verdict Supported, which judges the finished cluster and not the way to it."""
-    if migration_refusals(report.plan):
+    if is_refused(report.plan):
         return "The design is valid, but the migration cannot be done as planned."
     return supported_sentence(report)

@@ -100,6 +100,7 @@ def _verdict_conditions(row: PlanRow, plan: Plan) -> dict[str, bool]:
     return {
         "has_risks": bool(row.counts.get("risk")),
         "is_unchecked": bool(row.counts.get("certification_open")),
+        "is_refused": bool(row.counts.get("refused")),
         "has_ended": SUPPORT[plan.windows_server].extended < timezone.localdate().isoformat(),
     }
 

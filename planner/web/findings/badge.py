@@ -9,6 +9,8 @@ from planner.documents.chapters.verdict_reason import (
     WITH_RISKS,
 )
 
+MIGRATION_BLOCKED = "Valid, but migration blocked"
+
 
 class Badge(NamedTuple):
     """``tone`` replaces the verdict's own color, and ``note`` is what the label has no room for."""
@@ -19,11 +21,18 @@ class Badge(NamedTuple):
     note: str = ""
 
 
-def badge(verdict: str, *, has_risks: bool, is_unchecked: bool, has_ended: bool = False) -> Badge:
-    """Return the badge, given whether certification is unchecked and whether support has ended."""
-    if verdict == "supported" and has_ended:
+def badge(
+    verdict: str,
+    *,
+    has_risks: bool,
+    is_unchecked: bool,
+    has_ended: bool = False,
+    is_refused: bool = False,
+) -> Badge:
+    """Return the badge, qualified by risks, certification, ended support or a refused migration."""
+    if verdict == "supported" and (is_refused or has_ended):
         note = "Certification not checked" if is_unchecked else ""
-        return Badge(verdict, SUPPORT_ENDED, "warning", note)
+        return Badge(verdict, MIGRATION_BLOCKED if is_refused else SUPPORT_ENDED, "warning", note)
     if verdict == "supported" and has_risks:
         return Badge(verdict, IF_CERTIFIED_WITH_RISKS if is_unchecked else WITH_RISKS, "warning")
     if verdict == "supported" and is_unchecked:

@@ -12,8 +12,10 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.cli import main
+from planner.documents.chapters.cover import cover
+from planner.documents.content.document_info import DocumentInfo
 from planner.rules import check
-from planner.schema import Certification
+from planner.schema import Certification, OldHost
 from planner.services import sharing
 from planner.services.clients.clients import client_key
 from planner.services.offers.options import save_as_option
@@ -21,6 +23,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from tests.support.builders import example
+from tests.support.kept_hosts import HOST, one_kept_host
 from tests.support.pages import tab_url
 from tests.web.wizard.pages import visit
 
@@ -125,3 +128,20 @@ def test_first_revision_of_an_option_has_the_same_badge_in_history_and_compariso
 
     assert history == comparison
     assert len(history) == 2
+
+
+def test_refused_migration_is_nowhere_shown_as_supported(web, team, alice):
+    plan = one_kept_host(hosts=[HOST | {"becomes_node": False}])
+    namesake = OldHost(name=plan.nodes[0].name)
+    plan = replace(plan, migration=replace(plan.migration, hosts=(namesake,)))
+    row = create_plan(team=team, plan=plan, by=alice)
+    row = save_plan(row=row, plan=replace(plan, title="Leeds"), version=1, by=alice)
+    _, token = sharing.create_link(row=row, by=alice, label="For the client", days=30)
+
+    urls = [reverse(route, args=[row.code]) for route in ("plan", "plan-history")]
+    for url in (*urls, reverse("team-clients", args=[team.pk])):
+        badges = visit(web, url).texts("//*[@class='badge-verdict']")
+        assert set(badges) == {"Valid, but migration blocked"}
+    assert 'data-verdict="unsupported"' in web.get(f"/s/{token}/").text  # the warning color
+    assert cover(plan, check(plan), DocumentInfo(made_on="2026-12-22")).verdict == "not_buildable"
+    assert check(plan).for_stage("proposal").verdict == "supported"
