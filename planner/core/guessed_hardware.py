@@ -143,10 +143,9 @@ def owns_servers(plan: Plan) -> bool:
 def _has_existing_network(plan: Plan) -> bool:
     """Return whether the client owns Ethernet switches, or servers that must be cabled to some.
 
-    A standalone host says nothing about the switches that a cluster needs.
+    A kept host says nothing about the cluster's switches, to which it is cabled in its turn.
     """
-    nodes = other_nodes(plan) if plan.is_hyper_v_migration else plan.nodes
-    return any(node.owned for node in nodes) or any(
+    return any(node.owned for node in other_nodes(plan)) or any(
         switch.owned and switch.kind == "ethernet" for switch in plan.switches
     )
 

@@ -207,6 +207,13 @@ def test_standalone_host_gets_hbas_for_a_new_array():
     assert not upgrades(one_kept_host(storage="SAS", owned="storage"))
 
 
+@pytest.mark.parametrize(
+    ("owned", "topics"), [("servers", set()), ("servers, switches", {"switches"})]
+)
+def test_switches_beside_kept_hosts_are_a_guess_only_if_the_client_owns_them(owned, topics):
+    assert guessed_topics(three_esxi_hosts(owned=owned, switches=None, array_free=None)) == topics
+
+
 @pytest.mark.parametrize("card", ["Onboard", "Card 1"])
 def test_host_with_too_few_ports_gets_the_cards_of_the_new_server(card):
     plan = one_kept_host(hosts=[HOST | {"cards": {card: "2 x 1"}}])
