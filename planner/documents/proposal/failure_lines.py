@@ -134,9 +134,9 @@ def _storage_lines(plan: Plan, cases: list[FailureCase]) -> Iterator[FailureLine
     """
     listed_cases = [case for case in cases if case.outcome.effect != UNNOTICED]
     if not listed_cases and any(len(serving_arrays(plan, name)) > 1 for name in plan.array_by_name):
-        # Reaching the mirror takes the same hardware as reaching a second controller.
+        # Reaching the mirror takes the same hardware as surviving a failed connection.
         listed_cases = [
-            replace(case, outcome=unless_guessed(plan, "controller", case.outcome))
+            replace(case, outcome=unless_guessed(plan, "connection", case.outcome))
             for case in cases
         ]
     if listed_cases:

@@ -9,6 +9,7 @@ from planner.documents.build_steps import steps
 from planner.documents.build_steps.preparation import paper_check
 from planner.documents.proposal.english.side_costs import SUPPORT_FOR_OWNED
 from planner.documents.proposal.english.standard_texts import TEXTS
+from planner.documents.proposal.failure_lines import failure_lines
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.preparation import prepare
 from planner.offers import offer_json
@@ -24,6 +25,7 @@ from planner.sizing import quick_start
 from planner.web.wizard.hardware_changes import describe_hardware
 from tests.documents.proposal.test_promises import INFO
 from tests.support.builders import example
+from tests.support.kept_hosts import standalone_hosts
 from tests.support.offers import HARDWARE, offer_for
 from tests.support.owned import ARRAYS, EVERYTHING, SERVERS, SWITCHES, owning
 
@@ -111,7 +113,7 @@ def test_copy_for_another_client_sells_everything():
             {"switch", "power"},
             {Clause.FAILOVER.value, Clause.MAINTENANCE.value, Clause.GROWTH.value},
         ),
-        ((SERVERS,), {"connection", "switch", "power", "controller", "server"}, set()),
+        ((SERVERS,), {"connection", "switch", "power", "server"}, set()),
     ],
 )
 def test_nothing_is_promised_on_guessed_hardware(owned, unconfirmed, goals):
@@ -130,6 +132,15 @@ def test_nothing_is_promised_on_guessed_hardware(owned, unconfirmed, goals):
     assert offer.assumptions[0].startswith(Clause.SIZED.value.partition("{")[0]) == (
         Clause.GROWTH.value in goals
     )
+
+
+@pytest.mark.parametrize("cabling", [None, "direct"])
+def test_new_arrays_controller_depends_on_guessed_cards_only_without_switches(cabling):
+    plan = standalone_hosts(2, storage_cabling=cabling)
+
+    (line,) = (line for line in failure_lines(plan) if "controller" in line.subjects)
+
+    assert line.outcome.is_guess == (cabling == "direct")
 
 
 @pytest.mark.parametrize(("owned", "is_met"), [((), True), ((SERVERS,), None)])
