@@ -8,6 +8,7 @@ import pytest
 
 from planner.change_plan import change_plan, dated_tasks
 from planner.change_plan.build_obstacle import build_obstacle
+from planner.change_plan.kept_hosts.periods import joined_periods
 from planner.core.paths import with_value
 from planner.core.project_dates import ProjectDates
 from planner.documents.build_steps import steps
@@ -42,7 +43,7 @@ def text_of(*blocks):
 @pytest.mark.parametrize("chapter", [migration_notices, migration_schedule])
 def test_summary_and_schedule_state_the_limits_of_failover_and_rollback(chapter):
     change = dated_tasks(esxi(), DATED.dates)
-    periods = [period.statement for period in change.periods_without_failover]
+    periods = [period.statement for period in joined_periods(change.periods_without_failover)]
 
     assert periods
     assert text_of(*periods, change.no_return_statement) in text_of(*chapter(esxi(), DATED))

@@ -34,6 +34,10 @@ class Side:
         return tuple(vm for server in self.servers for vm in server.vms)
 
     @property
+    def most_on_one_server(self) -> int:
+        return max((len(server.vms) for server in self.servers), default=0)
+
+    @property
     def is_unprotected(self) -> bool:
         return not self.has_failover and any(server.vms for server in self.servers)
 

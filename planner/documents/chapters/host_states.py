@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.drawing import sides_drawing
+from planner.change_plan.kept_hosts.periods import joined_periods
 from planner.core.plan import Plan
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.content.blocks import Block, Callout, Text
@@ -18,7 +19,7 @@ def failover_notice(plan: Plan, change: ChangePlan) -> Iterator[Callout]:
         return
     hosts = [turn.host for turn in host_turns(plan)]
     outcome = "is reinstalled as a node" if len(hosts) == 1 else "are reinstalled as nodes in turn"
-    periods = [period.statement for period in change.periods_without_failover]
+    periods = [period.statement for period in joined_periods(change.periods_without_failover)]
     failover = " ".join(periods) or "The VMs have failover throughout."
     yield Callout(
         f"{all_names(hosts)} {outcome}",

@@ -8,10 +8,13 @@ import pytest
 
 from planner.change_plan import change_plan, dated_tasks
 from planner.change_plan.durations import MINUTES
+from planner.change_plan.timetable import date_range
 from planner.core.formatting import date, storage_size
 from planner.core.paths import with_value
+from planner.documents.chapters.host_states import failover_notice
 from planner.documents.proposal.build_days import build_days, missing_days
 from planner.documents.proposal.change_days import phase_visits
+from planner.documents.proposal.english.kept_hosts import task_notes
 from planner.documents.proposal.english.licenses import FULLER_HOSTS
 from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.preparation import remarks
@@ -167,12 +170,36 @@ def test_trial_conversion_is_timed_and_billed_with_the_build(site, trials, monke
     assert effort(360) == (minutes + 360 * trials, days + trials)
 
 
-def test_two_hosts_are_told_that_all_vms_share_one_server():
-    def text(plan):
-        return text_of(*(block for body in sections(plan).values() for block in body))
+def failover_in_both_documents(plan):
+    (notice,) = failover_notice(plan, dated(plan))
+    return notice.text, text_of(*sections(plan)[""])
 
-    two_hosts = text(standalone_hosts(2))
 
-    assert "all VMs run on a single server" in two_hosts
-    assert "to your other host." in two_hosts
-    assert "all VMs run on a single server" not in text(standalone())
+@pytest.mark.parametrize(
+    ("host_count", "vms", "shared"), [(2, 12, "all 12 VMs"), (3, 45, "up to 23 VMs")]
+)
+def test_both_documents_say_that_more_vms_share_a_server(host_count, vms, shared):
+    for text in failover_in_both_documents(standalone_hosts(host_count, vms=f"{vms} x 2/8/100")):
+        assert f"{shared} share one server" in text
+
+
+def test_vms_of_a_single_host_share_no_more_than_today():
+    assert not any("share one server" in text for text in failover_in_both_documents(standalone()))
+
+
+@pytest.mark.parametrize(("host_count", "ending"), [(2, "other host."), (3, "other hosts.")])
+def test_vms_move_to_as_many_hosts_as_are_left(host_count, ending):
+    change = change_plan(standalone_hosts(host_count))
+    emptying = next(task for task in change.tasks if task.kind == "empty_host")
+
+    assert next(task_notes(change, emptying)).endswith(ending)
+
+
+def test_both_documents_join_overlapping_periods_without_failover():
+    plan = esxi(vms="30 x 2/16/50")
+    first, *_, last = dated(plan).periods_without_failover
+
+    for text in failover_in_both_documents(plan):
+        assert text.count("no failover") == 1
+        assert "up to 30 VMs" in text
+        assert date_range(first.starts_on, last.ends_on) in text

@@ -1,8 +1,9 @@
 """Tells a buyer what it means that existing hosts become nodes. It never names a host."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from planner.change_plan import ChangePlan, Task
+from planner.change_plan.kept_hosts.periods import joined_periods
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.model import task_numbers
 from planner.change_plan.work import BuildCluster
@@ -74,48 +75,26 @@ def _servers(cluster: ClusterWork) -> str:
 
 
 def _failover(cluster: ClusterWork) -> str:
-    change = cluster.change
-    periods = change.periods_without_failover
+    periods = joined_periods(cluster.change.periods_without_failover)
     if not periods:
         return "Your VMs keep their failover throughout the work."
     consequence = "If a server fails in that time, its VMs may stay offline until it is repaired."
     if all(period.is_as_today for period in periods):
-        last = max((period.tasks[-1] for period in periods), key=lambda task: task.number)
+        last = periods[-1].tasks[-1]
         until = f"until {date(last.ends_on)}"
         if last.sides_after and last.sides_after.cluster.is_unprotected:
             until = "during the work"
         subject = "some or all VMs" if len(cluster.plan.nodes) > 2 else "your VMs"
-        if len(existing_hosts(cluster.plan)) > 1 and any(map(_uses_one_server, change.tasks)):
-            consequence = (
-                "Unlike today, all VMs run on a single server for part of that time. If it fails, "
-                "they may all stay offline until it is repaired."
-            )
+        if crowding := max(periods, key=lambda period: period.most_on_one_server).crowding:
+            consequence = f"{crowding} If it fails, they may stay offline until it is repaired."
         return f"As is the case today, {subject} have no failover {until}. {consequence}"
-    times = and_list(dict.fromkeys(map(_when, _unprotected_runs(change))))
+    times = and_list(dict.fromkeys(_when(period.tasks) for period in periods))
     vm_count = len({name for period in periods for name in period.vms})
     affected = f"up to {vms(vm_count)}" if vm_count > 1 else "one VM"
     return f"Unlike today, there is no failover for {affected} {times}. {consequence}"
 
 
-def _uses_one_server(task: Task) -> bool:
-    if task.sides is None:
-        return False
-    used = [side for side in (task.sides.existing, task.sides.cluster) if side.vms]
-    return sum(len(side.servers) for side in used) == 1
-
-
-def _unprotected_runs(change: ChangePlan) -> list[list[Task]]:
-    """Join the periods that overlap, because a buyer need not tell the two sides apart."""
-    runs: list[list[Task]] = []
-    for period in change.periods_without_failover:
-        if runs and period.tasks[0].number <= max(task.number for task in runs[-1]):
-            runs[-1] += period.tasks
-        else:
-            runs.append(list(period.tasks))
-    return runs
-
-
-def _when(tasks: list[Task]) -> str:
+def _when(tasks: Sequence[Task]) -> str:
     days = {day for task in tasks for day in (task.starts_on, task.ends_on)}
     return f"{'on' if len(days) == 1 else 'from'} {describe_dates(tasks)}"
 
