@@ -165,7 +165,7 @@ def test_unknown_memory_is_asked_for():
     ("remedy", "answers"),
     [
         (f"add 1 new server with {gib(384)}", {"nodes": 4}),
-        (f"install {gib(32)} more", {"server": "2 x Xeon Silver 4314, 416 GB"}),
+        (f"to {gib(768)} of memory beforehand", {"server": "2 x Xeon Silver 4314, 768 GB"}),
         ("shut down 4 VMs", {"vms": "42 x 2/16/50"}),
     ],
 )
@@ -176,8 +176,8 @@ def test_remedy_for_full_hosts_works(remedy, answers):
 
 def test_remedy_for_a_small_new_server_works():
     (obstacle,) = change_plan(one_host(server="2 x Xeon Silver 4510, 64 GB")).obstacles
-    assert f"{gib(64)} more memory for HV01" in obstacle
-    assert change_plan(one_host(server="2 x Xeon Silver 4510, 128 GB")).tasks
+    assert f"plan {gib(192)} of memory for HV01" in obstacle
+    assert change_plan(one_host(server="2 x Xeon Silver 4510, 192 GB")).tasks
 
 
 @pytest.mark.parametrize(
@@ -274,12 +274,3 @@ def test_temporary_domain_controller_needs_memory_on_the_first_node(spare_gib, i
 
     assert change.is_blocked == is_refused
     assert all("temporary domain controller" in obstacle for obstacle in change.obstacles)
-
-
-def test_memory_is_advised_only_for_the_host_that_lacks_it():
-    small = HOST | {"name": "HOST2", "server": HOST["server"].replace("256", "128")}
-    plan = one_kept_host(hosts=[HOST, small], server=None, vms="20 x 2/8/100")
-
-    (obstacle,) = change_plan(plan).obstacles
-
-    assert f"{gib(64)} more memory in HOST2 beforehand" in obstacle

@@ -4,7 +4,9 @@ import math
 from bisect import bisect_left
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from itertools import dropwhile
 
+from planner.analysis.capacity.memory import memory_after_failures
 from planner.analysis.placement.model import MAX_VMS, PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.analysis.unnamed_vms import describe_vms
 from planner.analysis.waves import ORDER
@@ -15,14 +17,13 @@ from planner.core.caching import copy_cached
 from planner.core.formatting import and_list, gib, join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.kept_hosts import existing_hosts, kept_hosts, kept_node_names, other_nodes
-from planner.core.ownership import added_memory_gib
+from planner.core.ownership import added_memory_gib, existing_server
 from planner.core.plan import Plan
 from planner.schema import Node
+from planner.sizing.node_size import MEMORY_GIB
 
 MAX_NAMES = 8
 MAX_ADDED_SERVERS = 2
-MEMORY_STEP_GIB = 32
-MAX_MEMORY_STEPS = 64
 
 
 def open_question(plan: Plan) -> str:
@@ -134,27 +135,43 @@ def _remedies(plan: Plan, *, with_memory: bool) -> Iterator[str]:
 
 
 def _more_memory(plan: Plan) -> Iterator[str]:
-    """Prefer the new servers, since an existing host must be shut down to get more memory."""
-    new = [node.name for node in other_nodes(plan)]
-    names = new or list(kept_node_names(plan))
-    steps = _least(MAX_MEMORY_STEPS, lambda steps: _with_memory(plan, names, steps))
-    memory = f"{gib(steps * MEMORY_STEP_GIB)} more memory"
-    if steps and new:
-        yield f"plan {memory} for {'each of ' if len(new) > 1 else ''}{join_names(new)}"
-    elif steps:
-        hosts = _hosts_to_enlarge(plan, steps)
-        yield f"install {memory} in {hosts} beforehand and enter the total on the Nodes step"
-
-
-def _hosts_to_enlarge(plan: Plan, steps: int) -> str:
-    """Name only the smaller hosts if more memory in them is enough."""
+    """Prefer memory that is ordered, since a host must be shut down to get it beforehand."""
+    for nodes in dict.fromkeys((other_nodes(plan), plan.nodes)):
+        if size := _least_memory(plan, nodes, is_early=False):
+            names = [node.name for node in nodes if (node.memory_gib or 0) < size]
+            yield f"plan {gib(size)} of memory for {_each_of(names)}"
+            return
     kept = kept_hosts(plan)
-    for size in sorted({node.memory_gib or 0 for _, node in kept})[:-1]:
-        smaller = {node.name: host.name for host, node in kept if (node.memory_gib or 0) <= size}
-        enlarged = _with_memory(plan, list(smaller), steps)
-        if _adds_up(enlarged) and _has_order(enlarged):
-            return f"{'each of ' if len(smaller) > 1 else ''}{join_names(smaller.values())}"
-    return "each kept host"
+    if size := _least_memory(plan, [node for _, node in kept], is_early=True):
+        names = [host.name for host, _ in kept if (host.memory_gib or 0) < size]
+        yield (
+            f"upgrade {_each_of(names)} to {gib(size)} of memory beforehand and enter that on the "
+            "Nodes step"
+        )
+
+
+def _each_of(names: Sequence[str]) -> str:
+    return f"each of {join_names(names)}" if len(names) > 1 else names[0]
+
+
+def _least_memory(plan: Plan, nodes: Sequence[Node], *, is_early: bool) -> float:
+    """Return a usual size that gives an order and also suits the finished cluster, or 0."""
+    if not nodes:
+        return 0
+    smallest = min(existing_server(node).memory_gib or 0 for node in nodes)
+    usual_sizes = {*MEMORY_GIB, *(node.memory_gib or 0 for node in plan.nodes)}
+    sizes = [size for size in sorted(usual_sizes) if size > smallest]
+    sizes = list(dropwhile(lambda size: _lacks_reserve(plan, size), sizes))
+    position = _least(
+        len(sizes),
+        lambda position: _with_memory(plan, nodes, sizes[position - 1], is_early=is_early),
+    )
+    return sizes[position - 1] if position else 0
+
+
+def _lacks_reserve(plan: Plan, size: float) -> bool:
+    finished = _with_memory(plan, plan.nodes, size, is_early=False)
+    return (memory_after_failures(finished).spare_gib or 0) < 0
 
 
 def _least(maximum: int, changed: Callable[[int], Plan]) -> int:
@@ -192,16 +209,17 @@ def _with_servers(plan: Plan, count: int) -> Plan:
     return _with_nodes(plan, (*plan.nodes, *added))
 
 
-def _with_memory(plan: Plan, names: Sequence[str], steps: int) -> Plan:
-    added_gib = steps * MEMORY_STEP_GIB
+def _with_memory(plan: Plan, enlarged: Sequence[Node], size: float, *, is_early: bool) -> Plan:
+    """Bring nodes up to a size. With ``is_early``, their hosts have it before the work starts."""
     nodes = []
     for node in plan.nodes:
-        larger = replace(
-            node,
-            memory_gib=(node.memory_gib or 0) + added_gib,
-            owned_memory_gib=node.owned_memory_gib and node.owned_memory_gib + added_gib,
-        )
-        nodes.append(larger if node.name in names else node)
+        larger = replace(node, memory_gib=max(node.memory_gib or 0, size))
+        if node.owned:
+            installed = existing_server(node).memory_gib or 0
+            larger = replace(
+                larger, owned_memory_gib=max(installed, size) if is_early else installed
+            )
+        nodes.append(larger if node in enlarged else node)
     return _with_nodes(plan, nodes)
 
 

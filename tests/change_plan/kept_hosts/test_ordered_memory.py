@@ -5,10 +5,12 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan.build_obstacle import build_obstacle
+from planner.core.formatting import gib
 from planner.designer.answering import answers_of, change_answers
 from planner.recommendation.considerations import considerations
+from planner.recommendation.search import recommend
 from planner.rules import check
-from tests.support.kept_hosts import standalone_hosts, with_ordered_memory
+from tests.support.kept_hosts import HOST, one_kept_host, standalone_hosts, with_ordered_memory
 
 VMS = "25 x 2/12/100"
 
@@ -21,6 +23,17 @@ def test_refusal_says_how_to_use_the_ordered_memory():
     assert "already on the order list" in build_obstacle(plan)
     assert "Nodes step" in build_obstacle(plan)
     assert not build_obstacle(change_answers(plan, answers.given(hosts=upgraded)))
+
+
+def test_refusal_advises_the_memory_that_the_fix_orders():
+    small = HOST | {"name": "HOST2", "server": HOST["server"].replace("256", "128")}
+    plan = one_kept_host(hosts=[HOST, small], server=None, vms="20 x 2/8/100")
+
+    fixed = recommend(plan).plan
+
+    assert f"plan {gib(256)} of memory for HV02" in build_obstacle(plan)
+    assert [node.memory_gib for node in fixed.nodes] == [256, 256]
+    assert not build_obstacle(fixed)
 
 
 def test_refusal_does_not_rely_on_too_small_an_order():
