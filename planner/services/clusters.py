@@ -14,7 +14,7 @@ from planner.services.moves import copy_move
 from planner.services.plans.saving import create_plan
 from planner.vmware.clusters import plan_of_cluster, split_export
 from planner.vmware.move_settings import ClusterSplit
-from planner.vmware.split_migration import with_share_of_migration
+from planner.vmware.split_migration import with_hosts_still_kept, with_share_of_migration
 
 
 @transaction.atomic
@@ -32,13 +32,17 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
     )
     imported = imported_vms(row, plan)
     settings = replace(stored.settings, clusters=ClusterSplit())
-    rows = []
+    clusters = []
     shares = divide_licenses(plan, [part.vms for part in parts])
-    for part, export, licenses in zip(parts, exports, shares, strict=True):
+    for part, licenses in zip(parts, shares, strict=True):
         cluster = replace(plan_of_cluster(without_baseline(plan), part), licenses=licenses)
+        clusters.append(with_share_of_migration(cluster, plan, stored.inventory))
+    clusters = with_hosts_still_kept(clusters, plan)
+    rows = []
+    for part, export, cluster in zip(parts, exports, clusters, strict=True):
         new = create_plan(
             team=row.team,
-            plan=with_share_of_migration(cluster, plan, stored.inventory),
+            plan=cluster,
             by=by,
             summary=f"Created by splitting {row.title} into multiple clusters",
         )

@@ -9,12 +9,16 @@ from django.http import HttpResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.core.formatting import and_list, pluralize
+from planner.core.formatting import and_list, join_names, pluralize
+from planner.core.kept_hosts import kept_hosts
+from planner.core.plan import Plan
 from planner.services.clusters import create_clusters
 from planner.services.moves import change_settings
+from planner.services.plans.stored_plan import load_stored_plan
 from planner.vmware.clusters import DATABASES
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import ClusterSplit, SplitBy
+from planner.vmware.split_migration import hosts_no_longer_kept
 from planner.web.http import PageRequest
 from planner.web.move.overview import overview_of, page_context
 from planner.web.plan_access import open_plan, plan_page, recoverable_form_page
@@ -108,4 +112,22 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
     messages.success(
         request, f"{message} The original plan still contains all VMs and is unchanged."
     )
+    if kept_hosts(opened.plan):
+        _report_kept_hosts(request, [load_stored_plan(row) for row in rows], opened.plan)
     return redirect(rows[0])
+
+
+def _report_kept_hosts(request: PageRequest, clusters: list[Plan], whole: Plan) -> None:
+    if any(map(kept_hosts, clusters)):
+        messages.info(
+            request,
+            "Each plan that keeps hosts as nodes has a suggested design with new storage and "
+            "switches. Check it in the wizard, and mark what the client already owns.",
+        )
+    if names := hosts_no_longer_kept(clusters, whole):
+        messages.warning(
+            request,
+            f"“Becomes a node” was cleared for {join_names(names)}. A cluster can keep hosts only "
+            "if its existing hosts run no other cluster's VMs. Check that, and then select the "
+            "option again on the Nodes step.",
+        )

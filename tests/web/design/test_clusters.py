@@ -5,6 +5,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.change_plan import change_plan
+from planner.core.kept_hosts import existing_hosts, kept_hosts
+from planner.core.ownership import existing_server
 from planner.core.plan import Plan
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
@@ -15,6 +18,7 @@ from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.vmware.existing_vms import CountRules
+from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.vm_imports import add_export
 
 pytestmark = pytest.mark.django_db
@@ -81,3 +85,28 @@ def test_plan_created_for_each_cluster_gets_only_that_clusters_imported_vms_and_
     assert move.settings.servers == stored_move(production).settings.servers == (SERVER,)
     count_vms(row=dmz, plan=snapshot(dmz), version=1, by=alice, rules=CountRules(with_off=True))
     assert len(snapshot(PlanRow.objects.get(pk=dmz.pk)).vms) == 3
+
+
+@pytest.mark.parametrize("shares_host", [False, True])
+def test_split_keeps_hosts_as_nodes_or_says_why_not(sign_in, team, alice, shares_host):
+    whole = three_esxi_hosts(cards=["Slot 1: 2 x 10", "Slot 2: 2 x 10"])
+    places = [("A", "ESX1"), ("A", "ESX2"), ("B", "ESX3"), ("C", "ESX3" if shares_host else "ESX4")]
+    vms = tuple(
+        replace(a_vm(number, f"app{number}", cluster), host=host)
+        for number, (cluster, host) in enumerate(places, 2)
+    )
+    row = create_plan(team=team, plan=replace(whole, vms=()), by=alice)
+    row = add_export(row=row, by=alice, inventory=Inventory("RVTools", vms), file_name="a.xlsx")
+
+    page = sign_in(alice).post(address(row, "plan-servers-clusters-create"), follow=True)
+
+    first, second, third = map(snapshot, PlanRow.objects.exclude(pk=row.pk).order_by("pk"))
+    assert [host.name for host, _ in kept_hosts(first)] == ["ESX1", "ESX2"]
+    assert [(node.owned, node.memory_gib) for node in first.nodes] == [(True, 384)] * 2
+    assert {nic.speed_gbps for node in first.nodes for nic in existing_server(node).nics} == {10}
+    assert change_plan(first).keeps_hosts
+    assert first.node_by_name.keys().isdisjoint(second.node_by_name)
+    (host,) = existing_hosts(second)
+    assert (host.memory_gib, host.becomes_node is None) == (384, shares_host)
+    assert ("was cleared for ESX3" in page.text) == shares_host
+    assert not third.nodes
