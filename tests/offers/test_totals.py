@@ -12,7 +12,6 @@ from planner import plan_json
 from planner.analysis.capacity.license_versions import license_edition, license_version
 from planner.analysis.capacity.licenses import licenses
 from planner.core.guest_os import is_desktop
-from planner.core.kept_hosts import kept_hosts
 from planner.documents.proposal.hardware_prices import as_planned, plan_prices, with_pieces
 from planner.documents.proposal.languages import LANGUAGES
 from planner.offers.prices import total
@@ -36,13 +35,13 @@ ANSWERS = {
 }
 STORAGE = ("iSCSI, 20 TB", "Fibre Channel, 20 TB", "S2D, 20 TB")
 PLANS = (
-    # ``cost`` prices everything as new.
-    *(plan for plan in REAL if not (plan.is_existing or kept_hosts(plan))),
+    *(plan for plan in REAL if not plan.is_existing),  # ``cost`` knows no running cluster.
     *(plan_json.loads(file.read_bytes()) for file in sorted(DESIGNS.glob("*.json"))),
     *(quick_start({**ANSWERS, "storage": each}) for each in STORAGE),
 )
 DRAFT = "Branch office cluster (draft)"  # its edition is not set
 EDITIONS = {"standard": 5, "enterprise": 7, "datacenter": 31, "datacenter_azure": 37}
+CARD_PRICE = 40_009
 
 
 # Expected prices, calculated directly from the plan
@@ -61,6 +60,8 @@ def cost(plan):
 
 
 def server(node):
+    if node.owned:
+        return CARD_PRICE * len({nic.card for nic in node.nics if nic.owned is False})
     processor = node.processor
     cores = (processor.sockets or 0) * (processor.cores_per_socket or 0)
     return server_price(cores, node.memory_gib)
@@ -157,6 +158,8 @@ def price_of(piece):
     if piece.kind == "licences":
         edition = piece.model.removeprefix("Windows Server ").casefold()
         return license_price(piece.type, edition.replace(": azure edition", "_azure"))
+    if (piece.kind, piece.type) == ("upgrade", "nic"):
+        return CARD_PRICE
     if piece.kind == "switch":
         return switch(piece.type, piece.model)
     return (drive_price if piece.kind == "drive" else array_price)(piece.size_gib)
