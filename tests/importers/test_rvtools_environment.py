@@ -86,7 +86,6 @@ def test_vm_migration_issues_are_detected_from_rvtools_sheets():
         "independent_disk",
         "shared_disk",
         "ide_disk",
-        "host_device",
         "static_mac",
         "snapshots",
         "tools_not_running",
@@ -108,6 +107,13 @@ def test_disk_is_shared_only_if_bus_sharing_is_enabled(bus, shared):
     assert any("is shared" in each for each in web.remarks) == shared
 
 
+def test_usb_device_is_a_host_device_but_direct_path_io_on_vmxnet3_is_not():
+    usb = [["VM", "Device Node", "Connected", "EHCI enabled"], ["web", "USB 1", "True", "True"]]
+    machines = read(workbook(SHEETS | {"vUSB": usb})).machines
+
+    assert [vm.name for vm in machines if "host_device" in vm.traits] == ["web"]
+
+
 def test_value_0_for_fault_tolerance_or_connection_state_is_not_a_migration_issue():
     headers = ["VM", "Powerstate", "CPUs", "Memory", "FT State", "Connection state"]
     info = [headers, ["web", "poweredOn", 2, 4096, 0, "0"], ["db", "poweredOn", 2, 4096, 4, "1"]]
@@ -126,6 +132,7 @@ def test_migration_issues_are_marked_unknown_when_their_sheet_or_column_is_missi
         "fault_tolerance",
         "not_connected",
         "large_partition",
+        "host_device",
     }
     assert {"snapshots", "shared_disk", "tools_not_running", "vsan"} <= set(alone.unknown_traits)
     assert "no_change_tracking" not in alone.unknown_traits
