@@ -24,7 +24,7 @@ from planner.core.rooms import site_noun
 from planner.offers.connectors import OPEN_CONNECTOR, cable_type
 from planner.offers.materials import OWNED, Material, join_details, not_set
 from planner.offers.omitted_links import omitted_links
-from planner.offers.owned_cables import is_owned_cable, owned_cables
+from planner.offers.owned_cables import is_owned_cable, is_owned_port, owned_cables
 from planner.offers.switch_materials import (
     MEDIA,
     switches_without_uplink,
@@ -95,10 +95,12 @@ def _cable_orders(plan: Plan, ports: Sequence[CabledPort], total: int) -> Mappin
 
 def _cable_order(plan: Plan, port: CabledPort) -> _CableOrder:
     far_device = device_at_other_end(plan, port)
-    has_owned_end = port.device.owned or (far_device and far_device.owned)
+    is_far_end_owned = far_device and far_device.owned
     length = port.entered.length_metres
     if partner := direct_partners(plan).get(port.subject):
         length = length or partner.entered.length_metres
+        is_far_end_owned = is_owned_port(plan, partner)
+    has_owned_end = is_owned_port(plan, port) or is_far_end_owned
     return _CableOrder(port_speed(plan, port), length, not has_owned_end)
 
 

@@ -71,7 +71,7 @@ def is_owned_cable(plan: Plan, port: CabledPort) -> bool:
         and part.owned_cable is not None
     ):
         return part.owned_cable
-    if not _is_owned_port(plan, port):
+    if not is_owned_port(plan, port):
         return False
     if switch := plan.switch_by_name.get((port.switch or "").casefold()):
         return bool(switch.owned)
@@ -83,7 +83,7 @@ def is_owned_cable(plan: Plan, port: CabledPort) -> bool:
     return all(component.owned for component in powered_components(plan))
 
 
-def _is_owned_port(plan: Plan, port: CabledPort) -> bool:
+def is_owned_port(plan: Plan, port: CabledPort) -> bool:
     part = part_at(plan, port.place)
     device = port.device
     if isinstance(device, Node) and any(part in card for card in added_cards(device)):

@@ -4,13 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.paths import map_parts
+from planner.core.paths import map_parts, with_value
 from planner.documents.cable_sheet import cables
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
 from planner.offers.purchases import purchases, with_cables_combined
 from planner.schema import Cable
 from planner.sizing import quick_start
+from tests.support.kept_hosts import one_kept_host
 from tests.support.purchases import client_hardware
 
 
@@ -30,6 +31,19 @@ def test_every_cable_has_a_speed_connector_and_length_or_a_blank():
         (2, "____ Gbit/s, connector ____, ____ m, from a switch to the client's network"),
         (3, "1 Gbit/s, RJ45 Cat 6, ____ m, from a server's BMC to a switch"),
     ]
+
+
+@pytest.mark.parametrize(
+    ("owns_cards", "expected"),
+    [(False, [(8, "SFP28 DAC or AOC")]), (True, [(4, "SFP28 DAC or AOC"), (4, "connector ____")])],
+)
+def test_cable_for_an_owned_server_has_a_connector_only_if_the_card_is_new(owns_cards, expected):
+    plan = with_value(one_kept_host(), "nodes/*/nics/*/owned", owns_cards)
+
+    lines = specifications(plan, "Ethernet cable")
+
+    found = [(count, text.split(", ")[1]) for count, text in lines if "from a server to" in text]
+    assert found == expected
 
 
 def test_entered_cable_lengths_get_their_own_line():
