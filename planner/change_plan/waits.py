@@ -21,6 +21,11 @@ class Trial:
     days_after_waves: int = 0
     wave_number: int | None = None  # The days count from this task, or else from the latest wave.
 
+    @property
+    def description(self) -> str:
+        noun = "rollback period" if self.days_after_waves else "trial"
+        return f"{noun} of {self.length}"
+
 
 @dataclass(frozen=True, slots=True)
 class Rebalancing:
@@ -81,13 +86,13 @@ def planned_waits(change: ChangePlan) -> tuple[Trial | Rebalancing, ...]:
 
 def wait_statements(change: ChangePlan) -> tuple[str, ...]:
     statements = []
-    numbers_by_length = by_key(
-        (trial.length, trial.task_number) for trial in planned_trials(change)
+    numbers_by_description = by_key(
+        (trial.description, trial.task_number) for trial in planned_trials(change)
     )
-    for length, trial_numbers in numbers_by_length.items():
+    for description, trial_numbers in numbers_by_description.items():
         tasks = task_numbers([task for task in change.tasks if task.number in trial_numbers])
         each = "" if len(trial_numbers) == 1 else "each of "
-        statements.append(f"A trial of {length} comes before {each}{tasks}.")
+        statements.append(f"A {description} comes before {each}{tasks}.")
     numbers = {wait.task_number for wait in planned_waits(change) if isinstance(wait, Rebalancing)}
     if waiting := [task for task in change.tasks if task.number in numbers]:
         tasks = task_numbers(waiting).capitalize()
