@@ -3,6 +3,7 @@
 import re
 from dataclasses import replace
 
+from planner.documents import build_steps
 from planner.documents.build_steps.preparation import rack_and_cables
 from planner.documents.prerequisites import prerequisites
 from planner.documents.prerequisites.storage import storage
@@ -15,6 +16,14 @@ def test_new_hardware_is_set_up_during_the_build():
     steps = {step.key: step.how for step in rack_and_cables(plan)}
     assert "Mount and power on SW-CORE, SW-PRIV and FC-SW1" in steps["connect-switches"]
     assert "storage team complete its sheet" in steps["rack-storage"]
+
+
+def test_build_does_not_ask_the_teams_to_prepare_a_host_that_still_runs_vms():
+    cable, install, _, storage_stage, *_ = build_steps.steps(plan_named("example:kept-host-2025"))
+    (rack_storage,) = (step for step in cable.steps if step.key == "rack-storage")
+
+    for request in (rack_storage.how, install.needs, storage_stage.needs):
+        assert "except the items for existing hosts" in request
 
 
 def due_during_build(plan):

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Sequence
 
 from planner.core.formatting import and_list
+from planner.core.kept_hosts import kept_hosts
 from planner.core.name_ranges import name_ranges, natural_sorted
 from planner.core.plan import Plan
 
@@ -35,6 +36,13 @@ def awaits_nodes(plan: Plan) -> bool:
 def every_node(plan: Plan, phrase: str = "every node") -> str:
     """Return the phrase, or the nodes' names if it could be taken to include an existing host."""
     return all_names(node.name for node in plan.nodes) if awaits_nodes(plan) else phrase
+
+
+def sheet_for_build(plan: Plan) -> str:
+    """Refer to a team's sheet, without its work on hosts that still run VMs."""
+    if awaits_nodes(plan) or kept_hosts(plan):
+        return "sheet (except the items for existing hosts)"
+    return "sheet"
 
 
 def name_pattern(names: Iterable[str]) -> re.Pattern[str]:

@@ -32,7 +32,7 @@ from planner.documents.build_steps.hyper_v_settings import host_settings
 from planner.documents.build_steps.identity import finish_directory, join_domain
 from planner.documents.build_steps.model import BuildStage, Step
 from planner.documents.build_steps.move import migration_steps, review_vms
-from planner.documents.build_steps.name_lists import awaits_nodes, every_node
+from planner.documents.build_steps.name_lists import awaits_nodes, every_node, sheet_for_build
 from planner.documents.build_steps.preparation import paper_check, rack_and_cables
 from planner.documents.build_steps.rdma_steps import rdma_steps
 from planner.documents.build_steps.recovery import other_site
@@ -85,7 +85,7 @@ def cable_stage(steps: tuple[Step, ...]) -> BuildStage:
 def install_stage(plan: Plan) -> BuildStage:
     needs = "the installation media"
     if plan.directory.mode != "workgroup":
-        needs += " and the directory team's completed sheet"
+        needs += f" and the directory team's completed {sheet_for_build(plan)}"
     return BuildStage(
         "Install",
         goal=f"Hyper-V runs on {every_node(plan)}"
@@ -118,7 +118,7 @@ def network_stage(plan: Plan) -> BuildStage:
 def _storage_stage(plan: Plan) -> BuildStage:
     needs = []
     if physical_arrays(plan):
-        needs.append("the storage team's completed sheet")
+        needs.append(f"the storage team's completed {sheet_for_build(plan)}")
     if any(array.chap in ("one_way", "mutual") for array in plan.arrays_of("iscsi")):
         needs.append("the CHAP credentials")
     return BuildStage(
