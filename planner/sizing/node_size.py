@@ -4,6 +4,8 @@ from dataclasses import replace
 from itertools import pairwise
 from math import ceil
 
+from planner.analysis.new_cluster import replaces_all_servers
+from planner.core.assumptions import is_assumed
 from planner.core.known_hardware.nodes import max_offered_memory_gib, offered_cores
 from planner.core.plan import Plan
 from planner.core.rooms import rooms_of
@@ -28,6 +30,9 @@ USUAL_NODES = 3
 # Beyond these loads per node, adding a node is preferred to a larger server.
 LARGE_NODE_GIB = 900
 LARGE_NODE_CORES = 64
+# Below this load after growth and failures, more headroom is not worth its hardware and licenses.
+COMFORTABLE_LOAD = 0.7
+SIZE_FIELDS = {"vcpus": ("processor", "cores_per_socket"), "memory": ("memory_gib",)}
 
 
 def usual_node_count(plan: Plan) -> int:
@@ -76,7 +81,8 @@ def _with_fewest_cores(plan: Plan, node: Node, work: Workload, count: int) -> No
     for cores in CORES_PER_SOCKET:
         node = replace(node, processor=replace(node.processor, cores_per_socket=cores))
         fits_largest_vm = largest_vcpus <= _threads(node.processor)
-        if fits_largest_vm and "vcpus" not in _shortages(plan, node, work, count):
+        fits_all_vms = fits_largest_vm and "vcpus" not in _shortages(plan, node, work, count)
+        if fits_all_vms and _keeps_headroom(plan, node, work, count, "vcpus"):
             break
     return node
 
@@ -94,7 +100,7 @@ def _with_least_memory(plan: Plan, node: Node, work: Workload, count: int) -> No
 
 def _has_enough_memory(plan: Plan, node: Node, work: Workload, count: int) -> bool:
     shortages = _shortages(plan, node, work, count)
-    if "memory" in shortages:
+    if "memory" in shortages or not _keeps_headroom(plan, node, work, count, "memory"):
         return False
     if "vcpus" in shortages or nodes_up(plan, count) <= 0:
         return True  # Not every VM can restart, but more memory would not help.
@@ -109,6 +115,26 @@ def _shortages(plan: Plan, node: Node, work: Workload, count: int) -> set[str]:
         for resource, needed_nodes in nodes_by_limit(plan, node, work).items()
         if round(needed_nodes, 9) > surviving_nodes  # ignore floating-point error
     }
+
+
+def _keeps_headroom(plan: Plan, node: Node, work: Workload, count: int, resource: str) -> bool:
+    """Return whether the load is comfortable, or no higher than on the servers being replaced.
+
+    A guess about those servers is no reason to buy more.
+    """
+    today = plan.baseline
+    if today is None or not replaces_all_servers(plan):
+        return True
+    load = nodes_by_limit(plan, node, work)[resource] / max(1, nodes_up(plan, count))
+    if load <= COMFORTABLE_LOAD:
+        return True
+    shares = []  # of the workload that each of today's nodes can carry
+    for old_node in today.nodes:
+        if is_assumed(today, "nodes", old_node.name, *SIZE_FIELDS[resource]):
+            return True
+        shares.append(1 / nodes_by_limit(plan, old_node, work)[resource])
+    surviving_shares = sorted(shares)[: max(1, nodes_up(plan, len(shares)))]
+    return round(load * sum(surviving_shares), 9) <= 1  # ignore floating-point error
 
 
 def _threads(processor: Processor) -> int:

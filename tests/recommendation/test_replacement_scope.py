@@ -90,10 +90,10 @@ def test_two_servers_are_offered_at_the_size_that_the_wizard_gives_them(witness)
     pair = change_answers(plan, answers_of(plan).given(nodes=2))
 
     assert len(plan.nodes) == 3
-    assert (pair.nodes[0].processor.cores, pair.nodes[0].memory_gib) == (16, 256)
+    assert (pair.nodes[0].processor.cores, pair.nodes[0].memory_gib) == (16, 384)
     assert faults(pair) == set()
     alternative = advice(witness=witness).changes[0].alternative
-    assert "Two servers with 16 cores and 256\u202fGiB" in alternative
+    assert "Two servers with 16 cores and 384\u202fGiB" in alternative
 
 
 @pytest.mark.parametrize("answers", [{"nodes": 2}, {"vms": "60 x 4/6/40"}])
