@@ -80,7 +80,7 @@ def describe_measures(plan: Plan, selection: Collection[Measure]) -> str:
 
 
 def change_name(plan: Plan, others: Collection[Plan]) -> str:
-    """Name an option after its largest measure, and one that the others lack."""
+    """Name an option after its major or largest measures, and one that the others lack."""
     main = _main_measures(plan)
     distinctive = [
         measure
@@ -91,7 +91,14 @@ def change_name(plan: Plan, others: Collection[Plan]) -> str:
         return "Upgraded equipment"
     if main and main[0] not in MAJOR_MEASURES:
         return sentence(describe_measures(plan, (main[0], *distinctive)))
-    return sentence(describe_measures(plan, (distinctive or main)[:1]))
+    named = [measure for measure in main if measure in (*MAJOR_MEASURES, *distinctive[:1])]
+    phrases = []
+    for measure in named:
+        if measure is Measure.UPGRADE_WINDOWS and phrases:
+            phrases.append(version_name(versions_after(plan)[0]))
+        else:
+            phrases.append(describe_measures(plan, [measure]))
+    return sentence(and_list(phrases) or CONFIGURATION)
 
 
 def _main_measures(plan: Plan) -> list[Measure]:
