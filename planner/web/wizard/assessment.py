@@ -21,6 +21,7 @@ from planner.recommendation import RecommendedChange
 from planner.recommendation.headline import assessment_headline
 from planner.recommendation.requested_change import RequestedChange, plan_request
 from planner.rules import check
+from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.today import CannotPlanError, plan_change
 from planner.web.http import PageRequest
@@ -178,4 +179,12 @@ def _create(
         return redirect("plan-wizard-result", opened.row.code)
     if has_pending_purchases(opened.plan):
         messages.warning(request, PENDING_PURCHASES)
+    stored_offer = current_offer(option)
+    offered_keys = read_offer(stored_offer).keys if stored_offer else ()
+    if len(offered_keys) > 1 and option.letter in offered_keys:
+        messages.success(
+            request,
+            f"The proposal now offers options {and_list(offered_keys)}. If the client has ruled "
+            "one out, remove it on the proposal's Prices tab.",
+        )
     return redirect(route, option.code, slug)

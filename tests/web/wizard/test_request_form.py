@@ -1,12 +1,16 @@
 """The assessment's form, which combines the recommended changes with the client's wishes."""
 
 import pytest
+from django.urls import reverse
+from lxml import html
 
 from planner.core.paths import with_value
 from planner.models import Plan as PlanRow
+from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.today import create_project
 from tests.designer.test_new_cluster import new_cluster
 from tests.recommendation.designs import client_cluster
+from tests.support.pages import form_data
 from tests.support.running import running_cluster
 from tests.support.stored import now
 from tests.web.wizard.test_running_cluster import last_step, post_changes
@@ -36,6 +40,35 @@ def test_requested_upgrade_is_made_in_place(web, store):
     option = post_changes(web, store(running_cluster()), windows_server="2025").row
 
     assert now(option).work.upgrade_method == "in_place"
+
+
+def test_planned_change_links_to_its_printable_plan(web, store):
+    page = post_changes(web, store(running_cluster()), windows_server="2025")
+
+    assert page.tree.xpath("//a[.='View and print']/@href") == [
+        reverse("plan-documents-print", args=[page.row.code])
+    ]
+
+
+def test_option_that_is_ruled_out_can_be_removed_beside_its_price(web, store):
+    today = store(running_cluster())
+    first = post_changes(web, today, windows_server="2025").row
+    web.post(reverse("plan-proposal-create", args=[first.code]))
+    second = post_changes(web, today, replace="array")
+    assert "now offers options A and B" in second.response.text
+
+    url = reverse("plan-proposal-edit-prices", args=[second.row.code])
+    editor = web.get(url)
+    (button,) = html.fromstring(editor.text).xpath(
+        "//*[@id='prices']//button[normalize-space()='Remove option A from the proposal']"
+    )
+    saved = web.post(
+        url, form_data(editor) | {button.get("name"): button.get("value")}, follow=True
+    )
+
+    assert read_offer(current_offer(today)).keys == ("B",)
+    assert "Restore option A" in saved.text
+    assert "remove-option" not in saved.text
 
 
 def test_preview_keeps_the_wishes_and_marks_the_repairs_that_they_replace(web, store):
