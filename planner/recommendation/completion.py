@@ -104,7 +104,9 @@ def _retired_parts(before: Plan, after: Plan) -> list[Names]:
 
 def is_safe_to_save(before: Plan, after: Plan) -> bool:
     """Return whether a changed plan is valid, and keeps the entered names and addresses."""
-    kept_nodes = tuple(node for node in before.nodes if node.name.casefold() in after.node_by_name)
+    former_names = [node.former_name.casefold() for node in after.nodes if node.former_name]
+    kept_names = {*after.node_by_name, *former_names}
+    kept_nodes = tuple(node for node in before.nodes if node.name.casefold() in kept_names)
     retired = _retired_parts(before, after)
     for change in changes(replace(before, nodes=kept_nodes), after):
         replaces_identity = change.old and change.names[-1] in IDENTITY_FIELDS

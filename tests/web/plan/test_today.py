@@ -9,6 +9,7 @@ from django.urls import reverse
 from planner import plan_json
 from planner.core.baseline import existing_device, start_change
 from planner.core.paths import with_value
+from planner.core.rename_detection import apply_renames
 from planner.models import Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
@@ -154,6 +155,18 @@ def test_imported_file_with_baseline_creates_both_plans(web, project, team):
     today, option = PlanRow.objects.exclude(project=project[0].project).in_project_order()
     assert (today.is_today, option.letter, option.project) == (True, "A", today.project)
     assert [today.document, option.document] == [row.document for row in project]
+
+
+def test_planned_fix_for_a_node_name_keeps_the_server(web, team, alice):
+    (today,) = a_running_project(team, alice)
+    names = {"HD-HV1": "HD_HV1"}
+    today = save(today, alice, lambda plan: apply_renames(plan, ("nodes",), "nodes", names))
+    address = f"{url('plan-findings', today)}?fix=name-for-dns:identity.name-unfit-for-dns"
+
+    web.post(address, {"version": today.version, "as_change": ""})
+
+    node = today.other_plans.get().document.nodes[0]
+    assert (node.name, node.former_name) == ("HD-HV1", "HD_HV1")
 
 
 def test_fix_for_today_is_planned_as_option(web, team, alice):
