@@ -7,8 +7,10 @@ import pytest
 import clusterwright
 from planner.change_plan import change_plan
 from planner.change_plan.work import Manual, Reconnect
+from planner.core.assumptions import confirm
 from planner.core.formatting import gib
 from planner.core.paths import with_value
+from planner.core.rename_detection import apply_renames
 from planner.documents.change_steps import task_steps
 from planner.recommendation import recommend
 from planner.recommendation.remedies import CHANGE_KEYS, all_remedies
@@ -21,20 +23,21 @@ from planner.web.rules.examples import examples
 from tests.change_plan.test_replaced_luns import two_csvs
 from tests.recommendation.designs import keys
 from tests.support.generated import EXHAUSTIVE
+from tests.support.running import running_cluster
 
 REMEDIES = all_remedies((), ())
 # On a running cluster, these remedies resolve none of their rules' examples.
 WITHOUT_ADVICE = {
+    # Advice never replaces an entered address, name or domain.
     "addresses.duplicate-address",
     "addresses.mixed-families",
-    "atc.fits",
-    "guests.not-on-an-external-switch",
     "identity.name-refused",
     "membership.several-domains",
-    "network.node-off-network",
-    "network.single-cluster-network",
+    # Only two like rooms get a second array, and this example already has one.
     "replication.no-copy-in-another-site",
+    # Only servers that are not bought yet are left out.
     "sas.unconnected-hbas",
+    # The example's LBFO team cannot carry a virtual switch on the newest version.
     "uplinks.bound-to-a-team-member",
 }
 
@@ -52,10 +55,9 @@ def has_procedures(plan):
 
 def advice_for_examples(remedy):
     """Yield the faults and the advice of each of a remedy's examples, as a running cluster."""
-    for rule_id in RULES:
-        if not rule_id.startswith(remedy.rules):
-            continue
-        example = examples()[rule_id][0]
+    rule_ids = [rule_id for rule_id in RULES if rule_id.startswith(remedy.rules)]
+    cases = [(rule_id, example) for rule_id in rule_ids for example in examples()[rule_id]]
+    for rule_id, example in cases:
         if not isinstance(example.fails, dict):
             continue
         plan = example.plan(example.fails, example.versions[-1])
@@ -85,8 +87,28 @@ def test_remedy_has_a_procedure_or_is_left_out_with_a_reason(remedy):
         if not EXHAUSTIVE:
             break
 
-    if has_faults and not has_advice:
-        assert remedy.rules[0] in WITHOUT_ADVICE
+    assert (has_faults and not has_advice) == (remedy.rules[0] in WITHOUT_ADVICE)
+
+
+def test_closed_heartbeat_network_is_opened_although_that_uncovers_a_single_nic():
+    example = examples()["network.single-cluster-network"][0]
+    plan = replace(example.plan(example.fails, "2022"), scenario="existing_cluster")
+
+    advice = recommend(plan)
+
+    assert {"second-cluster-network", "ports"} <= set(advice.default_keys)
+    assert not advice.remaining
+
+
+def test_invalid_node_name_orders_no_server():
+    today = apply_renames(running_cluster(), ("nodes",), "nodes", {"HD-HV1": "HD_HV1"})
+
+    advice = recommend(confirm(today, ["nodes/HD_HV1/name"]))
+
+    assert [node.name for node in advice.plan.nodes] == ["HD_HV1", "HD-HV2"]
+    assert [problem.findings[0].rule.id for problem in advice.remaining] == [
+        "identity.name-unfit-for-dns"
+    ]
 
 
 def test_every_fix_is_a_remedy_or_never_recommended():

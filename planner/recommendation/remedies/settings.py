@@ -36,6 +36,8 @@ NOT_RECOMMENDED = frozenset(
         "usual-mirror",
     )
 )
+# These can uncover a fault, such as a single NIC, so they are judged with the changes that follow.
+UNCOVERING = frozenset(("join-the-network", "second-cluster-network"))
 SET_CAUTION = (
     "A SET team is switch independent. Remove any port channels of its switch ports and create the "
     "virtual switch again, on one drained node at a time. Otherwise, the node can lose its network."
@@ -161,7 +163,9 @@ def _add_domain_controller(plan: Plan) -> Outcome:
 REMEDIES = (
     Remedy((*WITNESS_FIX.resolves, "voters.too-few-for-failures"), _witness_options),
     *(
-        Remedy(fix.resolves, partial(_fix_options, fix))
+        Remedy(
+            fix.resolves, partial(_fix_options, fix), has_competing_options=fix.name in UNCOVERING
+        )
         for fix in FIXES.values()
         if fix.name not in NOT_RECOMMENDED
     ),
