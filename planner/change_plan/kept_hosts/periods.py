@@ -93,6 +93,10 @@ def unprotected_periods(tasks: Sequence[Task]) -> tuple[UnprotectedPeriod, ...]:
     return tuple(sorted(periods, key=lambda period: period.tasks[0].number))
 
 
+def count_unprotected_vms(periods: Sequence[UnprotectedPeriod]) -> int:
+    return len({name for period in periods for name in period.vms})
+
+
 def joined_periods(periods: Sequence[UnprotectedPeriod]) -> list[UnprotectedPeriod]:
     """Join the periods that overlap, for summaries that need not tell the two sides apart."""
     joined: list[UnprotectedPeriod] = []

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from planner.analysis.new_cluster import changes_vendor, is_new_cluster, upgraded_from
 from planner.change_plan import change_plan
-from planner.change_plan.kept_hosts.periods import UnprotectedPeriod
+from planner.change_plan.kept_hosts.periods import UnprotectedPeriod, count_unprotected_vms
 from planner.core.formatting import and_list, pluralize
 from planner.core.kept_hosts import kept_hosts
 from planner.core.known_hardware.nodes import unlisted_processor_note
@@ -86,7 +86,7 @@ def _new_work_problems(before: Plan, after: Plan) -> Iterator[tuple[Level, str]]
     if periods := _lost_failover(after):
         old_sides = {period.side for period in _lost_failover(before)}
         if any(period.side not in old_sides for period in periods):
-            vms = pluralize(max(len(period.vms) for period in periods), "VM")
+            vms = pluralize(count_unprotected_vms(periods), "VM")
             yield Level.RISK, f"For part of the migration, there is no failover for up to {vms}."
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 
 from planner.change_plan import ChangePlan, Task
-from planner.change_plan.kept_hosts.periods import joined_periods
+from planner.change_plan.kept_hosts.periods import count_unprotected_vms, joined_periods
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.model import task_numbers
 from planner.change_plan.work import BuildCluster
@@ -89,7 +89,7 @@ def _failover(cluster: ClusterWork) -> str:
             consequence = f"{crowding} If it fails, they may stay offline until it is repaired."
         return f"As is the case today, {subject} have no failover {until}. {consequence}"
     times = and_list(dict.fromkeys(_when(period.tasks) for period in periods))
-    vm_count = len({name for period in periods for name in period.vms})
+    vm_count = count_unprotected_vms(periods)
     affected = f"up to {vms(vm_count)}" if vm_count > 1 else "one VM"
     return f"Unlike today, there is no failover for {affected} {times}. {consequence}"
 
