@@ -1,6 +1,6 @@
 """Updates the far ends of direct cables, which are free text such as "HV02 NIC3"."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -8,15 +8,21 @@ from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 
 CABLED_LISTS = ("nodes", "arrays")
+PORT_LISTS = ("nics", "hbas", "ports")
 
 
 def rename_far_ends(plan: Plan, names: Mapping[str, str]) -> Plan:
     """Apply the new names of devices ("HV02") or ports ("HV02 NIC3"), keyed by the old ones."""
     # Listing every device keeps a rename of "SAN" away from the cables to "SAN 2".
-    devices = (*plan.nodes, *plan.storage.arrays)
-    new_names = {device.name.casefold(): "" for device in devices}
+    new_names = dict.fromkeys((*plan.node_by_name, *plan.array_by_name), "")
     new_names |= {old.casefold(): new for old, new in names.items()}
     return map_far_ends(plan, lambda text: renamed_far_end(text, new_names))
+
+
+def rename_far_ports(plan: Plan, renames: Iterable[tuple[str, str, str]]) -> Plan:
+    """Apply the new names of ports, given as ``(device, old name, new name)`` tuples."""
+    names = {f"{device} {old}": f"{device} {new}" for device, old, new in renames}
+    return rename_far_ends(plan, names) if names else plan
 
 
 def renamed_far_end(text: str, new_names: Mapping[str, str]) -> str:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Any, NamedTuple
 
-from planner.core.far_ends import renamed_far_end
+from planner.core.far_ends import PORT_LISTS, renamed_far_end
 from planner.core.paths import Names, names_in, path
 from planner.core.plan import Plan
 from planner.core.references import ref_of
@@ -80,14 +80,15 @@ class PlanEdit:
 
     @cached_property
     def _new_far_ends(self) -> dict[str, str]:
-        """Map the former names of devices and NICs to their new ones, as a cable names them."""
+        """Map the former names of devices and ports to their new ones, as a cable names them."""
         new_names = {}
         for new_path, old_name in self._former_name_by_path.items():
             match names_in(new_path):
                 case ("nodes", device) | ("storage", "arrays", device):
                     new_names[old_name] = device
-                case ("nodes", node, "nics", nic):
-                    new_names[f"{self.former_name('nodes', node)} {old_name}"] = f"{node} {nic}"
+                case (*device_list, device, kind, port) if kind in PORT_LISTS:
+                    old_device = self.former_name(*device_list, device)
+                    new_names[f"{old_device} {old_name}"] = f"{device} {port}"
         return new_names
 
     @property

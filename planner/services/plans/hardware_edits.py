@@ -14,11 +14,12 @@ from django.utils import timezone
 
 from planner import plan_json
 from planner.core.accepted_findings import move_accepted
+from planner.core.far_ends import PORT_LISTS
 from planner.core.hardware import model_name
 from planner.core.model_changes import is_other_model
 from planner.core.paths import Names, find_item, find_value, path, replace_at, replace_part
 from planner.core.plan import Plan
-from planner.core.renaming import rename_nics, rename_references
+from planner.core.renaming import rename_ports, rename_references
 from planner.models import Hba, Nic, Node, Storage
 from planner.schema import Certification, StorageArray
 from planner.schema.fields import normalize_line
@@ -187,9 +188,9 @@ def _clean_for_plan(part: Any, column: str, value: Any) -> Any:
 
 def _follow_rename(plan: Plan, old_names: Names, new_name: str) -> Plan:
     *owner, kind, old_name = old_names
-    if kind == "nics":
-        plan = rename_nics(plan, [(owner[-1], old_name, new_name)])
-    elif kind != "hbas":  # Nothing refers to an HBA.
+    if kind in PORT_LISTS:
+        plan = rename_ports(plan, kind, [(owner[-1], old_name, new_name)])
+    else:
         plan = rename_references(plan, kind, old_name, new_name)
     return move_accepted(plan, [(path(*old_names), path(*owner, kind, new_name))])
 

@@ -14,12 +14,13 @@ from django.http import QueryDict
 
 from planner.core.accepted_findings import move_accepted
 from planner.core.baseline import DEVICE_LISTS
+from planner.core.far_ends import PORT_LISTS
 from planner.core.field_paths import leaves
 from planner.core.name_series import next_name
 from planner.core.paths import Position, part_at, path, replace_at
 from planner.core.plan import Plan
-from planner.core.renaming import rename_nics, rename_references
-from planner.schema import Node
+from planner.core.renaming import rename_ports, rename_references
+from planner.schema import Node, StorageArray
 from planner.schema.field_info import fields_with
 from planner.web.forms.field_groups import FieldGroup
 from planner.web.forms.part_form import PartForm, row_count
@@ -177,7 +178,7 @@ class BoundBlock:
         return self._follow_renames(replace_at(plan, place, part), part, ref_kind)
 
     def _follow_renames(self, plan: Plan, part: Any, ref_kind: str) -> Plan:
-        """Update what refers to the edited object, or to one of its NICs, by a former name."""
+        """Update what refers to the edited object, or to one of its ports, by a former name."""
         original = self.original
         if ref_kind and original is not None and original.name != part.name:
             plan = rename_references(plan, ref_kind, original.name, part.name)
@@ -186,9 +187,9 @@ class BoundBlock:
             new_path = path(*list_steps, part.name)
             plan = move_accepted(plan, [(old_path, new_path)])
         for grid in self.rows:
-            if grid.spec.name == "nics" and isinstance(part, Node):
+            if grid.spec.name in PORT_LISTS and isinstance(part, Node | StorageArray):
                 renames = [(part.name, old, new) for _, old, new in grid.renames()]
-                plan = rename_nics(plan, renames)
+                plan = rename_ports(plan, grid.spec.name, renames)
         return plan
 
     def attach_error(self, place: Position, message: str) -> bool:

@@ -7,10 +7,11 @@ from django.utils.text import capfirst
 
 from planner.core.accepted_findings import move_accepted, remove_accepted
 from planner.core.create_referenced import with_named
+from planner.core.far_ends import CABLED_LISTS, PORT_LISTS
 from planner.core.paths import Position, names_in
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
-from planner.core.renaming import remove_references, rename_all_references, rename_nics
+from planner.core.renaming import remove_references, rename_all_references, rename_ports
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.common_values import CommonValues, with_common_values_in_rows
 from planner.web.grid.grid import MAX_ROWS, Grid
@@ -130,8 +131,8 @@ class PageGrid(PageTable):
 
     def _update_renamed_references(self, plan: Plan) -> Plan:
         spec, renames = self.spec, self.grid.renames()
-        if spec.nested_list == "nics" and spec.place == ("nodes",):
-            return rename_nics(plan, renames)
+        if spec.nested_list in PORT_LISTS and spec.place[-1] in CABLED_LISTS:
+            return rename_ports(plan, spec.nested_list, renames)
         if spec.ref_kind and renames:
             names = {old: new for _, old, new in renames}
             return rename_all_references(plan, spec.ref_kind, names)

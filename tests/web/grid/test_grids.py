@@ -5,10 +5,12 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.analysis.connections.direct_cables import direct_partners
 from planner.designer.design import design
 from planner.importers.text_tables import parse_pasted_cells
 from planner.schema import Nic, Site, Storage, Vm, VmDisk, Volume
 from planner.services.plans.saving import create_plan
+from planner.sizing import quick_start
 from planner.web.grid.grid import MAX_ROWS
 from planner.web.grid.grid_cells import find_usual_value
 from planner.web.grid.list_actions import copy_network_layout, with_copies
@@ -171,6 +173,16 @@ def test_renaming_nic_in_grid_updates_interfaces_that_use_it(web, stored):
     after = now(row).nodes[0]
     assert after.nics[2].name == "SAN port"
     assert [each.network for each in after.interfaces if each.via == "SAN port"] == used
+
+
+def test_renamed_array_port_keeps_its_direct_cable(web, team, alice):
+    plan = quick_start({"nodes": 2, "storage": "sas", "storage_cabling": "direct"})
+    row = create_plan(team=team, plan=replace(plan, assumed=()), by=alice)
+
+    sent(web, url(row, "storage/ports"), ports__0__name="Left 1")
+
+    assert now(row).nodes[0].hbas[0].switch_port == "SAN01 Left 1"
+    assert len(direct_partners(now(row))) == len(direct_partners(plan))
 
 
 def test_renamed_switch_keeps_its_link_and_gets_the_uplink_entered_with_it(web, stored):
