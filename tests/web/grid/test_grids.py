@@ -175,9 +175,9 @@ def test_renaming_nic_in_grid_updates_interfaces_that_use_it(web, stored):
     assert [each.network for each in after.interfaces if each.via == "SAN port"] == used
 
 
-def test_renamed_array_port_keeps_its_direct_cable(web, team, alice):
+def test_renamed_array_port_keeps_its_direct_cable(web, stored):
     plan = quick_start({"nodes": 2, "storage": "sas", "storage_cabling": "direct"})
-    row = create_plan(team=team, plan=replace(plan, assumed=()), by=alice)
+    row = stored(replace(plan, assumed=()))
 
     sent(web, url(row, "storage/ports"), ports__0__name="Left 1")
 
