@@ -301,4 +301,6 @@ def test_advice_for_any_running_cluster_is_what_gets_ordered(seed):
     plan = plan_json.loads(plan_json.dumps(checked_advice(today)))
 
     assert plan.baseline == today
-    assert by_item(purchases(plan)).total() == ordered(plan).total()
+    order = ordered(plan)
+    order["Licenses"] = sum(split_packs(order["Licenses"]))
+    assert by_item(purchases(plan)).total() == order.total()
