@@ -97,7 +97,8 @@ def values(annotation: object) -> st.SearchStrategy:
         return st.sampled_from(inner)
     if kind in (Union, UnionType):
         some = next(each for each in inner if each is not type(None))
-        return st.integers(0, 3).flatmap(lambda n: values(some) if n else st.none())
+        filled, empty = values(some), st.none()
+        return st.integers(0, 3).flatmap(lambda n: filled if n else empty)
     if kind is tuple:
         return st.lists(values(inner[0]), max_size=3).map(tuple)
     if annotation is bool:
@@ -108,7 +109,14 @@ def values(annotation: object) -> st.SearchStrategy:
 @cache_for_process
 def parts(part: type) -> st.SearchStrategy:
     """Return a strategy for instances of a plan dataclass, with references not yet valid."""
-    return st.builds(part, **{name: values(each) for name, each in field_annotations(part).items()})
+    strategies = {name: values(each) for name, each in field_annotations(part).items()}
+
+    # Unlike this, ``st.builds`` validates all nested strategies again for every instance.
+    @st.composite
+    def instances(draw):
+        return part(**{name: draw(strategy) for name, strategy in strategies.items()})
+
+    return instances()
 
 
 @st.composite
