@@ -8,8 +8,10 @@ from pathlib import Path
 
 import pytest
 from axe_playwright_python.sync_playwright import Axe
+from django.contrib.staticfiles.handlers import StaticFilesHandler
 from django.test import Client
 from django.urls import reverse
+from pytest_django.live_server_helper import LiveServer
 
 from bench.browser import chromium
 from planner.models import User
@@ -23,7 +25,10 @@ ARGUMENTS = [
     "--disable-component-update",
     "--disable-sync",
     "--no-first-run",
+    # No page lives long enough to profit from optimized code or from collecting garbage early.
+    "--js-flags=--no-opt --no-maglev --min-semi-space-size=32 --single-threaded-gc",
 ]
+CACHE_SECONDS = 10**9  # The server's date can be years behind the browser's.
 
 # htmx logs these when a newer request replaces an older one. A real failure has more text.
 REPLACED = ("htmx:afterRequest,", "htmx:sendAbort,")
@@ -35,6 +40,24 @@ def browser_type_launch_args(browser_type):
     if not Path(path).exists():
         pytest.skip("Chromium is missing. Run bin/test or 'playwright install chromium'.")
     return {"executable_path": path, "args": ARGUMENTS, "headless": True}
+
+
+class CachedStaticFiles(StaticFilesHandler):
+    """Lets the browser keep static files, as in production, instead of asking on every page."""
+
+    def serve(self, request):
+        response = super().serve(request)
+        response["Cache-Control"] = f"max-age={CACHE_SECONDS}"
+        return response
+
+
+@pytest.fixture(scope="session")
+def live_server():
+    server = LiveServer("localhost", start=False)
+    server.thread.static_handler = CachedStaticFiles
+    server.start()
+    yield server
+    server.stop()
 
 
 @pytest.fixture(scope="session", autouse=True)
