@@ -53,7 +53,8 @@ def test_limits_name_existing_tests(group):
         assert exists, path
 
 
-def test_broad_safeguards_are_not_listed_as_slow():
-    safeguards = tuple(f"tests/{path}" for path in GROUPS["always"]["paths"])
+@pytest.mark.parametrize("group", ["always", "proven"])
+def test_safeguards_without_a_limit_are_not_listed_as_slow(group):
+    safeguards = tuple(f"tests/{path}" for path in GROUPS[group]["paths"])
 
     assert [test for test in read_slow_list() if test.startswith(safeguards)] == []
