@@ -222,6 +222,8 @@ def printable_text(text: str) -> str:
 
     Tabs become spaces. Every output format supports the result.
     """
+    if text.isprintable():
+        return text
     text = _CONTROL_LINE_END.sub("\n", text).replace("\t", " ")
     return "".join(filter(_is_printable, text))
 
