@@ -300,7 +300,8 @@ def _clean_answer(plan: Plan, answers: Answers, name: str) -> Answers:
         value = normalize_line(value) if isinstance(value, str) else value
     except ValueError as error:
         raise AnswersError(name, f"The text {error}.") from None
-    answers = replace(answers, **{name: value})
+    if value is not getattr(answers, name):
+        answers = replace(answers, **{name: value})
     if question.check and (message := question.check(plan, answers)):
         raise AnswersError(name, message)
     return answers
