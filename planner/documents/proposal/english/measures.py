@@ -92,7 +92,7 @@ def change_name(plan: Plan, others: Collection[Plan]) -> str:
     if main and main[0] not in MAJOR_MEASURES:
         return sentence(describe_measures(plan, (main[0], *distinctive)))
     named = [measure for measure in main if measure in (*MAJOR_MEASURES, *distinctive[:1])]
-    phrases = []
+    phrases: list[str] = []
     for measure in named:
         if measure is Measure.UPGRADE_WINDOWS and phrases:
             phrases.append(version_name(versions_after(plan)[0]))
