@@ -20,7 +20,7 @@ from bench.browser import ARGUMENTS, ROOT, WAIT_S, chromium, run_temporary_serve
 from bench.entry import Hand, send
 
 DOCS = ROOT / "docs"
-WIDTH, HEIGHT = 1360, 1300  # tall enough that no pinned button bar covers a form
+WIDTH, HEIGHT = 1360, 1500  # tall enough that no pinned button bar covers a form
 SIDE_MARGIN, BOTTOM_MARGIN, PAGE_GAP = 24, 12, 16
 # Hinted and subpixel text looks uneven once a picture is scaled, and needs more colors.
 SMOOTH_TEXT = ["--font-render-hinting=none", "--disable-lcd-text"]
