@@ -278,3 +278,17 @@ def test_schema_key_in_nested_object_is_rejected():
     assert errors_of({**MINIMAL, "client": {"$schema": "x"}}) == [
         "client.$schema: is not a recognized key"
     ]
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"migration": {}},
+        {"vms": [{"name": "App", "source": {}}]},
+        {"vms": [{"name": "App", "source": {"host": ""}}]},
+    ],
+)
+def test_empty_object_means_the_same_before_and_after_saving(values):
+    plan = plan_json.loads(json.dumps(MINIMAL | values))
+
+    assert plan_json.loads(plan_json.dumps(plan)) == plan
