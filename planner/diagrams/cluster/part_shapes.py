@@ -185,7 +185,7 @@ class StoreShape:
         else:  # the note goes below the name
             self.left_text, self.right_text = name + note, Block()
 
-        self.name_height = self.left_text.height + 11
+        self.name_height = max(self.left_text.height, self.right_text.height) + 11
         rows_height = self.controllers.height_with_gap + self.volumes.height_with_gap
         self.height = PADDING - 4 + rows_height + self.name_height
 

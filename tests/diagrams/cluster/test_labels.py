@@ -8,6 +8,8 @@ from planner.analysis.failures import components_of, simulate_failure
 from planner.diagrams.cluster import DrawingOptions, draw_cluster
 from planner.diagrams.cluster.key import key_shapes
 from planner.diagrams.cluster.labels import MIN_SIZE, NAME, fit
+from planner.diagrams.cluster.model import Part, Store
+from planner.diagrams.cluster.part_shapes import StoreShape
 from planner.diagrams.cluster.shapes import Rect, Text, walk
 from planner.diagrams.text import ASCENT, DESCENT, width_of
 from tests.designs import DESIGNS
@@ -103,6 +105,15 @@ def test_array_without_ports_or_volumes_has_room_for_its_labels(name):
     plan = storage(a_plan(a_node()), type="fibre_channel", arrays=(an_array(name),))
 
     assert faults(draw_cluster(plan, DrawingOptions(marks=True))) == []
+
+
+def test_wrapped_note_beside_a_short_name_fits_in_its_box():
+    store = Store("pool", Part("storage", "A"), ("Runs on the nodes", "2 TB usable"))
+
+    shape = StoreShape(store, 152)
+
+    assert len(shape.right_text.lines) == 2
+    assert shape.name_height > shape.right_text.height
 
 
 def test_long_names_are_shown_in_full():
