@@ -1,0 +1,56 @@
+"""An option that is removed from a proposal comes back with what was entered for it."""
+
+from dataclasses import replace
+
+import pytest
+
+from planner.offers.schema import Price
+from planner.services.offers.options import add_option
+from planner.services.offers.storing import current_offer, read_offer, save_offer
+from tests.support.projects import a_running_project
+from tests.web.proposal.test_running_cluster import MORE_MEMORY, create, days_of, draft_of, edit
+
+pytestmark = pytest.mark.django_db
+
+
+def add_line(row, user, name, **quantity):
+    stored = current_offer(row)
+    offer = read_offer(stored)
+    line = Price(group="services", name=name, unit_price_cents=50_000, quantity=quantity)
+    offer = replace(offer, prices=(*offer.prices, line))
+    save_offer(stored=stored, offer=offer, version=stored.version, by=user)
+
+
+def test_restored_option_has_its_own_name_days_and_quantities(web, row, alice):
+    option = add_option(row=row, by=alice)
+    create(web, row)
+    edit(web, row, {"use-estimates": "", "name_B": "First thought"})
+    edit(web, row, {"days-0-B": "7", "name_B": "Premium", "suits_B": "Growth"})
+    add_line(row, alice, "Training", B=3)
+    add_line(row, alice, "Travel", A=2)
+    add_line(row, alice, "Travel", A=1, B=5)
+    before = draft_of(row, alice)
+
+    edit(web, row, {"remove-option": "B"})
+    edit(web, row, {"days-0-A": "4"})
+    add_line(row, alice, "Disposal", A=1)
+    edit(web, row, {"offer-option": str(option.code)})
+
+    after = draft_of(row, alice)
+    assert after.offer.options == before.offer.options
+    assert after.offer.phases[0].days == {"A": 4, "B": 7}
+    assert [line.quantity.get("B") for line in after.offer.prices[-4:]] == [3, None, 5, 1]
+    assert after.prepared.proposal.totals["B"] == before.prepared.proposal.totals["B"] + 50_000
+
+
+def test_change_keeps_its_entered_days_while_only_the_assessment_is_offered(web, team, alice):
+    today, option = a_running_project(team, alice, MORE_MEMORY)
+    create(web, today)
+    edit(web, today, {"days-0-A": "7"})
+    before = days_of(today, alice)
+
+    edit(web, today, {"assessment-only": ""})
+    edit(web, today, {"offer-option": str(option.code)})
+
+    assert days_of(today, alice) == before
+    assert before["Preparation"] == {"A": 7}
