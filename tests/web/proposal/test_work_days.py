@@ -8,11 +8,12 @@ from django.urls import reverse
 
 from planner.documents.proposal.build_days import build_days, missing_days, with_estimates
 from planner.documents.proposal.change_days import with_edited_days_kept
+from planner.documents.proposal.preparation import missing_days_remarks, unpriced_purchase_remarks
 from planner.documents.proposal.proposal import with_schedule
 from planner.offers.phases import DEPLOYMENT, MIGRATION
 from planner.offers.schema import Offer
 from planner.services.offers.first_offer import create_first_offer
-from planner.services.offers.options import options_of
+from planner.services.offers.options import add_option, options_of
 from planner.services.offers.schedule import calendar_of_draft
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.offers.work_estimates import comparable_job
@@ -167,3 +168,17 @@ def test_days_that_a_person_or_a_program_entered_do_not_follow():
     current = with_schedule(Offer(phases=phases), plans, TODAY)
 
     assert [phase.days["A"] for phase in current.phases] == [9, 9, 9]
+
+
+def test_options_that_lack_the_same_days_or_prices_share_one_remark(web, team, alice):
+    row = offer_handover(team, alice, "new", days=1)
+    add_option(row=row, by=alice)
+    add_option(row=row, by=alice)
+    edit(web, row, {"days-0-B": "2"})
+    proposal = draft_of(row, alice).prepared.proposal
+
+    (days,) = missing_days_remarks(proposal)
+    (purchases,) = unpriced_purchase_remarks(proposal)
+
+    assert re.findall(r"of options? (.+?) include", days) == ["A and C", "B"]
+    assert re.findall(r"of options? (.+?) exclude", purchases) == ["A, B and C"]
