@@ -18,7 +18,4 @@ def is_refused(plan: Plan) -> bool:
 
 def build_obstacle(plan: Plan) -> str:
     """Return why a migration gets no steps or scripts and what would help, or else ""."""
-    if not plan.moves_from_hosts:
-        return ""
-    # Planning the waves takes time, and can fail only if a host is kept.
-    return " ".join(change_plan(plan).obstacles if kept_hosts(plan) else obstacles(plan))
+    return " ".join(change_plan(plan).obstacles) if is_refused(plan) else ""
