@@ -2,8 +2,9 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import takewhile
 
-from planner.change_plan import ChangePlan, dated_tasks
+from planner.change_plan import ChangePlan, Task, dated_tasks
 from planner.change_plan.build_obstacle import build_obstacle
 from planner.change_plan.domain_outages import domain_condition
 from planner.change_plan.waits import wait_statements
@@ -101,6 +102,15 @@ def _task_positions(change: ChangePlan, all_steps: Sequence[Step]) -> Iterator[t
             preparation.append(position)
 
 
+def _place(task: Task, all_steps: Sequence[Step], positions: Sequence[int]) -> str:
+    """Name a task's steps. Those that lead up to a wave include its procedure."""
+    preparation = list(takewhile(lambda position: not all_steps[position].task_key, positions))
+    if not preparation or task.kind == "move_vms":
+        return step_numbers(all_steps, positions)
+    own_steps = step_numbers(all_steps, positions[len(preparation) :])
+    return f"{step_numbers(all_steps, preparation)} in advance, then {own_steps}"
+
+
 def _with_step_numbers(plan: Plan, change: ChangePlan, table: Table) -> Table:
     all_steps = [step for stage in steps(plan) for step in stage.steps if not step.is_own]
     positions = by_key(_task_positions(change, all_steps))
@@ -109,7 +119,7 @@ def _with_step_numbers(plan: Plan, change: ChangePlan, table: Table) -> Table:
     for task, (number, title, *cells) in zip(change.tasks, table.rows, strict=True):
         if task.key in omitted_keys:
             continue
-        place = step_numbers(all_steps, positions[task.key]) if task.key in positions else ""
+        place = _place(task, all_steps, positions[task.key]) if task.key in positions else ""
         note = " · ".join(filter(None, (title.note, capitalize(place))))
         rows.append((number, replace(title, note=note), *cells))
     if omitted_keys:

@@ -34,6 +34,16 @@ def test_schedule_lists_every_step_once(site):
     assert sorted(scheduled) == sorted(numbers)
 
 
+def test_schedule_keeps_the_preparation_out_of_the_first_outage():
+    plan, all_steps = site_named("one host")
+    restart = next(step for step in all_steps if step.task_key == "change_settings.compatibility")
+    table = next(block for block in migration_schedule(plan, INFO) if isinstance(block, Table))
+
+    (note,) = (title.note for _, title, *_ in table.rows if "in advance" in title.note)
+
+    assert note.endswith(f"then step {restart.number}")
+
+
 def test_live_migration_from_a_host_is_allowed_on_the_management_network():
     (network,) = site_named("one host")[0].networks_for("management")
 
