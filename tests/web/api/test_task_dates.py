@@ -4,7 +4,9 @@ import json
 from dataclasses import replace
 
 import pytest
+import time_machine
 
+from planner import plan_json
 from planner.change_plan import dated_tasks
 from planner.designer.planned_changes import add_node
 from planner.documents.content.document_info import DocumentInfo
@@ -14,6 +16,7 @@ from planner.services.documents.exports import export_key
 from planner.services.documents.production import revision_content
 from planner.services.offers.storing import create_offer, save_offer
 from planner.services.project_dates import project_dates
+from tests.change_plan.test_dates import SATURDAYS, migration
 from tests.support.projects import a_running_project
 from tests.support.released_proposals import release_offer
 from tests.support.stored import now
@@ -69,3 +72,13 @@ def test_unreadable_draft_leaves_the_tasks_undated(ask, option, alice):
     tasks = ask(alice, "GET", f"plans/{option.code}/changes/").json()["tasks"]
 
     assert {task["starts_on"] for task in tasks} == {None}
+
+
+@time_machine.travel("2027-03-05 12:00Z")
+def test_sent_plan_at_short_notice_is_not_prepared_in_the_past(ask, alice):
+    plan = migration(window=replace(SATURDAYS, first_day="2027-03-06"))
+
+    result = ask(alice, "POST", "tools/changes/", plan_json.dumps(plan)).json()
+
+    assert result["tasks"][0]["starts_on"] == "2027-03-05"
+    assert len(result["warnings"]) == 1
