@@ -198,7 +198,7 @@ class Scheduler:
         if group.is_in_window or (task.needs_window and _has_wave(group)):
             start = clock.take_window(self.window or EVENINGS, group.minutes)
             return list(_in_sequence(group.tasks, start))
-        if _has_wave(group):
+        if task.needs_window or task.kind in ("move_vms", "validate"):
             clock.wait_for_enough_time(task.minutes)
         attended = task.minutes if task.attended_minutes is None else task.attended_minutes
         return [clock.take_business_hours(attended, max(task.minutes - attended, 0))]

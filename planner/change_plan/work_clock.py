@@ -38,10 +38,10 @@ class WorkClock:
             self.now = datetime.combine(last_day, CLOSING_TIME)
 
     def wait_for_enough_time(self, minutes: int) -> None:
-        """Leave work of less than a day to the next morning, unless it can be finished today."""
-        if minutes < TASK_MINUTES_PER_DAY:
+        """Leave work of up to a day to the next morning, unless it can be finished today."""
+        if minutes <= TASK_MINUTES_PER_DAY:
             end = self._resume_work() + minutes * TASK_MINUTE
-            if end >= self._closing_time():
+            if end > self._closing_time():
                 self.now = self._closing_time()
 
     def take_business_hours(self, attended_minutes: int, unattended_minutes: int) -> Span:

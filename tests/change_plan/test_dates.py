@@ -179,6 +179,19 @@ def test_task_cannot_share_a_window_across_a_trial():
     assert "cannot share a window" in change.timetable.warnings[0]
 
 
+@pytest.mark.parametrize(
+    ("downtime", "minutes", "days"),
+    [("none", 300, (5, 8)), ("all", 360, (8, 8)), ("all", 180, (5, 5))],
+)
+def test_short_outage_is_not_spread_over_a_weekend(downtime, minutes, days):
+    task = OwnTask(name="Replace the UPS", after="prepare", minutes=minutes, downtime=downtime)
+    friday = ProjectDates(date(2027, 3, 5))
+
+    dated_task = dated_tasks(migration(additions=(task,)), friday).tasks[1]
+
+    assert (dated_task.starts_on.day, dated_task.ends_on.day) == days
+
+
 def test_work_before_the_delivery_has_its_own_period():
     periods = dated_tasks(migration(window=SATURDAYS), MARCH).timetable.periods
 
