@@ -1,9 +1,12 @@
 """Finds the consultant's edits that have no effect, usually because the design has changed."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
 
-from planner.change_plan.model import ChangePlan
+from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.new_cluster.wave_warnings import migrated_plan, wave_warnings
+from planner.change_plan.timetable import Timetable
+from planner.change_plan.window_groups import are_kept_together
 from planner.core.formatting import join_names
 from planner.schema import FixedWave, OwnTask, OwnWork, TaskEdit
 
@@ -32,6 +35,7 @@ def own_work_warnings(change: ChangePlan, work: OwnWork) -> Iterator[str]:
         yield "Your order of the tasks can stop more VMs than the suggested one."
     if change.timetable:
         yield from change.timetable.warnings
+        yield from _neighbors_without_window(change.tasks, change.timetable)
     yield from wave_warnings(change, work)
     for edit in work.edits:
         task = change.find(edit.name)
@@ -42,6 +46,17 @@ def own_work_warnings(change: ChangePlan, work: OwnWork) -> Iterator[str]:
             )
         if task and edit.omitted_because:
             yield f"“{task.title}” is not left out, because the planned cluster needs it."
+
+
+def _neighbors_without_window(tasks: Sequence[Task], timetable: Timetable) -> Iterator[str]:
+    in_windows = {number for window in timetable.windows for number in window.task_numbers}
+    for previous, task in pairwise(tasks):
+        has_window = previous.number in in_windows or task.number in in_windows
+        if are_kept_together(previous, task) and not has_window:
+            yield (
+                f"Tasks {previous.number} and {task.number} share no window, because neither needs "
+                "one. If either task interrupts VMs, edit it and state its downtime."
+            )
 
 
 def unknown_keys(change: ChangePlan, work: OwnWork) -> Iterator[str]:

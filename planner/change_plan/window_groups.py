@@ -63,12 +63,15 @@ def one_by_one(tasks: Sequence[Task]) -> list[Group]:
     return [Group([task], is_in_window=False) for task in tasks]
 
 
+def are_kept_together(previous: Task, task: Task) -> bool:
+    return previous.window_of == "next" or task.window_of == "previous"
+
+
 def _chains(tasks: Sequence[Task], waiting: Collection[int]) -> list[list[Task]]:
     """Return the runs of tasks that the consultant keeps together."""
     chains = [[tasks[0]]]
     for previous, task in pairwise(tasks):
-        is_kept = task.window_of == "previous" or previous.window_of == "next"
-        if is_kept and task.number not in waiting:
+        if are_kept_together(previous, task) and task.number not in waiting:
             chains[-1].append(task)
         else:
             chains.append([task])

@@ -6,7 +6,7 @@ from math import ceil
 
 from planner.change_plan.model import Task, task_numbers
 from planner.change_plan.timetable import USABLE_SHARE
-from planner.change_plan.window_groups import Group
+from planner.change_plan.window_groups import Group, are_kept_together
 from planner.change_plan.work_clock import Span
 from planner.core.formatting import hours
 
@@ -59,8 +59,7 @@ def _full_windows(groups: Sequence[Group], length: int) -> Iterator[str]:
 def _separated_tasks(groups: Sequence[Group]) -> Iterator[str]:
     for earlier, later in pairwise(groups):
         last, first = earlier.tasks[-1], later.tasks[0]
-        is_kept = last.window_of == "next" or first.window_of == "previous"
-        if is_kept and (earlier.is_in_window or later.is_in_window):
+        if are_kept_together(last, first) and (earlier.is_in_window or later.is_in_window):
             yield (
                 f"Tasks {last.number} and {first.number} cannot share a window, because a "
                 "waiting period comes between them."

@@ -12,6 +12,7 @@ import clusterwright
 from planner import plan_json
 from planner.change_plan import ProjectDates, change_plan, dated_clusters, dated_tasks
 from planner.change_plan.deadlines import missed_deadlines
+from planner.change_plan.unused_edits import own_work_warnings
 from planner.change_plan.windows import dated
 from planner.core.maintenance_window import WEEKDAYS
 from planner.schema import (
@@ -177,6 +178,17 @@ def test_task_cannot_share_a_window_across_a_trial():
 
     assert change.retirement.window is None
     assert "cannot share a window" in change.timetable.warnings[0]
+
+
+def test_wish_for_a_shared_window_is_reported_if_neither_task_takes_one():
+    edits = tuple(TaskEdit(name=key, window_of="next") for key in ("prepare", "build_cluster"))
+    plan = migration(window=replace(SATURDAYS, hours=48), edits=edits)
+
+    change = change_plan(plan)
+
+    (warning,) = own_work_warnings(change, plan.work)
+    assert "Tasks 1 and 2" in warning
+    assert not change.timetable.warnings  # The client's documents would print these.
 
 
 @pytest.mark.parametrize(
