@@ -29,13 +29,12 @@ def _phases(offer: Offer, earlier: Offer, key: str) -> Iterator[Phase]:
 
 
 def _with_earlier_days(phase: Phase, earlier: Phase, key: str) -> Phase:
+    days = _with_amount(phase.days, earlier.days, key)
     after_hours = _with_amount(phase.after_hours_days or {}, earlier.after_hours_days or {}, key)
-    phase = replace(phase, after_hours_days=after_hours or None)
-    if key not in earlier.days:
-        return phase
     # Entered days would be recalculated if the phase still followed the plans.
-    source = phase.source if earlier.follows_plan or earlier.source == phase.source else None
-    return replace(phase, days=_with_amount(phase.days, earlier.days, key), source=source)
+    has_entered_days = key in earlier.days and not earlier.follows_plan
+    source = None if has_entered_days and earlier.source != phase.source else phase.source
+    return replace(phase, days=days, after_hours_days=after_hours or None, source=source)
 
 
 def _prices(offer: Offer, earlier: Offer, key: str) -> Iterator[Price]:

@@ -7,6 +7,7 @@ import pytest
 from planner.offers.schema import Price
 from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
+from tests.support.pages import form_data
 from tests.support.projects import a_running_project
 from tests.web.proposal.test_running_cluster import MORE_MEMORY, create, days_of, draft_of, edit
 
@@ -54,3 +55,29 @@ def test_change_keeps_its_entered_days_while_only_the_assessment_is_offered(web,
 
     assert days_of(today, alice) == before
     assert before["Preparation"] == {"A": 7}
+
+
+def test_option_is_restored_as_last_removed_even_without_days(web, row, alice):
+    option = add_option(row=row, by=alice)
+    create(web, row)
+
+    for typed, days in (("7", {"A": 4, "B": 7}), ("", {"A": 4})):
+        edit(web, row, {"days-0-A": "4", "days-0-B": typed})
+        edit(web, row, {"remove-option": "B"})
+        edit(web, row, {"offer-option": str(option.code)})
+
+        assert draft_of(row, alice).offer.phases[0].days == days
+
+
+def test_restoring_again_from_a_stale_page_keeps_later_edits(web, row, alice):
+    option = add_option(row=row, by=alice)
+    create(web, row)
+    edit(web, row, {"days-0-B": "7"})
+    restore = form_data(edit(web, row, {"remove-option": "B"})) | {"offer-option": str(option.code)}
+    edit(web, row, restore)
+    edit(web, row, {"days-0-B": "9"})
+
+    edit(web, row, restore)
+
+    offer = draft_of(row, alice).offer
+    assert (offer.keys, offer.phases[0].days["B"]) == (("A", "B"), 9)
