@@ -1,11 +1,12 @@
-"""Removes options from an offer."""
+"""Removes options from an offer, and restores them."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
+from planner.core.grouping import by_key
 from planner.core.pending_purchases import has_pending_purchases
 from planner.core.plan import Plan
-from planner.offers.schema import Amounts, Offer, Phase
+from planner.offers.schema import Amounts, Offer, Phase, Price
 
 
 def unchanged_options(plans: Mapping[str, Plan]) -> set[str]:
@@ -54,3 +55,52 @@ def without_options(offer: Offer, keys: set[str]) -> Offer:
         prices=prices,
         phases=phases,
     )
+
+
+def with_earlier_values(offer: Offer, earlier: Offer, key: str) -> Offer:
+    """Take the texts, days and quantities of the option ``key`` from an ``earlier`` revision.
+
+    Phases and lines that were added or renamed since then stay as they are.
+    """
+    restored = earlier.options[earlier.keys.index(key)]
+    return replace(
+        offer,
+        options=tuple(restored if option.key == key else option for option in offer.options),
+        phases=offer.phases and tuple(_restored_phases(offer, earlier, key)),
+        prices=offer.prices and tuple(_restored_prices(offer, earlier, key)),
+    )
+
+
+def _restored_phases(offer: Offer, earlier: Offer, key: str) -> Iterator[Phase]:
+    earlier_phases = by_key((phase.name, phase) for phase in earlier.phases or ())
+    for phase in offer.phases or ():
+        namesakes = earlier_phases.get(phase.name)
+        yield _with_earlier_days(phase, namesakes.pop(0), key) if namesakes else phase
+
+
+def _with_earlier_days(phase: Phase, earlier: Phase, key: str) -> Phase:
+    days = _with_amount(phase.days, earlier.days, key)
+    after_hours = _with_amount(phase.after_hours_days or {}, earlier.after_hours_days or {}, key)
+    # Entered days would be recalculated if the phase still followed the plans.
+    has_entered_days = key in earlier.days and not earlier.follows_plan
+    source = None if has_entered_days and earlier.source != phase.source else phase.source
+    return replace(phase, days=days, after_hours_days=after_hours or None, source=source)
+
+
+def _restored_prices(offer: Offer, earlier: Offer, key: str) -> Iterator[Price]:
+    earlier_lines = by_key((_item(line), line) for line in earlier.prices or ())
+    for line in offer.prices or ():
+        if same_items := earlier_lines.get(_item(line)):
+            quantity = _with_amount(line.quantity, same_items.pop(0).quantity, key)
+            yield replace(line, quantity=quantity)
+        else:
+            yield line
+
+
+def _item(line: Price) -> tuple[object, ...]:
+    return line.name, line.unit, line.piece
+
+
+def _with_amount(amounts: Amounts, earlier: Amounts, key: str) -> Amounts:
+    others = {letter: amount for letter, amount in amounts.items() if letter != key}
+    return {**others, key: earlier[key]} if key in earlier else others
