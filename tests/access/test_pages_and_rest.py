@@ -223,7 +223,7 @@ WRITES = (
         "ShareLink",
         {ACCEPTED: TEAM_EDITORS},
         lambda s, _: s.page(
-            "plan-access-links", label="A", days=7, shows="all", shown="proposal-1"
+            "plan-access-links", label="A", days=7, shows="proposal", shown="proposal-1"
         ),
         lambda s, _: s.rest(
             "POST", "share-links/", label="A", shows="proposal", release=str(s.proposal.code)

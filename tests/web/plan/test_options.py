@@ -338,7 +338,7 @@ def test_share_page_covers_all_options_for_members_but_not_for_guests(
 
 def test_link_to_the_proposal_can_be_created_from_any_option(sign_in, alice, project):
     release(project["A"], alice)
-    data = {"label": "Client", "days": 7, "shows": "all", "shown": "proposal"}
+    data = {"label": "Client", "days": 7, "shows": "proposal", "shown": "newest"}
 
     sign_in(alice).post(reverse("plan-access-links", args=[project["B"].code]), data)
 

@@ -163,7 +163,7 @@ def test_share_link_label_defaults_to_client_name_after_release(sign_in, rows, r
     web, page = sign_in(alice), reverse("plan-access", args=[rows["A"].code])
 
     def recipient():
-        return web.get(page).context["link_form"]["label"].value()
+        return web.get(page, {"shown": "proposal"}).context["link_form"]["label"].value()
 
     assert recipient() is None
     release()
