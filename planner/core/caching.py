@@ -26,7 +26,8 @@ def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
     """Cache a function's result on the immutable plan that it was called with.
 
     Use this only for functions that depend on nothing but the plan. Callers must not modify the
-    result.
+    result. Threads that calculate it at once all get the first result, because other cached results
+    may refer to its objects by ``id()``.
     """
     key = _key(function)
 
@@ -34,7 +35,7 @@ def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
     def answer(plan: Plan) -> R:
         attributes = vars(plan)
         if key not in attributes:
-            attributes[key] = function(plan)
+            attributes.setdefault(key, function(plan))
         return cast("R", attributes[key])
 
     return answer
@@ -47,7 +48,7 @@ def copy_cached(function: Callable[[Plan], R], old: Plan, new: Plan) -> None:
     """
     key = _key(function)
     if key in vars(old):
-        vars(new)[key] = vars(old)[key]
+        vars(new).setdefault(key, vars(old)[key])
 
 
 def _key(function: Callable[[Plan], R]) -> str:

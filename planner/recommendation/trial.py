@@ -76,7 +76,7 @@ class Trial:
         trial = self
         for step in steps:
             if step not in trial._next_trials:
-                trial._next_trials[step] = trial._take_step(step)
+                trial._next_trials.setdefault(step, trial._take_step(step))  # Threads share trials.
             trial = trial._next_trials[step]
         return trial
 

@@ -65,20 +65,23 @@ def _mark_fields(state: Plan, plan: Plan, prefix: str = "") -> Plan:
 
 
 @once_per_plan
-def _marked_items(_plan: Plan) -> dict[Names, tuple[dict[str, Any], dict[str, Any]]]:
-    """Return the cache of ``_mark_items``, which has the plain and the marked items by name."""
+def _marked_items(_plan: Plan) -> dict[Names, dict[str, tuple[Any, Any]]]:
+    """Return the cache of ``_mark_items``, which has each plain and marked item by name."""
     return {}
 
 
 def _mark_items(plan: Plan, common: Plan, field: str, items: Sequence[Any]) -> tuple[Any, ...]:
     """Mark a state's nodes or VMs. A task changes few of them, so most are already marked."""
     adapters = (*(switch.name for switch in common.virtual_switches), *common.team_by_name)
-    plain, marked = _marked_items(plan).setdefault((field, *adapters), ({}, {}))
-    if changed := tuple(item for item in items if plain.get(item.name) is not item):
-        state = _mark_fields(with_value(common, field, changed), plan, field)
-        marked.update((item.name, item) for item in getattr(state, field))
-        plain.update((item.name, item) for item in changed)
-    return tuple([marked[item.name] for item in items])
+    key = (field, *adapters)
+    pairs = dict(_marked_items(plan).get(key, {}))  # Another thread may be marking another state.
+    changed = [item for item in items if item.name not in pairs or pairs[item.name][0] is not item]
+    if changed:
+        state = _mark_fields(with_value(common, field, tuple(changed)), plan, field)
+        for plain, marked in zip(changed, getattr(state, field), strict=True):
+            pairs[plain.name] = plain, marked
+        _marked_items(plan)[key] = pairs
+    return tuple([pairs[item.name][1] for item in items])
 
 
 @once_per_plan
