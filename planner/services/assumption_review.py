@@ -14,7 +14,6 @@ from planner.services.client_replies import settle_reply
 from planner.services.dates import date_text
 from planner.services.offers.options import clusters_of_project
 from planner.services.plans.saving import save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 
 Device = TypeVar("Device", Node, Switch, StorageArray)
 
@@ -65,7 +64,7 @@ def review_assumptions(*, row: PlanRow, reply: ClientReply, by: User, apply: boo
         targets = list(clusters_of_project(row).values()) or [row]
         summary = "Applied the client's answers to our assumptions"
         for target in targets:
-            plan = with_answers(load_stored_plan(target), reply)
+            plan = with_answers(target.document, reply)
             save_plan(row=target, plan=plan, version=target.version, by=by, summary=summary)
     settle_reply(reply=reply, answer="", by=by)
     return True

@@ -14,7 +14,7 @@ from planner.models import Node as NodeRow, Plan as PlanRow
 from planner.schema import Certification, Node
 from planner.schema.fields import Version, same_name
 from planner.services.library import LibraryItem, Wanted, offer_hardware
-from planner.services.plans.stored_plan import load_stored_plan, stored_servers
+from planner.services.plans.stored_plan import stored_servers
 
 MAX_SERVERS = 5  # most common server models from other plans that a page lists
 
@@ -68,7 +68,7 @@ class KnownModel:
         from a server of this model in the newest other plan that uses it.
         """
         model = self.item.model if self.item else None
-        nodes = load_stored_plan(self.latest).nodes if self.latest else ()
+        nodes = self.latest.document.nodes if self.latest else ()
         node = _find_node_of_model(nodes, self.name)
         if node is None:
             return model, []

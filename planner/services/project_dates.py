@@ -15,14 +15,13 @@ from planner.services.done_tasks import done_tasks
 from planner.services.offers.options import clusters_of_project
 from planner.services.offers.schedule import offered_dates
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.stored_plan import load_stored_plan
 
 MIN_HOURS_TO_RECORD = 24  # for the rest of a window's work, before it counts as left over
 
 
 def project_dates(row: PlanRow) -> ProjectDates | None:
     """Return the ``planned_dates`` together with the tasks that are finished."""
-    plan, dates = load_stored_plan(row), planned_dates(row)
+    plan, dates = row.document, planned_dates(row)
     if not (plan.has_tasks and (dates or first_entered_day(plan)) and records_of(row).exists()):
         return dates
     finished = _finished_tasks(row, plan)
@@ -37,14 +36,14 @@ def planned_dates(row: PlanRow) -> ProjectDates | None:
     Without either, return None if the plan's own dates can be kept. A project's later clusters get
     dates that leave time for the earlier ones.
     """
-    if not load_stored_plan(row).has_tasks:
+    if not row.document.has_tasks:
         return None
     dates = offered_dates(row)
     clusters = list(clusters_of_project(row).values())
     if row not in clusters:
         return dates or _start_at_short_notice(row)
     dates = dates or _start_at_short_notice(clusters[0])
-    plans = [load_stored_plan(cluster) for cluster in clusters]
+    plans = [cluster.document for cluster in clusters]
     return cluster_dates(plans, dates)[clusters.index(row)]
 
 
@@ -63,7 +62,7 @@ def _start_at_short_notice(row: PlanRow) -> ProjectDates | None:
 
     Starting today instead would postpone work that is under way, day after day.
     """
-    plan = load_stored_plan(row)
+    plan = row.document
     first_day = first_entered_day(plan)
     start = change_plan(plan).starts_on if first_day else None
     if not (first_day and start) or start >= timezone.localdate():

@@ -19,7 +19,6 @@ from planner.models import Document, Export, OfferDocument, Plan as PlanRow
 from planner.services import jobs
 from planner.services.clients.client_change import since_client_change
 from planner.services.documents import exports
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.plan_limits import fits_print_view
 from planner.web.document_response import document_name, document_response
 from planner.web.http import PageRequest, wants_fragment
@@ -110,7 +109,7 @@ class Download:
             and document.kind == exports.BUILD_PLAN
             and not document.issued
             and document.revision == self.row.version
-            and fits_print_view(load_stored_plan(self.row))
+            and fits_print_view(self.row.document)
         )
 
 

@@ -17,7 +17,6 @@ from planner.services.import_vms import imported_vms
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.validation.report_files.reader import report_from_file
 from tests.services.test_validation_files import DATA, REPORT
 from tests.support.cluster_reports import report_bytes
@@ -37,7 +36,7 @@ def change_client(row, alice, mallory):
     """Return a function that gives the plan to another client and adds Mallory as a guest."""
 
     def change(role=Role.EDITOR):
-        plan = replace(load_stored_plan(row), client=Client(name="Globex"))
+        plan = replace(row.document, client=Client(name="Globex"))
         save_plan(row=row, plan=plan, version=row.version, by=alice)
         row.refresh_from_db()
         Guest.objects.create(plan=row, user=mallory, role=role)

@@ -12,7 +12,6 @@ from planner.services.offers.options import first_option
 from planner.services.offers.storing import create_offer, current_offer
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.access.test_client_isolation import (
     GLOBEX,
     all_that_a_guest_reads,
@@ -29,7 +28,7 @@ SECRETS = ("schneeglocke", "7,654,321", "7654321", "765432100")
 
 def test_prices_do_not_leak_to_guests_links_exports_or_copies(team, alice, sign_in):
     row = create_plan(team=team, plan=a_plan(a_node("HV01"), client=GLOBEX), by=alice)
-    offer = new_offer(team=team, plans={"A": load_stored_plan(row)}, by=alice)
+    offer = new_offer(team=team, plans={"A": row.document}, by=alice)
     line = Price(
         group="hardware",
         name="Schneeglocke",
@@ -47,7 +46,7 @@ def test_prices_do_not_leak_to_guests_links_exports_or_copies(team, alice, sign_
         **dict(all_that_a_guest_reads(row)),
         "share link": by_link(row, alice),
         "build plan": as_document(row),
-        "plan as JSON": plan_json.dumps(load_stored_plan(row)),
+        "plan as JSON": plan_json.dumps(row.document),
         "template": str(list(LibraryEntry.objects.values())),
         "copy": str(list(PlanRow.objects.filter(pk=copy.pk).values())),
     }

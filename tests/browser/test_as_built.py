@@ -6,7 +6,6 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.as_built.test_comparison import more_processors, without_witness
 from tests.browser.conftest import barriers, sign_in
 from tests.designs.windows_2019 import set_with_iscsi
@@ -17,7 +16,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 def test_deviation_can_be_copied_to_plan_by_keyboard(scripted, team, alice):
     row = create_plan(team=team, plan=set_with_iscsi(), by=alice)
-    report = report_of(load_stored_plan(row))
+    report = report_of(row.document)
     without_witness(report)
     more_processors(report)
     sign_in(scripted, "alice@example.org")

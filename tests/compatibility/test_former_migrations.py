@@ -30,10 +30,15 @@ from planner.services.offers.options import add_option
 from planner.services.offers.released import released_calendar
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.comparison import compare_revisions
-from planner.services.plans.saving import save_plan
+from planner.services.plans.copying import duplicate_plan
+from planner.services.plans.saving import create_plan, save_plan
+from planner.services.plans.searchable import write_searchable
+from planner.services.plans.stored_plan import plan_with
 from planner.services.plans.undo import restore_plan, restore_revision, revision_like, undo_save
 from planner.services.plans.verdicts import report_of
 from planner.services.project_dates import project_dates
+from planner.sizing import quick_start
+from tests.second_week.person import Person
 from tests.support.progress import open_progress
 from tests.support.projects import release, reloaded
 from tests.support.stored import now
@@ -151,11 +156,11 @@ def test_saving_other_settings_keeps_those_of_an_unopened_plan(rows):
 def test_publishing_does_not_bring_the_former_waves_back(rows, ann):
     row = rows["Draft A"]
     assert now(row).moves_from_hosts
-    assert now(row).work == row.document.work
+    assert now(row).work == plan_with(row.digests).work
 
     release(row, ann)
 
-    assert now(row).work == row.document.work
+    assert now(row).work == plan_with(row.digests).work
 
 
 def test_pages_documents_and_new_options_get_the_same_plan(rows, ann):
@@ -163,7 +168,10 @@ def test_pages_documents_and_new_options_get_the_same_plan(rows, ann):
     plan = now(row)
     text, _ = revision_content(row, row.version)
 
-    assert plan != row.document
+    assert plan != plan_with(row.digests)
+    assert row.document == row.run_rules().plan == plan
+    copy = duplicate_plan(row=row, by=ann, revision=row.version, same_client=True)
+    assert copy.document.work == plan.work
     assert plan_json.loads(text) == report_of(row, plan).plan == plan
     assert revision_like(row, plan_json.fingerprint(json.loads(text))) == row.version
     assert now(add_option(row=row, by=ann)).work == plan.work
@@ -191,7 +199,9 @@ def test_waves_survive_an_outdated_page_an_undo_and_a_restore(rows, ann):
     assert (now(row).work, now(row).migration) == (plan.work, plan.migration)
     saved = restore_revision(row=saved, number=row.version, version=saved.version, by=ann)
     assert saved.document == plan
-    restore_plan(row=saved, plan=row.document, version=saved.version, by=ann, source="a PDF")
+    restore_plan(
+        row=saved, plan=plan_with(row.digests), version=saved.version, by=ann, source="a PDF"
+    )
     assert now(row) == plan
 
 
@@ -206,3 +216,42 @@ def test_second_import_keeps_the_waves_of_every_option(rows, ann):
     for name in ("Published A", "Published B"):
         assert {vm.source.used_gib for vm in reloaded(rows[name]).document.vms} == {190}
         assert waves_of(rows[name]) == PLANS[name]["waves"]
+
+
+def test_saving_a_model_changes_nothing_else(rows):
+    row = rows["Settings A"]
+    before = now(row)
+    write_searchable(row=row, old=None, new=before)
+    node = row.nodes.first()
+
+    node.serial = "CZ1234"
+    node.save()
+
+    assert now(row) == change_part(before, f"nodes/{node.name}", serial="CZ1234")
+
+
+def test_program_that_knows_no_migration_never_removes_it(rows, ann):
+    row = rows["Settings A"]
+    own_file = plan_json.document(plan_with(row.digests))
+    plan = replace(now(row), migration=replace(now(row).migration, rollback_days=5))
+    edit(row, ann, plan)
+
+    for method, body in (("PUT", own_file), ("PUT", own_file), ("PATCH", {"vms": own_file["vms"]})):
+        version = reloaded(row).version
+        body = json.dumps(body | {"notes": f"Edit {version}"})
+        response = Person(ann).call(method, f"plans/{row.code}/", body, f'"{version}"')
+
+        assert now(row) == replace(plan, notes=f"Edit {version}")
+        assert "Warning" not in response
+
+
+def test_live_waves_stay_in_the_window_that_was_entered_for_them(team, alice):
+    plan = quick_start({"scenario": "hyper_v_migration", "vms": "12 x 2/8/100"})
+    row = create_plan(team=team, plan=plan, by=alice)
+    row.moves.create(settings={"waves": {"first_day": "2040-04-07", "start_hour": 18}})
+    PlanRow.objects.update(separate_move_until=1)
+
+    starts = [wave.starts_at for wave in dated_tasks(now(row), None).waves]
+
+    assert str(starts[0]) == "2040-04-07 18:00:00"
+    assert {f"{start:%A %H}" for start in starts} == {"Saturday 18"}

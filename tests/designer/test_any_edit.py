@@ -34,7 +34,6 @@ from planner.models import Plan as PlanRow
 from planner.services.import_vms import save_import
 from planner.services.plans.designing import held_back
 from planner.services.plans.saving import create_plan, save_derived_plan, save_edit, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import undo_save
 from planner.sizing import quick_start
 from planner.web.grid.list_actions import with_copies
@@ -239,11 +238,11 @@ class Stored:
 
     def save(self, how, plan, **more):
         self.row = how(row=self.row, plan=plan, version=self.row.version, by=self.user, **more)
-        return load_stored_plan(self.row)
+        return self.row.document
 
     def undo(self):
         self.row = undo_save(row=self.row, by=self.user, number=self.row.version).row
-        return load_stored_plan(self.row)
+        return self.row.document
 
     def set_stage(self, stage):
         PlanRow.objects.filter(pk=self.row.pk).update(stage=stage, held_since=None)

@@ -15,7 +15,6 @@ from planner.services.audit_verification import (
 )
 from planner.services.plans.revisions import chain_digest
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db
@@ -154,7 +153,7 @@ def test_verify_activity_command_names_first_broken_event(events, team):
 def saved(row, alice, bob):
     """Return the plan row after three more saves, so that it has four revisions."""
     for version, title in enumerate(("Second", "Third", "Fourth"), start=1):
-        plan = replace(load_stored_plan(row), title=title)
+        plan = replace(row.document, title=title)
         row = save_plan(row=row, plan=plan, version=version, by=bob)
     return row
 

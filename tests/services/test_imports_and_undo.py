@@ -12,7 +12,6 @@ from planner.importers.vms.selection import ImportChoices
 from planner.models import Revision
 from planner.services import import_vms
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import restore_revision, undo_save
 from planner.services.vm_uploads import hold_inventory
 from tests.support.builders import a_plan
@@ -23,16 +22,16 @@ MAIL = SourceVm(3, "MAIL", key="2", vcpus=2)
 
 
 def names(row):
-    return [vm.name for vm in load_stored_plan(row).vms]
+    return [vm.name for vm in row.document.vms]
 
 
 def noted(row, by, notes):
-    plan = replace(load_stored_plan(row), notes=notes)
+    plan = replace(row.document, notes=notes)
     return save_plan(row=row, plan=plan, version=row.version, by=by)
 
 
 def without(row, by, name):
-    plan = load_stored_plan(row)
+    plan = row.document
     left = tuple(vm for vm in plan.vms if vm.name != name)
     return save_plan(row=row, plan=replace(plan, vms=left), version=row.version, by=by)
 
@@ -44,7 +43,7 @@ def imported(team, alice):
     def bring(row, *machines):
         inventory = Inventory("RVTools", machines)
         held = hold_inventory(row=row, by=alice, inventory=inventory, file_name="vms.xlsx")
-        plan = load_stored_plan(row)
+        plan = row.document
         joined = merge_inventory(
             plan, inventory, ImportChoices(), import_vms.imported_vms(row, plan)
         )

@@ -14,7 +14,6 @@ from planner.models import Plan as PlanRow, Release, SectionDocument
 from planner.rules import check, pack_version
 from planner.services.plans import stored_plan, verdicts
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.releases import release_plan, withdraw_release
 from planner.services.team_policy import policy_digest, save_policy
 from tests.support.builders import a_node, a_plan, example
@@ -142,9 +141,9 @@ def test_verdict_computed_for_proposal_stage_is_not_stored_after_release_for_con
 def test_migration_0038_sets_project_stage_of_plans_without_triggering_rule_change_notice(
     to_certify, team, alice
 ):
-    built = create_plan(team=team, plan=load_stored_plan(to_certify), by=alice)
+    built = create_plan(team=team, plan=to_certify.document, by=alice)
     release_plan(row=built, by=alice, status="construction")
-    withdrawn = create_plan(team=team, plan=load_stored_plan(to_certify), by=alice)
+    withdrawn = create_plan(team=team, plan=to_certify.document, by=alice)
     release = release_plan(row=withdrawn, by=alice, status="as_built")
     withdraw_release(release=release, by=alice, because="A mistake")
     stored = {"verdict": "incomplete", "acceptable": False, "rule_pack": "older"}

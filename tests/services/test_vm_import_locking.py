@@ -11,7 +11,7 @@ from planner.models import ImportedVmValues, VmImport
 from planner.services import import_vms as vm_import
 from planner.services.plans import revision_storage, revisions, saving, searchable
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan, snapshot
+from planner.services.plans.stored_plan import snapshot
 from planner.services.vm_uploads import hold_inventory
 from tests.support.builders import a_plan, a_vm, a_vm_disk
 
@@ -35,7 +35,7 @@ def import_vms(row, alice):
     held = hold_inventory(row=row, by=alice, inventory=inventory, file_name="vms.xlsx")
 
     def work(machines):
-        plan = replace(load_stored_plan(row), vms=machines)
+        plan = replace(row.document, vms=machines)
         return vm_import.save_import(
             row=row,
             plan=plan,
@@ -102,7 +102,7 @@ def test_vm_import_keeps_changes_saved_concurrently(import_vms, row, alice, monk
 
     def pack_while_somebody_saves(old, new):
         monkeypatch.setattr(vm_import, "pack_changed_sections", pack)
-        noted = replace(load_stored_plan(row), notes="Meanwhile")
+        noted = replace(row.document, notes="Meanwhile")
         save_plan(row=row, plan=noted, version=1, by=alice)
         return pack(old, new)
 

@@ -16,7 +16,6 @@ from planner.services.offer_defaults import new_offer
 from planner.services.offers.options import add_option, options_of, save_as_option
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.today import create_project, plan_change
 from planner.services.projects.status_cache import status_of
 from planner.sizing import quick_start
@@ -34,7 +33,7 @@ def a_bare_project(team, by, *, options=2, **values):
     for _ in range(options - 1):
         add_option(row=first, by=by)
     first.refresh_from_db()
-    plans = {key: load_stored_plan(each) for key, each in plans_of(first).items()}
+    plans = {key: each.document for key, each in plans_of(first).items()}
     create_offer(
         row=first, offer=new_offer(team=team, plans=plans, options=options_of(first)), by=by
     )

@@ -2,14 +2,13 @@
 
 from planner.services.import_vms import import_selection, imported_vms
 from planner.services.moves import stored_move
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.vm_uploads import hold_inventory
 from planner.vmware.existing_vms import with_counted_vms
 
 
 def add_export(*, row, by, inventory, file_name):
     """Import the VMs that are in the plan's scope, and return the plan row."""
-    plan, rules = load_stored_plan(row), stored_move(row).settings.count
+    plan, rules = row.document, stored_move(row).settings.count
     joined = with_counted_vms(plan, inventory, rules, imported_vms(row, plan))
     upload = hold_inventory(row=row, by=by, inventory=inventory, file_name=file_name)
     return import_selection(

@@ -26,7 +26,6 @@ from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.releases import release_plan
 from planner.services.sharing import create_link
 from planner.web.proposal.send_page import Proposal
@@ -137,7 +136,7 @@ class Scene:
 
     def __post_init__(self):
         row, by = self.row, self.colleague.user
-        self.plan = load_stored_plan(row)
+        self.plan = row.document
         self.release = release_plan(row=row, by=by, status="discussion")
         self.link, _ = create_link(row=row, by=by, label="Client", days=9)
         self.comment = comments.start_thread(row=row, text="Hello", by=by, for_guests=True)
@@ -271,7 +270,7 @@ def _create_project(team, by, accepted=""):
     first = _create_plan(team, by)
     add_option(row=first, by=by)
     first.refresh_from_db()
-    plans = {key: load_stored_plan(each) for key, each in projects.plans_of(first).items()}
+    plans = {key: each.document for key, each in projects.plans_of(first).items()}
     offer = replace(offer_for(plans), options=options_of(first), valid_until="2099-12-31")
     stored = create_offer(row=first, offer=offer, by=by)
     save_offer(stored=stored, offer=replace(offer, reference="Q-2"), version=1, by=by)

@@ -15,6 +15,8 @@ from planner.models.sections import MAX_CACHED_PLANS, content_key, plan_of
 from planner.schema import FixedWave
 from planner.services.former_moves.conversion import Conversion, convert
 from planner.services.outages import if_possible
+from planner.services.plans.former_files import lacks_migration
+from planner.vm_moves.choices import chosen_method
 
 CACHE_KEY = f"{__name__}.cache"  # on a row or a plan. Its dot keeps it from hiding an attribute.
 
@@ -54,8 +56,7 @@ def _unpack(content: bytes) -> Conversion:
 
 
 def _completed(plan: Plan, conversion: Conversion) -> Plan:
-    has_own_values = plan.migration or plan.work.waves or any(vm.source for vm in plan.vms)
-    if has_own_values or plan.is_change:
+    if not lacks_migration(plan):
         return plan
     names = {name for vm in plan.vms for name in instance_names(vm)}
     waves = []
@@ -72,4 +73,8 @@ def _completed(plan: Plan, conversion: Conversion) -> Plan:
     )
     vms = tuple(replace(vm, source=conversion.sources.get(vm.name)) for vm in plan.vms)
     completed = replace(plan, vms=vms, migration=conversion.migration, work=work)
+    if conversion.window and not plan.work.window and chosen_method(completed) == "hyper_v":
+        # In version 1.4.0, even a wave that stops no VM took the window.
+        window = replace(conversion.window, holds_all_work=True)
+        completed = replace(completed, work=replace(work, window=window))
     return plan if completed == plan else completed

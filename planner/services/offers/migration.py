@@ -15,7 +15,6 @@ from planner.services.move_overview import is_from_vmware, move_overview
 from planner.services.moves import has_export, stored_move
 from planner.services.offers.options import clusters_of_project
 from planner.services.offers.schedule import with_plans
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.vm_moves.choices import choices_of
 from planner.vmware.costs import (
     LINES,
@@ -43,7 +42,7 @@ def migration_for_offer(
         offer, plans = with_plans(row, offer)
     dates = earliest_dates(offer, plans, timezone.localdate())
     work = option_work(plans[offer.best], dates)
-    overview, stored = move_overview(row, load_stored_plan(row))
+    overview, stored = move_overview(row, row.document)
     costs = costs_in(row, overview, offer.currency, work)
     leaves_vmware = costs.facts.vmware_cores or is_from_vmware(overview.plan, stored)
     has_vms_to_move = any(cluster.plan.moves_from_hosts and cluster.plan.vms for cluster in work)
@@ -60,7 +59,7 @@ def migration_for_offer(
 
 
 def _has_renewal_quote(row: PlanRow) -> bool:
-    is_migration = load_stored_plan(row).is_vmware_migration
+    is_migration = row.document.is_vmware_migration
     return is_migration and YEARLY_TOTAL in stored_move(row).settings.costs.prices
 
 
@@ -86,7 +85,7 @@ def costs_in(
     costs = overview.running_costs
     facts = costs.facts
     if clusters := clusters_of_project(row).values():
-        overviews = (move_overview(cluster, load_stored_plan(cluster))[0] for cluster in clusters)
+        overviews = (move_overview(cluster, cluster.document)[0] for cluster in clusters)
         facts = sum_of_facts(part.running_costs.facts for part in overviews)
     entered_ends = (choices_of(cluster.plan).vmware_ends_on for cluster in work)
     ends_on = min(filter(None, entered_ends), default=None)

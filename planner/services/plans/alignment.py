@@ -20,7 +20,7 @@ from planner.services.plans.shared_changes import (
     open_options,
     with_title_of,
 )
-from planner.services.plans.stored_plan import load_stored_plan, snapshot
+from planner.services.plans.stored_plan import snapshot
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,9 +45,9 @@ def group_options(
     """Group the options that are alike according to ``same``, such as ``has_same_workload``."""
     groups: list[list[PlanRow]] = []
     for row in rows:
-        plan = load_stored_plan(row)
+        plan = row.document
         for group in groups:
-            if all(same(load_stored_plan(member), plan) for member in group):
+            if all(same(member.document, plan) for member in group):
                 group.append(row)
                 break
         else:
@@ -79,7 +79,7 @@ def _align(row: PlanRow, by: User, align: Callable[[PlanRow, Plan, Plan], Plan])
     changes = []
     for option in open_options(row, by):
         if option != row:
-            plan = load_stored_plan(option)
+            plan = option.document
             changes.append(PlanChange(option, plan, align(option, plan, source)))
     return store_together(changes, by)
 
@@ -92,7 +92,7 @@ def offered_renames(row: PlanRow, number: int, user: User) -> list[OptionRename]
     """
     if not row.letter or number <= row.client_since:
         return []
-    current = load_stored_plan(row)
+    current = row.document
     old = plan_as_of(row, number - 1, current)
     new = plan_as_of(row, number, current)
     node_renames = _node_renames(old, new)
@@ -104,7 +104,7 @@ def offered_renames(row: PlanRow, number: int, user: User) -> list[OptionRename]
 
     renames = []
     for option in open_options(row, user):
-        plan = load_stored_plan(option)
+        plan = option.document
         changed = apply_renames(plan, ("nodes",), "nodes", node_renames)
         if is_cluster_renamed and plan.cluster.name == old.cluster.name:
             changed = replace(changed, cluster=replace(plan.cluster, name=new.cluster.name))

@@ -14,7 +14,6 @@ from planner.models import Action, Plan as PlanRow, User
 from planner.services.plans.merging import ConflictChoices, plan_to_store
 from planner.services.plans.saving import Saved, save_with_others
 from planner.services.plans.shared_changes import SharedChangeError, lock_project
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.today import OUTDATED, is_outdated, today_of, update_option
 
 BELONGS_IN_TODAY = "This answer describes what the client already has, so it belongs in Today."
@@ -49,15 +48,15 @@ def save_answered_plan(
     if baseline and row.is_planned_change and not (row.completed_in or row.is_closed):
         lock_project(row)
         row = _reload(row)
-        current = load_stored_plan(row)
+        current = row.document
         answered = plan_to_store(row, current, plan, version, choices)
         facts, planned = split_answers(current, answered)
         today = today_of(row, by, Action.EDIT)
         if facts and today and not is_outdated(row, today):
-            corrected = with_answers(load_stored_plan(today), facts)
+            corrected = with_answers(today.document, facts)
             saved_today = save(row=today, plan=corrected, version=today.version)
             row = _follow_today(_reload(row), saved_today, by)
-            updated = load_stored_plan(row)
+            updated = row.document
             own = Saved(row, updated, made_revision=False)
             if planned:
                 own = save(row=row, plan=with_answers(updated, planned), version=row.version)
@@ -76,7 +75,7 @@ def _follow_today(row: PlanRow, today: Saved, by: User) -> PlanRow:
     """Give even an accepted option its own answer, unless the consequences need a review."""
     if not is_outdated(row, today.row):
         return row
-    plan = load_stored_plan(row)
+    plan = row.document
     correction = apply_corrections(plan, today.plan)
     if correction.needs_review or with_corrected_hardware(plan, correction.plan) != correction.plan:
         return row

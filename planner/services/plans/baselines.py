@@ -8,7 +8,6 @@ from planner.core.plan import Plan
 from planner.core.stored_baseline import with_shareable_baseline
 from planner.models import Plan as PlanRow
 from planner.services.plans.shared_changes import SharedChangeError
-from planner.services.plans.stored_plan import load_stored_plan
 
 NO_BASELINE = (
     "This plan is not a planned change, so it cannot have a baseline. Add an option for the "
@@ -51,12 +50,12 @@ def without_notes_of_today(row: PlanRow, plan: Plan) -> Plan:
     """Keep an option's own notes if an uploaded ``plan`` has brought those of Today along."""
     if not plan.notes or not row.is_planned_change:
         return plan
-    private_notes = {load_stored_plan(row.project.first_plan).notes}
+    private_notes = {row.project.first_plan.document.notes}
     if plan.baseline:  # Today may have been edited since the plan was made from it.
         private_notes.add(plan.baseline.notes)
     if plan.notes not in private_notes:
         return plan
-    return replace(plan, notes=load_stored_plan(row).notes)
+    return replace(plan, notes=row.document.notes)
 
 
 def without_purchases_in_today(row: PlanRow, plan: Plan) -> Plan:

@@ -13,7 +13,6 @@ from planner.core.plan import Plan
 from planner.designer.design import design, record_edit
 from planner.models import Plan as PlanRow, Release, User
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.stored_plan import load_stored_plan
 
 
 def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
@@ -24,7 +23,7 @@ def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
     if not row.cluster:
         return ()
     rows = PlanRow.objects.visible_to(user).of_project(row).exclude(pk=row.pk)
-    return tuple(map(load_stored_plan, rows.exclude(cluster=None).order_by("pk")))
+    return tuple(cluster.document for cluster in rows.exclude(cluster=None).order_by("pk"))
 
 
 def is_committed(row: PlanRow) -> bool:
@@ -69,7 +68,7 @@ def held_back(row: PlanRow, user: User) -> Plan | None:
         return None
     if row.held_since <= row.client_since or row.held_since > row.version:
         return None
-    current = load_stored_plan(row)
+    current = row.document
     before = plan_as_of(row, row.held_since - 1, current)
     designed = design(before, current, other_clusters(row, user))
     return None if designed == current else designed

@@ -30,7 +30,6 @@ from planner.services.offers.options import first_option, offers_plan
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.offers.work_estimates import EARLIER_PROPOSAL
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.stored_plan import load_stored_plan
 
 NEXT_LETTER = dict(pairwise(ascii_uppercase))
 
@@ -47,10 +46,10 @@ def records_finished_work(today: PlanRow, plan: Plan, by: User) -> bool:
     """Return whether the purchases that ``plan`` marks only repeat those of one of the options."""
     if not (today.is_today and plan.is_existing and has_pending_purchases(plan)):
         return False
-    if not is_more_than_correction(load_stored_plan(today), plan):
+    if not is_more_than_correction(today.document, plan):
         return False
     for row in PlanRow.objects.visible_to(by).of_project(today).filter(is_today=False):
-        option = load_stored_plan(row)
+        option = row.document
         # A program copies the stored marks, which can differ from those that the baseline implies.
         for marked_option in (replace(option, baseline=None), improved_in_place(option)):
             if _buys_no_more_than(plan, marked_option):
@@ -101,7 +100,7 @@ def can_become_ordinary(row: PlanRow) -> bool:
         return False
     if row.project.accepted_id or Release.objects.filter(plan__project=row.project_id).exists():
         return False
-    return not plan_as_of(row, row.history_from, load_stored_plan(row)).is_existing
+    return not plan_as_of(row, row.history_from, row.document).is_existing
 
 
 def make_ordinary(today: PlanRow, by: User) -> None:
@@ -155,7 +154,7 @@ def offer_work(row: PlanRow, by: User) -> None:
             replace(phase, days={}, weeks=None, source=None) if is_estimate else phase
         )
     if len(offer.options) == 1 and tuple(entered_phases) == ASSESSMENT_PHASES:
-        phases = default_phases(Offer(), {offer.best: load_stored_plan(row)})
+        phases = default_phases(Offer(), {offer.best: row.document})
         save_offer(
             stored=stored, offer=replace(offer, phases=phases), version=stored.version, by=by
         )

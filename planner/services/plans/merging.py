@@ -18,7 +18,7 @@ from planner.services.plans.revisions import (
     plan_as_of,
     section_digests,
 )
-from planner.services.plans.stored_plan import Digests, plan_with, with_stored_move
+from planner.services.plans.stored_plan import Digests
 
 
 class StaleSaveError(Exception):
@@ -98,7 +98,7 @@ def plan_to_store(
         if merged_plan is not None and plan.assumed == current.assumed:
             return merged_plan
 
-    base_plan = with_stored_move(row, plan_with(base_digests), version)
+    base_plan = row.document_at(version, base_digests)
     sides = _valid_choices(row, current, plan, base_plan, choices or ConflictChoices())
     merged = merge_edits(base_plan, plan, current, sides)
     if merged.open:

@@ -22,6 +22,7 @@ from planner.services.plans.revisions import (
 )
 from planner.services.plans.searchable import write_searchable
 from planner.services.plans.started_waves import with_started_waves
+from planner.services.plans.stored_plan import plan_with
 from planner.services.plans.verdicts import NOT_CHECKED
 
 
@@ -49,7 +50,7 @@ def write_revision(
             new, texts = with_waves, None
     saved = old
     if old is not None and row.version == row.separate_move_until:
-        saved, texts = row.document, None  # ``old`` has a migration that is yet to be stored.
+        saved, texts = plan_with(row.digests), None  # The migration is yet to be stored.
     columns = write_searchable(row=row, old=old, new=new)
     if old is not None:
         comments.follow_renames(row=row, old=old, new=new)

@@ -28,7 +28,6 @@ from planner.models import Action, Plan as PlanRow, Revision, User
 from planner.services.permissions import NotAllowedError, authorize
 from planner.services.plans.designing import is_committed
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.stored_plan import load_stored_plan
 
 
 class SharedChangeError(Exception):
@@ -139,7 +138,7 @@ def shared_changes(
     changes = []
     others = PlanRow.objects.of_project(row).exclude(pk=row.pk).order_by("pk")
     for other in others.select_related("team").select_for_update(of=("self",)):
-        plan = load_stored_plan(other)
+        plan = other.document
         if other not in options:
             new_plan = _follow_client_and_requirements(other, plan, change, is_undo=is_undo)
             changes.append(PlanChange(other, plan, new_plan))

@@ -28,7 +28,6 @@ from planner.services.build_records import records_of
 from planner.services.clients.client_change import since_client_change
 from planner.services.done_tasks import done_tasks, started_tasks
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.stored_plan import load_stored_plan
 
 
 def started_waves(row: PlanRow) -> set[str]:
@@ -118,7 +117,7 @@ def _wave_days(change: ChangePlan, names: Collection[str]) -> dict[str, date]:
 
 def was_regrouped(row: PlanRow, plan: Plan | None = None) -> bool:
     """Return whether the latest save has changed any waves beside the fixed ones."""
-    plan = plan or load_stored_plan(row)
+    plan = plan or row.document
     if not plan.work.waves or row.version <= row.history_from:
         return False
     before, after = wave_contents(plan_as_of(row, row.version - 1, plan)), wave_contents(plan)

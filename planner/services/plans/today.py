@@ -37,7 +37,6 @@ from planner.services.plans.merging import ConflictChoices, validate_and_normali
 from planner.services.plans.revision_storage import write_revision
 from planner.services.plans.saving import ClosedOptionError, create_plan
 from planner.services.plans.shared_changes import with_title_of
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import lock_at_version
 from planner.services.teams.holidays import with_project_holidays
 
@@ -134,7 +133,7 @@ def plan_change(*, row: PlanRow, plan: Plan, by: User, summary: str = "Change pl
     """
     PlanRow.objects.of_project(row).lock()
     row = PlanRow.objects.select_related("team", "project").get(pk=row.pk)
-    old = load_stored_plan(row)
+    old = row.document
     is_converted = is_improved_in_place(row, old)
     today = _today_to_start_from(row, by)
     letter = letter_to_add(today)
@@ -146,8 +145,8 @@ def plan_change(*, row: PlanRow, plan: Plan, by: User, summary: str = "Change pl
     elif row.is_today and has_pending_purchases(old):  # Today itself declares an upgrade.
         plan = with_baseline(plan, old)
     if today.project_id != row.project_id:
-        plan = _for_project_of(load_stored_plan(today), as_option_of(_running_cluster(row), plan))
-    plan = as_option_of(load_stored_plan(today), plan)
+        plan = _for_project_of(today.document, as_option_of(_running_cluster(row), plan))
+    plan = as_option_of(today.document, plan)
     plan = with_project_holidays(plan, today)
     option = create_plan(team=today.team, plan=plan, by=by, summary=summary)
     copy_imported_vms(row, row.version, option)
@@ -158,7 +157,7 @@ def plan_change(*, row: PlanRow, plan: Plan, by: User, summary: str = "Change pl
 
 
 def _today_to_start_from(row: PlanRow, by: User) -> PlanRow:
-    plan = load_stored_plan(row)
+    plan = row.document
     if row.cluster:
         raise CannotPlanError(SEVERAL_CLUSTERS)
     if not plan.is_existing:
@@ -192,7 +191,7 @@ def _next_today(row: PlanRow, by: User) -> PlanRow:
 
 def _running_cluster(row: PlanRow) -> Plan:
     """Return the cluster from which a change to ``row`` starts."""
-    plan = load_stored_plan(row)
+    plan = row.document
     if row.is_today or plan.baseline:
         return as_today(plan.baseline or plan)
     return _as_completed(plan, plan) if _is_sold(row) else as_today(before_purchases(plan))
@@ -227,8 +226,8 @@ def update_option(
     if row.is_closed:
         raise ClosedOptionError
     if is_outdated(row, today):
-        old = load_stored_plan(row)
-        new = apply_corrections(old, load_stored_plan(today), choices.sides).plan
+        old = row.document
+        new = apply_corrections(old, today.document, choices.sides).plan
         new = with_corrected_hardware(old, new)
         write_revision(row, old, validate_and_normalize(new), by, "Updated from Today")
     return row
@@ -249,8 +248,8 @@ def become_today(*, row: PlanRow, version: int, by: User) -> PlanRow:
         raise CannotPlanError("This option has already become Today.")
     if is_outdated(row, today):
         raise CannotPlanError(OUTDATED)
-    old = load_stored_plan(today)
-    change = load_stored_plan(row)
+    old = today.document
+    change = row.document
     new = _as_completed(change, replace(old, observed=unrepaired_faults(row, change, old)))
     write_revision(today, old, new, by, f"Option {row.letter} was carried out")
     PlanRow.objects.filter(pk=row.pk).update(completed_in=today.version)

@@ -2,18 +2,17 @@
 
 from planner.models import Plan as PlanRow
 from planner.services.permissions import is_known_member
-from planner.services.plans.stored_plan import load_stored_plan
 
 
 def typed_fault(row: PlanRow) -> str:
     """Return the description for an option that a team member has opened, and otherwise ""."""
     if not is_known_member(row) or row.is_today or not row.project.first_plan.is_today:
         return ""
-    baseline = load_stored_plan(row).baseline
+    baseline = row.document.baseline
     days = {fault.on for fault in baseline.observed if fault.kind == "other"} if baseline else set()
     if not days:
         return ""
-    faults = load_stored_plan(row.project.first_plan).observed
+    faults = row.project.first_plan.document.observed
     return " ".join(
         fault.detail or "" for fault in faults if fault.kind == "other" and fault.on in days
     )

@@ -18,7 +18,6 @@ from planner.services.permissions import (
     authorize,
     is_member as is_member,
 )
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.web.http import PageRequest, public_url
 from planner.web.plan_access import OpenedPlan
 from planner.web.rate_limits import longest_wait, within_limit
@@ -77,7 +76,7 @@ def open_plan(
     """Authorize like ``find_plan``, and return the plan with its content as an ``OpenedPlan``."""
     row = find_plan(request, code, action, for_team=for_team)
     may = allowed_actions(row, for_team=for_team)
-    return OpenedPlan(row, load_stored_plan(row), may, is_closed=row.is_closed)
+    return OpenedPlan(row, row.document, may, is_closed=row.is_closed)
 
 
 def find_proposal_plan(request: HttpRequest, code: UUID, action: Action = Action.READ) -> PlanRow:

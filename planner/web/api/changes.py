@@ -22,7 +22,6 @@ from planner.designer.planned_changes import ChangeError
 from planner.recommendation import Recommendation, recommend
 from planner.recommendation.requested_change import Advisor, plan_request
 from planner.services.plans.designing import other_clusters
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
 from planner.services.project_dates import project_dates
 from planner.web.api.access import find_plan, log_api_download, user_of
@@ -48,7 +47,7 @@ def get_change_plan(request: HttpRequest, code: UUID, wishes: Query[Wishes]) -> 
     change, it also has the changed `plan`. The dates follow the proposal. Nothing is saved.
     """
     row = find_plan(request, code)
-    plan = load_stored_plan(row)
+    plan = row.document
     others = other_clusters(row, user_of(request))
 
     def advise(changed: Plan) -> Recommendation:

@@ -15,7 +15,6 @@ from planner import plan_json
 from planner.core.faults import ArgumentError
 from planner.recommendation import Recommendation, recommend
 from planner.services.plans.designing import other_clusters
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
 from planner.web.api.access import find_plan, log_api_download, user_of
 from planner.web.api.plans import TAKES_PLAN
@@ -36,7 +35,7 @@ def get_recommendation(
     The response is that of `clusterwright recommend --format json`, plus the improved `plan`.
     """
     row = find_plan(request, code)
-    plan = load_stored_plan(row)
+    plan = row.document
     others = other_clusters(row, user_of(request))
     with _query_parameter("decline"):
         recommendation = recommend(plan, *verdict_terms(row, plan), others, decline or ())

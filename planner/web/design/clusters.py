@@ -14,7 +14,6 @@ from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.services.clusters import create_clusters
 from planner.services.moves import change_settings
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.vmware.clusters import DATABASES
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import ClusterSplit, SplitBy
@@ -113,7 +112,7 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
         request, f"{message} The original plan still contains all VMs and is unchanged."
     )
     if kept_hosts(opened.plan):
-        _report_kept_hosts(request, [load_stored_plan(row) for row in rows], opened.plan)
+        _report_kept_hosts(request, [row.document for row in rows], opened.plan)
     return redirect(rows[0])
 
 

@@ -31,7 +31,6 @@ from planner.services.plans.shared_changes import (
     saved_together,
 )
 from planner.services.plans.started_waves import was_regrouped
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.undo import CannotUndoError, Undone, undo_save
 from planner.web.grid.sections import list_on_page
 from planner.web.http import PageRequest
@@ -89,7 +88,7 @@ def message_done(
     messages offer to review changes that the designer held back, and to repeat any renames in the
     other options.
     """
-    plan = plan or load_stored_plan(row)
+    plan = plan or row.document
     has_earlier_revision = row.version > max(1, row.client_since)  # for the current client
     if has_earlier_revision and plan.assumed:
         before = plan_as_of(row, row.version - 1, plan)
@@ -220,7 +219,7 @@ def go_back(request: PageRequest, row: PlanRow) -> HttpResponse:
     if target_row is None or not (match.url_name in RETURN_ROUTES or is_proposal_tab):
         return redirect(target_row or row)
     code = target_row.code
-    plan = load_stored_plan(target_row)
+    plan = target_row.document
     if match.url_name == "plan-item":
         place = list_on_page(url_kwargs["page"], url_kwargs["kind"])
         if place is None:

@@ -30,7 +30,6 @@ from planner.services.plans.alignment import (
     rename_in_options,
 )
 from planner.services.plans.shared_changes import open_options
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.today import is_outdated
 from planner.web.grid.undo import go_back, message_with_undo
 from planner.web.http import PageRequest
@@ -88,7 +87,7 @@ def option_differences(row: PlanRow, user: User) -> list[Difference]:
 
 
 def _workload_difference(groups: list[list[PlanRow]], *, may_align: bool) -> Difference:
-    plans = [load_stored_plan(rows[0]) for rows in groups]
+    plans = [rows[0].document for rows in groups]
     variants = [
         Variant(rows, _describe_workload(plan)) for rows, plan in zip(groups, plans, strict=True)
     ]

@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from planner.core.grouping import by_key
 from planner.models import Action, Comment, Plan as PlanRow, User
 from planner.services.comments import may_edit, text_with_mentions
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import report_of
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.grid.comment_targets import (
@@ -55,7 +54,7 @@ def build_threads(
     comments that are shared with guests.
     """
     row_by_id = {comment.plan_id: comment.plan for comment in first_comments}
-    plan_by_id = {pk: load_stored_plan(row) for pk, row in row_by_id.items()}
+    plan_by_id = {pk: row.document for pk, row in row_by_id.items()}
     report_by_id = {pk: report_of(row, plan_by_id[pk]) for pk, row in row_by_id.items()}
     commentable_plans = PlanRow.objects.allowed(user, Action.COMMENT).filter(pk__in=row_by_id)
     commentable_ids = set(commentable_plans.values_list("pk", flat=True))

@@ -14,7 +14,6 @@ from planner.core.merge import Conflict, Side
 from planner.core.stored_baseline import cluster_description
 from planner.designer.corrected_changes import with_corrected_hardware
 from planner.models import Action
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.today import (
     CannotPlanError,
     become_today,
@@ -61,7 +60,7 @@ def update(request: PageRequest, code: UUID) -> HttpResponse:
     today = today_of(row, request.user)
     if today is None or baseline is None or not is_outdated(row, today):
         return redirect(row)
-    running = load_stored_plan(today)
+    running = today.document
     correction = apply_corrections(opened.plan, running)
     choices = read_conflict_choices(request.POST)
     is_post = request.method == "POST"

@@ -26,7 +26,6 @@ from planner.services.offers.accepted import accepted_order
 from planner.services.offers.migration import costs_in, running_costs
 from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.restarts import with_servers
 from planner.vmware.costs import ITEMS, LINES, RunningCosts, of_years
 from planner.vmware.move_overview import MoveOverview
@@ -219,7 +218,7 @@ def _offer_and_plans(
         rows = plans_of_options(row, offer, request.user)
         plans = {key: plan_for_offer(plan) for key, plan in rows.items()}
     else:
-        plan = load_stored_plan(opened.option)
+        plan = opened.option.document
         if overview.choice and not plan.nodes:
             plan = with_servers(plan, overview.choice, plan.vms)
         plans = {"A": plan}

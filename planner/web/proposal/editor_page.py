@@ -30,7 +30,6 @@ from planner.services.offers.options import (
 )
 from planner.services.offers.recovery import has_hidden_proposal
 from planner.services.offers.storing import OfferConflictError, offer_at
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import report_of
 from planner.services.releases import is_up_to_date
 from planner.web.http import PageRequest, read_integer
@@ -47,7 +46,7 @@ from planner.web.proposal.texts_note import describe_texts_origin
 
 def empty_page(request: PageRequest, opened: OpenedProposal) -> HttpResponse:
     """Show the items that a proposal would price, and the button that creates it."""
-    plan = load_stored_plan(opened.option)
+    plan = opened.option.document
     lines = plan_prices({"A": plan}, LANGUAGES["en"].texts) if plan.nodes else ()
     context = {
         "row": opened.option,

@@ -18,7 +18,6 @@ from planner.services.import_vms import add_physical_servers, count_vms
 from planner.services.move_overview import is_from_vmware
 from planner.services.moves import StoredMove, change_settings, stored_move
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.sizing.measured_use import idle, too_large
 from planner.sizing.totals import vms_of_totals
 from planner.sizing.vms import POWERED_OFF
@@ -228,6 +227,6 @@ def _save_scope(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     save = partial(count_vms, rules=rules)
     row = save_from_button(request, opened, plan, save=save)
     if row is not None and row.version != version:
-        vm_count = sum(vm.count for vm in load_stored_plan(row).vms)
+        vm_count = sum(vm.count for vm in row.document.vms)
         message_done(request, row, f"The scope now includes {pluralize(vm_count, 'VM')}.")
     return redirect(request.path)

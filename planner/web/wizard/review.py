@@ -20,7 +20,6 @@ from planner.services.offers.options import letter_to_add
 from planner.services.offers.storing import current_offer
 from planner.services.plans.designing import is_committed
 from planner.services.plans.shared_changes import PlanChange, open_options
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import verdict_terms
 from planner.services.projects.status_cache import status_of
 from planner.web.findings.change_preview import ChangePreview, preview_changes
@@ -97,7 +96,7 @@ class Review:
             rows.insert(0, opened.row)
         changes = []
         for row in rows:
-            old = load_stored_plan(row)
+            old = row.document
             new = follow_workload(old, opened.plan, self.plan, resize=not is_committed(row))
             if new != old:
                 changes.append(PlanChange(row, old, new))

@@ -16,7 +16,6 @@ from planner.offers.schema import Offer, Phase
 from planner.schema import ClosedDates, OwnWork
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.project_dates import project_dates
 from planner.web.sharing.proposal_content import load_released_proposal
 from tests.documents.proposal.test_own_tasks import SUNDAYS, client_page, each_task, with_work
@@ -70,7 +69,7 @@ def test_entered_weeks_stay_unless_the_tasks_need_longer(name, weeks):
 @pytest.mark.django_db
 def test_plan_has_the_dates_of_the_draft_and_then_of_the_published_version(team, alice):
     first, option = a_running_project(team, alice, add_node)
-    plan = load_stored_plan(option)
+    plan = option.document
 
     def assert_agreement(proposal):
         offered = [task.when for task in offered_work(proposal, "A").tasks]

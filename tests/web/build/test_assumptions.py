@@ -11,7 +11,6 @@ from planner.designer.reasons import REASONS
 from planner.models import Membership
 from planner.schema import Assumption, Client
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.web.findings.fix_links import PlanLinks
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example
@@ -43,7 +42,7 @@ def confirm(sign_in, alice, row):
 
 def still_assumed(row):
     row.refresh_from_db()
-    return {each.field for each in assumed_places(load_stored_plan(row)).values()}
+    return {each.field for each in assumed_places(row.document).values()}
 
 
 def test_assumptions_are_grouped_by_who_must_confirm_them(sign_in, alice, row):
@@ -63,7 +62,7 @@ def test_assumptions_list_is_collapsed_while_plan_has_unanswered_questions(
     sign_in, alice, row, team
 ):
     asking = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
-    decided = create_plan(team=team, plan=replace(load_stored_plan(row), assumed=()), by=alice)
+    decided = create_plan(team=team, plan=replace(row.document, assumed=()), by=alice)
     web = sign_in(alice)
 
     pages = [web.get(reverse("plan-questions", args=[e.code])) for e in (asking, row, decided)]
@@ -85,12 +84,12 @@ def test_assumptions_list_is_collapsed_while_plan_has_unanswered_questions(
 def test_assumptions_can_be_confirmed_singly_by_group_or_all_at_once(
     confirm, row, alice, button, still
 ):
-    before = load_stored_plan(row)
+    before = row.document
 
     page = confirm(button)
 
     assert still_assumed(row) == still
-    assert replace(load_stored_plan(row), assumed=before.assumed) == before
+    assert replace(row.document, assumed=before.assumed) == before
     revision = row.revisions.get(number=2)
     assert revision.author == alice
     assert revision.summary.startswith("Assumptions confirmed: ")
@@ -109,13 +108,13 @@ def test_confirming_assumption_twice_creates_no_second_revision(confirm, row):
 
 
 def test_confirming_assumptions_keeps_concurrent_changes(confirm, row, bob):
-    plan = replace(load_stored_plan(row), title="Renamed", installation="desktop_experience")
+    plan = replace(row.document, title="Renamed", installation="desktop_experience")
     save_plan(row=row, plan=plan, version=1, by=bob)
 
     confirm("order", version=1)
 
     assert still_assumed(row) == {"directory/mode"}
-    assert load_stored_plan(row).title == "Renamed"
+    assert row.document.title == "Renamed"
 
 
 def test_viewer_sees_assumptions_but_cannot_confirm(sign_in, bob, row):

@@ -11,7 +11,6 @@ from planner.designer.answering import derive
 from planner.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.web.findings.question_list import hardware_questions
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import a_nic, a_node, a_plan
@@ -44,7 +43,7 @@ def send(sign_in, alice):
 
 def stored(row):
     row.refresh_from_db()
-    return load_stored_plan(row)
+    return row.document
 
 
 def test_devices_without_model_yield_one_question_per_device_type(row):

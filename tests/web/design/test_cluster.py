@@ -5,7 +5,6 @@ from django.urls import reverse
 
 from planner.schema import Host
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import a_nic, a_node, a_plan, example
 from tests.support.pages import form_data
 
@@ -26,7 +25,7 @@ def test_windows_version_change_previews_new_findings_without_saving(sign_in, te
     assert sentence
     assert "New findings" in panel
     row.refresh_from_db()
-    assert load_stored_plan(row).windows_server == "2025"
+    assert row.document.windows_server == "2025"
 
 
 @pytest.mark.parametrize(

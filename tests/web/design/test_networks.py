@@ -3,7 +3,6 @@ from django.urls import reverse
 
 from planner.schema import Switch
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.builders import a_network, a_nic, a_node, a_plan
 from tests.support.pages import form_data
@@ -25,7 +24,7 @@ def test_vlan_edited_in_networks_grid_is_saved(sign_in, alice, row):
     web.post(address, {**form_data(web.get(address)), "networks-1-vlan": "30", "stay": "1"})
 
     row.refresh_from_db()
-    assert [network.vlan for network in load_stored_plan(row).networks] == [10, 30]
+    assert [network.vlan for network in row.document.networks] == [10, 30]
 
 
 def test_networks_page_has_four_tabs_and_lists_shared_nic_values_once(sign_in, alice, row):
@@ -65,7 +64,7 @@ def test_choosing_network_atc_renames_virtual_switch(sign_in, alice, team):
     )
 
     row.refresh_from_db()
-    now = load_stored_plan(row)
+    now = row.document
     assert now.network_setup == "network_atc"
     (switch,) = now.virtual_switches
     assert switch.name == "ConvergedSwitch(VM_switch)"

@@ -13,7 +13,6 @@ from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import read_offer, save_offer
 from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import a_node, a_plan, a_vm, example
 from tests.support.pages import form_data
 from tests.support.vm_imports import add_export
@@ -72,7 +71,7 @@ def test_server_sizing_uses_currency_and_license_price_of_earlier_proposal(team,
     with_proposal(team, alice, example("iscsi-6node-2022"))
     row = imported(team, alice, EXPORT)
 
-    overview, _ = move_overview(row, load_stored_plan(row))
+    overview, _ = move_overview(row, row.document)
 
     assert overview.settings.costs.currency == "EUR"
     assert overview.license_prices.datacenter == 5_000

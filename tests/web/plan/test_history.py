@@ -16,7 +16,6 @@ from planner.services import jobs
 from planner.services.documents import exports
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.verdicts import report_of
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
@@ -61,7 +60,7 @@ def test_history_lists_every_revision_with_author_and_summary(row, sign_in, alic
 def test_history_shows_verdict_only_for_revisions_that_were_checked_against_rules(
     row, sign_in, alice
 ):
-    report_of(row, load_stored_plan(row))
+    report_of(row, row.document)
     save_plan(row=row, plan=replace(FIRST, title="Fifth"), version=4, by=alice)
 
     page = sign_in(alice).get(address("plan-history", row))

@@ -5,7 +5,6 @@ import pytest
 from planner.importers.vms.files import read_inventory
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import a_node, a_plan, example
 from tests.support.exports import rvtools, vm_row
 from tests.support.offers import offer_for
@@ -38,7 +37,7 @@ def project(team, alice):
     """The plans of a fully priced proposal with two options, by letter."""
     rows = a_project(team, alice)
     stored = current_offer(rows["A"])
-    plans = {key: load_stored_plan(each) for key, each in rows.items()}
+    plans = {key: each.document for key, each in rows.items()}
     offer = offer_for(plans, options=read_offer(stored).options)
     save_offer(stored=stored, offer=offer, version=stored.version, by=alice)
     return rows

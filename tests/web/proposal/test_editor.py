@@ -12,7 +12,6 @@ from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, save_offer
 from planner.services.plans.saving import save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data
 from tests.support.projects import accept, plans_of, release
@@ -118,7 +117,7 @@ def test_accepted_order_keeps_its_price_while_design_and_draft_change(
 ):
     add_option(row=row, by=alice)
     option = plans_of(row)["B"]
-    plan = load_stored_plan(option)
+    plan = option.document
     save_plan(row=option, plan=replace(plan, nodes=plan.nodes[:5]), version=1, by=alice)
     stored, offer = current_offer(row), draft(row, offer_of(row), alice).offer
     save_offer(stored=stored, offer=offer, version=stored.version, by=alice)

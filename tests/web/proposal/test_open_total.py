@@ -17,7 +17,6 @@ from planner.offers import offer_json
 from planner.schema import Processor
 from planner.services.offers.storing import current_offer, save_offer
 from planner.services.plans.saving import save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.web.proposal.price_table import short_day
 from tests.documents.proposal.reading import plain, sheet, word_text
 from tests.support.pages import form_data
@@ -37,7 +36,7 @@ REASON = f"{NOW}: the price is for 512 GiB of memory"
 
 def save_nodes(row, by, number=6, **values):
     """Save the plan with only its first ``number`` nodes, applying ``values`` to each node."""
-    plan = load_stored_plan(row)
+    plan = row.document
     nodes = tuple(replace(node, **values) for node in plan.nodes[:number])
     save_plan(row=row, plan=replace(plan, nodes=nodes), version=row.version, by=by)
     row.refresh_from_db()
@@ -50,7 +49,7 @@ def test_incomplete_total_is_flagged_on_page_in_cli_and_in_all_files(
     priced(web, proposal_url)
     save_nodes(row, alice, memory_gib=2048)
     monkeypatch.setattr("django.utils.log.configure_logging", lambda *_given: None)
-    (tmp_path / "plan.json").write_text(plan_json.dumps(load_stored_plan(row)))
+    (tmp_path / "plan.json").write_text(plan_json.dumps(row.document))
     (tmp_path / "offer.json").write_text(offer_json.dumps(offer_of(row)))
 
     page = web.get(proposal_url)

@@ -10,7 +10,6 @@ from planner.core.formatting import date
 from planner.documents.proposal.english.prices import price_sheet
 from planner.schema import MigrationChoices
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.documents.proposal.reading import plain
 from tests.documents.proposal.test_promises import text_of
 from tests.support.builders import example
@@ -87,7 +86,7 @@ def test_retirement_decides_the_renewal_and_both_warnings(web, row, alice, days_
     web.post(url, form_data(web.get(url), "inputs") | {"vmware_total": "41,000"})
     retired_on = draft_of(row, alice).prepared.proposal.calendar.move_until
     last_day = retired_on - datetime.timedelta(days=days_late)
-    plan = replace(load_stored_plan(row), migration=MigrationChoices(vmware_ends_on=str(last_day)))
+    plan = replace(row.document, migration=MigrationChoices(vmware_ends_on=str(last_day)))
     save_plan(row=row, plan=plan, version=row.version, by=alice)
     row.refresh_from_db()
 

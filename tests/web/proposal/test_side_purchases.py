@@ -11,7 +11,6 @@ from planner.services.offers.corrections import find_corrections
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.saving import save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.offers import offer_for
 from tests.support.pages import form_data
 from tests.web.proposal.test_running_cluster import draft_of
@@ -24,7 +23,7 @@ EXCLUDED = "The price excludes cables"
 @pytest.fixture
 def save(web, row, alice, proposal_url):
     """Store a complete offer without custom lines, and return a function that saves its editor."""
-    offer = offer_for({"A": load_stored_plan(row)}, options=options_of(row))
+    offer = offer_for({"A": row.document}, options=options_of(row))
     prices = tuple(line for line in offer.prices if line.piece)
     create_offer(row=row, offer=replace(offer, prices=prices), by=alice)
     return lambda values: web.post(
@@ -62,7 +61,7 @@ def ordered_cables(plan):
     ],
 )
 def test_only_a_suggested_quantity_follows_the_plan(save, row, alice, typed, follows):
-    plan = load_stored_plan(row)
+    plan = row.document
     smaller = replace(plan, nodes=plan.nodes[:-1])
     before = int(typed.get("prices-0-quantity_A", ordered_cables(plan)))
     after = ordered_cables(smaller)

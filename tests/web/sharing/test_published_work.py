@@ -8,7 +8,6 @@ from planner.change_plan import change_plan, dating
 from planner.designer.planned_changes import add_node
 from planner.documents.proposal.english import change_summary
 from planner.documents.proposal.preparation import prepare
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
 from tests.documents.proposal.test_promises import INFO
 from tests.support.offers import offer_for
@@ -38,7 +37,7 @@ def plan_differently(monkeypatch):
 
 
 def test_page_keeps_the_tasks_and_downtime_that_were_published(option, alice, monkeypatch):
-    rows, plans = {"A": option}, {"A": load_stored_plan(option)}
+    rows, plans = {"A": option}, {"A": option.document}
     release = release_offer(rows, plans, alice)
     sent = page_of(release)
 
@@ -51,7 +50,7 @@ def test_page_keeps_the_tasks_and_downtime_that_were_published(option, alice, mo
 
 
 def test_version_without_stored_tasks_refers_to_its_pdf(option, alice, monkeypatch):
-    plans = {"A": load_stored_plan(option)}
+    plans = {"A": option.document}
     offer = prepare(offer_for(plans), plans, INFO).proposal.offer
     plan_differently(monkeypatch)
 

@@ -16,7 +16,6 @@ from planner.models import Event, Guest, LibraryEntry, Membership
 from planner.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import a_nic, a_node, a_plan
 from tests.support.previews import confirm
 
@@ -53,7 +52,7 @@ def use(user, row, **sent):
 
 def nodes_of(row):
     row.refresh_from_db()
-    return load_stored_plan(row).nodes
+    return row.document.nodes
 
 
 @pytest.fixture

@@ -11,7 +11,6 @@ from planner.core.plan_templates import remove_client
 from planner.models import LibraryEntry, Membership, Plan as PlanRow
 from planner.schema import Cable, Cluster, Interface, NicTeam, Vm, VmNic
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.builders import EXAMPLES, a_network, a_nic, a_node, a_plan
 
 pytestmark = pytest.mark.django_db
@@ -53,7 +52,7 @@ def add(user, row, entry, count=1):
 
 
 def plan_of(row):
-    return load_stored_plan(PlanRow.objects.get(pk=row.pk))
+    return PlanRow.objects.get(pk=row.pk).document
 
 
 @pytest.fixture

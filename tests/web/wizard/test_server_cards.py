@@ -5,7 +5,6 @@ import pytest
 from planner.core.paths import names_in
 from planner.rules import check
 from planner.rules.finding_parts import parts_of
-from planner.services.plans.stored_plan import load_stored_plan
 from tests.support.running import running_cluster
 from tests.web.wizard.pages import open_step
 
@@ -22,7 +21,7 @@ def step(web, store):
 
 
 def speeds(step):
-    return [[nic.speed_gbps for nic in node.nics] for node in load_stored_plan(step.row).nodes]
+    return [[nic.speed_gbps for nic in node.nics] for node in step.row.document.nodes]
 
 
 def test_servers_that_differ_only_in_memory_share_one_table(web, store):
@@ -67,7 +66,7 @@ def test_storage_step_asks_for_the_cabling_of_unlike_servers(web, store, mixed):
 
     step.apply(storage_cabling="direct")
 
-    for node in load_stored_plan(step.row).nodes:
+    for node in step.row.document.nodes:
         assert sum(nic.switch is None for nic in node.nics) == 2
 
 

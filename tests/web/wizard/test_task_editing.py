@@ -12,7 +12,6 @@ from planner.schema import OwnTask, OwnWork, TaskEdit
 from planner.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.services.approval import answer_review, approvals, request_review
 from planner.services.plans.saving import save_plan
-from planner.services.plans.stored_plan import load_stored_plan
 from planner.services.plans.today import create_project
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
 from tests.change_plan.test_tasks import more_memory, sound
@@ -34,7 +33,7 @@ def row(store):
 
 
 def stored(row):
-    return load_stored_plan(PlanRow.objects.get(pk=row.pk))
+    return PlanRow.objects.get(pk=row.pk).document
 
 
 def select(web, row, key):

@@ -1,0 +1,45 @@
+"""Keeps a converted migration if a file or a program for version 1.4.0 replaces its plan.
+
+That version stored the migration outside the plan, so its documents say nothing about one.
+"""
+
+from dataclasses import replace
+
+from planner.core.plan import Plan
+from planner.core.renaming import without_broken_references
+from planner.models import Plan as PlanRow
+
+
+def lacks_migration(plan: Plan) -> bool:
+    return not (plan.is_change or plan.migration or plan.work.waves or _has_sources(plan))
+
+
+def with_migration_kept(row: PlanRow, sent: Plan) -> Plan:
+    if not (_was_converted(row) and lacks_migration(sent)):
+        return sent
+    stored = row.document
+    if not stored.moves_from_hosts:
+        return sent
+    work = replace(
+        sent.work,
+        window=sent.work.window or stored.work.window,
+        copy_gb_per_hour=sent.work.copy_gb_per_hour or stored.work.copy_gb_per_hour,
+        waves=stored.work.waves,
+    )
+    plan = replace(with_sources_kept(row, sent), migration=stored.migration, work=work)
+    return without_broken_references(plan, stored)  # A kept host's node may be gone.
+
+
+def with_sources_kept(row: PlanRow, sent: Plan) -> Plan:
+    if not _was_converted(row) or _has_sources(sent):
+        return sent
+    sources = {vm.name: vm.source for vm in row.document.vms}
+    return replace(sent, vms=tuple(replace(vm, source=sources.get(vm.name)) for vm in sent.vms))
+
+
+def _was_converted(row: PlanRow) -> bool:
+    return row.separate_move_until >= row.client_since
+
+
+def _has_sources(plan: Plan) -> bool:
+    return any(vm.source for vm in plan.vms)
