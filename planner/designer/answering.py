@@ -71,7 +71,7 @@ def change_answers(plan: Plan, answers: Answers) -> Plan:
     ``answers`` is a changed copy of ``answers_of(plan)``.
     """
     new_plan = _write_changes(plan, answers)
-    if plan.baseline is None or new_plan is plan:
+    if plan.baseline is None or new_plan is plan or answers.keeps_hardware:
         return new_plan
     today = with_origins_recorded(start_change(plan.baseline), recorded_kinds(plan))
     return _as_if_answered_once(today, plan, new_plan, answers)
@@ -266,6 +266,7 @@ def _write_and_design(
         others=answers.others,
         is_first_design=is_first_design,
         requested_fields=frozenset(fields_to_design),
+        keeps_hardware=answers.keeps_hardware,
         answers={name: getattr(answers, name) for name in names},
     )
     plan = without_broken_references(design_edit(edit), before)

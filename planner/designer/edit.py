@@ -26,7 +26,8 @@ done since. Most stages simply call ``suggest``, which asks ``may_write`` for th
 ``fill_empty``, it also writes the empty values that the edit has made necessary.
 
 In a planned change, whatever the baseline has ``is_installed``. Its values count as entered, even
-those that are only assumed, and its empty values stay empty.
+those that are only assumed, and its empty values stay empty. If an edit ``keeps_hardware``, the
+``AGREED_FIELDS`` that it has not touched count as entered too.
 
 An entered value changes in only these cases:
 
@@ -78,6 +79,21 @@ HARDWARE_BY_SIZE_FIELD = {
     "storage/arrays/*/usable_gib": "storage/arrays/*",
 }
 
+# What is ordered or built once people rely on a design
+AGREED_FIELDS = frozenset(
+    {
+        *HARDWARE_BY_SIZE_FIELD,
+        "edition",
+        "nodes/*/tpm",
+        "nodes/*/nics/*/speed_gbps",
+        "nodes/*/nics/*/rdma",
+        "site_links/*/bandwidth_mbps",
+        "storage/volumes/*/size_gib",
+        "storage/volumes/*/resiliency",
+        "vms/*/disks/*/volume",
+    }
+)
+
 # Connecting new hardware can fill in these fields of installed hardware.
 CABLE_FIELDS = ("switch", "switch_port", "direct_cable", "connected_to", "link_cables")
 
@@ -97,6 +113,8 @@ class Edit:
     requested_fields: frozenset[str] = frozenset()
     # The user chose to replace a whole subject, such as the storage, whoever entered its values.
     overrides_entered: bool = False
+    # People rely on the design, so nothing is resized to suit the edit.
+    keeps_hardware: bool = False
     # The wizard's answers that changed, by name. An edit in a grid has none.
     answers: Values = field(default_factory=dict)
 
@@ -173,7 +191,7 @@ class Edit:
 
     def _is_suggested(self, names: Names) -> bool:
         """Return whether a value is assumed, and is not a guess about the running cluster."""
-        if not is_assumed(self.after, *names):
+        if not is_assumed(self.after, *names) or self._is_agreed(names):
             return False
         installed_part = self.today(*names[:-1])
         if installed_part is None:
@@ -181,6 +199,14 @@ class Edit:
         if names[-1] == "switch_port":  # A cable that moves leaves its port behind.
             return bool(installed_part.switch != self._after_index[(*names[:-1], "switch")])
         return False
+
+    def _is_agreed(self, names: Names) -> bool:
+        if not self.keeps_hardware or pattern_of(Plan, names) not in AGREED_FIELDS:
+            return False
+        value = self._after_index[names]
+        if names[0] == "nodes" and self.before.nodes and self.is_new(*names[:2]):
+            names = ("nodes", self.before.nodes[-1].name, *names[2:])  # The new node copies it.
+        return bool(value == self.former(*names))
 
     def _is_unknown_today(self, names: Names) -> bool:
         """Return whether filling in an empty value would invent a fact about the baseline."""

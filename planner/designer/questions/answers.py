@@ -651,6 +651,7 @@ class Answers:
     defaults: frozenset[str] = frozenset()
     others: tuple[Plan, ...] = ()
     leaving: tuple[str, ...] = ()
+    keeps_hardware: bool = False  # as in ``Edit``
     warnings: tuple[FieldFault, ...] = field(default=(), compare=False)  # about an answer file
     fallbacks: tuple[Fallback, ...] = field(default=(), compare=False)
 

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple, TypeVar
 from planner.core.device_origins import with_origins_recorded
 from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.design import design
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.project import with_growth
 from planner.designer.questions.question import AnswersError
@@ -35,7 +36,8 @@ class Correction(NamedTuple):
 class Draft:
     """The forms of one or more steps, bound to the plan ``base``.
 
-    ``others`` are the plans of the project's other clusters.
+    ``others`` are the plans of the project's other clusters. With ``keeps_hardware``, the answers
+    resize nothing that they do not name.
     """
 
     def __init__(
@@ -44,11 +46,17 @@ class Draft:
         base: Plan,
         sent: Mapping[str, Any],
         others: tuple[Plan, ...] = (),
+        *,
+        keeps_hardware: bool = False,
     ) -> None:
         self.steps = steps
         self.base = base
         self.forms = [step.form(base, sent) for step in steps if step.form]
+        for form in self.forms:
+            form.keeps_hardware = keeps_hardware
+        self.keeps_hardware = keeps_hardware
         self.before = replace(answers_of(base), others=others)
+        self._sent = sent
         self.general_errors: list[str] = []
         self._design_error = ""
 
@@ -68,6 +76,14 @@ class Draft:
         return plan
 
     @cached_property
+    def resized_plan(self) -> Plan | None:
+        """Return the plan whose hardware follows the answers, if that differs from ``plan``."""
+        if not self.keeps_hardware:
+            return None
+        plan = Draft(self.steps, self.base, self._sent, self.before.others).plan
+        return None if plan == self.plan else plan
+
+    @cached_property
     def _result(self) -> tuple[Answers | None, Plan | None]:
         """Validate the forms and design the plan, once. This also adds the errors to the forms."""
         invalid_forms = [form for form in self.forms if not form.is_valid()]  # validates them all
@@ -79,12 +95,15 @@ class Draft:
             for form in self.forms:
                 answers = form.change(answers.with_defaults(*form.answers_to_reset))
             self._check_limits(answers)
-            plan = change_answers(base, answers)
+            plan = change_answers(base, replace(answers, keeps_hardware=self.keeps_hardware))
         except AnswersError as error:
             self._add_error(error)
             return None, None
+        edited = plan
         for form in self.forms:
-            plan = form.edit(plan)
+            edited = form.edit(edited)
+        if edited != plan:
+            plan = design(plan, edited, answers.others, keeps_hardware=self.keeps_hardware)
         return answers, plan
 
     @cached_property

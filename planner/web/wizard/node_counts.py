@@ -57,12 +57,12 @@ def _node_for(plan: Plan, count: int) -> Node:
     return sized_node(plan, without_assumed_sizes(node, Edit(plan, plan)), count)
 
 
-def count_card(plan: Plan, count: int) -> Option:
+def count_card(plan: Plan, count: int, *, keeps_hardware: bool) -> Option:
     """Return the option for a number of nodes, with their size and the cores to license."""
     card = Option(str(count), pluralize(count, "node"))
     if not plan.nodes:
         return card
-    node = _node_for(plan, count)
+    node = plan.nodes[0] if keeps_hardware else _node_for(plan, count)
     if not (node.processor.cores and node.memory_gib):
         return card
     detail = f"{pluralize(node.processor.cores, 'core')}\n{gib(node.memory_gib)} each"

@@ -346,7 +346,10 @@ class NodesForm(StepForm):
                 self.table.notes[key] = f"{origin} {describe_models(nodes[0])}".strip()
         if not self.is_known:
             field = cast(Choice, self.fields["nodes"])
-            field.options = [count_card(result, count) for count in self.counts]
+            field.options = [
+                count_card(result, count, keeps_hardware=self.keeps_hardware)
+                for count in self.counts
+            ]
 
 
 def _with_servers(answers: Answers, servers: list[Server]) -> Answers:

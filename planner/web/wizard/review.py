@@ -76,6 +76,14 @@ class Review:
         member = None if self.opened.is_guest else self.request.user
         return summarize_change(self.phrases, row, preview, priced_for=member)
 
+    def _summarize_resizing(self) -> ChangeSummary | None:
+        """Return the effects that the change would have if the hardware followed it."""
+        if not self.draft.resized_plan:
+            return None
+        after = self.opened.check(self.draft.resized_plan)
+        preview = preview_changes(self.preview.before, after, self.opened.row.code)
+        return self._summarize(self.opened.row, preview)
+
     @property
     def has_other_client(self) -> bool:
         return self.plan.client.name != self.opened.plan.client.name
@@ -126,7 +134,9 @@ class Review:
         is_redesign = bool(changed & REDESIGNS) or ("vms" in changed and is_relied_on)
         is_worse = summary.findings.new_levels or summary.findings.spread
         has_effects = summary.hardware or summary.licenses or summary.design
-        return bool(is_redesign or has_effects or is_worse or self.options)
+        return bool(
+            is_redesign or has_effects or is_worse or self.options or self.draft.resized_plan
+        )
 
     def context(self) -> dict[str, Any]:
         opened = self.opened
@@ -134,6 +144,7 @@ class Review:
         stage = status_of(opened.row.project).stage
         return {
             "summary": self._summarize(opened.row, self.preview),
+            "resizing": self._summarize_resizing(),
             "is_correction": is_description(self.plan),
             "outlook": self.preview,
             "differences": changed_values(opened.plan, self.plan),

@@ -13,6 +13,7 @@ from planner.plan_json import InvalidPlanError
 from planner.services.clients.client_choice import CHOICES, ClientChange
 from planner.services.library import with_known_certifications
 from planner.services.offers.options import TooManyOptionsError, save_as_option
+from planner.services.plans.designing import note_held_back
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import save_with_others
@@ -106,6 +107,8 @@ def _save_revision(request: PageRequest, review: Review, plan: Plan, summary: st
         is_derived=True,
         client_change=client_change if is_answered else ClientChange.ASK,
     )
+    if saved.made_revision and review.draft.resized_plan:
+        note_held_back(saved.row)
     if not is_quiet or saved.client_change:
         message_saved(request, saved)
     return saved.row

@@ -1,6 +1,7 @@
 """The table of servers on the Nodes step, which turns its rows into one server for each node."""
 
 from collections import Counter
+from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
@@ -132,7 +133,7 @@ class ServerTable(RowTable):
         row_keys = [key for key, _ in self.resulting_nodes]
         if len(row_keys) != len(plan.nodes):
             answers = answers_of(plan).given(nodes=len(row_keys), leaving=self.removed_nodes())
-            plan = change_answers(plan, answers)
+            plan = change_answers(plan, replace(answers, keeps_hardware=self.form.keeps_hardware))
         self.exchanged = server_origins.with_row_origins(plan, self, row_keys)
         return self.exchanged
 

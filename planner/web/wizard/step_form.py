@@ -62,6 +62,7 @@ class StepForm(forms.Form):
         super().__init__({})
         self.plan = plan
         self.answers = answers_of(plan)
+        self.keeps_hardware = False  # The draft sets this.
         self.sent = sent
         self.initial_texts: dict[str, str] = {}
         self.suggested: dict[str, str] = {}  # the assumed values, shown as placeholders

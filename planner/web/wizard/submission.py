@@ -13,7 +13,16 @@ from planner.web.wizard.steps import STEPS, Step
 
 PREVIEWS = ("check", "add_size", "fix")  # the buttons that save nothing
 # The fields that are carried through a review or a question.
-CARRIED = ("goto", "apply_fix", "import_vms", "as_option", "new_option", "new_networks", "reviewed")
+CARRIED = (
+    "goto",
+    "apply_fix",
+    "import_vms",
+    "as_option",
+    "new_option",
+    "new_networks",
+    "reviewed",
+    "resize",
+)
 PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
 
 

@@ -1,6 +1,6 @@
 """The wizard's pages for a saved plan: one step, or all steps on one page."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 from uuid import UUID
@@ -11,11 +11,12 @@ from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
-from planner.designer.answering import with_design
+from planner.designer.answering import is_bare, with_design
+from planner.designer.running_cluster import is_description
 from planner.services.clients.client_choice import ClientQuestionError
 from planner.services.offers.options import letter_to_add
 from planner.services.offers.storing import current_offer
-from planner.services.plans.designing import other_clusters
+from planner.services.plans.designing import is_committed, other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import ClosedOptionError
 from planner.web.http import PageRequest, wants_fragment
@@ -66,7 +67,8 @@ def _handle_steps(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step
         fix = read_fix(request, draft, opened.terms)
         if draft.general_errors:
             return _render(request, opened, draft, context)
-        if draft.plan == opened.plan and "as_option" not in request.POST:
+        is_unchanged = draft.plan == opened.plan and not draft.resized_plan
+        if is_unchanged and "as_option" not in request.POST:
             if fix:
                 save_fix(request, draft, opened.row)
             return redirect(destination(request, opened.row.code, steps))
@@ -84,6 +86,7 @@ def _read_draft(
     """
     row = opened.row
     sent = read_input(request)
+    keeps_hardware = _keeps_hardware(opened, sent)
     conflict = ""
     others = other_clusters(row, request.user)
 
@@ -102,7 +105,15 @@ def _read_draft(
         rebased = rebase(steps, sent, shown_plan, base)
         sent = rebased.sent
         conflict = rebased.message(str(row.changed_by or "someone"))
-    return Draft(steps, base, sent, others), conflict, outdated
+    return Draft(steps, base, sent, others, keeps_hardware=keeps_hardware), conflict, outdated
+
+
+def _keeps_hardware(opened: OpenedPlan, sent: Mapping[str, Any]) -> bool:
+    """Return whether people rely on the hardware, and the user has not asked to resize it."""
+    is_new_option = "as_option" in sent or ("new_option" in sent and opened.row.version == 1)
+    if "resize" in sent or is_new_option or is_description(opened.plan) or is_bare(opened.plan):
+        return False
+    return is_committed(opened.row)
 
 
 def _save_or_ask(request: PageRequest, review: Review, fix: StepFix | None) -> HttpResponse:

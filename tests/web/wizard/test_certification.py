@@ -226,3 +226,15 @@ def test_adapters_are_counted_in_cards(cards, quantity):
             plan = replace_at(plan, ("nodes", node, "nics", number - 1, "card"), card)
 
     assert models_of(plan)[1].quantity == quantity
+
+
+def test_suggested_values_follow_the_models_that_are_named_here(web, row):
+    cores = now(row).nodes[0].processor.cores
+
+    models = {"nic_1_model": "Intel X710", "server_1_model": "HPE ProLiant DL325 Gen11"}
+    open_step(web, row, "certification").apply(**models, nic_1_status="certified")
+
+    nics = [nic for node in now(row).nodes for nic in node.nics]
+    assert {(nic.speed_gbps, nic.certification.status) for nic in nics} == {(10, "certified")}
+    processors = {(node.processor.sockets, node.processor.cores) for node in now(row).nodes}
+    assert processors == {(1, cores)}

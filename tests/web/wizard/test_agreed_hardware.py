@@ -1,0 +1,96 @@
+"""Once people rely on a design, an answer changes no other hardware unless they choose that."""
+
+import pytest
+
+from planner.core.paths import change_part
+from planner.services.plans.designing import held_back
+from planner.sizing import quick_start
+from tests.services.test_started_migration import tick
+from tests.support.projects import plans_of, reloaded, save
+from tests.support.stored import now
+from tests.web.wizard.pages import open_step
+
+ANSWERS = {"scenario": "vmware_migration", "vms": "App: 8 x 2/8/100; SQL: 2 x 4/32/400"}
+
+
+@pytest.fixture
+def build(store):
+    def build(**answers):
+        row = store(quick_start(ANSWERS | answers))
+        tick(row, "prepare-migration")
+        return row
+
+    return build
+
+
+def hardware(plan):
+    node = plan.nodes[0]
+    return {
+        "nodes": len(plan.nodes),
+        "memory": {node.memory_gib for node in plan.nodes},
+        "cores": {node.processor.cores for node in plan.nodes},
+        "drives": {node.drives for node in plan.nodes},
+        "nics": [(nic.card, nic.speed_gbps, nic.rdma) for nic in node.nics],
+        "arrays": [array.usable_gib for array in plan.storage.arrays],
+        "volumes": [(volume.size_gib, volume.resiliency) for volume in plan.storage.volumes],
+        "edition": plan.edition,
+    }
+
+
+def more_vms(web, row, count=22):
+    step = open_step(web, row, "workload")
+    (field,) = (name for name, value in step.answers.items() if "count" in name and value == "8")
+    return step.submit(**{field: count})
+
+
+@pytest.mark.parametrize(("storage", "count"), [("iSCSI", 22), ("S2D", 400), ("FC", 1)])
+def test_other_workload_is_saved_as_in_the_table(web, build, alice, storage, count):
+    row, twin = build(storage=storage), build(storage=storage)
+    before = now(row)
+
+    more_vms(web, row, count).submit()
+    save(twin, alice, lambda plan: change_part(plan, "vms/App", count=count), designs=True)
+
+    assert now(row).vms == now(twin).vms != before.vms
+    assert hardware(now(row)) == hardware(now(twin)) == hardware(before)
+    assert hardware(held_back(reloaded(row), alice)) == hardware(held_back(reloaded(twin), alice))
+
+
+def test_review_reports_the_shortfall_and_offers_larger_servers(web, build, alice):
+    row = build()
+
+    review = more_vms(web, row)
+    assert review.response.context["review"]["summary"].findings.new_levels
+    review.submit("Apply and resize")
+
+    assert hardware(now(row))["memory"] == {192}
+    assert held_back(reloaded(row), alice) is None
+
+
+def test_new_option_is_sized_for_its_workload(web, build):
+    row = build()
+
+    more_vms(web, row).submit("Save as option")
+
+    memory = {key: hardware(now(option))["memory"] for key, option in plans_of(row).items()}
+    assert memory == {"A": {128}, "B": {192}}
+
+
+@pytest.mark.parametrize(
+    ("step", "answer", "changed"),
+    [
+        ("nodes", {"nodes": 4}, {"nodes"}),
+        ("nodes", {"nodes": 2}, {"nodes"}),
+        ("project", {"windows_server": "2012r2"}, set()),
+        ("storage", {"storage": "fibre_channel"}, set()),
+        ("certification", {"nic_1_model": "Intel X710"}, {"nics"}),
+    ],
+)
+def test_answer_changes_only_its_own_hardware(web, build, step, answer, changed):
+    row = build()
+    before = hardware(now(row))
+
+    open_step(web, row, step).apply(**answer)
+
+    assert {name for name, value in hardware(now(row)).items() if value != before[name]} == changed
+    assert all(link.address for node in now(row).nodes for link in node.interfaces)
