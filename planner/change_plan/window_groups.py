@@ -26,6 +26,8 @@ class Group:
 
 def takes_window(task: Task, window: MaintenanceWindow | None) -> bool:
     """Return whether a task must wait for a window. A new cluster's build touches no running VM."""
+    if window and window.holds_waves and task.kind == "move_vms":
+        return True
     holds_all_work = bool(window and window.holds_all_work)
     return task.needs_window or (holds_all_work and task.kind not in BUILD_KINDS)
 

@@ -35,6 +35,7 @@ class MaintenanceWindow:
     hours: Number | None = optional("Length", unit="hours", added=True)
     first_day: Date | None = optional("Earliest date", added=True)
     holds_all_work: bool | None = optional("All work takes place in the window", added=True)
+    holds_waves: bool | None = optional("All waves take place in the window", added=True)
 
 
 @plan_model

@@ -75,6 +75,6 @@ def _completed(plan: Plan, conversion: Conversion) -> Plan:
     completed = replace(plan, vms=vms, migration=conversion.migration, work=work)
     if conversion.window and not plan.work.window and chosen_method(completed) == "hyper_v":
         # In version 1.4.0, even a wave that stops no VM took the window.
-        window = replace(conversion.window, holds_all_work=True)
+        window = replace(conversion.window, holds_waves=True)
         completed = replace(completed, work=replace(work, window=window))
     return plan if completed == plan else completed

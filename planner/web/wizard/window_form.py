@@ -21,7 +21,7 @@ MISSING = {
     "starts": "Enter the time at which the window starts.",
     "hours": "Enter the length of the window.",
 }
-WINDOW_FIELDS = (*MISSING, "first_day", "holds_all_work")
+WINDOW_FIELDS = (*MISSING, "first_day", "holds_all_work", "holds_waves")
 CLOSED_DAYS = "No work is scheduled on closed dates or public holidays."
 
 
@@ -65,6 +65,7 @@ class WindowForm(TaskForm):
         help_text="This includes checks and other tasks without downtime. Only building a new "
         "cluster and preparing VMs for conversion remain in business hours.",
     )
+    holds_waves = forms.BooleanField(label="Do live migrations in the window too", required=False)
     closed = closed_dates_field()
     holidays = holidays_field("These apply at the client's site.")
 
@@ -81,6 +82,8 @@ class WindowForm(TaskForm):
             self.save_label, self.saved_message = "Save dates", "Closed dates saved."
             for name in WINDOW_FIELDS:
                 del self.fields[name]
+        if not (window and window.holds_waves):  # It is for migrations from version 1.4.0.
+            self.fields.pop("holds_waves", None)
 
     def suggest_defaults(self, team: Team) -> None:
         if not (self.work.window or self.work.closed or self.work.holidays):
@@ -122,6 +125,7 @@ class WindowForm(TaskForm):
             hours=round(values["hours"], 4),
             first_day=values["first_day"] and values["first_day"].isoformat(),
             holds_all_work=values.get("holds_all_work") or None,
+            holds_waves=values.get("holds_waves") or None,
         )
 
     def save_in(self, work: OwnWork) -> OwnWork:
