@@ -39,8 +39,8 @@ def test_project_phases_last_whole_weeks_and_run_in_sequence_after_decision_dead
     assert str(found.end) == "2027-04-23"
 
 
-def test_work_never_starts_before_decision_deadline():
-    assert str(dates(start_on="2027-01-04").start) == "2027-01-25"
+def test_work_starts_after_the_decision_unless_a_start_is_entered():
+    assert str(dates(start_on="2027-01-04").start) == "2027-01-04"
     assert str(dates(start_on="2027-03-01").start) == "2027-03-01"
     assert str(dates(valid_until="2026-12-31", start_on="2027-01-04").start) == "2027-01-04"
 

@@ -7,6 +7,7 @@ from planner.core.grouping import by_key
 from planner.documents.proposal.dated_work import deadlines_of, open_days
 from planner.documents.proposal.english.words import options_named, sentence
 from planner.documents.proposal.proposal import Proposal
+from planner.offers.schema import Offer
 from planner.offers.task_dates import usual_end
 
 
@@ -23,6 +24,19 @@ def schedule_remarks(proposal: Proposal) -> Iterator[str]:
             "The proposal follows the waves in the offer file, which may differ from the plan's "
             "tasks. Remove “migration.waves” to use the tasks"
         )
+
+
+def start_remark(offer: Offer) -> str:
+    """Return a note if a completed offer lets the work start before the client must decide."""
+    start, valid_until = offer.start_on or "", offer.valid_until or ""
+    if start < (offer.offered_on or ""):
+        return f"The start date, {date(start)}, has passed. Enter a new one unless it is agreed"
+    if start >= valid_until:
+        return ""
+    return (
+        f"Work starts on {date(start)}, but the client has until {date(valid_until)} to decide. "
+        "Shorten the validity, or enter a later start"
+    )
 
 
 def _problems(proposal: Proposal, key: str) -> Iterator[str]:

@@ -98,7 +98,9 @@ def former_period(
     if dates is None and draft is not None:
         if draft.phases is None:
             draft = replace(draft, phases=scale_migration(LANGUAGES["en"].texts.phases, plan))
-        dates = calendar(with_dates(draft, timezone.localdate()))
+        usual = with_dates(replace(draft, start_on=None), timezone.localdate())
+        is_kept = (draft.start_on or "") > (usual.valid_until or "")  # 1.4.0 postponed any other.
+        dates = calendar(replace(usual, start_on=draft.start_on) if is_kept else usual)
         if _was_listed_in_draft(plan, stored):
             return MovePeriod(dates.move_from)
     return MovePeriod(dates.move_from, dates.move_until, dates.end) if dates else None

@@ -14,6 +14,7 @@ from planner.offers.options import without_options
 from planner.offers.schedule import Calendar, calendar
 from planner.offers.schema import Offer
 from planner.offers.task_dates import published_task_dates
+from planner.services.offers.agreed_start import with_agreed_start
 from planner.services.offers.options import plan_for_offer
 from planner.services.offers.released import released_calendar, released_offer
 from planner.services.offers.storing import current_offer, read_offer
@@ -54,7 +55,8 @@ def calendar_of_draft(row: PlanRow) -> Calendar | None:
 
 
 def with_plans(row: PlanRow, offer: Offer) -> tuple[Offer, dict[str, Plan]]:
-    """Return an offer without the options whose plans were deleted, and the others' plans."""
+    """Return an offer with its agreed start and without deleted options, and the others' plans."""
+    offer = with_agreed_start(row, offer)
     codes = codes_by_letter(offer)
     offered = PlanRow.objects.filter(team=row.team_id, code__in=codes.values(), deleted_at=None)
     rows = {option.code: option for option in offered}

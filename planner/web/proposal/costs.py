@@ -23,6 +23,7 @@ from planner.services.move_overview import is_from_vmware
 from planner.services.moves import stored_move
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.accepted import accepted_order
+from planner.services.offers.agreed_start import with_agreed_start
 from planner.services.offers.migration import costs_in, running_costs
 from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
@@ -214,7 +215,7 @@ def _offer_and_plans(
     """
     row = opened.row
     if stored := current_offer(row):
-        offer = read_offer(stored)
+        offer = with_agreed_start(row, read_offer(stored))
         rows = plans_of_options(row, offer, request.user)
         plans = {key: plan_for_offer(plan) for key, plan in rows.items()}
     else:

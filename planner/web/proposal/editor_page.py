@@ -12,6 +12,7 @@ from planner.documents.proposal.english.words import quantity
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
 from planner.documents.proposal.preparation import remarks
+from planner.documents.proposal.schedule_remarks import start_remark
 from planner.models import Action, Offer as StoredOffer, Plan as PlanRow
 from planner.offers.offer_json import MAX_OPTIONS, InvalidOfferError
 from planner.offers.schema import Offer, Option
@@ -204,9 +205,10 @@ class EditorPage:
 
     def _preview_context(self, offer: Offer, shown_draft: Draft) -> dict[str, object]:
         """Return the price table, the preview and the remaining problems of an offer's draft."""
-        start = shown_draft.prepared.proposal.offer.start_on
-        is_postponed = offer.start_on not in (None, start)
-        # A postponed start is explained at its field, and not among the remarks on every tab.
+        remark = start_remark(shown_draft.prepared.proposal.offer)
+        if remark and (shown_draft.is_revision or shown_draft.needs_new_start):
+            remark = ""
+        # An early start is explained at its field, and not among the remarks on every tab.
         without_start = replace(shown_draft.offer, start_on=None)
         if self.opened.editable:
             pages = selectable_pages(shown_draft, self.opened.option.code)
@@ -218,7 +220,7 @@ class EditorPage:
             "hurdles": [hurdle for hurdle in hurdles(shown_draft) if hurdle.url != PRICES],
             "mismatches": list(unplanned_migrations(shown_draft)),
             "remarks": list(remarks(without_start, shown_draft.prepared)),
-            "postponed_to": short_day(start) if start and is_postponed else "",
+            "start_remark": remark,
         }
 
 

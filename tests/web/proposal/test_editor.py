@@ -147,7 +147,7 @@ def test_all_amounts_have_two_decimals_if_one_has_cents(sign_in, alice, project)
     assert all(each[-3] == "." for each in amounts if each not in ("", "Excluded"))
 
 
-def test_postponed_start_is_explained_once_at_its_field(sign_in, alice, project):
+def test_start_before_the_decision_is_explained_once_at_its_field(sign_in, alice, project):
     web, url = sign_in(alice), f"/plans/{project['A'].code}/proposal/schedule/"
     sent = form_data(web.get(url)) | {"valid_until": "2099-02-11"}
 
@@ -155,9 +155,9 @@ def test_postponed_start_is_explained_once_at_its_field(sign_in, alice, project)
     sent = form_data(early) | {"start_on": "2099-03-02"}
     later = web.post(url, sent, follow=True)
 
-    assert early.text.count("starts on the following Monday, 16 February 2099") == 1
-    assert "start date was moved" not in early.text
-    assert "starts on the following Monday" not in later.text
+    assert early.context["start_on"] == "5 January 2099"
+    assert early.text.count("has until 11 February 2099 to decide") == 1
+    assert not later.context["start_remark"]
 
 
 def test_tab_button_saves_the_input_and_opens_its_tab_without_javascript(web, row, proposal_url):

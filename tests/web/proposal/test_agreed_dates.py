@@ -1,0 +1,122 @@
+"""An entered or accepted start stays while time passes, and when the proposal is revised."""
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+from django.urls import reverse
+
+from planner.models import Release
+from planner.services.offers.drafts import draft
+from planner.services.offers.options import first_option
+from planner.services.offers.released import released_offer
+from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
+from planner.services.plans.saving import create_plan
+from planner.services.projects.stages import enter_stage
+from planner.services.worker import run_batch
+from planner.web.proposal.send_page import Proposal
+from tests.change_plan.test_dates import SATURDAYS, migration
+from tests.second_week.person import Person
+from tests.services.test_dates_with_progress import on, wave_days
+from tests.services.test_started_migration import tick
+from tests.support.offers import offer_for
+from tests.support.projects import accept, reloaded
+
+pytestmark = pytest.mark.usefixtures("stub_proposal_pdf")
+
+
+class Project:
+    def __init__(self, team, user):
+        self.user = user
+        plan = migration(window=SATURDAYS)
+        self.row = create_plan(team=team, plan=plan, by=user)
+        undated = dict.fromkeys(("offered_on", "valid_until", "start_on"))
+        offer = offer_for({"A": plan}, options=(first_option(self.row),), **undated)
+        create_offer(row=self.row, offer=offer, by=user)
+
+    @property
+    def draft(self):
+        return draft(reloaded(self.row), read_offer(current_offer(self.row)), self.user)
+
+    def revise(self, **values):
+        stored = current_offer(self.row)
+        offer = replace(read_offer(stored), **values)
+        save_offer(stored=stored, offer=offer, version=stored.version, by=self.user)
+
+    def publish(self):
+        seen = Proposal(self.row, current_offer(self.row), None, self.draft).seen
+        url = reverse("plan-proposal-send-release", args=[self.row.code])
+        reply = Person(self.user).post(url, {"seen": seen})
+        run_batch()
+        return reply
+
+
+@pytest.fixture
+def project(team, alice):
+    with on("2027-01-01"):
+        yield Project(team, alice)
+
+
+@pytest.mark.parametrize("is_online", [True, False])
+def test_revisions_keep_the_accepted_start_until_another_is_entered(project, alice, is_online):
+    project.publish()
+    if is_online:
+        accept(Release.objects.get(), alice, "A")
+    else:
+        enter_stage(row=project.row, stage="accepted", by=alice)
+    accepted = wave_days(project.row)
+
+    for day, valid_until in (("2027-01-30", "2027-03-01"), ("2027-03-30", "2027-04-29")):
+        with on(day):
+            project.revise(title=f"Revised on {day}")
+            project.publish()
+            offer = released_offer(project.row)
+            assert (offer.start_on, offer.valid_until) == ("2027-02-01", valid_until)
+            assert wave_days(project.row) == accepted
+
+    with on("2027-03-31"):
+        project.revise(start_on="2027-06-07")
+        project.publish()
+    assert wave_days(project.row)[0] > "2027-06-07"
+
+
+def test_entered_start_stays_and_shortens_the_default_validity(project):
+    project.revise(start_on="2027-01-18")
+    calendar = project.draft.prepared.proposal.calendar
+    assert (calendar.decide_by, calendar.start) == (date(2027, 1, 17), date(2027, 1, 18))
+    entered = wave_days(project.row)
+
+    with on("2027-02-10"):
+        assert wave_days(project.row) == entered
+
+
+def test_default_start_stays_once_the_work_has_begun(project):
+    before = wave_days(project.row)
+    tick(project.row, "prepare-migration")
+
+    with on("2027-03-10"):
+        assert wave_days(project.row) == before
+        assert project.draft.prepared.proposal.offer.start_on == "2027-02-01"
+
+
+def test_publishing_asks_for_a_new_start_if_the_entered_one_has_passed(project, alice):
+    project.revise(start_on="2027-02-08")
+
+    with on("2027-02-10"):
+        assert project.publish().has_warning
+        assert not Release.objects.exists()
+        page = Person(alice).open(reverse("plan-proposal-send", args=[project.row.code]))
+        assert not page.xpath("//*[@id='publish']")
+
+
+def test_program_still_publishes_after_the_start_but_is_warned(project, alice):
+    project.revise(start_on="2027-02-08")
+
+    with on("2027-02-10"):
+        path = f"plans/{project.row.code}/offer/release/"
+        assert "Warning" in Person(alice).call("POST", path, "{}", '"2"')
+        run_batch()
+        accept(Release.objects.get(), alice, "A")
+
+        assert released_offer(project.row).start_on == "2027-03-15"
+        assert project.draft.prepared.proposal.offer.start_on == "2027-03-15"
