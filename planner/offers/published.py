@@ -35,6 +35,7 @@ class OfferedTask:
     vm_count: int = 0
     method: Text = ""
     overrun: Text = ""
+    rollback_deadline: Text = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -115,6 +116,7 @@ class OfferedWork:
     omitted_tests: tuple[Text, ...] = ()
     support_gaps: tuple[Text, ...] = ()
     issues: tuple[OfferedIssue, ...] = ()
+    rollback_deadline: Text = ""
     rollback: Text = ""
     is_provisional: bool = False
     overview: WorkOverview | None = None

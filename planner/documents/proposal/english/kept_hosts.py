@@ -140,9 +140,7 @@ def task_notes(change: ChangePlan, task: Task) -> Iterator[str]:
         yield "With your approval, erase the server."
     if task.retired_vms:
         yield f"Delete {change.describe_vms(task.retired_vms)}, which only VMware needs."
-    if task.kind == "move_vms" and (deadline := change.rollback_deadline(task)):
-        yield f"Rollback is possible until {date(deadline)}."
-    elif task.kind == "full_validation":
+    if task.kind == "full_validation":
         yield "Microsoft asks for this test of the whole cluster. It can be scheduled separately."
     elif task is change.point_of_no_return:
         yield "This task ends the option of a full rollback."

@@ -50,7 +50,10 @@ def _schedule(work: OfferedWork) -> Iterator[Block]:
     for shortfall in work.shortfalls:
         yield Callout("", shortfall, is_warning=True, calculated="downtime")
     yield _table(work)
-    yield Text(work.rollback)
+    if work.rollback_deadline:
+        yield Text(work.rollback_deadline, calculated="dates")
+    if work.rollback:
+        yield Text(work.rollback)
     if work.confirmations:
         yield Bullets(TO_CHECK, work.confirmations)
 
@@ -76,7 +79,7 @@ def _row(task: OfferedTask, usual_method: str) -> tuple[TableCell, ...]:
     method = "" if task.method in ("", usual_method) else f"Method: {task.method}"
     return (
         TableCell(task.title, note=f"{task.summary}\n{method}".strip()),
-        TableCell(task.when),
+        TableCell(task.when, note=task.rollback_deadline),
         TableCell(f"{task.vm_count:,}" if task.vm_count else ""),
         TableCell(task.effect, note=task.overrun, tone="bad" if task.overrun else ""),
     )

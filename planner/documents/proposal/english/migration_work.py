@@ -102,6 +102,7 @@ def migration_work(proposal: Proposal, key: str) -> OfferedWork:
         tasks=tuple(task for cluster in work for task in _tasks(cluster)),
         client_duties=tuple(duties),
         issues=issues,
+        rollback_deadline=_rollback_deadline(work),
         rollback=" ".join(_rollback(proposal, work)),
         is_provisional=not proposal.has_confirmed_waves,
         kept_hosts=terms,
@@ -180,12 +181,17 @@ def _introduction(work: OptionWork) -> Iterator[str]:
             yield f"{subject} take place outside business hours, at times agreed with you."
 
 
+def _rollback_deadline(work: OptionWork) -> str:
+    days = [day for cluster in work if (day := cluster.change.rollback_until)]
+    if not days or any(cluster.change.keeps_hosts for cluster in work):  # Each wave has its own.
+        return ""
+    return f"A wave can be rolled back until we retire the existing hosts on {date(min(days))}."
+
+
 def _rollback(proposal: Proposal, work: OptionWork) -> Iterator[str]:
     keeps_hosts = any(cluster.change.keeps_hosts for cluster in work)
     if keeps_hosts:
         yield "A wave can be rolled back only until the host that it would return to is erased."
-    elif days := [day for cluster in work if (day := cluster.change.rollback_until)]:
-        yield f"A wave can be rolled back until we retire the existing hosts on {date(min(days))}."
     if any(wave.keeps_source for _, _, wave in waves_of(work)):
         yield "A rollback starts the original VM, which lacks any data written since its cutover."
     if any(copied_controllers(cluster.plan, wave) for cluster, _, wave in waves_of(work)):
@@ -251,7 +257,9 @@ def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
         if waves and wave_count <= MAX_DESCRIBED_WAVES:
             names = describe_vms(first.after, waves[0].vms, MAX_NAMES_PER_WAVE)
             summary = f"Migrate {names}." if names else ""
+        deadline = None
         if cluster.change.keeps_hosts:
+            deadline = cluster.change.rollback_deadline(first) if waves else None
             usual = "" if first.kind == "retire_cluster" else summary
             summary = " ".join((usual, *kept_hosts.task_notes(cluster.change, first))).strip()
         yield OfferedTask(
@@ -264,6 +272,7 @@ def _tasks(cluster: ClusterWork) -> Iterator[OfferedTask]:
             vm_count=sum(len(wave.vms) for wave in waves),
             method="; ".join(dict.fromkeys(wave.method_label for wave in waves)),
             overrun=overrun if overrun_count else "",
+            rollback_deadline=f"Rollback until {date(deadline)}" if deadline else "",
         )
 
 
