@@ -9,7 +9,7 @@ from planner.change_plan.planning import change_plan
 from planner.change_plan.windows import dated
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.core.project_dates import ProjectDates
+from planner.core.project_dates import FIRST_WINDOW, ProjectDates
 from planner.core.working_days import DAY
 
 MAX_CACHED_DATES = 4  # for each plan
@@ -33,11 +33,16 @@ def _results(_plan: Plan) -> dict[ProjectDates, ChangePlan]:
     return {}
 
 
-def first_entered_day(plan: Plan) -> date | None:
-    days = [wave.not_before for wave in plan.work.waves]
+def entered_days(plan: Plan) -> dict[str, date]:
+    """Return the earliest dates of the waves by name, and that of the ``FIRST_WINDOW``."""
+    days = {wave.name: wave.not_before for wave in plan.work.waves}
     if plan.work.window:
-        days.append(plan.work.window.first_day)
-    return min((date.fromisoformat(day) for day in days if day), default=None)
+        days[FIRST_WINDOW] = plan.work.window.first_day
+    return {name: date.fromisoformat(day) for name, day in days.items() if day}
+
+
+def first_entered_day(plan: Plan) -> date | None:
+    return min(entered_days(plan).values(), default=None)
 
 
 def short_notice_dates(plan: Plan, planned_on: date) -> ProjectDates | None:

@@ -16,6 +16,8 @@ from planner.change_plan.task import (
     DomainOutage,
     Downtime,
     Task,
+    first_day_of,
+    last_day_of,
     moves_to_new_processors,
     task_numbers,
 )
@@ -98,11 +100,11 @@ class ChangePlan:
 
     @property
     def starts_on(self) -> datetime.date | None:
-        return self.tasks[0].starts_on if self.tasks else None
+        return first_day_of(self.tasks)
 
     @property
     def ends_on(self) -> datetime.date | None:
-        return self.tasks[-1].ends_on if self.tasks else None
+        return last_day_of(self.tasks)
 
     @property
     def retirement(self) -> Task | None:

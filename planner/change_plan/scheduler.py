@@ -1,11 +1,12 @@
 """Finds the time of each task, from a start or from the date of the first window."""
 
 from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from datetime import date, datetime, time
 
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.change_plan.progress import NO_PROGRESS, Progress
 from planner.change_plan.timetable import USABLE_SHARE
 from planner.change_plan.waits import planned_waits
 from planner.change_plan.window_groups import Group, one_by_one, window_groups
@@ -13,7 +14,7 @@ from planner.change_plan.work_clock import MINUTE, Span, WorkClock
 from planner.core.grouping import by_key
 from planner.core.maintenance_window import WEEKDAYS, is_open, window_faults
 from planner.core.plan import Plan
-from planner.core.project_dates import FinishedTask, ProjectDates
+from planner.core.project_dates import FIRST_WINDOW, ProjectDates
 from planner.core.working_days import DAY, SATURDAY, WorkingDays
 from planner.schema import MaintenanceWindow
 
@@ -24,10 +25,13 @@ EVENINGS = MaintenanceWindow(days=WEEKDAYS[:SATURDAY], starts="18:00", hours=1)
 class Scheduler:
     """Groups the tasks once, and can then place them on any calendar."""
 
-    def __init__(
-        self, change: ChangePlan, plan: Plan, finished: Sequence[FinishedTask] = ()
-    ) -> None:
-        self._finished = {task.key: task for task in finished}
+    def __init__(self, change: ChangePlan, plan: Plan, dates: ProjectDates | None = None) -> None:
+        self._tasks = change.tasks
+        finished = {task.key: task for task in dates.finished} if dates else {}
+        self.finished = {
+            task.number: finished[task.key] for task in change.tasks if task.key in finished
+        }
+        self._numbers_by_date_name: dict[str, int] = {}  # The keys are as in ``dates.redated``.
         window = plan.work.window
         self.window = window if window and not any(window_faults(window)) else None
         self.window_minutes = round(60 * (self.window.hours or 0)) if self.window else 0
@@ -49,10 +53,11 @@ class Scheduler:
                 self._single_waves.add(task.number)
             if wave and work.not_before:
                 self._not_before[task.number] = work.not_before
+                self._numbers_by_date_name[wave.name] = task.number
                 if wave.keeps_date:
                     self._agreed_days[task.number] = self._not_before[task.number]
 
-    def _grouped(self, tasks: Sequence[Task]) -> list[Group]:
+    def _grouped(self, tasks: Sequence[Task], left_over: Collection[int] = ()) -> list[Group]:
         if self.window is None:
             return one_by_one(tasks)
         waiting = set(self._waits)
@@ -61,20 +66,13 @@ class Scheduler:
         after_preparation = {task.number + 1 for task in tasks if task.kind == "prepare"}
         for task in tasks:
             starts_window = task.number in self._not_before or task.advance_copy_minutes
-            starts_window = starts_window or self._is_left_over(task, tasks)
+            starts_window = starts_window or task.number in left_over
             if self.window.holds_all_work and task.number in after_preparation:
                 starts_window = True
             if starts_window and task.number not in kept_before and task.window_of != "previous":
                 waiting.add(task.number)
         capacity = USABLE_SHARE * self.window_minutes
         return window_groups(tasks, waiting, self._single_waves, self.window, capacity)
-
-    def _is_left_over(self, task: Task, tasks: Sequence[Task]) -> bool:
-        """Return whether an open task follows one that was finished in a window that is over."""
-        if task.number == 1 or task.key in self._finished:
-            return False
-        previous = self._finished.get(tasks[task.number - 2].key)
-        return previous is not None and previous.is_window_over
 
     def _hold_first_window(self, first_day: date, plan: Plan) -> None:
         """Apply the window's earliest date. It also holds back a migration that stops no VM."""
@@ -88,22 +86,7 @@ class Scheduler:
             return
         first = min(numbers, default=1)
         self._not_before[first] = max(first_day, self._not_before.get(first, first_day))
-
-    def finished_wave_days(self) -> dict[int, date]:
-        """Return the latest day for each group up to the first open wave, by its first task.
-
-        That is its agreed day, or else the day on which its waves were recorded as done.
-        """
-        days = {}
-        latest = date.min
-        for group in filter(_has_wave, self.groups):
-            keys = [task.key for task in group.tasks if task.kind == "move_vms"]
-            if any(key not in self._finished for key in keys):
-                break
-            recorded = max(self._finished[key].day for key in keys)
-            latest = max(latest, _agreed_day(group, self._agreed_days) or recorded)
-            days[group.tasks[0].number] = latest
-        return days
+        self._numbers_by_date_name[FIRST_WINDOW] = first
 
     def own_start(self, days: WorkingDays) -> date | None:
         """Return the first earliest date, brought forward as far as the preceding tasks need."""
@@ -126,9 +109,40 @@ class Scheduler:
             enough_days *= 2
         return day - bisect_left(range(enough_days), True, key=is_in_time) * DAY
 
-    def spans(self, days: WorkingDays, dates: ProjectDates) -> list[Span]:
-        """Return the time of each task. Only a wave that keeps its date overlaps earlier work."""
-        return self._spans(self.groups, days, dates, self._agreed_days)
+    def planned_spans(self, days: WorkingDays, dates: ProjectDates) -> list[Span]:
+        """Return the time of each task. Only a wave that keeps its date overlaps earlier work.
+
+        Finished work counts only where the consultant has used it to bring a date forward.
+        """
+        spans = self._spans(self.groups, days, dates, self._agreed_days)
+        redated = {self._numbers_by_date_name.get(name) for name in dates.redated}
+        for number in sorted(filter(None, redated)):
+            finished = {key: task for key, task in self.finished.items() if key < number}
+            if not finished or self._not_before[number] >= spans[number - 1].start.date():
+                continue
+            is_installed = any(self._tasks[key - 1].needs_delivery for key in finished)
+            limits = ProjectDates(
+                start=min(dates.start, *(task.day for task in finished.values())),
+                delivery=None if is_installed else dates.delivery,
+                retire_from=dates.retire_from,
+            )
+            progress = Progress(finished, self.groups, spans[: number - 1])
+            sooner = self._spans(self.groups, days, limits, self._agreed_days, progress)
+            if sooner[number - 1].start < spans[number - 1].start:
+                spans[number - 1 :] = sooner[number - 1 :]
+        return spans
+
+    def with_progress(
+        self, days: WorkingDays, planned: Sequence[Span]
+    ) -> tuple[Sequence[Group], Sequence[Span]]:
+        """Return the groups and times once late work has delayed what follows it."""
+        if not self.finished:
+            return self.groups, planned
+        progress = Progress(self.finished, self.groups, planned)
+        groups = self._grouped(self._tasks, progress.left_over)
+        first_days = [task.day for task in self.finished.values()]
+        dates = ProjectDates(min(*first_days, *(span.start.date() for span in planned)))
+        return groups, self._spans(groups, days, dates, self._agreed_days, progress)
 
     def _spans(
         self,
@@ -136,6 +150,7 @@ class Scheduler:
         days: WorkingDays,
         dates: ProjectDates,
         agreed_days: dict[int, date],
+        progress: Progress = NO_PROGRESS,
     ) -> list[Span]:
         clock = WorkClock(days, dates.start)
         window = self.window or EVENINGS
@@ -143,30 +158,39 @@ class Scheduler:
         last_wave = Span(clock.now, clock.now)
         copied_at = clock.now
         preparation = WorkClock(days, dates.start)  # Later waves are prepared between cutovers.
-        has_moved_vms = False
+        last_waves: dict[int, Span] = {}  # the latest wave up to each wave's task number
         for group in groups:
-            if not has_moved_vms:
+            if not last_waves:
                 preparation.wait_until(clock.now)
-            prepared_at = _prepare_conversions(group, preparation, dates)
+            is_open_work = not progress.is_finished(group)
+            prepared_at = _prepare_conversions(group, preparation, dates) if is_open_work else None
             agreed = _agreed_day(group, agreed_days)
-            has_happened = any(task.key in self._finished for task in group.tasks)
-            if (
+            has_happened = any(task.number in self.finished for task in group.tasks)
+            if prepared_at is None:
+                spans += (progress.recorded[task.number] for task in group.tasks)
+            elif (
                 agreed
                 and _is_reachable(agreed, last_wave, dates)
+                and progress.allows(group, agreed)
                 and (has_happened or is_open(window, days, agreed, group.minutes))
             ):
                 start = clock.take_window_on(agreed, window, group.minutes)
                 spans += _in_sequence(group.tasks, start)
             else:
                 clock.wait_until(copied_at)
-                self._wait(group, clock, dates, last_wave, spans)
+                self._wait(group, clock, dates, last_wave, last_waves)
                 clock.wait_until(prepared_at)
+                earliest = progress.earliest_start(group, self.window_minutes)
+                clock.resume_at(earliest, is_at_work=not _takes_window(group))
                 spans += self._take(group, clock)
             for task in group.tasks:
+                if recorded := progress.recorded.get(task.number):
+                    spans[task.number - 1] = recorded
+                    clock.resume_at(recorded.end, is_at_work=not _takes_window(group))
                 if task.kind == "move_vms":
-                    has_moved_vms = True
-                    last_wave = spans[task.number - 1]
-                    copied_at = last_wave.end + task.background_copy_minutes * MINUTE
+                    span = spans[task.number - 1]
+                    last_wave = last_waves[task.number] = max(last_wave, span)
+                    copied_at = span.end + task.background_copy_minutes * MINUTE
         return spans
 
     def _wait(
@@ -175,14 +199,14 @@ class Scheduler:
         clock: WorkClock,
         dates: ProjectDates,
         last_wave: Span,
-        spans: Sequence[Span],
+        last_waves: dict[int, Span],
     ) -> None:
         """Let the time pass until a group can begin. A copy in advance can run during a trial."""
         copy_start = clock.now
         for wait in self._waits.get(group.tasks[0].number, ()):
             clock.wait_business_days(wait.business_days)
             if wait.days_after_waves:
-                wave = spans[wait.wave_number - 1] if wait.wave_number else last_wave
+                wave = last_waves[wait.wave_number] if wait.wave_number else last_wave
                 clock.wait_for_day(wave.start.date() + (wait.days_after_waves + 1) * DAY)
                 clock.wait_until(wave.end + wait.days_after_waves * DAY)
         for task in group.tasks:
@@ -195,7 +219,7 @@ class Scheduler:
 
     def _take(self, group: Group, clock: WorkClock) -> list[Span]:
         task = group.tasks[0]
-        if group.is_in_window or (task.needs_window and _has_wave(group)):
+        if _takes_window(group):
             start = clock.take_window(self.window or EVENINGS, group.minutes)
             return list(_in_sequence(group.tasks, start))
         if task.needs_window or task.kind in ("move_vms", "validate"):
@@ -222,6 +246,10 @@ def _agreed_day(group: Group, agreed_days: dict[int, date]) -> date | None:
 def _is_reachable(day: date, last_wave: Span, dates: ProjectDates) -> bool:
     is_delivered = dates.delivery is None or dates.delivery < day
     return is_delivered and last_wave.start.date() <= day
+
+
+def _takes_window(group: Group) -> bool:
+    return group.is_in_window or (group.tasks[0].needs_window and _has_wave(group))
 
 
 def _has_wave(group: Group) -> bool:

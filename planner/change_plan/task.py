@@ -1,7 +1,7 @@
 """One task of a change or a migration."""
 
 import datetime
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
@@ -79,6 +79,7 @@ class Task:
     starts_on: datetime.date | None = None
     ends_on: datetime.date | None = None
     starts_at: datetime.datetime | None = None
+    planned_on: datetime.date | None = None  # the first day, had all work been done on time
     note: str = ""
     client_note: str = ""  # The note again, if the proposal prints it
     done_by: str = ""  # Somebody other than the consultant's firm
@@ -255,3 +256,12 @@ def task_numbers(tasks: list[Task] | tuple[Task, ...]) -> str:
     if len(numbers) > 2 and numbers[-1] - numbers[0] == len(numbers) - 1:
         return f"tasks {numbers[0]} to {numbers[-1]}"
     return f"{'task' if len(numbers) == 1 else 'tasks'} {and_list(map(str, numbers))}"
+
+
+def first_day_of(tasks: Iterable[Task]) -> datetime.date | None:
+    """Return the earliest day, which need not be the first task's if work was done out of order."""
+    return min(filter(None, (task.starts_on for task in tasks)), default=None)
+
+
+def last_day_of(tasks: Iterable[Task]) -> datetime.date | None:
+    return max(filter(None, (task.ends_on for task in tasks)), default=None)

@@ -1,6 +1,6 @@
 """Says where the tasks do not fit the client's windows, or the consultant's wishes for them."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from math import ceil
 
@@ -14,11 +14,13 @@ MAX_MIXED_DAYS = 28
 MAX_LISTED_TASKS = 4
 
 
-def window_warnings(groups: Sequence[Group], spans: Sequence[Span], length: int) -> Iterator[str]:
+def window_warnings(
+    groups: Sequence[Group], spans: Sequence[Span], length: int, finished: Collection[int]
+) -> Iterator[str]:
     tasks = [task for group in groups for task in group.tasks]
     yield from _full_windows([group for group in groups if group.is_in_window], length)
     yield from _separated_tasks(groups)
-    yield from _overlaps(tasks, spans)
+    yield from _overlaps([task for task in tasks if task.number not in finished], spans)
     yield from _mixed_versions(tasks, spans)
 
 
@@ -68,7 +70,9 @@ def _separated_tasks(groups: Sequence[Group]) -> Iterator[str]:
 
 def _overlaps(tasks: Sequence[Task], spans: Sequence[Span]) -> Iterator[str]:
     early = [
-        task for task in tasks[1:] if spans[task.number - 1].start < spans[task.number - 2].end
+        task
+        for previous, task in pairwise(tasks)
+        if spans[task.number - 1].start < spans[previous.number - 1].end
     ]
     if early:
         yield f"The agreed date of {_named(early)} leaves too little time for the preceding work."

@@ -7,7 +7,9 @@ from itertools import groupby
 
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.scheduler import Scheduler
+from planner.change_plan.task import first_day_of, last_day_of
 from planner.change_plan.timetable import Period, Timetable
+from planner.change_plan.window_groups import Group
 from planner.change_plan.window_warnings import window_warnings
 from planner.change_plan.work_clock import MINUTE, Span
 from planner.core.plan import Plan
@@ -32,56 +34,68 @@ def dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None = None) -> 
 
 
 def _dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None) -> ChangePlan:
-    scheduler = Scheduler(change, plan, dates.finished if dates else ())
+    scheduler = Scheduler(change, plan, dates)
+    groups: Sequence[Group] = scheduler.groups
     days = working_days(plan.work)
     if dates is None and (start := scheduler.own_start(days)):
         dates = ProjectDates(start)
     if dates:
-        spans = scheduler.spans(days, dates)
-        change = replace(change, tasks=_with_dates(scheduler, spans, days))
+        planned = scheduler.planned_spans(days, dates)
+        groups, spans = scheduler.with_progress(days, planned)
+        change = replace(change, tasks=_with_dates(scheduler, groups, planned, spans, days))
     elif scheduler.window:
-        spans = scheduler.spans(WorkingDays(), ProjectDates(ANY_MONDAY))
+        spans = scheduler.planned_spans(WorkingDays(), ProjectDates(ANY_MONDAY))
     if scheduler.window is None:
         return change
-    periods = tuple(_periods(scheduler, change.tasks, dates.delivery if dates else None))
-    warnings = tuple(window_warnings(scheduler.groups, spans, scheduler.window_minutes))
+    length = scheduler.window_minutes
+    periods = tuple(_periods(groups, length, change.tasks, dates.delivery if dates else None))
+    warnings = tuple(window_warnings(groups, spans, length, scheduler.finished))
     return replace(change, timetable=Timetable(scheduler.window, periods, warnings))
 
 
-def _with_dates(scheduler: Scheduler, spans: Sequence[Span], days: WorkingDays) -> tuple[Task, ...]:
+def _with_dates(
+    scheduler: Scheduler,
+    groups: Sequence[Group],
+    planned: Sequence[Span],
+    spans: Sequence[Span],
+    days: WorkingDays,
+) -> tuple[Task, ...]:
     """Date the tasks from the last to the first, because each is due when the next one starts."""
     tasks = []
     due_on = date.max
-    finished_days = scheduler.finished_wave_days()
-    for group in reversed(scheduler.groups):
-        planned_on = spans[group.tasks[0].number - 1].start.date()
-        finished_on = finished_days.get(group.tasks[0].number)
-        if finished_on and finished_on < planned_on:
-            due_on = min(due_on, finished_on)
-        first_day = min(planned_on, due_on)
+    for group in reversed(groups):
+        open_tasks = [task for task in group.tasks if task.number not in scheduler.finished]
+        first_task = (open_tasks or group.tasks)[0]
+        window_day = min(spans[first_task.number - 1].start.date(), due_on)
         has_times = group.is_in_window and scheduler.window and scheduler.window.starts
         for task in reversed(group.tasks):
             start, end = spans[task.number - 1]
-            last_day = max(start, end - MINUTE).date()
-            if days.is_closed(last_day):  # A copy that overruns its window is checked later.
-                last_day = days.on_or_after(last_day)
+            if finished := scheduler.finished.get(task.number):
+                first_day = last_day = finished.day
+            else:
+                last_day = max(start, end - MINUTE).date()
+                if days.is_closed(last_day):  # A copy that overruns its window is checked later.
+                    last_day = days.on_or_after(last_day)
+                first_day, last_day = min(start.date(), due_on), min(last_day, due_on)
+                due_on = first_day
+            is_timed = has_times and not finished and start.date() == first_day
             dated_task = replace(
                 task,
-                starts_on=min(start.date(), due_on),
-                ends_on=min(last_day, due_on),
-                starts_at=start if has_times and start.date() <= due_on else None,
-                window=first_day if group.is_in_window else None,
+                starts_on=first_day,
+                ends_on=last_day,
+                starts_at=start if is_timed else None,
+                window=(first_day if finished else window_day) if group.is_in_window else None,
+                planned_on=planned[group.tasks[0].number - 1].start.date(),
             )
             tasks.append(dated_task)
-            due_on = min(start.date(), due_on)
     return tuple(reversed(tasks))
 
 
 def _periods(
-    scheduler: Scheduler, tasks: Sequence[Task], delivery: date | None
+    all_groups: Sequence[Group], window_minutes: int, tasks: Sequence[Task], delivery: date | None
 ) -> Iterator[Period]:
     window_count = 0
-    for is_in_window, groups in groupby(scheduler.groups, lambda group: group.is_in_window):
+    for is_in_window, groups in groupby(all_groups, lambda group: group.is_in_window):
         if not is_in_window:
             between = [tasks[group.tasks[0].number - 1] for group in groups]
             for _, run in groupby(between, lambda task: delivery and task.needs_delivery):
@@ -89,9 +103,12 @@ def _periods(
             continue
         for group in groups:
             window_count += 1
-            period = _period([tasks[task.number - 1] for task in group.tasks])
+            dated_tasks = [tasks[task.number - 1] for task in group.tasks]
             yield replace(
-                period, window_number=window_count, window_minutes=scheduler.window_minutes
+                _period(dated_tasks),
+                day=max(filter(None, (task.window for task in dated_tasks)), default=None),
+                window_number=window_count,
+                window_minutes=window_minutes,
             )
 
 
@@ -99,6 +116,6 @@ def _period(tasks: Sequence[Task]) -> Period:
     return Period(
         task_numbers=tuple(task.number for task in tasks),
         minutes=sum(task.minutes for task in tasks),
-        day=tasks[0].starts_on,
-        last_day=tasks[-1].ends_on,
+        day=first_day_of(tasks),
+        last_day=last_day_of(tasks),
     )

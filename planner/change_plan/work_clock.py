@@ -29,6 +29,11 @@ class WorkClock:
     def wait_until(self, moment: datetime) -> None:
         self.now = max(self.now, moment)
 
+    def resume_at(self, moment: datetime, *, is_at_work: bool) -> None:
+        """Wait until ``moment``, at which a business day may already be under way."""
+        if moment >= self.now:
+            self.now, self._is_at_work = moment, is_at_work
+
     def wait_for_day(self, day: date) -> None:
         self.wait_until(datetime.combine(day, time.min))
 

@@ -1,13 +1,23 @@
-"""Finds the tasks that the build progress shows as finished."""
+"""Finds the tasks that the build progress shows as finished, and corrects their days."""
 
-from datetime import datetime
+from datetime import date, datetime, time
 
-from planner.change_plan import ChangePlan
+from django.db import transaction
+from django.db.models import Q
+from django.utils import timezone
+
+from planner.change_plan import ChangePlan, change_plan
+from planner.core import formatting
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
-from planner.documents.build_progress import Task, step_progress
-from planner.models import Plan as PlanRow
-from planner.services.build_records import attempts
+from planner.documents.build_progress import Task, all_tasks, step_progress
+from planner.models import Plan as PlanRow, StepRecord, User
+from planner.services import audit
+from planner.services.build_records import attempts, records_of, ticks_of
+
+
+class LoggedDayError(Exception):
+    """Raised if a build log contradicts the day that somebody gives a task."""
 
 
 def done_tasks(row: PlanRow, plan: Plan, change: ChangePlan) -> dict[str, datetime]:
@@ -28,6 +38,38 @@ def started_tasks(row: PlanRow, plan: Plan, change: ChangePlan) -> set[str]:
     """Return the keys of the tasks in which any step has been attempted."""
     steps_by_task = _steps_by_task(row, plan, change)
     return {key for key, steps in steps_by_task.items() if any(step.last for step in steps)}
+
+
+@transaction.atomic
+def correct_done_day(*, row: PlanRow, key: str, day: date, by: User) -> None:
+    """Move a finished task's last completion marks to ``day``, or raise ``LoggedDayError``."""
+    plan = row.document
+    change = change_plan(plan)
+    task = next(task for task in change.tasks if task.key == key)
+    steps_by_task = _steps_by_task(row, plan, change)
+    if key not in steps_by_task:  # It shares the step of the first array.
+        task = next(other for other in change.tasks if other.kind == task.kind)
+    ids_by_step = ticks_of(row, all_tasks(plan))
+    ids = [pk for step in steps_by_task[task.key] for pk in ids_by_step.get(step.number, ())]
+    former_day = done_tasks(row, plan, change)[key].date()
+    outdated = records_of(row).filter(
+        Q(ended_at__date__gt=day) | Q(ended_at__date=former_day), pk__in=ids
+    )
+    marks = list(outdated)
+    outdated.delete()  # Records never change, because documents are cached by their IDs.
+    end_of_day = min(timezone.make_aware(datetime.combine(day, time.max)), timezone.now())
+    for mark in marks:
+        mark.pk, mark.started_at, mark.ended_at = None, end_of_day, end_of_day
+    StepRecord.objects.bulk_create(marks)
+
+    ended_at = done_tasks(row, plan, change).get(key)
+    if ended_at is None or ended_at.date() != day:
+        raise LoggedDayError
+    text = (
+        f"corrected the completion date of “{task.title}” from {formatting.date(former_day)} to "
+        f"{formatting.date(day)}"
+    )
+    audit.record(team=row.team, kind="evidence.corrected", text=text, by=by, plan=row)
 
 
 def _steps_by_task(row: PlanRow, plan: Plan, change: ChangePlan) -> dict[str, list[Task]]:

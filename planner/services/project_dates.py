@@ -1,12 +1,19 @@
 """Finds the dates that a project's tasks follow. They are all that guests learn of the offer."""
 
 from bisect import bisect_left
+from dataclasses import replace
 from datetime import timedelta
 
 from django.utils import timezone
 
 from planner.change_plan import change_plan
-from planner.change_plan.dating import cluster_dates, first_entered_day, short_notice_dates
+from planner.change_plan.dating import (
+    cluster_dates,
+    dated_tasks,
+    entered_days,
+    first_entered_day,
+    short_notice_dates,
+)
 from planner.core.plan import Plan
 from planner.core.project_dates import FinishedTask, ProjectDates
 from planner.models import Plan as PlanRow
@@ -21,13 +28,35 @@ MIN_HOURS_TO_RECORD = 24  # for the rest of a window's work, before it counts as
 
 def project_dates(row: PlanRow) -> ProjectDates | None:
     """Return the ``planned_dates`` together with the tasks that are finished."""
+    dates = _dates_with_progress(row)
+    if not (dates and dates.retire_from):
+        return dates
+    # The clusters may share their old hosts, so a late wave of any of them keeps those running.
+    days = [dates.retire_from]
+    for cluster in clusters_of_project(row).values():
+        if cluster != row and records_of(cluster).exists():
+            change = dated_tasks(cluster.document, _dates_with_progress(cluster))
+            days.append(change.rollback_until or dates.retire_from)
+    return replace(dates, retire_from=max(days))
+
+
+def _dates_with_progress(row: PlanRow) -> ProjectDates | None:
     plan, dates = row.document, planned_dates(row)
     if not (plan.has_tasks and (dates or first_entered_day(plan)) and records_of(row).exists()):
         return dates
     finished = _finished_tasks(row, plan)
     if dates is None and finished and (start := change_plan(plan).starts_on):
         dates = ProjectDates(start)
-    return dates.with_progress(finished) if dates else None
+    return dates.with_progress(finished, _redated(row, plan)) if dates else None
+
+
+def _redated(row: PlanRow, plan: Plan) -> tuple[str, ...]:
+    days = entered_days(plan)
+    if not days:
+        return ()
+    first_version = records_of(row).earliest("added_at").plan_version
+    former_days = entered_days(plan_as_of(row, first_version, plan))
+    return tuple(name for name, day in days.items() if day != former_days.get(name))
 
 
 def planned_dates(row: PlanRow) -> ProjectDates | None:

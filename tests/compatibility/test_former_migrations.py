@@ -70,12 +70,15 @@ def ann(rows):
 def waves_of(row):
     """Return the dated waves as they were recorded, with one name for a row of identical VMs."""
     waves = []
-    for task in dated_tasks(now(row), project_dates(reloaded(row))).tasks:
+    dates = project_dates(reloaded(row))
+    finished = [task.key for task in dates.finished] if dates else []
+    for task in dated_tasks(now(row), dates).tasks:
         if task.kind == "move_vms":
             wave = task.work
             names = sorted({name.rsplit("-", 1)[0] for name in wave.vms})
             name = "Pilot" if wave.name == "pilot" else wave.name
-            waves.append([name, str(task.starts_on), len(wave.vms), names])
+            day = task.planned_on if task.key in finished else task.starts_on
+            waves.append([name, str(day), len(wave.vms), names])
     return waves
 
 

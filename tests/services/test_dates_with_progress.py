@@ -58,8 +58,9 @@ def test_closing_the_day_of_a_finished_wave_moves_no_wave(team, alice):
         row = create_plan(team=team, plan=migration(window=FROM_MARCH), by=alice)
     closed = (ClosedDates(name="Audit", first_day="2027-03-06"),)
 
-    with on("2027-03-08"):
+    with on("2027-03-06"):
         tick(row, "migrate:the pilot")
+    with on("2027-03-08"):
         save(row, alice, lambda plan: with_work(plan, closed=closed))
 
         assert wave_days(row) == ["2027-03-06", "2027-03-13", "2027-03-20"]

@@ -1,4 +1,4 @@
-"""A started wave keeps its method, and a finished one also its date."""
+"""A started wave keeps its method, and a finished one the date from which the others count."""
 
 from dataclasses import replace
 from datetime import date
@@ -49,7 +49,7 @@ def methods(row):
     return [wave.method for wave in change_plan(now(row)).vm_moves]
 
 
-def test_finished_wave_keeps_its_date_until_that_is_corrected(row, alice):
+def test_finished_wave_keeps_its_planned_date_until_another_is_entered(row, alice):
     tick(row, PILOT)
 
     save(row, alice, on_tuesdays)

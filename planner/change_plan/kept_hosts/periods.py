@@ -7,7 +7,7 @@ from typing import Any, get_args
 
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.kept_hosts.sides import Side, SideName
-from planner.change_plan.task import Task, task_numbers
+from planner.change_plan.task import Task, first_day_of, last_day_of, task_numbers
 from planner.change_plan.timetable import date_range
 from planner.core.formatting import pluralize
 from planner.core.name_ranges import natural_sorted
@@ -47,11 +47,11 @@ class UnprotectedPeriod:
 
     @property
     def starts_on(self) -> datetime.date | None:
-        return self.tasks[0].starts_on
+        return first_day_of(self.tasks)
 
     @property
     def ends_on(self) -> datetime.date | None:
-        return self.tasks[-1].ends_on
+        return last_day_of(self.tasks)
 
     @property
     def statement(self) -> str:

@@ -51,8 +51,8 @@ def started_turns(row: PlanRow, plan: Plan) -> tuple[StartedTurn, ...]:
 def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool = False) -> Plan:
     """Return the plan to store, in which the waves with progress or edits keep their VMs.
 
-    A wave with progress also keeps its method, and a finished one its date. With kept hosts, the
-    turns up to the last one with progress keep their order.
+    A wave with progress also keeps its method, and a finished one the planned date from which the
+    open waves count. With kept hosts, the turns up to the last one with progress keep their order.
 
     Edits do not overrule a wave that ``new`` fixes itself, or the waves of a restored revision,
     which brings its own edits. Progress does, because it is not part of any revision.
@@ -91,27 +91,23 @@ def _days_to_keep(row: PlanRow, old: Plan, new: Plan, names: Collection[str]) ->
     if not names or (new.is_change and new.work == old.work):
         return {}
     # The dates come from the offer, whose services save plans and so depend on this module.
-    from planner.services.project_dates import planned_dates, project_dates
+    from planner.services.project_dates import project_dates
 
-    dates = planned_dates(row)
+    dates = project_dates(row)
     change = dated_tasks(old, dates)
     old_days, new_days = _wave_days(change, names), _wave_days(dated_tasks(new, dates), names)
     moved = {name for name, day in old_days.items() if new_days.get(name) != day}
     if not moved:
         return {}
     finished = waves_in_keys(done_tasks(row, old, change)) & set(names)
-    if not moved & finished:
-        return {}
-    if dates:  # The offer's start may have moved since these waves were done.
-        change = dated_tasks(old, project_dates(row))
-    return _wave_days(change, finished)
+    return _wave_days(change, finished) if moved & finished else {}
 
 
 def _wave_days(change: ChangePlan, names: Collection[str]) -> dict[str, date]:
     days = {}
     for task, wave in zip(change.waves, change.vm_moves, strict=True):
-        if wave.name in names and (day := task.window or task.starts_on):
-            days[wave.name] = day
+        if wave.name in names and task.planned_on:
+            days[wave.name] = task.planned_on
     return days
 
 

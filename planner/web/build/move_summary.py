@@ -9,6 +9,7 @@ from django.urls import reverse
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.deadlines import deadline_warnings
 from planner.change_plan.kept_hosts.drawing import side_status
+from planner.change_plan.task import first_day_of
 from planner.change_plan.unused_edits import own_work_warnings
 from planner.core.formatting import date, hours, pluralize, storage_size
 from planner.core.plan import Plan
@@ -44,7 +45,7 @@ def schedule_warnings(plan: Plan, change: ChangePlan, proposal: Calendar | None)
 def figures(change: ChangePlan) -> Iterator[tuple[str, str]]:
     """Yield the value and the caption of each figure below the timeline."""
     waves = change.vm_moves
-    if first_day := change.waves[0].starts_on:
+    if first_day := first_day_of(change.waves):
         yield f"{first_day.day} {first_day:%b %Y}", "first wave"
     first_count = len(waves[0].vms)
     yield f"{first_count:,}", f"{'VM' if first_count == 1 else 'VMs'} in the first wave"

@@ -5,6 +5,7 @@ from typing import Any
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.states import running_only
+from planner.change_plan.task import last_day_of
 from planner.core.formatting import date, pluralize
 from planner.core.plan import Plan
 from planner.documents.chapters.resilience import in_words
@@ -19,7 +20,7 @@ def migration_headline(change: ChangePlan) -> str:
     else:
         vms = pluralize(sum(len(wave.vms) for wave in change.vm_moves), "VM moves", "VMs move")
         headline = f"{vms} in {in_words(len(change.waves), 'wave')}"
-        last_day = change.waves[-1].ends_on
+        last_day = last_day_of(change.waves)
     return f"{headline}, by {date(last_day)}" if last_day else headline
 
 

@@ -16,7 +16,7 @@ from planner.vm_moves.choices import (
     usual_rollback_days,
 )
 from planner.web.forms.fields import ParsedField, read_count
-from planner.web.wizard.planned_day import PlannedDayField
+from planner.web.forms.planned_day import PlannedDayField
 from planner.web.wizard.task_forms import TaskForm
 
 NO_METHOD = "Select one of the listed methods."

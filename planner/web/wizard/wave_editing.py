@@ -8,8 +8,10 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_http_methods
 
+from planner.change_plan import dated_tasks
 from planner.change_plan.new_cluster.fixed_waves import is_regrouped, planned_waves
-from planner.models import Action
+from planner.core.formatting import date
+from planner.models import Action, Plan as PlanRow
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.started_waves import started_waves
 from planner.services.project_dates import project_dates
@@ -44,8 +46,27 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if is_post and save_form(request, opened, form):
         if form.edited_plan == opened.plan:
             messages.info(request, "Nothing was changed. Select another wave or date first.")
+        elif "not_before" in form.changed_data and (reason := _unmet_date(opened, form)):
+            messages.warning(request, reason)
         return redirect(tasks_url(code, task=_wave_to_show(form)))
     return render_form(request, opened, form, tasks_url(code, task=form.task_key))
+
+
+def _unmet_date(opened: OpenedPlan, form: WaveForm) -> str:
+    """Say why a wave is not in the week of the date that was just saved, or return ""."""
+    row = PlanRow.objects.get(pk=opened.row.pk)
+    dates, wanted = project_dates(row), form.cleaned_data["not_before"]
+    if dates and any(task.key == form.task_key for task in dates.finished):
+        return "This wave is done, so correct its date under Build progress."
+    days = {task.key: task.starts_on for task in dated_tasks(row.document, dates).waves}
+    day = days.get(form.task_key)
+    if not (day and wanted) or (day - wanted).days < 7:
+        return ""
+    return (
+        f"This wave cannot start before {date(day)}, because it waits for the earlier tasks and "
+        "an open window. If the work is ahead of schedule, mark those tasks as done, and then "
+        "enter a new date."
+    )
 
 
 def _is_outdated(request: PageRequest, opened: OpenedPlan, form: WaveForm) -> bool:

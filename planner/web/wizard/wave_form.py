@@ -19,8 +19,8 @@ from planner.change_plan.new_cluster.wave_members import WaveMember
 from planner.core.formatting import date, join_names, storage_size
 from planner.core.plan import Plan
 from planner.schema import OwnWork
+from planner.web.forms.planned_day import PlannedDayField
 from planner.web.own_work import WorkForm
-from planner.web.wizard.planned_day import PlannedDayField
 
 VM_PREFIX = "vm:"
 NEW_WAVE = "new"  # The other choices are task keys.

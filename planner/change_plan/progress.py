@@ -1,0 +1,68 @@
+"""What the finished tasks mean for the open ones, which they can delay but never bring forward."""
+
+from collections.abc import Mapping, Sequence
+from datetime import date, datetime, time
+
+from planner.change_plan.window_groups import Group
+from planner.change_plan.work_clock import MINUTE, Span
+from planner.core.project_dates import FinishedTask
+
+ANY_TIME = datetime.combine(date.min, time.min)
+
+
+class Progress:
+    """The ``finished`` tasks by number, and the times that were ``planned`` for the ``groups``.
+
+    Tasks beyond the end of ``planned`` may start as early as they can.
+    """
+
+    def __init__(
+        self, finished: Mapping[int, FinishedTask], groups: Sequence[Group], planned: Sequence[Span]
+    ) -> None:
+        self._finished = finished
+        self.recorded = {
+            number: _on_day(planned[number - 1], task.day) for number, task in finished.items()
+        }
+        self._planned_starts: dict[int, datetime] = {}
+        for group in groups:
+            numbers = [task.number for task in group.tasks]
+            if numbers[0] <= len(planned):
+                self._planned_starts |= dict.fromkeys(numbers, planned[numbers[0] - 1].start)
+
+    @property
+    def left_over(self) -> set[int]:
+        """Return the open tasks that follow one whose window was used, and is over."""
+        numbers = set()
+        for number, task in self._finished.items():
+            if task.is_window_over and task.day >= self._planned_starts[number].date():
+                numbers.add(number + 1)
+        return numbers - self._finished.keys()
+
+    def is_finished(self, group: Group) -> bool:
+        return all(task.number in self._finished for task in group.tasks)
+
+    def earliest_start(self, group: Group, window_minutes: int) -> datetime:
+        """Return the planned start, or that of a later window in which the group was begun."""
+        moments = [self._planned_starts.get(task.number, ANY_TIME) for task in group.tasks]
+        for task in group.tasks:
+            if finished := self._finished.get(task.number):
+                moments.append(datetime.combine(finished.day, time.min) - window_minutes * MINUTE)
+        return max(moments)
+
+    def allows(self, group: Group, agreed_day: date) -> bool:
+        """Return whether a group was planned for its agreed day, and no late work prevents that."""
+        first = group.tasks[0].number
+        days = [task.day for number, task in self._finished.items() if number < first]
+        days.append(self._planned_starts.get(first, ANY_TIME).date())
+        return max(days) <= agreed_day
+
+
+def _on_day(planned: Span, day: date) -> Span:
+    """Return the time of a finished task. On another day than planned, it takes that whole day."""
+    morning, night = datetime.combine(day, time.min), datetime.combine(day, time.max)
+    if planned.start.date() <= day <= planned.end.date():
+        return Span(max(planned.start, morning), min(planned.end, night))
+    return Span(morning, night)
+
+
+NO_PROGRESS = Progress({}, (), ())
