@@ -63,6 +63,14 @@ def detect_host_lists(exports: Sequence[Export]) -> None:
             table.use.detected = "hosts"
 
 
+def count_listed_hosts(table: SourceTable, vm_hosts: set[str]) -> int:
+    """Count the hosts in a table without VM names, or return 0 if it may list something else."""
+    hosts = _named_hosts(table) - {""}
+    is_stated = HOSTS.fullmatch(plain_header(table.sheet)) or len(hosts & vm_hosts) > len(hosts) / 2
+    has_one_row_each = len(hosts) == len(ListLayout(table).rows)
+    return len(hosts) if is_stated and has_one_row_each else 0
+
+
 def _header_set(table: SourceTable) -> set[str]:
     return set(table.columns.index_by_header)
 

@@ -7,6 +7,7 @@ from collections.abc import Container, Sequence
 from dataclasses import replace
 
 from planner.core.amounts import NOTHING, possible_values
+from planner.core.computer_names import computer_name
 from planner.importers.column_headers import (
     SEVERAL_COLUMNS,
     SUM,
@@ -202,22 +203,31 @@ class ListLayout:
                 self._set_meaning(index, DISK_NAMES)
                 return
 
+    @property
+    def is_from_get_vm(self) -> bool:
+        return {"ProcessorCount", "MemoryStartup"} <= {header.text for header in self.headers}
+
     def _find_host(self) -> None:
-        """Use a column of hosts. "Host name" can also mean the guest, so its cells must repeat."""
         if not self.places["name"]:
             return
-        vm_count = len(set(self.cells(self.places["name"][0])))
         for index in self.places[""]:
-            header = plain_header(self.headers[index].text)
-            if HOST.fullmatch(header) or (
-                HOST_OR_GUEST.fullmatch(header) and self._is_shared_by_vms(index, vm_count)
-            ):
+            if self._names_hosts(index):
                 self._set_meaning(index, "host")
                 return
 
-    def _is_shared_by_vms(self, index: int, vm_count: int) -> bool:
-        cells = self.cells(index)
-        return 0 < len(set(cells)) <= min(vm_count, len(cells)) / 2
+    def _names_hosts(self, index: int) -> bool:
+        header = plain_header(self.headers[index].text)
+        if HOST.fullmatch(header) or (header == "computername" and self.is_from_get_vm):
+            return True
+        if not HOST_OR_GUEST.fullmatch(header):
+            return False
+        cells, vm_names = self.cells(index), set(self.cells(self.places["name"][0]))
+        if 0 < len(set(cells)) <= min(len(vm_names), len(cells)) / 2:
+            return True
+        # "Host name" usually means the guest, even if that has another name than its VM.
+        guests = set(map(computer_name, vm_names))
+        repeat_count = sum(computer_name(cell) in guests for cell in cells)
+        return header == "host" and repeat_count < len(cells) / 2
 
     def _find_power_states(self) -> None:
         """Use a column of power states with an unknown header, or point it out if in doubt.

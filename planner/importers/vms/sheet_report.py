@@ -4,10 +4,12 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 
+from planner.core.computer_names import computer_name
 from planner.core.formatting import join_names
 from planner.importers.columns import SourceTable, texts_of
 from planner.importers.vms import plain_list
 from planner.importers.vms.exports import Export
+from planner.importers.vms.host_lists import count_listed_hosts
 from planner.importers.vms.list_columns import ListColumns
 from planner.importers.vms.no_list import (
     NUMBER,
@@ -15,7 +17,7 @@ from planner.importers.vms.no_list import (
     explain_missing_list,
     missing_columns,
 )
-from planner.importers.vms.sheet_roles import UNKNOWN_LIST_ROLES, Document, SheetUse
+from planner.importers.vms.sheet_roles import LIST_ROLES, Document, SheetUse
 from planner.importers.vms.source_files import DETAIL_SHEETS, SourceFile, possible_lists
 from planner.importers.vms.uploads import RVTOOLS_FILE
 from planner.importers.vms.workbook import MAX_SHEETS, Sheet, plain_sheet_name
@@ -38,10 +40,11 @@ def describe_sheets(
         return
     for export in exports:
         _mark_details(export)
+    vm_hosts = {computer_name(row.get("host") or "") for row in inventory["machines"]}
     for file in files:
         _mark_unread(file)
-        for table in _offer_possible_lists(file):
-            if table.use.role != "skipped":  # The user can now assign its columns.
+        for table in _offer_possible_lists(file, vm_hosts):
+            if table.use.role not in ("skipped", "hosts"):  # The user can now assign its columns.
                 inventory.setdefault("lists", []).append(asdict(ListColumns(table).preview()))
         if file.is_archived and not file.recognized:
             inventory["ignored"].append(f"{file.label} file")
@@ -93,7 +96,7 @@ def _is_part_of_export(file: SourceFile, sheet: Sheet) -> bool:
     return has_tool_name or is_tool_workbook or plain_sheet_name(sheet.name) in DETAIL_SHEETS
 
 
-def _offer_possible_lists(file: SourceFile) -> list[SourceTable]:
+def _offer_possible_lists(file: SourceFile, vm_hosts: set[str]) -> list[SourceTable]:
     """Let the user select a role for the tables with unknown headers, and return those tables."""
     tables = []
     for table in possible_lists(file):
@@ -103,7 +106,12 @@ def _offer_possible_lists(file: SourceFile) -> list[SourceTable]:
         if cause := missing_columns(ListColumns(table).preview()):
             is_suspect = use.may_hide_vms or bool(use.assigned) or _may_have_sizes(table)
             use.mark_unread(cause, may_hide_vms=is_suspect)
-            use.choices = UNKNOWN_LIST_ROLES
+            use.choices = LIST_ROLES
+            if host_count := count_listed_hosts(table, vm_hosts):
+                use.detected = "hosts"
+            if use.role == "hosts":
+                use.unread_reason, use.may_hide_vms = "", False
+                use.count = host_count or len(table.rows)
             tables.append(table)
     return tables
 

@@ -16,7 +16,6 @@ SheetRole = Literal["vms", "new_vms", "disks", "hosts", "details", "skipped"]
 VM_ROLES: tuple[SheetRole, ...] = ("vms", "new_vms")
 EXPORT_ROLES: tuple[SheetRole, ...] = (*VM_ROLES, "skipped")
 LIST_ROLES: tuple[SheetRole, ...] = (*VM_ROLES, "disks", "hosts", "skipped")
-UNKNOWN_LIST_ROLES: tuple[SheetRole, ...] = (*VM_ROLES, "disks", "skipped")
 
 # Lists round their sizes, and confuse decimal with binary units.
 MEMORY_TOLERANCE = 0.03

@@ -190,6 +190,8 @@ class ImportChoicesForm(forms.Form):
             field = cast(forms.MultipleChoiceField, self.fields[name])
             field.choices = [(str(index), label) for index, label in enumerate(labels.values())]
             field.widget = forms.CheckboxSelectMultiple(choices=field.choices)
+        if inventory.by_hand and inventory.sheets:  # A list's name stands in for its cluster.
+            self.fields["clusters"].label = "Lists or clusters"
         volumes = [volume.name for volume in plan.storage.volumes if volume.purpose == "csv"]
         self._add_volume_fields(volumes)
         self._show_vm_counts()

@@ -1,0 +1,24 @@
+"""Recognizes the names in a handwritten list that stand for several VMs."""
+
+import re
+
+# "RDS01-RDS06" or "WEB01 to 04". "WEB01-02" is too common as one VM's name.
+RANGE = re.compile(
+    r"(?P<prefix>.{0,62}[^\d\s] ?)(?P<first>\d{1,3})"
+    r"(?:-(?P=prefix)|(?: (?:to|through|-) | ?(?:[\u2013\u2026]|\.{2,3}) ?)(?P=prefix)?)"
+    r"(?P<last>\d{1,3})",
+    re.IGNORECASE,
+)
+NUMBER = r"(?:[2-9]|[1-9]\d{1,2})"
+# "3 x App", "Workers (x10)" or "Kiosk (4 VMs)", but neither "Win11 x64" nor "Sage X3"
+QUANTITY = re.compile(
+    rf"^{NUMBER} ?[xX\u00d7] "
+    rf"|[ (][x\u00d7](?!32|64|86) ?{NUMBER}\)?$"
+    rf"|\({NUMBER} ?(?i:[x\u00d7]|vms|servers)\)$"
+)
+
+
+def names_several_vms(name: str) -> bool:
+    if name_range := RANGE.fullmatch(name):
+        return int(name_range["first"]) < int(name_range["last"])
+    return QUANTITY.search(name) is not None
