@@ -17,7 +17,7 @@ from planner.designer.questions import answer_checks, answer_texts
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.cards import Card, NodeCards, with_node_cards
 from planner.designer.questions.kept_storage import YES_OR_NO
-from planner.designer.questions.name_texts import split_names
+from planner.designer.questions.name_texts import SHORT_RANGE, split_names
 from planner.designer.questions.network_texts import parse_cards
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import parse_server
@@ -32,6 +32,8 @@ if TYPE_CHECKING:
 
 MAX_HOSTS = 2000
 NUMBERED_NAME = re.compile(r"[^\W\d]+ \d+")  # "Host 1"
+QUOTED_NAME = re.compile(r'["“]([^"“”\s]+)["”]')
+NO_NAME = re.compile(r"\d+x?|hosts|servers|.*/.*", re.IGNORECASE)
 DNS_RANGE = re.compile(r"(?P<first>[\w-]+)(?P<domain>\.\S+) to (?P<last>[\w-]+)(?P=domain)")
 BOOT_DEVICES: dict[str, BootDevice] = {
     "drives": "drives",
@@ -88,12 +90,35 @@ def _as_listed(plan: Plan, listed: tuple[OldHost, ...]) -> Plan:
     return with_migration(plan, new)
 
 
+def read_host_names(text: str, reader: ValueReader, known_names: Collection[str] = ()) -> list[str]:
+    """Split a list of names, and warn if it may stand for another number of hosts."""
+    names = split_host_names(text, known_names)
+    new_names = [name for name in names if name not in known_names]
+    is_lone = len(names) == len(new_names) == 1 and not QUOTED_NAME.search(text)
+    if doubtful := next(filter(NO_NAME.fullmatch, new_names), None):
+        reader.warn(
+            f"“{doubtful}” is not a computer name. List each host's name without spaces, such as "
+            "“HOST1, HOST2” or “HOST1 to HOST3”."
+        )
+    elif is_lone and (match := SHORT_RANGE.fullmatch(names[0])):
+        prefix, first, last = match.groups()
+        if int(first) < int(last):
+            reader.warn(
+                f"Does “{match[0]}” mean several hosts? If so, enter “{prefix}{first} to "
+                f"{prefix}{last.zfill(len(first))}”. If it is one host's name, put it in quotation "
+                "marks."
+            )
+    return names
+
+
 def split_host_names(text: str, known_names: Collection[str] = ()) -> list[str]:
     """Split a list of names and ranges. ``known_names`` stay whole, whatever they look like."""
     names = []
     for entry in map(str.strip, re.split("[,;]", text)):
         if entry in known_names or NUMBERED_NAME.fullmatch(entry):
             names.append(entry)
+        elif match := QUOTED_NAME.fullmatch(entry):
+            names.append(match[1])
         elif match := DNS_RANGE.fullmatch(entry):
             short_names = _split_entry(f"{match['first']} to {match['last']}")
             names += [name + match["domain"] for name in short_names]
@@ -151,7 +176,9 @@ def parse_hosts(entries: Sequence[HostEntry]) -> dict[str, Any]:
     for number, entry in enumerate(entries, 1):
         try:
             host = _parse_host(entry, reader)
-            added = [replace(host, name=name) for name in split_host_names(entry.name) or [""]]
+            added = [
+                replace(host, name=name) for name in read_host_names(entry.name, reader) or [""]
+            ]
             check_names(added, listed)
             cards = parse_cards(entry.cards, reader) if entry.cards else ()
         except AnswersError as error:

@@ -72,7 +72,9 @@ KIT = re.compile(  # "Processor Kit for HPE ProLiant DL380 Gen10"
     r"[a-z]{0,2}\d{2,4}[a-z]{0,3}(?: (?:gen ?\d\d?|[gmv]\d\d?|plus)){0,3})\b",
     re.IGNORECASE,
 )
+ESXI_COUNT = re.compile(rf"\b(\d{{1,3}}) cpus?{TIMES}((?:{BRAND})[^,;]*)", re.IGNORECASE)
 IN_TOTAL = re.compile(r"\b(?:total|in all|together)\b", re.IGNORECASE)
+ONLY_CORES = re.compile(r"\d+[ -]*cores", re.IGNORECASE)
 FEATURE = re.compile(
     r"(?P<no>no\s+)?(?P<name>64-bit|(?:hardware\s+)?virtualization|dep)", re.IGNORECASE
 )
@@ -93,6 +95,7 @@ def parse_server(text: str, reader: ValueReader, *, is_processor: bool = False) 
         return {}
     description = _Description(reader, is_processor)
     text = re.sub(rf"(?i)(?<=[\d ][x\u00d7*])(?={BRAND})", " ", text)  # "2xEPYC"
+    text = ESXI_COUNT.sub(lambda match: _with_sockets(int(match[1]), match[2], reader), text)
     kit = _find_processor_kit(text)
     if kit:
         text = text.replace(kit[0], "")
@@ -108,6 +111,20 @@ def parse_server(text: str, reader: ValueReader, *, is_processor: bool = False) 
         reader.warn(f"The text names both “{processor}” and another vendor. Remove one.")
         del values["processor_vendor"]
     return values
+
+
+def _with_sockets(count: int, processor: str, reader: ValueReader) -> str:
+    """Rewrite "16 CPUs x Xeon Silver 4208", in which ESXi counts the cores of all sockets."""
+    known = find_processor(processor)
+    if known and count % known.cores == 0:
+        return f"{count // known.cores} x {processor}"
+    if count <= 2:
+        return f"{count} x {processor}"
+    reader.warn(
+        f"“{count} CPUs” could count cores or processors. Use the format “2 x Intel Xeon Gold "
+        "6526Y (16 cores)”."
+    )
+    return processor
 
 
 def _find_processor_kit(text: str) -> re.Match[str] | None:
@@ -203,7 +220,11 @@ class _Description:
         return is_model_name(name) and not is_plain_wording(name)
 
     def _read_counts(self, part: str, phrases: Sequence[Phrase]) -> None:
-        has_processor = self.is_processor or bool(PROCESSOR.search(part))
+        may_be_total = ONLY_CORES.fullmatch(part) and not self.values.keys() & {
+            "processor",
+            "sockets",
+        }
+        has_processor = (self.is_processor and not may_be_total) or bool(PROCESSOR.search(part))
         has_sockets = any(phrase.kind == "sockets" for phrase in phrases)
         # A count among other words may be something else, so a fault in it is only a warning.
         read = self.reader.amount if len(phrases) == 1 else self.reader.detail
@@ -226,7 +247,7 @@ class _Description:
                 f"“{text}” is ambiguous. Enter both the number of processors and the cores per "
                 f"processor, such as “2 x {counts[0]} cores”."
             )
-            if re.fullmatch(r"(?i)\d+[ -]*cores", part):
+            if ONLY_CORES.fullmatch(part):
                 raise AnswersError("server", message)
             self.reader.warn(message)
 

@@ -20,7 +20,7 @@ from planner.designer.questions.servers import Server
 from planner.schema import MigrationChoices, OldHost, Processor
 from planner.schema.migration import BootDevice
 from planner.vm_moves.choices import chosen_method, source_platform
-from planner.web.wizard.fields import AmountField, Choice, Option, TextField, select
+from planner.web.wizard.fields import AmountField, Choice, Option, TextField, select, strict_reader
 from planner.web.wizard.row_table import Column, RowTable, Values
 from planner.web.wizard.server_cells import (
     IS_CONFIRMED,
@@ -128,7 +128,8 @@ class HostTable(RowTable):
         stored = {host.name: host for host in self.hosts_by_row.get(key, ())}
         names = list(stored)
         if "names" in self.changed_columns(key):
-            names = old_hosts.split_host_names(cells["names"] or "", stored)
+            with strict_reader("hosts") as reader:
+                names = old_hosts.read_host_names(cells["names"] or "", reader, self.stored_by_name)
         like_host = next(iter(stored.values()), OldHost(name=""))
         changes = self._changes(key)
         # A host that moves to an added row keeps its description.
