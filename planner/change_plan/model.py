@@ -8,7 +8,7 @@ from planner.analysis.plan_field import PlanField
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.kept_hosts.periods import UnprotectedPeriod, unprotected_periods
 from planner.change_plan.kept_hosts.sides import Sides
-from planner.change_plan.kept_hosts.work import ReuseHost
+from planner.change_plan.kept_hosts.work import EnableCompatibility, ReuseHost
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.optional_tests import OptionalTest
 from planner.change_plan.task import (
@@ -22,6 +22,7 @@ from planner.change_plan.task import (
     task_numbers,
 )
 from planner.change_plan.timetable import Timetable
+from planner.change_plan.vm_versions import vms_needing_sse42
 from planner.change_plan.work import (
     Prepare,
 )
@@ -117,8 +118,10 @@ class ChangePlan:
         return max(filter(None, map(self.rollback_deadline, waves)), default=None)
 
     def rollback_end(self, wave: Task) -> Task | None:
-        """Return the task that erases what a wave's rollback needs."""
+        """Return the task that erases what a wave's rollback needs, or updates its VMs."""
         for task in self.tasks:
+            if _updates_vms_of(task, wave):
+                return task
             if isinstance(task.work, ReuseHost) and wave.key in task.work.ends_rollback_of:
                 return task
         return self.retirement
@@ -133,8 +136,11 @@ class ChangePlan:
 
     @property
     def point_of_no_return(self) -> Task | None:
-        """Return the task whose erasure of a host means that the VMs can no longer all return."""
+        """Return the task after which the VMs can no longer all return to the existing hosts."""
         for task in self.tasks:
+            is_restart = isinstance(task.work, EnableCompatibility)
+            if is_restart and any(_updates_vms_of(task, wave) for wave in self.waves):
+                return task
             if isinstance(task.work, ReuseHost) and task.work.ends_full_rollback:
                 return task
         return self.retirement
@@ -146,6 +152,8 @@ class ChangePlan:
         if task is None or not self.keeps_hosts:
             return ""
         when = f" ({task.when})" if task.when else ""
+        if isinstance(task.work, EnableCompatibility):
+            return f"Once task {task.number}{when} updates its VMs, they cannot be rolled back."
         hosts = task.work.host.name if isinstance(task.work, ReuseHost) else "the remaining hosts"
         result = "no VM can" if task is self.last_host_task else "the VMs can no longer all"
         return f"Once task {task.number}{when} erases {hosts}, {result} be rolled back."
@@ -324,7 +332,10 @@ class ChangePlan:
             has_unproven_waves or moves_to_new_processors(change.tasks)
         ):
             return ""
-        return "Any VM that cannot move to the new processors while running needs a short shutdown."
+        subject = "Any VM that cannot move to the new processors while running"
+        if has_unproven_waves and vms_needing_sse42(self.waves[0].before):
+            return f"{subject} needs a shutdown, which may last until it has moved."
+        return f"{subject} needs a short shutdown."
 
     @property
     def downtime_statement(self) -> str:
@@ -356,3 +367,12 @@ class ChangePlan:
             )
         statement = self.after_repairs(" ".join(sentences) or "No VM has to stop.")
         return f"{statement} {self.estimate_caveat}".strip()
+
+
+def _updates_vms_of(task: Task, wave: Task) -> bool:
+    if not (isinstance(task.work, EnableCompatibility) and isinstance(wave.work, MoveVms)):
+        return False
+    # Version 1.5.0 planned this task before the waves, where it updated no VM.
+    was_done_on_hosts = task.ends_on and wave.starts_on and task.ends_on < wave.starts_on
+    shares_vms = not set(task.work.vms).isdisjoint(wave.work.vms)
+    return task.work.updates_versions and shares_vms and not was_done_on_hosts

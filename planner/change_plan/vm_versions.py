@@ -2,12 +2,15 @@
 
 from planner.analysis.placement.model import instance_names
 from planner.change_plan.work import UpdateVmVersions
+from planner.core.caching import once_per_plan
+from planner.core.guest_os import parse_guest_os
 from planner.core.plan import Plan, at_least
 from planner.core.unread_nodes import unread_nodes
 from planner.schema import Vm
 from planner.schema.fields import Version
 
 MIN_VM_VERSION = 8.0  # on Windows Server 2022 or later (fact VM-06)
+MIN_DYNAMIC_MODE_VERSION = 10.0  # for dynamic processor compatibility (fact CPU-11)
 
 # The versions whose VMs a host can take over with their configuration.
 SOURCE_VERSIONS: dict[Version, tuple[Version, ...]] = {
@@ -57,3 +60,14 @@ def version_update(today: Plan, origin: Version, new: Version) -> UpdateVmVersio
     if drops_old_versions(origin, new) and (vms := outdated_vms(today)):
         return UpdateVmVersions(origin, new, vms)
     return None
+
+
+def has_dynamic_mode(cluster: Plan) -> bool:
+    return at_least(cluster.oldest_version, "2025")
+
+
+@once_per_plan
+def vms_needing_sse42(plan: Plan) -> frozenset[str]:
+    """Return the VMs that may not start in any processor compatibility mode but the dynamic one."""
+    rows = [vm for vm in plan.vms if parse_guest_os(vm.guest_os or "").needs_sse42]
+    return frozenset(name for vm in rows for name in instance_names(vm))

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from itertools import takewhile
 
 from planner.analysis.placement.live_migration import can_live_migrate
-from planner.change_plan.kept_hosts.work import ReuseHost
+from planner.change_plan.kept_hosts.work import EnableCompatibility, ReuseHost
 from planner.change_plan.model import ChangePlan, Task, task_numbers
 from planner.change_plan.work import RemoveNode, RetireHosts
 from planner.core.formatting import pluralize
@@ -64,7 +64,7 @@ def planned_trials(change: ChangePlan) -> tuple[Trial, ...]:
             ended = task.work.ends_rollback_of
             last_wave = max(wave.number for wave in change.waves if wave.key in ended)
             trials.append(Trial(task.number, 0, pluralize(days, "day"), days, last_wave))
-        elif isinstance(task.work, RetireHosts):
+        elif isinstance(task.work, RetireHosts | EnableCompatibility):
             if days := task.work.rollback_days:
                 trials.append(Trial(task.number, 0, pluralize(days, "day"), days_after_waves=days))
         elif task.kind == "retire_cluster":

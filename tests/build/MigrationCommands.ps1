@@ -12,7 +12,7 @@ function Find-Incompatibility($VM, $Source, $Target) {
     if ($VM.MemoryStartup -gt (Get-FreeMemory $Target)) { 'There is not enough memory.' }
     $vendors = ($Source, $Target).Hardware.Win32_Processor.Manufacturer | Select-Object -Unique
     if ($vendors.Count -gt 1) { 'The processors are not compatible.' }
-    if ($Source.Hardware['HasDroppedFeature'] -and -not $VM.CompatibilityForMigrationEnabled) {
+    if ($VM.Name -in $Source.Hardware['VMsWithDroppedFeature']) {
         'The VM uses processor-specific features.'
     }
 }

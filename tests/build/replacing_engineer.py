@@ -23,6 +23,7 @@ VM_NAMES = {
     "VM-A-4": "Web1",
 }
 MIGRATION_ANSWERS = {
+    "<VMs that need SSE4.2>": "@()",
     "<migration share>": r"'M:\Migration [new]'",
     "<export folder>": r"'\\backup01\Exports'",
 }

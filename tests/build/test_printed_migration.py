@@ -19,6 +19,7 @@ from tests.documents.change_steps.changes import sound
 HOST = "SOLO"
 WAVES = {
     "live": ["Web1", "Web[1]"],
+    "refused": ["App[1]", "Files", "Mail"],
     "export": ["AD/DNS", "AD:DNS"],
     "disks": ["PRN", "Zoë's *old* PC."],
 }
@@ -68,11 +69,31 @@ class MigratingEngineer:
     def record(self, wave):
         self.answers["<wave>"] = write(wave)
         self.answers["<VMs on this host>"] = write([Shown(name) for name in WAVES[wave]])
+        self.answers["<VMs to shut down>"] = self.answers["<VMs on this host>"]
         self.do("record-wave")
 
     def running(self, hosts, value="data"):
         (vms,) = self.work("Find-RunningVM", Hosts=hosts)
         return {name: vm[value] for name, vm in vms.items()}
+
+
+def _move_wave_with_one_refused_vm(engineer):
+    refused, *others = WAVES["refused"]
+    engineer.record("refused")
+    engineer.answers["<VMs to shut down>"] = write(refused)
+    engineer.cluster.alter(f"$Here.Hardware.VMsWithDroppedFeature = {write(refused)}", HOST)
+
+    running = set(engineer.running([HOST]))
+    engineer.do("shut-down-wave")
+    assert running - set(engineer.running([HOST])) == {refused}
+    engineer.cluster.alter("foreach ($vm in $Here.VMs) { $vm.State = 'Running' }", HOST)
+
+    with pytest.raises(CommandError, match=r"App\[1\]: The VM uses processor-specific features"):
+        engineer.do("live-migrate-source-vms")
+    assert running - set(engineer.running([HOST])) == set(others)
+    assert set(others) <= set(engineer.running(engineer.nodes))
+
+    engineer.do("shut-down-wave", "live-migrate-source-vms", "cluster-migrated-vms")
 
 
 def test_vms_of_a_standalone_host_arrive_in_every_way(delivered):
@@ -81,13 +102,11 @@ def test_vms_of_a_standalone_host_arrive_in_every_way(delivered):
     before = engineer.running([HOST])
 
     engineer.record("live")
-    cluster.alter("$Here.Hardware.HasDroppedFeature = $true", HOST)
-    with pytest.raises(CommandError, match="Web1: The VM uses processor-specific features"):
-        engineer.do("live-migrate-source-vms")
-    cluster.alter("$Here.VMs.ForEach({ $_.CompatibilityForMigrationEnabled = $true })", HOST)
     engineer.interrupt("live-migrate-source-vms", "Move-VM")
     assert engineer.running(nodes, "priority") == {"Web1": 2000}
     engineer.do("record-wave", "live-migrate-source-vms", "cluster-migrated-vms")
+
+    _move_wave_with_one_refused_vm(engineer)
 
     engineer.record("export")
     engineer.do("shut-down-wave")

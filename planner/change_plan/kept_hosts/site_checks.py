@@ -8,6 +8,7 @@ from planner.change_plan.kept_hosts.immovable_vms import MAX_NAMES, immovable_vm
 from planner.change_plan.kept_hosts.storage_obstacles import needed_space_gib
 from planner.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.change_plan.model import ChangePlan, Confirmation
+from planner.change_plan.vm_versions import vms_needing_sse42
 from planner.core.formatting import and_list, join_names, storage_size, version
 from planner.core.grouping import by_key
 from planner.core.kept_hosts import kept_hosts
@@ -114,7 +115,8 @@ def _about_late_processors(plan: Plan, change: ChangePlan) -> Iterator[Confirmat
         return
     versions = {host.windows_server for host in choices_of(plan).hosts}
     are_imported = all(set(wave.methods) == {"hyper_v"} for wave in change.vm_moves)
-    if are_imported and versions <= {"2016", "2019"}:  # Their VMs are too old for that mode.
+    stay_too_old = versions <= {"2016", "2019"} and not vms_needing_sse42(plan)
+    if are_imported and stay_too_old:
         return
     names = []
     for task in change.tasks:

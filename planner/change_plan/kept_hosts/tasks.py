@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.change_plan.differences import Difference
 from planner.change_plan.domain_outages import any_wave_stops_domain
 from planner.change_plan.durations import MINUTES, host_move_minutes
 from planner.change_plan.effect import Effect
+from planner.change_plan.kept_hosts.compatibility import restarts
 from planner.change_plan.kept_hosts.course import Course, Turn
 from planner.change_plan.kept_hosts.effects import emptying_effect
 from planner.change_plan.kept_hosts.sides import Side, Sides
@@ -21,18 +21,16 @@ from planner.change_plan.kept_hosts.work import (
 from planner.change_plan.model import Task
 from planner.change_plan.new_cluster.host_effects import EMPTIED, UNDISTURBED
 from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.new_cluster.old_hosts import enables_compatibility
 from planner.change_plan.new_cluster.wave_timing import rounded_minutes
-from planner.change_plan.operations import COMPATIBILITY_MODE
 from planner.change_plan.task_list import TaskList
 from planner.change_plan.validation import full_validation
 from planner.change_plan.work import AddTemporaryController, BuildCluster, RetireHosts, Work
 from planner.core.formatting import join_names
-from planner.core.paths import names_in
 from planner.vm_moves.choices import source_platform
 from planner.vm_moves.methods import converts_disks
 
 COMPATIBILITY_KEY = f"{EnableCompatibility.kind}.compatibility"
+SECOND_RESTART_KEY = f"{EnableCompatibility.kind}.dynamic-mode"
 
 
 class TurnTasks:
@@ -44,12 +42,15 @@ class TurnTasks:
         self._plan = course.site.plan
         self._waves = {task.key: task for task in waves}
         self._sides = course.today
+        self._moves = [task.work for task in waves if isinstance(task.work, MoveVms)]
+        self._host_restart, self._cluster_restart = restarts(self._plan, self._moves)
 
     def add_all(self, retirement: RetireHosts) -> None:
         tasks = self._schedule.tasks
         tasks[:] = [replace(task, sides=self._sides) for task in tasks]
         for turn in self._course.turns:
             self._add_turn(turn)
+        self._restart_on_cluster()
         self._add_retirement(retirement)
         if validation := full_validation(self._plan, tasks):
             work, effect = validation
@@ -58,6 +59,11 @@ class TurnTasks:
             self._add(work, replace(effect, stopped_vms=vms))
 
     def _add_turn(self, turn: Turn) -> None:
+        if isinstance(turn.work, ReuseHost):
+            self._restart_on_cluster()
+        # Any earlier, the controller would be on a node whose power the tests cut.
+        if turn.key == self._moves[0].key and any_wave_stops_domain(list(self._waves.values())):
+            self._add(AddTemporaryController(), UNDISTURBED)
         self._sides = turn.sides
         match turn.work:
             case MoveVms():
@@ -65,9 +71,11 @@ class TurnTasks:
                 self._add_sides()
             case BuildCluster():
                 self._add_build(turn.work)
-                self._add_compatibility()
-                if any_wave_stops_domain(list(self._waves.values())):
-                    self._add(AddTemporaryController(), UNDISTURBED)
+                if self._host_restart:
+                    reason = (
+                        "The VMs need this setting before they move between different processors."
+                    )
+                    self._add_restart(self._host_restart, COMPATIBILITY_KEY, reason)
             case EmptyHost():
                 self._add_host(turn.work, turn.key)
                 self._amend(reason="The cluster needs an empty server to start on.")
@@ -78,25 +86,23 @@ class TurnTasks:
                     self._add_tests(turn.work, turn.key)
 
     def _add_build(self, work: BuildCluster) -> None:
-        waves = [task.work for task in self._waves.values() if isinstance(task.work, MoveVms)]
-        converts = any(converts_disks(method) for wave in waves for method in wave.methods)
+        converts = any(converts_disks(method) for wave in self._moves for method in wave.methods)
         self._add(replace(work, converts_test_vm=converts), UNDISTURBED)
 
-    def _add_compatibility(self) -> None:
-        """Restart the VMs that move live. The others get the setting while they are off anyway."""
-        waves = [task.work for task in self._waves.values() if isinstance(task.work, MoveVms)]
-        vms = tuple(vm for wave in waves if not wave.needs_shutdown for vm in wave.vms)
-        if not (vms and enables_compatibility(self._plan)):
-            return
-        setting = Difference(COMPATIBILITY_MODE, tuple(names_in(COMPATIBILITY_MODE)), False, True)
-        work = EnableCompatibility((setting,), needs_shutdown=True, vms=vms)
+    def _restart_on_cluster(self) -> None:
+        """Add that task once all of its VMs have arrived."""
+        work = self._cluster_restart
+        if work and set(work.vms).issubset(self._sides.cluster.vms):
+            self._cluster_restart = None
+            key = SECOND_RESTART_KEY if self._host_restart else COMPATIBILITY_KEY
+            reason = "The newest guests may not start in a standalone host's compatibility mode."
+            self._add_restart(work, key, reason)
+
+    def _add_restart(self, work: EnableCompatibility, key: str, reason: str) -> None:
         minutes = MINUTES["Shut down and start a VM"]
         outcome = f"The setting needs a shutdown, so each VM is off for about {minutes} minutes."
-        self._add(work, Effect("some", outcome, vms), key=COMPATIBILITY_KEY)
-        self._amend(
-            downtime_minutes=minutes,
-            reason="The VMs need this setting before they move between different processors.",
-        )
+        self._add(work, Effect("some", outcome, work.vms), key=key)
+        self._amend(downtime_minutes=minutes, reason=reason)
 
     def _add_host(self, work: EmptyHost | ReuseHost, key: str) -> None:
         effect = emptying_effect(self._course.site, work)

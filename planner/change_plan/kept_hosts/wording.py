@@ -68,10 +68,13 @@ def _rollback(work: ReuseHost) -> str:
 @describe.register
 def _enable_compatibility(work: EnableCompatibility, _after: Plan) -> Wording:
     return Wording(
-        "Turn on processor compatibility",
+        f"Turn on {'dynamic ' if work.is_on_cluster else ''}processor compatibility",
         f"Shut down {pluralize(len(work.vms), 'VM')} in turn, change the setting, and start each "
         "again.",
-        "Turn the setting off, which takes another shutdown.",
+        "The VMs get a newer configuration version, so they can no longer return to their hosts."
+        if work.updates_versions
+        else "Turn the setting off, which takes another shutdown.",
+        is_reversible=not work.updates_versions,
     )
 
 

@@ -62,9 +62,16 @@ class ReuseHost(AddNode):
 
 @dataclass(frozen=True, kw_only=True)
 class EnableCompatibility(ChangeSettings):
-    """Restart ``vms`` on the existing hosts one at a time, to turn on processor compatibility."""
+    """Restart ``vms`` one at a time, to turn on processor compatibility.
+
+    On the cluster, they get the dynamic mode. A VM whose version is updated for that cannot return
+    to its host, so the work then waits for ``rollback_days``.
+    """
 
     vms: tuple[str, ...]
+    is_on_cluster: bool = False
+    updates_versions: bool = False
+    rollback_days: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)

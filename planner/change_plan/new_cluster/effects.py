@@ -23,7 +23,8 @@ COMPATIBLE = Effect("none", "The processors are compatible, so the VMs move whil
 UNTIL_FIRST_MOVE = Effect(
     "none",
     "The VMs move while they run if the new processors accept them, which the first move "
-    "shows. Otherwise, each needs a short shutdown to turn on compatibility mode.",
+    "shows. Otherwise, each needs a short shutdown to turn on compatibility mode, or moves while "
+    "it is off if its guest cannot use that mode.",
 )
 MOVABLE_VMS = Confirmation(
     "movable-vms",

@@ -12,10 +12,10 @@ from planner.change_plan.new_cluster.methods import may_lack_features
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.old_hosts import (
     Answer,
-    enables_compatibility,
     has_proven_processors,
     hosts_of,
     missing_answers,
+    moves_in_compatibility_mode,
 )
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.change_plan.vm_versions import (
@@ -130,7 +130,7 @@ def _about_imports(plan: Plan, hosts: Sequence[OldHost]) -> Iterator[Confirmatio
 
 
 def _about_processors(plan: Plan, hosts: Sequence[OldHost]) -> Iterator[Confirmation]:
-    if enables_compatibility(plan):  # Then only the vendor matters.
+    if moves_in_compatibility_mode(plan):  # Then only the vendor matters.
         hosts = [host for host in hosts if "processor" in missing_answers(plan, host)]
     if names := [host.name for host in hosts if not has_proven_processors(plan, host)]:
         yield Confirmation(

@@ -8,8 +8,8 @@ from planner.analysis.placement.processors import is_known_to_accept
 from planner.analysis.plan_field import PlanField
 from planner.change_plan.new_cluster.old_hosts import (
     cause_on_all_hosts,
-    enables_compatibility,
     hosts_of,
+    moves_in_compatibility_mode,
     processor_cause,
 )
 from planner.change_plan.new_cluster.wave_timing import StopCause
@@ -62,7 +62,7 @@ def may_lack_features(old: Plan | None, new: Plan) -> bool:
     Newer generations drop features too, as Intel's Ice Lake did with MPX.
     """
     uses_compatibility = (
-        old.live_migration.processor_compatibility if old else enables_compatibility(new)
+        old.live_migration.processor_compatibility if old else moves_in_compatibility_mode(new)
     )
     if uses_compatibility:
         return False

@@ -6,13 +6,13 @@ from typing import Literal
 
 from planner.analysis.placement.processors import is_known_to_accept
 from planner.change_plan.new_cluster.wave_timing import StopCause
-from planner.change_plan.vm_versions import SOURCE_VERSIONS
+from planner.change_plan.vm_versions import SOURCE_VERSIONS, vms_needing_sse42
 from planner.core.caching import once_per_plan
 from planner.core.kept_hosts import existing_hosts, kept_hosts
 from planner.core.known_hardware.processors import generation_of, vendor_of
 from planner.core.plan import Plan
 from planner.schema import OldHost, Processor, Vm
-from planner.vm_moves.choices import chosen_method
+from planner.vm_moves.choices import chosen_method, source_platform
 
 Answer = Literal["version", "domain", "processor"]
 ANY_HOST = OldHost(name="the existing hosts")
@@ -99,5 +99,16 @@ def has_proven_processors(plan: Plan, host: OldHost) -> bool:
 
 
 def enables_compatibility(plan: Plan) -> bool:
-    """Return whether the VMs get processor compatibility before they leave the existing hosts."""
+    """Return whether the VMs get processor compatibility, because existing hosts become nodes."""
     return bool(kept_hosts(plan) and plan.live_migration.processor_compatibility)
+
+
+def moves_in_compatibility_mode(plan: Plan) -> bool:
+    """Return whether every VM can get that mode before it leaves the existing hosts."""
+    return enables_compatibility(plan) and not vms_needing_sse42(plan)
+
+
+def may_have_replicas(plan: Plan) -> bool:
+    """Return whether the hosts could use Hyper-V Replica, which no list of their VMs shows."""
+    versions = {host.windows_server or plan.windows_server for host in hosts_of(plan)}
+    return source_platform(plan) == "hyper_v" and versions != {"2008r2"}

@@ -7,6 +7,7 @@ A *group* is one entry of that data: the settings that identical VMs share, and 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
+from planner.change_plan.vm_versions import has_dynamic_mode
 from planner.core.formatting import join_names
 from planner.core.host_ports import vm_switches
 from planner.core.name_ranges import natural_sorted
@@ -24,6 +25,7 @@ from planner.documents.build_steps.data_values import Entry, entries, gigabytes,
 from planner.documents.build_steps.model import run
 from planner.documents.build_steps.name_lists import MAX_NAMES, vm_list
 from planner.documents.build_steps.plan_terms import hyper_v_switch_name, is_2008r2
+from planner.documents.build_steps.processor_mode import mode_parameters
 from planner.documents.build_steps.psd1 import Data
 from planner.documents.build_steps.repetition import Variable, for_each, per_item
 from planner.documents.build_steps.vm_data import PRIORITIES, memory_mib, vm_groups
@@ -227,14 +229,10 @@ def _new_nic(nic: Entry, var: Variable) -> Iterator[str]:
 
 
 def _processor_command(plan: Plan, count: Value) -> str:
-    is_compatible = plan.live_migration.processor_compatibility is True
-    is_dynamic = is_compatible and at_least(plan.oldest_version, "2025")
-    return command(
-        "Set-VMProcessor -VMName $name",
-        Count=count,
-        CompatibilityForMigrationEnabled=is_compatible or OMIT,
-        CompatibilityForMigrationMode="CommonClusterFeatureSet" if is_dynamic else OMIT,
-    )
+    set_count = command("Set-VMProcessor -VMName $name", Count=count)
+    if not plan.live_migration.processor_compatibility:
+        return set_count
+    return f"{set_count} {mode_parameters(is_dynamic=has_dynamic_mode(plan))}"
 
 
 def _optional_settings(plan: Plan, group: Entry) -> Iterator[Setting]:

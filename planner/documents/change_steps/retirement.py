@@ -14,6 +14,7 @@ from planner.documents.build_steps.hyper_v_migration import (
 )
 from planner.documents.build_steps.model import DESK, Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import is_2008r2
+from planner.documents.build_steps.processor_mode import after_version_update
 from planner.documents.build_steps.temporary_vlans import remove_temporary_vlans
 from planner.documents.build_steps.vmm import remove_from_vmm
 from planner.documents.build_steps.waves.access import remove_delegation
@@ -209,6 +210,7 @@ def _erase(work: RetireCluster, new: Plan, *, keeps_versions: bool) -> Step:
             "shutdown."
             if keeps_versions
             else "",
+            after_version_update(new) if keeps_versions else "",
         ),
         expected="The client has a list of the erased devices.",
     )

@@ -5,11 +5,14 @@ from dataclasses import replace
 
 from planner.analysis.placement.live_migration import can_live_migrate
 from planner.change_plan.differences import Difference, differences
+from planner.change_plan.operations import COMPATIBILITY_MODE
+from planner.change_plan.vm_versions import has_dynamic_mode
 from planner.change_plan.work import ChangeSettings, Manual, VisitNode
 from planner.core.paths import find_item
 from planner.core.plan import Plan, at_least
+from planner.documents.build_steps import processor_mode
 from planner.documents.build_steps.cluster import network_role_commands
-from planner.documents.build_steps.command_line import ON, command
+from planner.documents.build_steps.command_line import ON, Code, command
 from planner.documents.build_steps.data_file import HEARTBEAT, hyper_v_data
 from planner.documents.build_steps.data_values import gigabytes
 from planner.documents.build_steps.guesses import derived
@@ -22,7 +25,7 @@ from planner.documents.build_steps.vm_data import PRIORITIES, vm_names
 from planner.documents.change_steps.blanks import vm_list
 from planner.documents.change_steps.host_network import rebuilt_networks
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on, only_node
-from planner.documents.content.steps import Checklist, Instruction
+from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.schema import Host
 
 HOST_SETTINGS = ("time_zone", "power_plan", "memory_dump", "remote_registry", "automount")
@@ -140,10 +143,12 @@ def change_settings(change: Transition, work: ChangeSettings) -> Iterator[Step]:
         lines += commands
         if not commands:
             manual.append(setting)
+    scripted = [setting for setting in work.differences if setting not in manual]
     yield on(
         change.peer,
         "Change the settings",
-        settings_table(setting for setting in work.differences if setting not in manual),
+        settings_table(scripted),
+        *_compatibility_advice(plan, scripted),
         as_unit(*lines, lead="Note the real values first, and then run the commands.")
         if lines
         else "",
@@ -185,17 +190,39 @@ def _cluster_commands(plan: Plan, setting: Difference) -> Iterator[str]:
             yield command(SET_HOSTS, **{parameter: value})
         if key == "Simultaneous" and at_least(plan.oldest_version, "2022"):
             yield f"(Get-Cluster).MaximumParallelMigrations = {setting.new}"
-    elif field == "live_migration/processor_compatibility":
-        # The test VM already has compatibility mode, and keeps running.
-        differs = f"$_.CompatibilityForMigrationEnabled -ne {'$true' if setting.new else '$false'}"
-        processors = f"{ALL_VMS} | Get-VMProcessor | Where-Object {{ {differs} }}"
-        yield command(
-            f"{processors} | Set-VMProcessor", CompatibilityForMigrationEnabled=setting.new
-        )
+    elif field == COMPATIBILITY_MODE:
+        yield from _compatibility_commands(plan, is_enabled=bool(setting.new))
     elif field == "networks/*/cluster_use":
         yield from network_role_commands(plan, [find_item(plan.networks, setting.names[1])])
     elif field == "host/vm_path":
         yield from default_folder_commands(plan)
+
+
+def _compatibility_commands(plan: Plan, *, is_enabled: bool) -> Iterator[str]:
+    if not is_enabled:
+        lines = ["$vm | Set-VMProcessor -CompatibilityForMigrationEnabled $false"]
+    elif has_dynamic_mode(plan):
+        lines = [*processor_mode.UPDATE_VERSION, processor_mode.enable_mode(is_dynamic=True)]
+    else:
+        yield processor_mode.SELECT_EXEMPT
+        lines = list(processor_mode.enable_safe_mode(plan))
+    # The test VM already has compatibility mode, and keeps running.
+    yield f"$vms = {ALL_VMS} | Where-Object {{ $_.State -eq 'Off' }}"
+    yield from for_each("vm", Code("$vms"), *lines)
+    yield f"{ALL_VMS} | Get-VMProcessor | Format-Table VMName, CompatibilityForMigration*"
+
+
+def _compatibility_advice(plan: Plan, scripted: Sequence[Difference]) -> Iterator[Instruction]:
+    if not any(setting.field == COMPATIBILITY_MODE and setting.new for setting in scripted):
+        return
+    if has_dynamic_mode(plan):
+        yield Caution(
+            "The dynamic mode needs configuration version 10.0, so the commands update any older "
+            "VM. That cannot be undone, so check that every VM has a current backup, and that any "
+            "replica servers run Windows Server 2025."
+        )
+    else:
+        yield processor_mode.EXEMPT_ADVICE
 
 
 def default_folder_commands(plan: Plan) -> Iterator[str]:

@@ -16,11 +16,11 @@ from planner.core.caching import once_per_plan
 from planner.core.kept_hosts import keeps_name
 from planner.core.plan import Plan
 from planner.documents.build_steps.kept_hosts.closing import closing_stage
+from planner.documents.build_steps.kept_hosts.compatibility import enable_compatibility
 from planner.documents.build_steps.kept_hosts.first_nodes import first_stages
 from planner.documents.build_steps.kept_hosts.joining import join_host
 from planner.documents.build_steps.kept_hosts.proving import prove_node
 from planner.documents.build_steps.kept_hosts.servers import free_host, refit_server
-from planner.documents.build_steps.kept_hosts.standalone import enable_compatibility
 from planner.documents.build_steps.kept_hosts.states import (
     first_cluster,
     for_node,

@@ -5,14 +5,13 @@ from dataclasses import replace
 
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task
-from planner.change_plan.kept_hosts.work import EmptyHost, EnableCompatibility, HostMove, ReuseHost
+from planner.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.core.formatting import storage_size
 from planner.core.grouping import by_key
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps import tpm_certificates as tpm
-from planner.documents.build_steps.command_line import Code, literal, placeholder
+from planner.documents.build_steps.command_line import Code, literal
 from planner.documents.build_steps.kept_hosts.states import remaining_hosts
-from planner.documents.build_steps.leaving import LOCKED_GUEST
 from planner.documents.build_steps.model import Step, as_unit, once
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.repetition import for_each
@@ -23,53 +22,6 @@ from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.schema import OldHost
 
 FIND_VM = "$vm = Get-VM | Where-Object { $_.Name -eq $name }"
-KEEP_MAC_ADDRESS = "Set-VMNetworkAdapter -VMNetworkAdapter $nic -StaticMacAddress $nic.MacAddress"
-
-
-def enable_compatibility(plan: Plan, task: Task, work: EnableCompatibility) -> Step:
-    wanted = set(work.vms)
-    servers = task.sides.existing.servers if task.sides else ()
-    vms_by_host = by_key((host.name, vm) for host in servers for vm in host.vms if vm in wanted)
-    restart = for_each(
-        "name",
-        placeholder("VMs to restart"),
-        FIND_VM,
-        'if (@($vm).Count -ne 1) { throw "No single VM is named $name." }',
-        "$nics = @($vm.NetworkAdapters | Where-Object { $_.DynamicMacAddressEnabled })",
-        "if ($name -notin $static) { $nics = @() }",
-        "$isCompatible = ($vm | Get-VMProcessor).CompatibilityForMigrationEnabled",
-        "if ($isCompatible -and -not $nics) { continue }",
-        "$wasRunning = $vm.State -eq 'Running'",
-        "if ($wasRunning) { $vm | Stop-VM }",
-        transfer.ENABLE_COMPATIBILITY,
-        *for_each("nic", Code("$nics"), KEEP_MAC_ADDRESS),
-        "if ($wasRunning) { $vm | Start-VM }",
-    )
-    rows = tuple((describe_vms(plan, vms), host) for host, vms in vms_by_host.items())
-    return once(
-        "Turn on processor compatibility",
-        all_names(vms_by_host or remaining_hosts(task)),
-        key="enable-compatibility",
-        how=(
-            Caution(
-                "Each VM restarts, so tell the applications' owners first. Restart a domain "
-                "controller on its own, and wait until it responds."
-            ),
-            Checklist(("VMs", "Host"), rows),
-            "Check that each VM has a current backup. Resume any that is saved or paused.",
-            "Try one VM of each kind first, because this mode hides newer processor features, "
-            "which some guests and applications require.",
-            as_unit(
-                "$static = <VMs that need a static MAC address>",
-                *restart,
-                lead="Shut down, change and start one VM at a time. If no guest depends on its MAC "
-                "address, set $static to @().",
-            ),
-            LOCKED_GUEST,
-        ),
-        expected="Each VM that ran before is running in compatibility mode, and its applications "
-        "respond.",
-    )
 
 
 def empty_standalone_host(plan: Plan, task: Task, work: EmptyHost | ReuseHost) -> Iterator[Step]:
@@ -164,13 +116,13 @@ def _moving_actions(moves: Sequence[HostMove]) -> Iterator[Instruction]:
             'if (-not $vm) { "$name is not on this host."; continue }',
             "$report = Compare-VM -VM $vm -DestinationHost $target -IncludeStorage "
             '-DestinationStoragePath "$folder\\$($vm.Id)"',
-            *transfer.REQUIRE_COMPATIBLE,
+            *transfer.SKIP_REFUSED,
             transfer.MOVE,
         )
         yield as_unit(
             "$target = <destination host>; $folder = <folder on that host>",
             "$names = <VMs for that host>",
-            *move_each,
+            *transfer.reporting_refused(move_each),
             lead="Move the VMs with their files, for one destination at a time.",
         )
         yield transfer.REFUSED_PROCESSOR if None in causes else ""

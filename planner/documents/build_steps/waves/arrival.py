@@ -4,11 +4,12 @@ from collections.abc import Iterator
 
 from planner.change_plan.confirmations import ALL_VMS
 from planner.core.plan import at_least
+from planner.documents.build_steps import processor_mode
 from planner.documents.build_steps.command_line import Code, block
 from planner.documents.build_steps.model import DESK, Step, as_unit, once
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
-from planner.documents.build_steps.waves.transfer import ENABLE_COMPATIBILITY, ONE_COPY, VM_FOLDER
+from planner.documents.build_steps.waves.transfer import ONE_COPY, VM_FOLDER
 from planner.vm_moves.choices import choices_of
 
 FIND_VM = f"$vm = {ALL_VMS} | Where-Object {{ $_.Name -eq $record.Name }}"
@@ -162,11 +163,15 @@ def add_roles(route: Route) -> Step:
     compatibility: list[str] = []
     if keeps_hosts and route.new.live_migration.processor_compatibility:
         # Otherwise, a VM that starts here could not live migrate to an older host that joins later.
-        compatibility += block("if ($vm.State -eq 'Off')", [ENABLE_COMPATIBILITY])
+        compatibility += block(
+            "if ($vm.State -eq 'Off')", processor_mode.enable_safe_mode(route.new)
+        )
     return route.on_new(
         "Make the VMs highly available",
+        processor_mode.EXEMPT_ADVICE if compatibility else "",
         as_unit(
             *route.select_wave,
+            *([processor_mode.SELECT_EXEMPT] if compatibility else ()),
             "$nodes = (Get-ClusterNode).Name",
             *route.for_each_record(
                 FIND_VM,

@@ -43,7 +43,7 @@ def shared_steps(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Step]:
     planned = {step.key for wave in waves for step in planned_steps(plan, wave)}
     conditions = dict(_fallbacks(route)) if route.has_cmdlets else {}
     may_recreate = arrival.recreate(route).key in (*planned, *conditions)
-    for step in _all_steps(route, may_recreate=may_recreate):
+    for step in _all_steps(route, waves, may_recreate=may_recreate):
         if step.key in planned:
             yield step
         elif step.key in conditions:
@@ -61,11 +61,23 @@ def offline_keys(plan: Plan, steps: Sequence[Step]) -> tuple[str, ...]:
     return tuple(keys[keys.index(first) : keys.index(last) + 1]) if first in keys else ()
 
 
-def _all_steps(route: Route, *, may_recreate: bool) -> Iterator[Step]:
+def _shut_down(route: Route, waves: Sequence[MoveVms]) -> Step:
+    if all(wave.needs_shutdown for wave in waves):
+        return transfer.shut_down(route)
+    advice = (
+        "In a live wave, do this only for VMs that could not be live migrated. Once they are off "
+        "and any shared disks are detached, repeat the previous step."
+    )
+    if any(wave.needs_shutdown for wave in waves):
+        advice += " In a wave with planned downtime, name all of its VMs."
+    return transfer.shut_down_named(route, advice)
+
+
+def _all_steps(route: Route, waves: Sequence[MoveVms], *, may_recreate: bool) -> Iterator[Step]:
     if route.has_cmdlets:
         yield _record(route, with_hardware=may_recreate)
         yield transfer.migrate(route, is_live=True)
-        yield transfer.shut_down(route)
+        yield _shut_down(route, waves)
         yield attached_disks.detach(route)
         yield transfer.migrate(route, is_live=False)
         yield transfer.export(route)
@@ -82,11 +94,7 @@ def _fallbacks(route: Route) -> Iterator[tuple[str, str]]:
     """Yield the key of each step that a wrong assumption would call for, and its condition."""
     plan = route.new
     missing = {answer for host in hosts_of(plan) for answer in missing_answers(plan, host)}
-    yield (
-        transfer.shut_down(route).key,
-        "for VMs that could not be live migrated. Once they are off and any shared disks are "
-        "detached, repeat the previous step",
-    )
+    yield transfer.shut_down(route).key, ""
     yield attached_disks.detach(route).key, ""
     yield attached_disks.attach(route).key, ""
     if "domain" in missing:

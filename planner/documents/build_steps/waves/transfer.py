@@ -1,10 +1,11 @@
 """Steps that take a wave's VMs and their files from the existing hosts to the new nodes."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from planner.documents.build_steps.command_line import Code, block, literal
 from planner.documents.build_steps.leaving import LOCKED_GUEST
 from planner.documents.build_steps.model import Step, as_unit, run
+from planner.documents.build_steps.processor_mode import NEW_GUESTS, mode_parameters
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
 from planner.documents.content.steps import Caution
@@ -13,13 +14,14 @@ VM_FOLDER = '"$($record.Folder)\\$($file.BaseName)"'
 SELECT_MARKER = '$marker = "$wave\\$($file.BaseName).copied"'
 SKIP_COPIED = (SELECT_MARKER, "if (Test-Path -LiteralPath $marker) { continue }")
 MOVE = "Move-VM -CompatibilityReport $report"
-REQUIRE_COMPATIBLE = (
-    "$problems = $report.Incompatibilities.Message",
-    'if ($problems) { throw "$($vm.Name): $problems" }',
-)
+FIND_PROBLEMS = "$problems = $report.Incompatibilities.Message"
+REQUIRE_COMPATIBLE = (FIND_PROBLEMS, 'if ($problems) { throw "$($vm.Name): $problems" }')
+SKIP_REFUSED = (FIND_PROBLEMS, 'if ($problems) { $refused += "$($vm.Name): $problems"; continue }')
 REQUIRE_OFF = "if ($vm.State -ne 'Off') { throw \"$($vm.Name) is not off.\" }"
-ENABLE_COMPATIBILITY = "$vm | Set-VMProcessor -CompatibilityForMigrationEnabled $true"
 KEEP_OFF = "$vm | Set-VM -AutomaticStartAction Nothing"
+STOP_VM = "if ($vm.State -ne 'Off') { $vm | Stop-VM }"
+STOP_APPLICATIONS = "Stop the applications first if their order matters."
+DOWNTIME_STARTS = Caution("The downtime starts here. Tell the applications' owners first.")
 ONE_COPY = Caution("The source VMs remain for a rollback. Never run a VM on both sides at once.")
 KEEP_CONFIGURATION = Caution("Never run Remove-VM, which deletes a VM's configuration.")
 FULL_VOLUME = Caution("A full volume pauses all of its VMs. Check the free space first.")
@@ -28,9 +30,10 @@ BUSY_LINKS = (
     "applications' owners, and move large VMs outside business hours."
 )
 REFUSED_PROCESSOR = (
-    "If the destination refuses a VM's processor features, agree on a short restart. Shut the VM "
-    "down, run Set-VMProcessor for it with -CompatibilityForMigrationEnabled $true, and start it. "
-    "Then run the commands again. Move it while it is off only if it is still refused."
+    "If the destination refuses a VM's processor features, agree on a shutdown. Move a VM with "
+    f"{NEW_GUESTS} while it is off, because it may not start in compatibility mode. For any other "
+    f"VM, run Set-VMProcessor with {mode_parameters(is_dynamic=False)} while it is off, start it, "
+    "and run the commands again. If it is still refused, move it while it is off."
 )
 INSTALL_CLUSTER_MODULE = run(
     "Install-WindowsFeature -Name RSAT-Clustering-PowerShell",
@@ -41,11 +44,11 @@ INSTALL_CLUSTER_MODULE = run(
 def shut_down(route: Route, afterward: str = "") -> Step:
     return route.on_old(
         "Shut down the wave's VMs",
-        Caution("The downtime starts here. Tell the applications' owners first."),
-        "Stop the applications first if their order matters.",
+        DOWNTIME_STARTS,
+        STOP_APPLICATIONS,
         as_unit(
             *route.select_wave,
-            *route.for_each_old_vm("if ($vm.State -ne 'Off') { $vm | Stop-VM }"),
+            *route.for_each_old_vm(STOP_VM),
             lead="Shut down the VMs.",
         ),
         LOCKED_GUEST,
@@ -53,6 +56,32 @@ def shut_down(route: Route, afterward: str = "") -> Step:
         key="shut-down-wave",
         expected="Each of them is Off, and none is Saved.",
     )
+
+
+def shut_down_named(route: Route, advice: str) -> Step:
+    """Return the same step for a procedure that live waves share, whose other VMs keep running."""
+    return route.on_old(
+        "Shut down the VMs that cannot move live",
+        DOWNTIME_STARTS,
+        advice,
+        STOP_APPLICATIONS,
+        as_unit(
+            *route.select_wave,
+            "$names = <VMs to shut down>",
+            *route.for_each_old_vm("if ($vm.Name -notin $names) { continue }", STOP_VM),
+            lead="Shut down only the VMs that you name.",
+        ),
+        LOCKED_GUEST,
+        key=shut_down(route).key,
+        expected="Each named VM is Off, and none is Saved.",
+    )
+
+
+def reporting_refused(loop: Iterable[str]) -> Iterator[str]:
+    """Yield a loop that uses ``SKIP_REFUSED``, and then an error that lists the skipped VMs."""
+    yield "$refused = @()"
+    yield from loop
+    yield "if ($refused) { throw \"These VMs were not moved. $($refused -join ' ')\" }"
 
 
 def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
@@ -65,6 +94,17 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
         after_error += (
             " If that must wait, give the VM its role back with Add-ClusterVirtualMachineRole."
         )
+    move_each = route.for_each_old_vm(
+        # A wave from standalone hosts can mix methods, and a copy leaves its original.
+        *(() if route.old else SKIP_COPIED),
+        *CHOOSE_NODE,
+        *route.remove_role,
+        compare,
+        # On a cluster, going on would leave one refused VM after another without its role.
+        *(REQUIRE_COMPATIBLE if route.old else SKIP_REFUSED),
+        *(_move_with_role(route) if is_live else [MOVE]),
+        smallest_first=True,
+    )
     return route.on_old(
         "Live migrate the VMs" if is_live else "Move the VMs",
         "" if route.keeps_files else FULL_VOLUME,
@@ -73,16 +113,7 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
         as_unit(
             *route.select_wave,
             route.select_nodes,
-            *route.for_each_old_vm(
-                # A wave from standalone hosts can mix methods, and a copy leaves its original.
-                *(() if route.old else SKIP_COPIED),
-                *CHOOSE_NODE,
-                *route.remove_role,
-                compare,
-                *REQUIRE_COMPATIBLE,
-                *(_move_with_role(route) if is_live else [MOVE]),
-                smallest_first=True,
-            ),
+            *(move_each if route.old else reporting_refused(move_each)),
             lead="Move one VM at a time, starting with the smallest. Their files stay on the share."
             if route.keeps_files
             else "Move one VM at a time with its files, starting with the smallest. No copy stays "

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.periods import count_unprotected_vms, joined_periods
-from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
+from planner.change_plan.kept_hosts.work import EmptyHost, EnableCompatibility, ReuseHost
 from planner.change_plan.model import task_numbers
 from planner.change_plan.work import BuildCluster
 from planner.core.formatting import and_list, date
@@ -87,7 +87,7 @@ def _failover(cluster: ClusterWork) -> str:
         subject = "some or all VMs" if len(cluster.plan.nodes) > 2 else "your VMs"
         if crowding := max(periods, key=lambda period: period.most_on_one_server).crowding:
             consequence = f"{crowding} If it fails, they may stay offline until it is repaired."
-        return f"As is the case today, {subject} have no failover {until}. {consequence}"
+        return f"As is the case today, {subject} have no automatic failover {until}. {consequence}"
     times = and_list(dict.fromkeys(_when(period.tasks) for period in periods))
     vm_count = count_unprotected_vms(periods)
     affected = f"up to {vms(vm_count)}" if vm_count > 1 else "one VM"
@@ -104,19 +104,22 @@ def _no_return(cluster: ClusterWork) -> str:
     task = change.point_of_no_return
     if task is None:
         return ""
-    erased, result = "the remaining hosts", "no VM can return"
-    if task.key != (change.last_host_task or task).key:
-        erased, result = "a server that a full rollback needs", "the VMs can no longer all return"
+    action, result = "erase the remaining hosts", "no VM can return"
+    if isinstance(task.work, EnableCompatibility):
+        action, result = "update the moved VMs", "they can no longer return"
+    elif task.key != (change.last_host_task or task).key:
+        action = "erase a server that a full rollback needs"
+        result = "the VMs can no longer all return"
     elif isinstance(task.work, ReuseHost):
         is_only_host = len(existing_hosts(cluster.plan)) == 1
-        erased = "your existing server" if is_only_host else "the last existing host"
+        action = "erase your existing server" if is_only_host else "erase the last existing host"
     first = next(task for task in change.tasks if isinstance(task.work, EmptyHost | ReuseHost))
     start = ""
     if first.number < task.number:
         start = f"We take the first server off your current platform on {date(first.starts_on)}. "
     return (
-        f"{start}On {date(task.starts_on)} ({task_numbers([task])}), with your approval, we erase "
-        f"{erased}. From then on, {result} to {'that' if start else 'your current'} platform."
+        f"{start}On {date(task.starts_on)} ({task_numbers([task])}), with your approval, we "
+        f"{action}. From then on, {result} to {'that' if start else 'your current'} platform."
     )
 
 

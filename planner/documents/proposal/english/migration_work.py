@@ -10,6 +10,7 @@ from planner.change_plan.kept_hosts.work import EnableCompatibility
 from planner.change_plan.model import DOWNTIME_LABELS, task_numbers
 from planner.change_plan.new_cluster.controllers import copied_controllers
 from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.change_plan.new_cluster.old_hosts import may_have_replicas
 from planner.core.formatting import and_list, date, hours
 from planner.documents.proposal.dated_work import ClusterWork, OptionWork, deadlines_of
 from planner.documents.proposal.english import kept_hosts
@@ -49,6 +50,10 @@ NEW_BACKUPS = (
     "Backup jobs that rely on VMware will no longer protect a VM after its cutover, so backups "
     "for Hyper-V must be working beforehand."
 )
+REPLICAS_STOP = (
+    "Your backups can protect the VMs by themselves, because any existing Hyper-V replicas stop "
+    "during the migration."
+)
 # The plan's own statements name the hosts, which a shared page must not reveal.
 HOST_CONFIRMATIONS = {
     "host-versions": "Your hosts run a Windows Server version from which the VMs can be moved.",
@@ -80,12 +85,14 @@ def migration_work(proposal: Proposal, key: str) -> OfferedWork:
         for deadline in deadlines_of(proposal.offer, work)
         if deadline.kind == "vmware"
     ]
-    confirmations = (
+    confirmations = [
         confirmation.client_statement
         or HOST_CONFIRMATIONS.get(confirmation.key, confirmation.statement)
         for cluster in work
         for confirmation in cluster.change.confirmations
-    )
+    ]
+    if any(may_have_replicas(cluster.plan) for cluster in work):
+        confirmations.append(REPLICAS_STOP)
     downtimes = [cluster.change.downtime for cluster in work]
     warnings = list(_warnings(work, renewals))
     if terms:

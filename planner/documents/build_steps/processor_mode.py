@@ -1,0 +1,46 @@
+"""The commands that turn on processor compatibility mode (facts CPU-11 and CPU-12).
+
+The dynamic mode of a Windows Server 2025 cluster keeps the features that all nodes have. Anywhere
+else, and for older VMs, the mode hides instructions that some guests need to start.
+"""
+
+from collections.abc import Iterator
+
+from planner.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
+from planner.core.plan import Plan
+from planner.documents.build_steps.command_line import block
+
+NEW_GUESTS = "Windows 11, Windows Server 2025, or RHEL 9 or later (including its rebuilds)"
+IS_TOO_OLD = f"[version] $vm.Version -lt '{MIN_DYNAMIC_MODE_VERSION}'"
+UPDATE_VERSION = tuple(block(f"if ({IS_TOO_OLD})", ["$vm | Update-VMVersion -Force"]))
+SELECT_EXEMPT = "$exempt = <VMs that need SSE4.2>"
+EXEMPT_ADVICE = (
+    f"Set $exempt to the VMs with {NEW_GUESTS}, or to @() if there are none. These guests may not "
+    "start with the minimum processor feature set."
+)
+
+
+def mode_parameters(*, is_dynamic: bool) -> str:
+    mode = " -CompatibilityForMigrationMode CommonClusterFeatureSet" if is_dynamic else ""
+    return f"-CompatibilityForMigrationEnabled $true{mode}"
+
+
+def enable_mode(*, is_dynamic: bool) -> str:
+    return f"$vm | Set-VMProcessor {mode_parameters(is_dynamic=is_dynamic)}"
+
+
+def enable_safe_mode(cluster: Plan) -> Iterator[str]:
+    """Yield commands that leave the version of ``$vm`` as it is. They need ``SELECT_EXEMPT``."""
+    may_get_minimum = "$vm.Name -notin $exempt"
+    if has_dynamic_mode(cluster):
+        yield f"$isOld = {IS_TOO_OLD}"
+        yield from block("if (-not $isOld)", [enable_mode(is_dynamic=True)])
+        may_get_minimum = f"$isOld -and {may_get_minimum}"
+    yield from block(f"if ({may_get_minimum})", [enable_mode(is_dynamic=False)])
+
+
+def after_version_update(cluster: Plan) -> str:
+    """Return the instruction that follows one to run Update-VMVersion, or ""."""
+    if not (cluster.live_migration.processor_compatibility and has_dynamic_mode(cluster)):
+        return ""
+    return f"Before it starts again, run Set-VMProcessor {mode_parameters(is_dynamic=True)}."
