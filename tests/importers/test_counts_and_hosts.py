@@ -46,7 +46,18 @@ def test_host_column_counts_unless_it_names_the_guests(header, cells, hosts):
 
 @pytest.mark.parametrize(
     "name",
-    ["TS01-TS06", "Web1 to Web4", "TS01 - 06", "Workers (x10)", "3 x App server", "Kiosk (4 VMs)"],
+    [
+        "TS01-TS06",
+        "Web1 to Web4",
+        "TS01 - 06",
+        "Workers (x10)",
+        "3 x App server",
+        "Kiosk (4 VMs)",
+        "WEB01/02",
+        "DC01 & DC02",
+        "Citrix 10x",
+        "Workers (X10)",
+    ],
 )
 def test_name_for_several_vms_gets_a_warning_unless_the_row_has_a_quantity(name):
     (warning,) = read(f"Name,vCPUs\nMail,2\n{name},4").size_warnings

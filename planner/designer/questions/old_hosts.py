@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 MAX_HOSTS = 2000
 NUMBERED_NAME = re.compile(r"[^\W\d]+ \d+")  # "Host 1"
 QUOTED_NAME = re.compile(r'["“]([^"“”\s]+)["”]')
-NO_NAME = re.compile(r"\d+x?|hosts|servers|.*/.*", re.IGNORECASE)
+NO_NAME = re.compile(r"\d+x?|hosts|servers|.*[/+&].*", re.IGNORECASE)
 DNS_RANGE = re.compile(r"(?P<first>[\w-]+)(?P<domain>\.\S+) to (?P<last>[\w-]+)(?P=domain)")
 BOOT_DEVICES: dict[str, BootDevice] = {
     "drives": "drives",
@@ -94,13 +94,16 @@ def read_host_names(text: str, reader: ValueReader, known_names: Collection[str]
     """Split a list of names, and warn if it may stand for another number of hosts."""
     names = split_host_names(text, known_names)
     new_names = [name for name in names if name not in known_names]
-    is_lone = len(names) == len(new_names) == 1 and not QUOTED_NAME.search(text)
+    # Several names such as "DC1-02" and "DC1-03" are a naming scheme, and not ranges.
+    ranges = [match for name in names if (match := SHORT_RANGE.fullmatch(name))]
+    is_lone = len(ranges) == 1 and ranges[0][0] in set(new_names) - set(QUOTED_NAME.findall(text))
     if doubtful := next(filter(NO_NAME.fullmatch, new_names), None):
         reader.warn(
             f"“{doubtful}” is not a computer name. List each host's name without spaces, such as "
             "“HOST1, HOST2” or “HOST1 to HOST3”."
         )
-    elif is_lone and (match := SHORT_RANGE.fullmatch(names[0])):
+    elif is_lone:
+        (match,) = ranges
         prefix, first, last = match.groups()
         if int(first) < int(last):
             reader.warn(

@@ -7,7 +7,11 @@ from typing import Any, NamedTuple
 
 from planner.core import quantities
 from planner.core.hardware import split_vendor
-from planner.core.known_hardware.processors import find_processor, processor_vendor
+from planner.core.known_hardware.processors import (
+    find_processor,
+    is_processor_model,
+    processor_vendor,
+)
 from planner.core.processor_counts import BRAND, COUNT_BEFORE, NUMBER, SIGN, split_count
 from planner.core.quantities import MEMORY_TRAITS, PER_NODE, THREADS
 from planner.designer.questions.answer_texts import (
@@ -74,7 +78,7 @@ KIT = re.compile(  # "Processor Kit for HPE ProLiant DL380 Gen10"
 )
 ESXI_COUNT = re.compile(rf"\b(\d{{1,3}}) cpus?{TIMES}((?:{BRAND})[^,;]*)", re.IGNORECASE)
 IN_TOTAL = re.compile(r"\b(?:total|in all|together)\b", re.IGNORECASE)
-ONLY_CORES = re.compile(r"\d+[ -]*cores", re.IGNORECASE)
+ONLY_CORES = re.compile(r"\d+[ -]*c(?:ores?)?", re.IGNORECASE)
 FEATURE = re.compile(
     r"(?P<no>no\s+)?(?P<name>64-bit|(?:hardware\s+)?virtualization|dep)", re.IGNORECASE
 )
@@ -118,7 +122,7 @@ def _with_sockets(count: int, processor: str, reader: ValueReader) -> str:
     known = find_processor(processor)
     if known and count % known.cores == 0:
         return f"{count // known.cores} x {processor}"
-    if count <= 2:
+    if count <= 2 or (known and count < known.cores and quantities.SOCKETS.allows(count)):
         return f"{count} x {processor}"
     reader.warn(
         f"“{count} CPUs” could count cores or processors. Use the format “2 x Intel Xeon Gold "
@@ -220,10 +224,8 @@ class _Description:
         return is_model_name(name) and not is_plain_wording(name)
 
     def _read_counts(self, part: str, phrases: Sequence[Phrase]) -> None:
-        may_be_total = ONLY_CORES.fullmatch(part) and not self.values.keys() & {
-            "processor",
-            "sockets",
-        }
+        is_counted = "sockets" in self.values or is_processor_model(self.values.get("processor"))
+        may_be_total = ONLY_CORES.fullmatch(part) and not is_counted
         has_processor = (self.is_processor and not may_be_total) or bool(PROCESSOR.search(part))
         has_sockets = any(phrase.kind == "sockets" for phrase in phrases)
         # A count among other words may be something else, so a fault in it is only a warning.
@@ -247,7 +249,7 @@ class _Description:
                 f"“{text}” is ambiguous. Enter both the number of processors and the cores per "
                 f"processor, such as “2 x {counts[0]} cores”."
             )
-            if ONLY_CORES.fullmatch(part):
+            if re.fullmatch(r"(?i)\d+[ -]*cores", part):
                 raise AnswersError("server", message)
             self.reader.warn(message)
 

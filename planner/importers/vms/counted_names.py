@@ -5,7 +5,7 @@ import re
 # "RDS01-RDS06" or "WEB01 to 04". "WEB01-02" is too common as one VM's name.
 RANGE = re.compile(
     r"(?P<prefix>.{0,62}[^\d\s] ?)(?P<first>\d{1,3})"
-    r"(?:-(?P=prefix)|(?: (?:to|through|-) | ?(?:[\u2013\u2026]|\.{2,3}) ?)(?P=prefix)?)"
+    r"(?:-(?P=prefix)|(?: (?:to|through|and|-) | ?(?:[/&+,\u2013\u2026]|\.{2,3}) ?)(?P=prefix)?)"
     r"(?P<last>\d{1,3})",
     re.IGNORECASE,
 )
@@ -13,7 +13,7 @@ NUMBER = r"(?:[2-9]|[1-9]\d{1,2})"
 # "3 x App", "Workers (x10)" or "Kiosk (4 VMs)", but neither "Win11 x64" nor "Sage X3"
 QUANTITY = re.compile(
     rf"^{NUMBER} ?[xX\u00d7] "
-    rf"|[ (][x\u00d7](?!32|64|86) ?{NUMBER}\)?$"
+    rf"|(?:[ (][x\u00d7]|\(X)(?!32|64|86) ?{NUMBER}\)?$| {NUMBER}[x\u00d7]$"
     rf"|\({NUMBER} ?(?i:[x\u00d7]|vms|servers)\)$"
 )
 

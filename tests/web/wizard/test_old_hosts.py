@@ -173,7 +173,9 @@ class TestNodesStep:
         assert now(row).migration.hosts[0].processor == replace(processor, sockets=1)
 
 
-@pytest.mark.parametrize("names", ["HV01-03", "HV01/02", "3", "3 hosts", "Hyper-V Host 1"])
+@pytest.mark.parametrize(
+    "names", ["HV01-03", "HV01-03, HV05", "HV01+02", "HV01/02", "3", "3 hosts", "Hyper-V Host 1"]
+)
 def test_doubtful_names_are_refused_in_the_form_and_get_a_warning_in_a_file(web, store, names):
     step = open_step(web, store(with_hosts(OAK)), "nodes")
     answers = read_answers(json.dumps({**MIGRATION, "hosts": [{"name": names}]}), None)
@@ -193,14 +195,16 @@ def test_stored_or_quoted_name_is_not_questioned(web, store):
     assert [host.name for host in now(row).migration.hosts] == ["HV01-03"]
 
 
-@pytest.mark.parametrize("text", ["24 cores", "Intel, 24 cores", "12 CPUs x Xeon Silver 4208"])
+@pytest.mark.parametrize(
+    "text", ["24 cores", "24C", "Xeon, 24 cores", "Intel, 24 cores", "12 CPUs x Xeon Silver 4208"]
+)
 def test_cores_that_may_be_a_total_are_refused(web, store, text):
     step = open_step(web, store(with_hosts(OAK)), "nodes")
 
     assert list(step.submit(host_1_processor=text).errors) == ["host_1_processor"]
 
 
-@pytest.mark.parametrize(("count", "sockets"), [(16, 2), (8, 1), (2, 2)])
+@pytest.mark.parametrize(("count", "sockets"), [(16, 2), (8, 1), (4, 4)])
 def test_esxi_counts_cores_as_cpus(web, store, count, sockets):
     text = f"{count} CPUs x Intel(R) Xeon(R) Silver 4208 CPU @ 2.10GHz"
     row = store(with_hosts(OAK))
