@@ -71,7 +71,7 @@ def change_answers(plan: Plan, answers: Answers) -> Plan:
     ``answers`` is a changed copy of ``answers_of(plan)``.
     """
     new_plan = _write_changes(plan, answers)
-    if plan.baseline is None or new_plan is plan or answers.keeps_hardware:
+    if plan.baseline is None or new_plan is plan:
         return new_plan
     today = with_origins_recorded(start_change(plan.baseline), recorded_kinds(plan))
     return _as_if_answered_once(today, plan, new_plan, answers)
@@ -79,7 +79,9 @@ def change_answers(plan: Plan, answers: Answers) -> Plan:
 
 def _as_if_answered_once(today: Plan, before: Plan, after: Plan, answers: Answers) -> Plan:
     """Remove from a change what only its former answers caused. See ``revised_answers.py``."""
-    former_answers = replace(answers_of(before), others=answers.others)
+    former_answers = replace(
+        answers_of(before), others=answers.others, keeps_hardware=answers.keeps_hardware
+    )
     names = answers.changed_from(former_answers)
     if names.isdisjoint(former_answers.changed_from(answers_of(today))):
         return after
@@ -91,13 +93,19 @@ def _as_if_answered_once(today: Plan, before: Plan, after: Plan, answers: Answer
         detour = after if halfway == before else _repeat_answers(halfway, answers, names)
     except AnswersError:  # These answers need the rest of the change, so Today has no say in them.
         return after
-    return direct if detour == after else without_detour(after, detour, direct, answers.others)
+    if detour == after:
+        return direct
+    return without_detour(
+        after, detour, direct, answers.others, keeps_hardware=answers.keeps_hardware
+    )
 
 
 def _repeat_answers(plan: Plan, answers: Answers, names: frozenset[str]) -> Plan:
     """Write some of the answers that were given for another plan."""
     own_answers = answers_of(plan)
-    values = {name: getattr(answers, name) for name in (*names, "others", "leaving")}
+    values = {
+        name: getattr(answers, name) for name in (*names, "others", "leaving", "keeps_hardware")
+    }
     defaults = (own_answers.defaults - names) | (answers.defaults & names)
     return _write_changes(plan, replace(own_answers, **values, defaults=defaults))
 

@@ -203,6 +203,8 @@ class Edit:
     def _is_agreed(self, names: Names) -> bool:
         if not self.keeps_hardware or pattern_of(Plan, names) not in AGREED_FIELDS:
             return False
+        if names[-1] == "resiliency" and len(self.after.nodes) != len(self.before.nodes):
+            return False  # The number of nodes decides which kinds exist.
         value = self._after_index[names]
         if names[0] == "nodes" and self.before.nodes and self.is_new(*names[:2]):
             names = ("nodes", self.before.nodes[-1].name, *names[2:])  # The new node copies it.

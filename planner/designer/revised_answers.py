@@ -21,7 +21,9 @@ from planner.rules import Level, check
 NODE_BY_NODE = frozenset({"nodes", "servers", "node_rooms", "node_cards", "node_names"})
 
 
-def without_detour(plan: Plan, detour: Plan, direct: Plan, others: tuple[Plan, ...]) -> Plan:
+def without_detour(
+    plan: Plan, detour: Plan, direct: Plan, others: tuple[Plan, ...], *, keeps_hardware: bool
+) -> Plan:
     """Return a change without the traces, unless the rest of it has come to depend on them."""
     direct = _ignoring_retired_devices(plan, detour, direct)
     if replace(direct, assumed=()) == replace(detour, assumed=()):
@@ -38,7 +40,7 @@ def without_detour(plan: Plan, detour: Plan, direct: Plan, others: tuple[Plan, .
             restored = replace_part(restored, subject, part)
     if reference_faults(restored):
         return plan
-    restored = design(plan, restored, others)
+    restored = design(plan, restored, others, keeps_hardware=keeps_hardware)
     if _broken_rules(restored) <= _broken_rules(plan) | _broken_rules(direct):
         return restored
     return plan

@@ -2,11 +2,13 @@
 
 import pytest
 
+from planner.change_plan import change_plan
 from planner.core.paths import change_part
+from planner.rules import Level, check
 from planner.services.plans.designing import held_back
 from planner.sizing import quick_start
 from tests.services.test_started_migration import tick
-from tests.support.projects import plans_of, reloaded, save
+from tests.support.projects import a_running_project, plans_of, reloaded, save
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
 
@@ -94,3 +96,24 @@ def test_answer_changes_only_its_own_hardware(web, build, step, answer, changed)
 
     assert {name for name, value in hardware(now(row)).items() if value != before[name]} == changed
     assert all(link.address for node in now(row).nodes for link in node.interfaces)
+
+
+def test_pool_gets_a_resiliency_that_its_new_number_of_nodes_allows(web, build):
+    row = build(storage="S2D", nodes=2)
+    before = hardware(now(row))
+
+    open_step(web, row, "nodes").apply(nodes=3)
+
+    assert not check(now(row)).at(Level.BLOCKER)
+    assert hardware(now(row))["drives"] == before["drives"]
+
+
+def test_answer_that_is_taken_back_leaves_no_work_on_the_running_cluster(web, team, alice):
+    today = quick_start({"scenario": "existing_cluster", "nodes": 2, "vms": "4 x 2/8/100"})
+    _, option = a_running_project(team, alice, lambda plan: plan, today=today)
+    tick(option, "prepare")
+
+    for storage in ("fibre_channel", "iscsi"):
+        open_step(web, option, "storage").apply(storage=storage)
+
+    assert not change_plan(now(option)).tasks
