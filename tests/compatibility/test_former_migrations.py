@@ -247,6 +247,10 @@ def test_program_that_knows_no_migration_never_removes_it(rows, ann):
         assert now(row) == replace(plan, notes=f"Edit {version}")
         assert "Warning" not in response
 
+    body = json.dumps({"vms": {vm.name: {"source": None} for vm in plan.vms}})
+    assert "Warning" in Person(ann).call("PATCH", f"plans/{row.code}/", body, response["ETag"])
+    assert not any(vm.source for vm in now(row).vms)
+
 
 def test_live_waves_stay_in_the_window_that_was_entered_for_them(team, alice):
     plan = quick_start({"scenario": "hyper_v_migration", "vms": "12 x 2/8/100"})
