@@ -12,7 +12,7 @@ from planner.change_plan.backlog import device_name
 from planner.change_plan.differences import Difference
 from planner.change_plan.operations import COMPATIBILITY_MODE
 from planner.change_plan.routines import Routine
-from planner.change_plan.vm_versions import MIN_VM_VERSION
+from planner.change_plan.vm_versions import MIN_VM_VERSION, has_dynamic_mode
 from planner.core.formatting import and_list, gib, join_names, pluralize, rough_size
 from planner.core.health import summarize_faults
 from planner.core.labels import label, lower_first, version_name
@@ -390,12 +390,16 @@ def _values(changes: tuple[Difference, ...]) -> str:
 
 
 @describe.register
-def _change_settings(work: kinds.ChangeSettings, _after: Plan) -> Wording:
+def _change_settings(work: kinds.ChangeSettings, after: Plan) -> Wording:
     first = work.differences[0]
     way_back = f"Restore the old values{', with another shutdown' if work.needs_shutdown else ''}."
     if len(work.differences) == 1 and first.is_in(COMPATIBILITY_MODE):
         title = f"Turn {'on' if first.new else 'off'} processor compatibility mode"
-        return Wording(title, "Shut down each VM, change the setting, and start it.", way_back)
+        summary = "Shut down each VM, change the setting, and start it."
+        updates_versions = bool(first.new) and has_dynamic_mode(after)
+        if updates_versions:
+            way_back += " An older VM's configuration version stays updated."
+        return Wording(title, summary, way_back, is_reversible=not updates_versions)
     owner = "VM" if work.needs_shutdown or first.is_in("vms") else "cluster"
     return Wording(f"Change {owner} settings", _values(work.differences), way_back)
 

@@ -80,8 +80,8 @@ class MigratingEngineer:
 def _move_wave_with_one_refused_vm(engineer):
     refused, *others = WAVES["refused"]
     engineer.record("refused")
-    engineer.answers["<VMs to shut down>"] = write(refused)
-    engineer.cluster.alter(f"$Here.Hardware.VMsWithDroppedFeature = {write(refused)}", HOST)
+    engineer.answers["<VMs to shut down>"] = write(Shown(refused))
+    engineer.cluster.alter(f"$Here.Hardware.VMsWithDroppedFeature = {write(Shown(refused))}", HOST)
 
     running = set(engineer.running([HOST]))
     engineer.do("shut-down-wave")

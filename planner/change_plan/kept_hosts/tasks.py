@@ -97,6 +97,8 @@ class TurnTasks:
             key = SECOND_RESTART_KEY if self._host_restart else COMPATIBILITY_KEY
             reason = "The newest guests may not start in a standalone host's compatibility mode."
             self._add_restart(work, key, reason)
+            if self._host_restart:
+                self._amend(title="Turn on processor compatibility for the newest guests")
 
     def _add_restart(self, work: EnableCompatibility, key: str, reason: str) -> None:
         minutes = MINUTES["Shut down and start a VM"]

@@ -68,7 +68,7 @@ def _rollback(work: ReuseHost) -> str:
 @describe.register
 def _enable_compatibility(work: EnableCompatibility, _after: Plan) -> Wording:
     return Wording(
-        f"Turn on {'dynamic ' if work.is_on_cluster else ''}processor compatibility",
+        "Turn on processor compatibility",
         f"Shut down {pluralize(len(work.vms), 'VM')} in turn, change the setting, and start each "
         "again.",
         "The VMs get a newer configuration version, so they can no longer return to their hosts."

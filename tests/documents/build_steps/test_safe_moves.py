@@ -88,13 +88,20 @@ def test_running_cluster_gets_the_dynamic_mode_where_it_exists(version):
     setting = "live_migration/processor_compatibility"
     today = with_value(running_cluster(windows_server=version), setting, False)
 
-    step = step_of(with_value(start_change(today), setting, True), "change-settings")
+    plan = with_value(start_change(today), setting, True)
 
-    commands = "".join(step.commands)
-    assert (DYNAMIC_MODE in commands, "-notin $exempt" in commands) == (
-        version == "2025",
-        version == "2022",
-    )
+    commands = "".join(step_of(plan, "change-settings").commands)
+    is_dynamic = version == "2025"
+    assert (DYNAMIC_MODE in commands) is is_dynamic
+    assert ("-notin $exempt" in commands) is not is_dynamic
+    assert all(task.is_reversible for task in change_plan(plan).tasks) is not is_dynamic
+
+
+@pytest.mark.parametrize(("version", "advice"), [("2025", DYNAMIC_MODE), ("2022", "Windows 11")])
+def test_vm_that_a_joining_host_refuses_gets_no_mode_in_which_it_cannot_start(version, advice):
+    plan = one_kept_host(hosts=[HOST | {"in_domain": False}], windows_server=version)
+
+    assert advice in step_of(plan, "restart-test-vm").how
 
 
 def test_temporary_controller_is_added_after_the_power_tests():

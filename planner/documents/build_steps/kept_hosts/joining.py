@@ -18,6 +18,7 @@ from planner.documents.build_steps.kept_hosts.states import remaining_hosts, wit
 from planner.documents.build_steps.model import Step, run
 from planner.documents.build_steps.plan_terms import BLOCK
 from planner.documents.build_steps.preparation import firmware_steps
+from planner.documents.build_steps.processor_mode import advice_for_refused_vm
 from planner.documents.build_steps.vm_data import TEST_VM
 from planner.documents.build_steps.waves import access
 from planner.documents.change_steps.backups import with_backups_paused
@@ -127,8 +128,8 @@ def _restart_test_vm(change: Transition) -> Step:
         "Shut down the test VM, check that compatibility is on, and start it. In dynamic "
         "compatibility mode, a VM keeps the features of the nodes that existed when it started.",
         f"Check any running production VMs with Compare-VM -DestinationHost {change.subject}, on "
-        "the node that runs them. If a VM's processor features are refused, agree on a time to do "
-        "the same with that VM before its node is drained or tested.",
+        "the node that runs them. If a VM's processor features are refused, agree on a shutdown "
+        f"before its node is drained or tested. {advice_for_refused_vm(change.after)}",
         key="restart-test-vm",
         expected="The test VM responds to pings, and every refused VM has an agreed shutdown.",
     )

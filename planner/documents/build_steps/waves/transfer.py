@@ -5,11 +5,14 @@ from collections.abc import Iterable, Iterator
 from planner.documents.build_steps.command_line import Code, block, literal
 from planner.documents.build_steps.leaving import LOCKED_GUEST
 from planner.documents.build_steps.model import Step, as_unit, run
-from planner.documents.build_steps.processor_mode import NEW_GUESTS, mode_parameters
+from planner.documents.build_steps.processor_mode import (
+    MINIMUM_MODE_ADVICE,
+)
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
 from planner.documents.content.steps import Caution
 
+SHUT_DOWN = "shut-down-wave"
 VM_FOLDER = '"$($record.Folder)\\$($file.BaseName)"'
 SELECT_MARKER = '$marker = "$wave\\$($file.BaseName).copied"'
 SKIP_COPIED = (SELECT_MARKER, "if (Test-Path -LiteralPath $marker) { continue }")
@@ -30,10 +33,9 @@ BUSY_LINKS = (
     "applications' owners, and move large VMs outside business hours."
 )
 REFUSED_PROCESSOR = (
-    "If the destination refuses a VM's processor features, agree on a shutdown. Move a VM with "
-    f"{NEW_GUESTS} while it is off, because it may not start in compatibility mode. For any other "
-    f"VM, run Set-VMProcessor with {mode_parameters(is_dynamic=False)} while it is off, start it, "
-    "and run the commands again. If it is still refused, move it while it is off."
+    "If the destination refuses a VM's processor features, agree on a shutdown. "
+    f"{MINIMUM_MODE_ADVICE} Then run the commands again. If it is still refused, move it while it "
+    "is off."
 )
 INSTALL_CLUSTER_MODULE = run(
     "Install-WindowsFeature -Name RSAT-Clustering-PowerShell",
@@ -53,7 +55,7 @@ def shut_down(route: Route, afterward: str = "") -> Step:
         ),
         LOCKED_GUEST,
         afterward,
-        key="shut-down-wave",
+        key=SHUT_DOWN,
         expected="Each of them is Off, and none is Saved.",
     )
 
@@ -72,7 +74,7 @@ def shut_down_named(route: Route, advice: str) -> Step:
             lead="Shut down only the VMs that you name.",
         ),
         LOCKED_GUEST,
-        key=shut_down(route).key,
+        key=SHUT_DOWN,
         expected="Each named VM is Off, and none is Saved.",
     )
 

@@ -106,7 +106,7 @@ def _no_return(cluster: ClusterWork) -> str:
         return ""
     action, result = "erase the remaining hosts", "no VM can return"
     if isinstance(task.work, EnableCompatibility):
-        action, result = "update the moved VMs", "they can no longer return"
+        action, result = "update the migrated VMs", "they can no longer return"
     elif task.key != (change.last_host_task or task).key:
         action = "erase a server that a full rollback needs"
         result = "the VMs can no longer all return"

@@ -51,8 +51,7 @@ NEW_BACKUPS = (
     "for Hyper-V must be working beforehand."
 )
 REPLICAS_STOP = (
-    "Your backups can protect the VMs by themselves, because any existing Hyper-V replicas stop "
-    "during the migration."
+    "Any existing Hyper-V replicas stop during the migration, so your backups must be sufficient."
 )
 # The plan's own statements name the hosts, which a shared page must not reveal.
 HOST_CONFIRMATIONS = {
@@ -198,7 +197,12 @@ def _rollback_deadline(work: OptionWork) -> str:
 def _rollback(proposal: Proposal, work: OptionWork) -> Iterator[str]:
     keeps_hosts = any(cluster.change.keeps_hosts for cluster in work)
     if keeps_hosts:
-        yield "A wave can be rolled back only until the host that it would return to is erased."
+        works = [task.work for cluster in work for task in cluster.change.tasks]
+        updates = any(
+            isinstance(other, EnableCompatibility) and other.updates_versions for other in works
+        )
+        end = "is erased, or its VMs are updated" if updates else "is erased"
+        yield f"A wave can be rolled back only until the host that it would return to {end}."
     if any(wave.keeps_source for _, _, wave in waves_of(work)):
         yield "A rollback starts the original VM, which lacks any data written since its cutover."
     if any(copied_controllers(cluster.plan, wave) for cluster, _, wave in waves_of(work)):
