@@ -1,6 +1,7 @@
 """Keeps a project's start from following the calendar once the work is agreed or has begun."""
 
 from dataclasses import replace
+from datetime import datetime
 
 from django.db.models import Max, Min, Q
 from django.utils import timezone
@@ -9,6 +10,7 @@ from planner.models import ClientReply, Plan as PlanRow, Release, StepRecord
 from planner.offers import offer_json
 from planner.offers.schedule import with_dates
 from planner.offers.schema import Offer
+from planner.services.clients.client_change import since_client_change
 from planner.services.offers.released import offer_in
 from planner.services.offers.storing import current_offer
 from planner.services.plans.linked_options import codes_by_letter
@@ -28,12 +30,20 @@ def with_agreed_start(row: PlanRow, offer: Offer) -> Offer:
         return replace(offer, start_on=start, valid_until=usual.valid_until)
     if offer.start_on:
         return offer
-    records = StepRecord.objects.filter(plan__project=row.project_id, plan__completed_in=None)
-    begun_at = records.aggregate(first=Min("added_at"))["first"]
+    begun_at = work_begun_at(row)
     if begun_at is None or (stored := current_offer(row)) is None:
         return offer
     then = with_dates(offer, timezone.localdate(max(begun_at, stored.made_at)))
     return replace(offer, start_on=_published_start(versions[0]) if versions else then.start_on)
+
+
+def work_begun_at(row: PlanRow) -> datetime | None:
+    """Return when progress was first recorded, apart from that of completed changes."""
+    records = StepRecord.objects.filter(
+        plan__project=row.project_id, plan__completed_in=None, plan__is_today=False
+    )
+    first: datetime | None = since_client_change(records, row).aggregate(at=Min("added_at"))["at"]
+    return first
 
 
 def revises_accepted_version(row: PlanRow, offer: Offer) -> bool:

@@ -96,7 +96,8 @@ def test_default_start_stays_once_the_work_has_begun(project):
 
     with on("2027-03-10"):
         assert wave_days(project.row) == before
-        assert project.draft.prepared.proposal.offer.start_on == "2027-02-01"
+        project.publish()
+        assert released_offer(project.row).start_on == "2027-02-01"
 
 
 def test_publishing_asks_for_a_new_start_if_the_entered_one_has_passed(project, alice):
