@@ -9,8 +9,9 @@ from planner.change_plan.planning import change_plan
 from planner.change_plan.windows import dated
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.core.project_dates import FIRST_WINDOW, ProjectDates
+from planner.core.project_dates import ProjectDates
 from planner.core.working_days import DAY
+from planner.schema.work import FIRST_WINDOW
 
 MAX_CACHED_DATES = 4  # for each plan
 

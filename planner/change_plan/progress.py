@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime, time
 
+from planner.change_plan.task import Task
 from planner.change_plan.window_groups import Group
 from planner.change_plan.work_clock import MINUTE, Span
 from planner.core.project_dates import FinishedTask
@@ -20,6 +21,7 @@ class Progress:
         self, finished: Mapping[int, FinishedTask], groups: Sequence[Group], planned: Sequence[Span]
     ) -> None:
         self._finished = finished
+        self._last_finished = max(finished, default=0)
         self.recorded = {
             number: _on_day(planned[number - 1], task.day) for number, task in finished.items()
         }
@@ -40,6 +42,14 @@ class Progress:
 
     def is_finished(self, group: Group) -> bool:
         return all(task.number in self._finished for task in group.tasks)
+
+    def free_at(self, task: Task, *, is_in_window: bool) -> datetime:
+        """Return when work can follow a finished task, which may be on the same day."""
+        recorded = self.recorded[task.number]
+        if is_in_window or task.kind == "move_vms":
+            return recorded.end
+        # If later work is done, this task has held up nothing, however late it was marked.
+        return recorded.start if task.number == self._last_finished else ANY_TIME
 
     def earliest_start(self, group: Group, window_minutes: int) -> datetime:
         """Return the planned start, or that of a later window in which the group was begun."""

@@ -14,9 +14,10 @@ from planner.change_plan.work_clock import MINUTE, Span, WorkClock
 from planner.core.grouping import by_key
 from planner.core.maintenance_window import WEEKDAYS, is_open, window_faults
 from planner.core.plan import Plan
-from planner.core.project_dates import FIRST_WINDOW, ProjectDates
+from planner.core.project_dates import ProjectDates
 from planner.core.working_days import DAY, SATURDAY, WorkingDays
 from planner.schema import MaintenanceWindow
+from planner.schema.work import FIRST_WINDOW
 
 # Until the client names a window, each wave that stops VMs takes the evening of a working day.
 EVENINGS = MaintenanceWindow(days=WEEKDAYS[:SATURDAY], starts="18:00", hours=1)
@@ -31,7 +32,7 @@ class Scheduler:
         self.finished = {
             task.number: finished[task.key] for task in change.tasks if task.key in finished
         }
-        self._numbers_by_date_name: dict[str, int] = {}  # The keys are as in ``dates.redated``.
+        self._brought_forward: set[int] = set()
         window = plan.work.window
         self.window = window if window and not any(window_faults(window)) else None
         self.window_minutes = round(60 * (self.window.hours or 0)) if self.window else 0
@@ -53,7 +54,8 @@ class Scheduler:
                 self._single_waves.add(task.number)
             if wave and work.not_before:
                 self._not_before[task.number] = work.not_before
-                self._numbers_by_date_name[wave.name] = task.number
+                if wave.name in plan.work.brought_forward:
+                    self._brought_forward.add(task.number)
                 if wave.keeps_date:
                     self._agreed_days[task.number] = self._not_before[task.number]
 
@@ -86,7 +88,8 @@ class Scheduler:
             return
         first = min(numbers, default=1)
         self._not_before[first] = max(first_day, self._not_before.get(first, first_day))
-        self._numbers_by_date_name[FIRST_WINDOW] = first
+        if FIRST_WINDOW in plan.work.brought_forward:
+            self._brought_forward.add(first)
 
     def own_start(self, days: WorkingDays) -> date | None:
         """Return the first earliest date, brought forward as far as the preceding tasks need."""
@@ -115,8 +118,7 @@ class Scheduler:
         Finished work counts only where the consultant has used it to bring a date forward.
         """
         spans = self._spans(self.groups, days, dates, self._agreed_days)
-        redated = {self._numbers_by_date_name.get(name) for name in dates.redated}
-        for number in sorted(filter(None, redated)):
+        for number in sorted(self._brought_forward):
             finished = {key: task for key, task in self.finished.items() if key < number}
             if not finished or self._not_before[number] >= spans[number - 1].start.date():
                 continue
@@ -178,6 +180,8 @@ class Scheduler:
                 spans += _in_sequence(group.tasks, start)
             else:
                 clock.wait_until(copied_at)
+                if spans and group.tasks[0].number in self._waits:
+                    clock.wait_until(spans[-1].end)  # A trial is never cut short.
                 self._wait(group, clock, dates, last_wave, last_waves)
                 clock.wait_until(prepared_at)
                 earliest = progress.earliest_start(group, self.window_minutes)
@@ -186,7 +190,8 @@ class Scheduler:
             for task in group.tasks:
                 if recorded := progress.recorded.get(task.number):
                     spans[task.number - 1] = recorded
-                    clock.resume_at(recorded.end, is_at_work=not _takes_window(group))
+                    free_at = progress.free_at(task, is_in_window=_takes_window(group))
+                    clock.resume_at(free_at, is_at_work=not _takes_window(group))
                 if task.kind == "move_vms":
                     span = spans[task.number - 1]
                     last_wave = last_waves[task.number] = max(last_wave, span)

@@ -5,8 +5,6 @@ from dataclasses import dataclass, fields
 from datetime import date
 from typing import Any, NamedTuple
 
-FIRST_WINDOW = "window"  # in place of a wave's name
-
 
 class FinishedTask(NamedTuple):
     """A task that was recorded as done on ``day``."""
@@ -34,17 +32,8 @@ class ProjectDates:
     def finished(self) -> tuple[FinishedTask, ...]:
         return ()
 
-    @property
-    def redated(self) -> tuple[str, ...]:
-        """Return the names of the waves whose earliest date was entered after the work began."""
-        return ()
-
-    def with_progress(
-        self, finished: tuple[FinishedTask, ...], redated: tuple[str, ...] = ()
-    ) -> "ProjectDates":
-        if not finished:
-            return self
-        return _DatesWithProgress(**self._days(), finished=finished, redated=redated)
+    def with_progress(self, finished: tuple[FinishedTask, ...]) -> "ProjectDates":
+        return _DatesWithProgress(**self._days(), progress=finished) if finished else self
 
     def _days(self) -> dict[str, date]:
         days = {field.name: getattr(self, field.name) for field in fields(ProjectDates)}
@@ -54,24 +43,24 @@ class ProjectDates:
         data: dict[str, Any] = {name: day.isoformat() for name, day in self._days().items()}
         if self.finished:
             data["finished"] = [[key, str(day), is_over] for key, day, is_over in self.finished]
-            data["redated"] = list(self.redated)
         return data
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> "ProjectDates":
-        days = {
-            name: date.fromisoformat(data[name]) for name in data.keys() - {"finished", "redated"}
-        }
+        days = {name: date.fromisoformat(data[name]) for name in data if name != "finished"}
         finished = tuple(
             FinishedTask(key, date.fromisoformat(day), is_over)
             for key, day, is_over in data.get("finished", ())
         )
-        return cls(**days).with_progress(finished, tuple(data.get("redated", ())))
+        return cls(**days).with_progress(finished)
 
 
 @dataclass(frozen=True, slots=True)
 class _DatesWithProgress(ProjectDates):
     """This is a class of its own, because offers store the fields of ``ProjectDates``."""
 
-    finished: tuple[FinishedTask, ...] = ()
-    redated: tuple[str, ...] = ()
+    progress: tuple[FinishedTask, ...] = ()
+
+    @property
+    def finished(self) -> tuple[FinishedTask, ...]:
+        return self.progress

@@ -18,6 +18,7 @@ MAX_ADDITIONS = 50  # own tasks, and as many own steps
 MAX_CLOSED_DATES = 200
 MAX_EDITS = 500  # edited tasks, and as many notes on steps
 
+FIRST_WINDOW = "window"  # in place of a wave's name in ``OwnWork.brought_forward``
 OwnText = Annotated[str, FreeText(max_length=MAX_TEXT_LENGTH)]
 StepName = Annotated[str, FreeText(min_length=1, max_length=MAX_STEP_NAME_LENGTH)]
 Minutes = Annotated[int, WholeNumber(1, MAX_MINUTES)]
@@ -160,3 +161,4 @@ class OwnWork:
     closed: tuple[ClosedDates, ...] = optional("Closed dates", default=(), added=True)
     holidays: Name | None = optional("Public holidays", "Example: DE-BY.", added=True)
     turns: tuple[StartedTurn, ...] = optional("Started tasks", default=(), added=True)
+    brought_forward: tuple[Name, ...] = optional("Dates brought forward", default=(), added=True)

@@ -10,7 +10,6 @@ from planner.change_plan import change_plan
 from planner.change_plan.dating import (
     cluster_dates,
     dated_tasks,
-    entered_days,
     first_entered_day,
     short_notice_dates,
 )
@@ -47,16 +46,7 @@ def _dates_with_progress(row: PlanRow) -> ProjectDates | None:
     finished = _finished_tasks(row, plan)
     if dates is None and finished and (start := change_plan(plan).starts_on):
         dates = ProjectDates(start)
-    return dates.with_progress(finished, _redated(row, plan)) if dates else None
-
-
-def _redated(row: PlanRow, plan: Plan) -> tuple[str, ...]:
-    days = entered_days(plan)
-    if not days:
-        return ()
-    first_version = records_of(row).earliest("added_at").plan_version
-    former_days = entered_days(plan_as_of(row, first_version, plan))
-    return tuple(name for name, day in days.items() if day != former_days.get(name))
+    return dates.with_progress(finished) if dates else None
 
 
 def planned_dates(row: PlanRow) -> ProjectDates | None:

@@ -25,6 +25,7 @@ def with_migration_kept(row: PlanRow, sent: Plan) -> Plan:
         window=sent.work.window or stored.work.window,
         copy_gb_per_hour=sent.work.copy_gb_per_hour or stored.work.copy_gb_per_hour,
         waves=stored.work.waves,
+        brought_forward=stored.work.brought_forward,
     )
     plan = replace(with_sources_kept(row, sent), migration=stored.migration, work=work)
     return without_broken_references(plan, stored)  # A kept host's node may be gone.

@@ -12,6 +12,7 @@ from planner.models import Plan as PlanRow, User
 from planner.services.done_tasks import LoggedDayError, correct_done_day, done_tasks
 from planner.web.forms.planned_day import PlannedDayField
 
+MAX_DAYS_BEFORE_PLAN = 90  # A plan may have been imported after the work began.
 NOT_DONE = "This task is no longer marked as done. Select another one."
 PLAN_CHANGED = "The plan changed after you opened the page. Check the task, and save again."
 LOGGED = (
@@ -44,6 +45,8 @@ class CompletionForm(forms.Form):
             raise forms.ValidationError(
                 "This date is in the future. Enter today or an earlier day."
             )
+        if (timezone.localdate(self.row.created_at) - day).days > MAX_DAYS_BEFORE_PLAN:
+            raise forms.ValidationError("This is long before the plan was created. Check the year.")
         return day
 
     def save(self, by: User) -> bool:

@@ -44,28 +44,31 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if _is_outdated(request, opened, form) and not form.is_held_back:
         form.hold_back(WAVES_CHANGED)
     if is_post and save_form(request, opened, form):
-        if form.edited_plan == opened.plan:
-            messages.info(request, "Nothing was changed. Select another wave or date first.")
-        elif "not_before" in form.changed_data and (reason := _unmet_date(opened, form)):
+        saved = PlanRow.objects.get(pk=opened.row.pk)
+        if reason := _unmet_date(saved, form):
             messages.warning(request, reason)
+        elif saved.version == opened.row.version:
+            messages.info(request, "Nothing was changed. Select another wave or date first.")
         return redirect(tasks_url(code, task=_wave_to_show(form)))
     return render_form(request, opened, form, tasks_url(code, task=form.task_key))
 
 
-def _unmet_date(opened: OpenedPlan, form: WaveForm) -> str:
+def _unmet_date(row: PlanRow, form: WaveForm) -> str:
     """Say why a wave is not in the week of the date that was just saved, or return ""."""
-    row = PlanRow.objects.get(pk=opened.row.pk)
-    dates, wanted = project_dates(row), form.cleaned_data["not_before"]
+    wanted = form.cleaned_data.get("not_before")
+    if not wanted:
+        return ""
+    dates = project_dates(row)
     if dates and any(task.key == form.task_key for task in dates.finished):
         return "This wave is done, so correct its date under Build progress."
     days = {task.key: task.starts_on for task in dated_tasks(row.document, dates).waves}
     day = days.get(form.task_key)
-    if not (day and wanted) or (day - wanted).days < 7:
+    if not day or (day - wanted).days < 7:
         return ""
     return (
         f"This wave cannot start before {date(day)}, because it waits for the earlier tasks and "
         "an open window. If the work is ahead of schedule, mark those tasks as done, and then "
-        "enter a new date."
+        "save the date again."
     )
 
 

@@ -178,11 +178,18 @@ class WaveForm(WorkForm):
 
     def _with_date(self, plan: Plan) -> Plan:
         if "not_before" not in self.changed_data:
-            return plan
+            return plan if self.targets else self._with_date_repeated(plan)
         if self.wave is None or self.wave.name not in wave_contents(plan):
             message = "No VM is left in this wave. Enter the date for their new wave instead."
             raise forms.ValidationError({"not_before": message})
         return with_earliest_date(plan, self.wave.name, self.cleaned_data["not_before"])
+
+    def _with_date_repeated(self, plan: Plan) -> Plan:
+        """Ask for the stored date again, which finished work may have made possible."""
+        names = plan.work.brought_forward
+        if not (self.wave and self.wave.not_before) or self.wave.name in names:
+            return plan
+        return replace(plan, work=replace(plan.work, brought_forward=(*names, self.wave.name)))
 
     def save_in(self, work: OwnWork) -> OwnWork:
         return self.edited_plan.work

@@ -6,13 +6,16 @@ from datetime import date
 import pytest
 from django.urls import reverse
 
+from planner.change_plan import dated_tasks
+from planner.core.paths import with_value
+from planner.core.project_dates import FinishedTask
 from planner.documents.build_progress import all_tasks
 from planner.offers.schema import Offer
 from planner.services.build_records import mark_tasks_complete, record_state
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_dates import SATURDAYS, migration
+from tests.change_plan.test_dates import MARCH, SATURDAYS, memory_upgrade, migration
 from tests.second_week.person import Person
 from tests.services.test_dates_with_progress import on, tasks_of, wave_days
 from tests.support.kept_hosts import one_kept_host
@@ -96,10 +99,36 @@ def test_only_the_consultant_moves_open_tasks_earlier(row, alice):
     assert wave_days(row) == ["2027-01-09", "2027-01-31", "2027-02-07"]
 
 
-def test_date_that_open_work_prevents_gets_a_reason(row):
+def test_date_that_open_work_prevents_gets_a_reason_and_counts_once_it_is_saved_again(row):
     finish(row, [1], "2027-01-05")
-
     assert enter_pilot_date(row, "2027-01-23").has_warning
+
+    finish(row, range(2, BUILD + 1), "2027-01-12")
+    assert wave_days(row) == OFFERED
+
+    enter_pilot_date(row, "2027-01-23")
+    assert wave_days(row)[0] == "2027-01-23"
+
+
+def test_new_first_window_brings_the_waves_forward_after_the_build(row, alice):
+    finish(row, range(BUILD + 1), "2027-01-05")
+
+    save(row, alice, lambda plan: with_value(plan, "work/window/first_day", "2027-01-30"))
+
+    assert wave_days(row) == ["2027-01-30", "2027-02-06", "2027-02-13"]
+
+
+def test_preparation_that_is_marked_on_the_day_of_the_window_delays_nothing():
+    plan = with_work(memory_upgrade(), window=SATURDAYS)
+    prepare, *others = dated_tasks(plan, MARCH).tasks
+    done = FinishedTask(prepare.key, others[0].window, is_window_over=False)
+
+    assert list(dated_tasks(plan, MARCH.with_progress((done,))).tasks[1:]) == others
+
+
+def test_forgotten_mark_delays_nothing(row):
+    finish(row, [PILOT], OFFERED[0])
+    finish(row, [1], OFFERED[1])
     assert wave_days(row) == OFFERED
 
 
@@ -117,8 +146,10 @@ def test_corrected_day_takes_back_a_delay(row):
         assert wave_days(row)[0] == "2027-04-17"
 
 
-@pytest.mark.parametrize(("log", "day"), [("", "2027-04-21"), ("record-HV01.csv", "2027-03-30")])
-def test_day_in_the_future_or_against_a_build_log_is_refused(row, log, day):
+@pytest.mark.parametrize(
+    ("log", "day"), [("", "2027-04-21"), ("", "2026-04-06"), ("record-HV01.csv", "2027-03-30")]
+)
+def test_impossible_day_is_refused(row, log, day):
     finish(row, [BUILD], "2027-04-06")
     row.step_records.filter(pk=row.step_records.first().pk).update(file_name=log)
 
