@@ -11,7 +11,7 @@ from tests.support.time_limits import GROUPS, corrected_count, limit_of
     ("test", "group"),
     [
         ("tests/web/test_page.py::test_syntax_is_highlighted", "ordinary"),
-        ("tests/web/test_page.py::test_page_adds_tax", "wrong-money"),
+        ("tests/web/wizard/test_page.py::test_step_is_saved", "wizard"),
         ("tests/rules/test_quorum.py::test_votes", "results"),
         ("tests/rules/test_examples.py::test_price", "always"),
     ],
@@ -46,7 +46,7 @@ def test_update_keeps_unmeasured_tests_and_drops_deleted_ones(request, tmp_path)
 
 @pytest.mark.parametrize("group", GROUPS)
 def test_limits_name_existing_tests(group):
-    for path in GROUPS[group].get("paths", ()):
+    for path in GROUPS[group]["paths"]:
         exists = (
             still_exists(f"tests/{path}") if "::" in path else (SLOW_LIST.parent / path).exists()
         )

@@ -1,6 +1,5 @@
 """Compares the measured times of tests with their limits in ``time-limits.toml``."""
 
-import re
 import tomllib
 from itertools import accumulate
 from pathlib import Path
@@ -14,13 +13,8 @@ MAX_SAMPLE_SECONDS = 1
 def limit_of(test):
     """Return how many seconds the everyday cases of a test may take together."""
     path = test.removeprefix("tests/")
-    name = re.sub(r"\W+", "_", path.rpartition("/")[2]) + "_"
-    limits = []
-    for group in GROUPS.values():
-        has_word = any(f"_{word}_" in name for word in group.get("words", ()))
-        if has_word or path.startswith(tuple(group.get("paths", ()))):
-            limits.append(group["seconds"])
-    return max(limits)
+    matching = (group for group in GROUPS.values() if path.startswith(tuple(group["paths"])))
+    return max(group["seconds"] for group in matching)
 
 
 def count_within(times, limit):
