@@ -1,6 +1,6 @@
 """Says why one task cannot overtake another, where the prerequisite has no reason of its own."""
 
-from planner.change_plan.kept_hosts.work import FailoverTests
+from planner.change_plan.kept_hosts.work import EnableCompatibility, FailoverTests
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.operations import VM_PLACEMENT
 from planner.change_plan.work import AddNode, ChangeSettings, Kind, Reconnect, RemoveNode, Work
@@ -58,6 +58,8 @@ def reason_to_wait(later: Work, earlier: Work) -> str:
         return "The earlier tasks prepare the outage, and the later ones use its new connections."
     if isinstance(later, FailoverTests) or isinstance(earlier, FailoverTests):
         return "Failover is tested as soon as a node has joined."
+    if isinstance(later, EnableCompatibility) and isinstance(earlier, MoveVms):
+        return "These VMs can get the setting only once they run on the cluster."
     if earlier.kind == "empty_host":
         return "The build erases that host, so its VMs must leave first."
     return _reason_by_kind(later, earlier)

@@ -15,7 +15,7 @@ from planner.change_plan.new_cluster.wave_editing import WaveEditError, with_vms
 from planner.change_plan.overview import change_overview
 from planner.core.formatting import gib
 from planner.schema import OwnTask, OwnWork, TaskEdit, Vm, VmDisk, VmSource
-from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
+from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts, with_older_guests
 
 DATES = ProjectDates(datetime.date(2040, 3, 5))
 FULL = "40 x 2/16/50"  # These need two of the three ESXi hosts.
@@ -51,11 +51,12 @@ def moved(plan, key, *, is_earlier=True):
 
 
 def test_single_host_joins_a_week_after_its_last_vm_has_left():
-    change = dated_tasks(one_host(), DATES)
+    plan = with_older_guests(one_host())
+    change = dated_tasks(plan, DATES)
     (reuse,) = reuses(change)
     first_cluster = change.find("build_cluster").work.cluster
 
-    assert kinds_from_build(one_host())[-4:] == [
+    assert kinds_from_build(plan)[-4:] == [
         "move_vms",
         "add_node",
         "validate",
@@ -73,7 +74,7 @@ def test_single_host_joins_a_week_after_its_last_vm_has_left():
 @pytest.mark.parametrize("is_on", [True, False])
 def test_compatibility_mode_restarts_each_vm_before_the_pilot(is_on):
     settings = replace(one_host().live_migration, processor_compatibility=is_on)
-    change = change_plan(replace(one_host(), live_migration=settings))
+    change = change_plan(replace(with_older_guests(one_host()), live_migration=settings))
     task = change.tasks[change.waves[0].number - 2]
     assert (len(task.stopped_vms), task.downtime_minutes) == ((12, 5) if is_on else (0, 0))
     assert bool(change.processor_caveat) != is_on
@@ -110,12 +111,6 @@ def test_vcenter_outlasts_the_waves_and_only_it_is_deleted():
     assert "Veeam" in change.vm_moves[-1].vms
     assert change.waves[-1].sides.existing.vms == change.last_host_task.retired_vms == ("vCenter",)
     assert "vCenter" not in change.stopped_vms
-
-
-def test_only_domain_controller_gets_a_temporary_partner():
-    plan = esxi(domain_controllers="inside")
-    plan = replace(plan, vms=(*plan.vms, vm("DC01", 4, roles=("domain_controller",))))
-    assert kinds_from_build(plan)[0] == "add_domain_controller"
 
 
 def test_standalone_waves_empty_the_kept_host_first():

@@ -65,3 +65,8 @@ def with_ordered_memory(plan, memory_gib):
         for node in plan.nodes
     )
     return replace(plan, nodes=nodes)
+
+
+def with_older_guests(plan):
+    """Return a plan whose VMs can use the processor compatibility mode of a standalone host."""
+    return replace(plan, vms=tuple(replace(vm, guest_os="Windows Server 2019") for vm in plan.vms))

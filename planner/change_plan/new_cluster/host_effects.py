@@ -16,6 +16,7 @@ from planner.change_plan.new_cluster.old_hosts import (
     hosts_of,
     missing_answers,
     moves_in_compatibility_mode,
+    processor_cause,
 )
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.change_plan.vm_versions import (
@@ -23,6 +24,7 @@ from planner.change_plan.vm_versions import (
     SOURCE_VERSIONS,
     drops_old_versions,
     knows_all_versions,
+    vms_needing_sse42,
 )
 from planner.core.formatting import and_list, hours, join_names, pluralize, version
 from planner.core.grouping import by_key
@@ -54,6 +56,15 @@ def host_wave_effect(plan: Plan, wave: MoveVms) -> Effect:
             "unknown",
             f"The plan assumes that the VMs move while they run. To confirm that, enter the "
             f"{answers} of {hosts} on the Nodes step.",
+        )
+    without_mode = vms_needing_sse42(plan).intersection(wave.vms)
+    origins = (host.processor for host in _hosts(plan, [wave]))
+    if without_mode and processor_cause(origins, (node.processor for node in plan.nodes)):
+        return Effect(
+            "unknown",
+            f"A node with older processors may refuse {describe_vms(plan, without_mode, MAX_NAMES)}"
+            ", whose guest OS cannot use a host's compatibility mode. A refused VM moves while it "
+            "is off.",
         )
     return UNTIL_FIRST_MOVE if may_lack_features(None, plan) else COMPATIBLE
 

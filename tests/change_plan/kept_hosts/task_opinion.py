@@ -199,7 +199,7 @@ def check_services(site, history):
 
 
 def _check_processors(site, task, before, compatible):
-    if site.is_vmware:
+    if site.is_vmware or task.downtime == "unknown":  # No live migration is promised.
         return
     for vm, target in homes(task.sides.existing, task.sides.cluster).items():
         is_at_risk = vm in before.waiting and vm not in (*compatible, *task.stopped_vms)

@@ -107,7 +107,7 @@ def with_tasks(output, tasks):
 
 def erase_before_last_wave(output):
     tasks, index = list(output.change.tasks), output.change.waves[-1].number - 1
-    tasks.insert(index + 1, tasks.pop(index))
+    tasks.insert(output.change.last_host_task.number - 1, tasks.pop(index))
     return with_tasks(output, tasks)
 
 

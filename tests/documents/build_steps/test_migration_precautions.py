@@ -9,11 +9,10 @@ from planner.diagrams.ethernet import ethernet_topology
 from planner.documents.acceptance.rounds import acceptance_rounds
 from planner.documents.chapters.migration_schedule import migration_schedule
 from planner.documents.content.blocks import Table
-from tests.documents.build_steps.plans import listed
-from tests.documents.build_steps.test_kept_hosts import site_named, text_of
+from tests.documents.build_steps.test_kept_hosts import listed, site_named, text_of
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named
-from tests.support.kept_hosts import HOST, one_kept_host
+from tests.support.kept_hosts import HOST, one_kept_host, with_older_guests
 
 
 def step_of(key):
@@ -35,7 +34,8 @@ def test_schedule_lists_every_step_once(site):
 
 
 def test_schedule_keeps_the_preparation_out_of_the_first_outage():
-    plan, all_steps = site_named("one host")
+    plan = with_older_guests(one_kept_host())
+    all_steps = listed(plan)
     restart = next(step for step in all_steps if step.task_key == "change_settings.compatibility")
     table = next(block for block in migration_schedule(plan, INFO) if isinstance(block, Table))
 
@@ -68,7 +68,9 @@ def test_unknown_domain_and_version_of_a_kept_host_must_be_confirmed():
 
 @pytest.mark.parametrize(("version", "is_announced"), [("2019", False), ("2022", True)])
 def test_second_shutdown_is_announced_if_vms_can_use_dynamic_compatibility(version, is_announced):
-    change = change_plan(one_kept_host(hosts=[HOST | {"windows_server": version}]))
+    change = change_plan(
+        with_older_guests(one_kept_host(hosts=[HOST | {"windows_server": version}]))
+    )
 
     assert ("late-processors" in [check.key for check in change.confirmations]) is is_announced
 

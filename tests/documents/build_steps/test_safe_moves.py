@@ -60,6 +60,8 @@ def test_older_guest_that_the_nodes_would_refuse_still_gets_the_mode_first():
     plan = with_guests(server="2 x Xeon Gold 6130, 256 GB")
 
     assert restarts(plan) == ({"Old"}, {"New"})
+    downtimes = {wave.work.vms: wave.downtime for wave in change_plan(plan).waves}
+    assert downtimes == {("Old",): "none", ("New",): "unknown"}
     keys = [step.key for step in steps(plan)]
     assert len(keys) == len(set(keys))
 
