@@ -76,7 +76,7 @@ function New-VM([string] $Name, [string] $Path, [int64] $MemoryStartupBytes, [in
     if ($servers.VMs.Name -contains $Name) { throw "A node has a VM $Name already." }
     if ($VHDPath) { Assert-Path $VHDPath }
     $Here.VMs += [pscustomobject] @{
-        Name = $Name; Id = (New-Id "VM $Name").Trim('{}'); Path = $Path; State = 'Off'; ComputerName = $Here.Name; Version = $Builds[$World.Version].VmVersion; IsClustered = $false; Generation = $Generation; ProcessorCount = 1; MemoryStartup = $MemoryStartupBytes; DynamicMemoryEnabled = $false; MemoryMinimum = 0; MemoryMaximum = 0; CompatibilityForMigrationEnabled = $false
+        Name = $Name; Id = (New-Id "VM $Name").Trim('{}'); Path = $Path; State = 'Off'; ComputerName = $Here.Name; Version = $Builds[$World.Version].VmVersion; IsClustered = $false; Generation = $Generation; ProcessorCount = 1; MemoryStartup = $MemoryStartupBytes; DynamicMemoryEnabled = $false; MemoryMinimum = 0; MemoryMaximum = 0; CompatibilityForMigrationEnabled = $false; CompatibilityForMigrationMode = 'MinimumFeatureSet'
         NetworkAdapters = @(New-VMNic (Get-LocalName 'Network Adapter') '' $Name); HardDrives = @(if ($VHDPath) { New-HardDrive $VHDPath }); Dvds = @(if ($Generation -eq 1) { [pscustomobject] @{ VMName = $Name; Path = $null } }); FibreChannelHostBusAdapters = @(); Guardian = @(); TpmEnabled = $false
         Checkpoints = 'Production'; StopAction = 'Save'; Replica = ''
         Services = @(foreach ($id in '2497F4DE-E9FA-4204-80E4-4B75C46419C0', '9F8233AC-BE49-4C79-8EE3-E7E1985B2077') { [pscustomobject] @{ Id = "Microsoft:$Name\$id"; Enabled = $true } })
@@ -111,6 +111,13 @@ function Set-VMProcessor(
     if ($CompatibilityForMigrationEnabled -and $vm.State -eq 'Running') { throw "$($vm.Name) is running." }
     if ($Count) { $vm.ProcessorCount = $Count }
     $vm.CompatibilityForMigrationEnabled = $CompatibilityForMigrationEnabled
+    if (-not $CompatibilityForMigrationMode) { return }
+    if ([version] $vm.Version -lt '10.0') { throw "$($vm.Name) is too old for this mode." }
+    $vm.CompatibilityForMigrationMode = $CompatibilityForMigrationMode
+}
+function Update-VMVersion([Parameter(ValueFromPipeline)] $InputObject, [switch] $Force) {
+    if ($InputObject.State -ne 'Off') { throw "$($InputObject.Name) is not off." }
+    $InputObject.Version = $Builds[$World.Version].VmVersion
 }
 function Set-VMMemory([string] $VMName, [bool] $DynamicMemoryEnabled, [int64] $MinimumBytes, [int64] $MaximumBytes) {
     $vm = Select-Named $Here.VMs $VMName 'VM'

@@ -101,6 +101,7 @@ function Find-RunningVM([string[]] $Hosts) {
                 disks = @($vm.HardDrives.ForEach({ Split-Path $_.Path -Leaf }))
                 vlans = @($vm.NetworkAdapters.ForEach({ Get-Vlan $_ }))
                 memory = $vm.MemoryStartup
+                mode = $vm.CompatibilityForMigrationMode
             }
         }
     }

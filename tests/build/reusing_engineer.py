@@ -108,10 +108,13 @@ class ReusingEngineer(Engineer):
         self.cluster.ask("by hand", act={"do": "start vm", "on": node, "name": TEST_VM})
 
     def _do_enable_compatibility(self, step):
-        for host in self._task(step).sides.existing.servers:
-            self.answers["<VMs to restart>"] = write(host.vms)
-            self.answers["<VMs that need a static MAC address>"] = write(host.vms[:1])
-            self.do(step, [host.name])
+        task = self._task(step)
+        side = task.sides.cluster if task.work.is_on_cluster else task.sides.existing
+        for computer in side.names:
+            vms = [name for name in self.running([computer]) if name in task.work.vms]
+            self.answers["<VMs to restart>"] = write(vms)
+            self.answers["<VMs that need a static MAC address>"] = write(vms[:1])
+            self.do(step, [computer])
 
     def _do_vacate_host(self, step):
         moves = self._task(step).work.moves

@@ -7,7 +7,7 @@ from tests.build.engineer_on_site import CommandError
 from tests.build.planned import planned
 from tests.build.reusing_engineer import ReusingEngineer
 from tests.support.generated import EXHAUSTIVE
-from tests.support.kept_hosts import HOST, one_kept_host
+from tests.support.kept_hosts import HOST, one_kept_host, with_older_guests
 
 # What a migration itself has to do on a host. Nothing here restarts it or touches its networks.
 MIGRATION_COMMANDS = {
@@ -42,8 +42,13 @@ def test_printed_commands_turn_the_hosts_into_the_planned_cluster(delivered, sit
     engineer = ReusingEngineer(cluster)
     guest_data = engineer.running(engineer.hosts)
 
+    for host in engineer.hosts:
+        cluster.alter("foreach ($vm in $Here.VMs) { $vm.Version = '9.0' }", host)
+
     engineer.carry_out()
 
+    if engineer.change.find("change_settings.compatibility"):
+        assert set(engineer.running(engineer.nodes, "mode").values()) == {"CommonClusterFeatureSet"}
     built = cluster.built()
     nodes = {name: built["nodes"][name] for name in engineer.nodes}
     assert built | {"nodes": nodes, "vms": {}} == planned(plan) | {"vms": {}}
@@ -56,7 +61,7 @@ def test_printed_commands_turn_the_hosts_into_the_planned_cluster(delivered, sit
 
 
 def test_restart_makes_only_the_chosen_mac_addresses_static(delivered):
-    cluster = delivered(one_kept_host(vms="2 x 2/8/150"))
+    cluster = delivered(with_older_guests(one_kept_host(vms="2 x 2/8/150")))
     engineer = ReusingEngineer(cluster)
     vms = list(engineer.running(engineer.hosts))
     engineer.answers["<VMs to restart>"] = write(vms)
