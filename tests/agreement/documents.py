@@ -97,7 +97,7 @@ def from_proposal(document):
         facts = {"title": title[1], **_dates("Date" in cells and cells["Date"].text, period)}
         if "Downtime" in cells:
             facts |= vms(re.search(r"igrate (.*?)\.(\s|$)", cells["Task"].note)[1])
-            if deadline := cells["Task"].note.partition("Rollback")[2]:
+            if deadline := cells["Date"].note.partition("Rollback")[2]:
                 facts["rollback_until"] = days(deadline)["ends_on"]
             facts["count"] = int(cells["VMs"].text)
             # A wave names its method only if it differs from the one below the table.

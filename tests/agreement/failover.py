@@ -28,7 +28,7 @@ def from_changes(changes):
 
 def from_text(text):
     periods = re.findall(r"\(([^()]*)\), there is no failover([^.]*)", plain(text))
-    number, when = re.search(r"Once task (\d+) \((.*?)\) erases", plain(text)).groups()
+    number, when = re.search(r"Once task (\d+) \((.*?)\) (?:erases|updates)", plain(text)).groups()
     return {
         "days": _days_in(days(dates) for dates, _ in periods),
         "as_today": any("today" in ending for _, ending in periods),
@@ -38,7 +38,7 @@ def from_text(text):
 
 def from_proposal(text, project_start):
     """Read the client's wording. A period that is as today has only an end."""
-    sentence = re.search(r"[^.]*no failover[^.]*", plain(text))[0]
+    sentence = re.search(r"[^.]*no (?:automatic )?failover[^.]*", plain(text))[0]
     periods = [days(match[0]) for match in DATES.finditer(sentence)]
     is_as_today = "As is the case today" in sentence
     if is_as_today:

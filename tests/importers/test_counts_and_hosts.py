@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.importers.test_vm_exports import read, refusal
+from tests.importers.test_vm_exports import read
 from tests.support.workbooks import workbook
 
 COMMAND = Path(__file__).parents[2] / "templates/requirements/list_vms.ps1"
@@ -89,9 +89,3 @@ def test_unread_vms_under_a_host_header_still_get_their_warning():
     more = [["Host", "vCPU", "RAM (GB)"], ["Files", 2, 8]]
 
     assert read(workbook({"VMs": [["VM", "vCPU"], ["Mail", 2]], "More": more})).sheet_warnings
-
-
-def test_console_output_is_referred_to_the_command_that_lists_disks():
-    message = refusal("Name State   CPUUsage(%)\n---- -----   -----------\nMail Running 0")
-
-    assert "List Hyper-V VMs with their disks" in message

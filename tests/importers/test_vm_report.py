@@ -233,7 +233,7 @@ def test_rvtools_sheets_with_database_headers_match_those_with_short_ones():
         ("Name,vCPUs\n,\n", "has headers but no rows"),
         ("\nName ProcessorCount\n---- --------------\na                 4", "aligned with spaces"),
         ("Name      vCPUs   RAM GB\na         4       16", "aligned with spaces"),
-        ("Name           : a\nProcessorCount : 4\n", "Export-Csv"),
+        ("Name           : a\nProcessorCount : 4\n", "List Hyper-V VMs with their disks"),
         ("Asset,vCPUs,RAM GB\na,2,8", "VM names was recognized. The headers are “Asset”"),
         ("Name,Owner\na,Ann", "No column for vCPUs, memory or disk size"),
         ("Name,vCPUs\n,2", "column of VM names is empty"),

@@ -116,4 +116,6 @@ def test_compatibility_mode_skips_the_running_test_vm():
     plan = with_value(add_node(with_value(sound(), field, False)), field, True)
     steps = [step for task in change_plan(plan).tasks for step in task_steps(plan, task)]
 
-    assert "$_.CompatibilityForMigrationEnabled -ne $true" in text_of(steps)
+    assert "$_.State -eq 'Off'" in text_of(
+        [step for step in steps if step.action == "change-settings"]
+    )

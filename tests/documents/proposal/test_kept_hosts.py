@@ -117,7 +117,9 @@ def test_each_wave_has_its_own_rollback_deadline():
 
     assert len(set(deadlines)) > 1
     assert [wave.kept_until for wave in listed_waves(change)] == deadlines
-    assert all(date(day) in task.summary for day, task in zip(deadlines, offered, strict=True))
+    assert all(
+        date(day) in task.rollback_deadline for day, task in zip(deadlines, offered, strict=True)
+    )
 
 
 def test_risks_of_an_option_that_is_not_recommended_are_compared():

@@ -350,18 +350,18 @@ def test_open_questions_remain_when_resilience_chapter_is_omitted():
     )
 
 
-def test_start_date_before_offer_expiry_is_postponed_and_user_is_told_why():
+def test_start_date_before_offer_expiry_stays_and_gets_a_remark():
     plan = example("iscsi-6node-2022")
     offer = replace(offer_for({"A": plan}), start_on="2027-01-04", valid_until="2027-01-22")
 
     prepared = prepare(offer, {"A": plan}, INFO)
 
-    assert prepared.proposal.offer.start_on == "2027-01-25"
+    assert prepared.proposal.offer.start_on == "2027-01-04"
     assert [*remarks(offer, prepared)] == [
         "The price excludes 40 cables. Enter a price for anything that you supply",
         (
-            "The start date was moved to 25 January 2027 because the client has until 22 January "
-            "2027 to decide"
+            "Work starts on 4 January 2027, but the client has until 22 January 2027 to decide. "
+            "Shorten the validity, or enter a later start"
         ),
     ]
 

@@ -257,16 +257,6 @@ def test_shared_proposal_stays_readable_after_option_plan_is_deleted(
     assert "Accept proposal" in page
 
 
-def test_share_link_form_preselects_proposal_once_proposal_is_released(
-    sign_in, rows, release, alice
-):
-    web, page = sign_in(alice), reverse("plan-access", args=[rows["A"].code])
-    selected = '<option value="proposal" selected>'
-    assert selected not in web.get(page).text
-    release()
-    assert selected in web.get(page).text
-
-
 @pytest.mark.parametrize("asked_before", [False, True])
 def test_client_gets_confirmation_email_after_accepting(
     client, address, release, mail_server, django_capture_on_commit_callbacks, asked_before

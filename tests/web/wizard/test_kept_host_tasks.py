@@ -7,7 +7,7 @@ from planner.change_plan import change_plan, dated_tasks
 from planner.core.formatting import date
 from planner.services.project_dates import project_dates
 from tests.support.kept_host_input import ESXI_INPUT, ONE_HOST_INPUT
-from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
+from tests.support.kept_hosts import one_kept_host, three_esxi_hosts, with_older_guests
 from tests.support.stored import now
 from tests.web.proposal.test_running_cluster import create, edit
 from tests.web.wizard.pages import STEPS, open_step, visit
@@ -84,7 +84,7 @@ def test_refusal_links_to_the_step_that_remedies_it(web, store, build, answers, 
 
 
 def test_host_cannot_be_erased_before_its_last_wave(web, store):
-    plan = one_kept_host()
+    plan = with_older_guests(one_kept_host())
     row = store(plan)
 
     page = press(select(web, row, change_plan(plan).point_of_no_return.key), "Earlier")
