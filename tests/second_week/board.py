@@ -26,6 +26,7 @@ class Step(NamedTuple):
     row: html.HtmlElement
     done: set[Tick]
     boxes: dict[str, set[Tick]]  # what each open checkbox stands for, by its value
+    is_part_of_task: bool  # In a migration, an own step only follows a task.
 
 
 class Task(NamedTuple):
@@ -33,6 +34,14 @@ class Task(NamedTuple):
     work: frozenset[str]
     steps: list[Step]
     text: str  # everything that is shown for the task and its steps
+
+    @property
+    def is_open(self):
+        return any(step.boxes for step in self.steps if step.is_part_of_task)
+
+    @property
+    def done(self):
+        return set().union(*(step.done for step in self.steps if step.is_part_of_task))
 
 
 def _rows(section, stage):
@@ -65,8 +74,8 @@ def parts_of_migration(page, shown_stages, planned):
 class Board:
     """The progress page, with the notes and VMs of the planned tasks."""
 
-    def __init__(self, parts, first_names):
-        self.first_names = first_names
+    def __init__(self, parts, first_names, is_change):
+        self.first_names, self.is_change = first_names, is_change
         self.tasks, self.waves = [], []
         for task, rows, shown_text in parts:
             subjects = task.work.vms if task.kind == "move_vms" else [task.title]
@@ -103,7 +112,8 @@ class Board:
         done = set()
         for node in set(shown.places) - set(open_nodes):
             done |= ticks_on(node)
-        return Step(shown.number, work, title, row, done, boxes)
+        is_part_of_task = self.is_change or bool(shown.step.task_key)
+        return Step(shown.number, work, title, row, done, boxes, is_part_of_task)
 
     def _with_first_names(self, text):
         return re.sub(r"RENAMED\d+", lambda name: self.first_names[name[0]], text)

@@ -1,9 +1,13 @@
 """Correcting Today, and changing the option's design."""
 
 import json
+from dataclasses import replace
 
 from django.urls import reverse
 
+from planner.core.paths import change_part
+from planner.models import Nic
+from tests.second_week.invariants import hardware_of
 from tests.second_week.person import main_form
 from tests.support.pages import tab_url
 
@@ -47,6 +51,45 @@ def change_memory(week, person):
     field = f"nodes-{week.choose([0, 1])}-memory_gib"
     yield
     person.submit(form, {field: 256 if form.fields[field] == "512" else 512})
+    week.asked_hardware = {"memory"}
+
+
+def add_vms_in_table(week, person):
+    form = _open_form(person, tab_url(week.option.code, "vms"))
+    yield
+    person.submit(form, {"vms-0-count": int(form.fields["vms-0-count"]) + 4})
+
+
+def add_vms_in_wizard(week, person):
+    form = _open_form(person, week.url("plan-wizard", "workload"))
+    field = next(name for name in form.fields if name.endswith("_count"))
+    yield
+    review = person.submit(form, {field: int(form.fields[field]) + 4}).page
+    if review is None:
+        return
+    if (
+        review.xpath("//button[@name='resize']")
+        and week.choose(["keep", "keep", "resize"]) != "keep"
+    ):
+        person.submit(main_form(review), {"resize": ""})
+        week.asked_hardware = set(hardware_of(week.plan))
+    else:
+        person.submit(main_form(review), {})
+
+
+def save_model(week, person):
+    """Set a NIC's firmware as a script would, which must change nothing else."""
+    yield
+    nic = Nic.objects.filter(node__plan=week.option).earliest("node__name", "name")
+    nic.firmware = week.new_text()
+    nic.save(by=person.user)
+    path = f"nodes/{nic.node.name}/nics/{nic.name}"
+    expected = change_part(week.plan, path, firmware=nic.firmware)
+    week.look()
+    # With kept hosts, any save also stores the order of the work that has started.
+    expected = replace(expected, work=replace(expected.work, turns=week.plan.work.turns))
+    assert week.plan == expected, "More than the firmware changed"
+    assert week.schedule == week.before.schedule, "The waves or dates changed"
 
 
 def _rename_in_today(week, person, grid):

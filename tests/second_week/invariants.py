@@ -1,7 +1,12 @@
 """What must hold after every action."""
 
+from datetime import timedelta
+
 from planner.offers.prices import total
 from planner.services.offers.released import released_offer
+
+# The default rollback periods, by the kind of task that erases the existing hosts
+ROLLBACK_DAYS = {"retire_cluster": 14, "add_node": 7}
 
 
 def no_text_is_lost(week):
@@ -36,9 +41,82 @@ def published_total_was_approved(week):
         assert cents in week.approved_totals, f"Published {cents}, approved {week.approved_totals}"
 
 
+def hardware_of(plan):
+    return {
+        "memory": sorted(node.memory_gib for node in plan.nodes),
+        "cores": sorted(node.processor.cores for node in plan.nodes),
+        "drives": {node.drives for node in plan.nodes},
+        "nics": sorted([nic.speed_gbps for nic in node.nics] for node in plan.nodes),
+        "arrays": [array.usable_gib for array in plan.storage.arrays],
+    }
+
+
+def hardware_changes_only_if_asked(week):
+    if week.before.is_relied_on:
+        old, new = hardware_of(week.before.plan), hardware_of(week.plan)
+        for part in sorted(old.keys() - week.asked_hardware):
+            assert new[part] == old[part], f"The {part} changed from {old[part]} to {new[part]}"
+
+
+def agreed_start_stays(week):
+    """The tasks follow the published start, or else the entered one."""
+    if start := week.published_starts[-1] if week.published_starts else week.start:
+        assert week.dates.start == start, f"The start moved from {start} to {week.dates.start}"
+
+
+def finished_task_has_its_day(week):
+    for work, task in week.schedule.items():
+        if task.done_on:
+            assert task.ends_on == task.done_on, f"{sorted(work)} has another day: {task}"
+
+
+def no_rollback_period_is_cut_short(week):
+    wave_days = []
+    for task in week.schedule.values():
+        if task.kind == "move_vms":
+            wave_days.append(task.done_on or task.starts_on)
+        elif wave_days and task.kind in ROLLBACK_DAYS and not task.done_on:
+            last_day = max(wave_days) + timedelta(ROLLBACK_DAYS[task.kind])
+            assert task.starts_on > last_day, f"Rollback lasts until {last_day}, but {task}"
+
+
+def progress_brings_no_task_forward(week):
+    if week.plan != week.before.plan:  # An edit may do so.
+        week.planned_days = {}
+    for work, day in week.planned_days.items():
+        task = week.schedule[work]
+        if not task.done_on:
+            assert task.starts_on >= day, f"{sorted(work)} moved from {day} to {task.starts_on}"
+
+
+def time_moves_no_date(week):
+    """Only a draft's default start follows the calendar, and work that is left from a window."""
+    if week.has_proposal and not (week.start or week.before.is_relied_on):
+        return
+    used_windows, is_left_over = set(), False
+    for work, old in week.before.schedule.items():
+        new = week.schedule[work]
+        if old.done_on and old.window:  # A window can last past midnight.
+            used_windows |= {old.done_on, old.done_on - timedelta(1)}
+        elif old.window in used_windows:
+            is_left_over = True
+        if is_left_over:
+            assert new.starts_on >= old.starts_on, f"{sorted(work)} moved from {old} to {new}"
+        else:
+            assert new == old, f"{sorted(work)} moved from {old} to {new}"
+
+
+DATE_INVARIANTS = (
+    agreed_start_stays,
+    finished_task_has_its_day,
+    no_rollback_period_is_cut_short,
+    progress_brings_no_task_forward,
+)
 INVARIANTS = (
     no_text_is_lost,
     progress_belongs_to_its_work,
     every_vm_moves_once,
     published_total_was_approved,
+    hardware_changes_only_if_asked,
+    *DATE_INVARIANTS,
 )

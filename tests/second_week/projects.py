@@ -1,6 +1,7 @@
 """The small projects with which a week starts."""
 
 from dataclasses import replace
+from datetime import timedelta
 from functools import cache
 
 from clusterwright import quick_start
@@ -11,6 +12,9 @@ from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.selection import ImportChoices
 from planner.schema import MigrationChoices
+from planner.services.plans.today import create_project
+from tests.support.clock import TODAY
+from tests.support.kept_hosts import one_kept_host
 from tests.support.running import running_cluster
 
 
@@ -66,3 +70,24 @@ def from_vmware():
 @cache
 def from_hyper_v():
     return _migration("hyper_v_migration")
+
+
+@cache
+def kept_host():
+    """Return a migration with free space for more VMs. If they do not fit, it has no tasks."""
+    return one_kept_host(vms="3 x 2/8/50; 3 x 2/4/600", growth=100)
+
+
+@cache
+def from_version_1_4():
+    """Return a migration whose settings ``store`` puts beside the plan, as version 1.4.0 did."""
+    return replace(_migration("vmware_migration"), migration=None)
+
+
+def store(project, team, user):
+    row = create_project(team=team, plan=project(), by=user)
+    if project is from_version_1_4:
+        waves = {"first_day": str(TODAY + timedelta(96)), "days_between": 14, "method": "wac"}
+        row.moves.create(settings={"waves": waves})
+        team.plans.update(separate_move_until=row.version)
+    return row

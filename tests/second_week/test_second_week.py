@@ -1,7 +1,8 @@
 """Two people work on one project at random, and the invariants are checked after every action.
 
-Alice saves each page at once. Bob leaves his open while she goes on. A seed always gives the same
-week, and a failure prints what they did. To run other weeks than the usual ones, name their seeds:
+Alice saves each page at once. Bob leaves his open while she goes on. Days pass between their
+actions, so a "week" can last for months. A seed always gives the same week, and a failure prints
+what they did. To run other weeks than the usual ones, name their seeds:
 
     TEST_WEEKS=0-299 .venv/bin/pytest tests/second_week
 
@@ -14,9 +15,11 @@ one, give it a weight in one of the tables below.
 
 import os
 from collections import Counter
+from datetime import UTC, datetime, time
 from random import Random
 
 import pytest
+import time_machine
 
 from tests.second_week import (
     design_actions as design,
@@ -25,12 +28,17 @@ from tests.second_week import (
     wave_actions as waves,
     work_actions as work,
 )
+from tests.second_week.clock import pass_days
 from tests.second_week.invariants import INVARIANTS
 from tests.second_week.week import Week
+from tests.support.clock import TODAY
 from tests.support.generated import count_cases
 
 ROUNDS = int(os.environ.get("TEST_ROUNDS", "2"))
+DAYS_BETWEEN = (0, 0, 0, 1, 3, 8, 35)  # The longest gap outlasts a proposal's validity.
 ANY_WEEK = {
+    work.finish_tasks: 5,
+    work.correct_completion_date: 3,
     work.tick_steps: 6,
     work.untick_step: 1,
     work.edit_task: 6,
@@ -40,30 +48,41 @@ ANY_WEEK = {
     design.rename_node: 1,
     design.reverse_nodes: 1,
     design.change_memory: 1,
+    design.save_model: 1,
 }
 WITH_WAVES = {work.set_window: 3, work.set_copy_rate: 3, waves.move_vm: 5, waves.regroup: 3}
-WITH_TYPED_VMS = WITH_WAVES | {design.recount_vms: 3, design.rename_vms: 1}
+WITH_TYPED_VMS = WITH_WAVES | {
+    design.recount_vms: 3,
+    design.rename_vms: 1,
+    design.add_vms_in_table: 3,
+    design.add_vms_in_wizard: 6,
+}
 BY_PROJECT = {
+    projects.from_hyper_v: WITH_TYPED_VMS | {waves.change_settings: 4},
     projects.memory_upgrade: {work.move_task: 1, design.reverse_nodes: 1, design.change_memory: 1},
     projects.windows_upgrade: {design.correct_windows_version: 4},
     projects.replacement: WITH_TYPED_VMS,
     projects.from_vmware: WITH_WAVES | {waves.change_settings: 4, waves.import_again: 6},
-    projects.from_hyper_v: WITH_TYPED_VMS | {waves.change_settings: 4},
+    projects.kept_host: WITH_TYPED_VMS,
+    projects.from_version_1_4: WITH_TYPED_VMS,
 }
-WITH_PROPOSAL = {  # in every fourth week, because these pages take the longest
+WITH_PROPOSAL = {
     sale.approve: 10,
     sale.publish_on_page: 6,
     sale.publish_with_api: 12,
     sale.update_software: 10,
     sale.enter_prices: 2,
+    sale.enter_start: 4,
+    sale.accept: 8,
 }
+WITH_ORDER = {sale.revise: 8, sale.accept: 6, sale.enter_start: 4, sale.publish_with_api: 4}
 
 
 def seeds():
     if chosen := os.environ.get("TEST_WEEKS"):
         first, _, last = chosen.partition("-")
         return range(int(first), int(last or first) + 1)
-    return range(count_cases(120))
+    return range(count_cases(80))
 
 
 def begin(week, person, weights):
@@ -78,30 +97,51 @@ def begin(week, person, weights):
 
 def finish(week, person, waiting):
     week.log(f"{person.user} finishes {waiting.__name__}")
+    week.remember()
     next(waiting, None)
     week.look()
     for invariant in INVARIANTS:
         invariant(week)
 
 
+def opening(week, project, seed):
+    """Return the first actions and further weights. Few weeks have a proposal, which is slow."""
+    first = design.save_model if project is projects.from_version_1_4 else work.set_window
+    proposal = [first, sale.create_proposal, *week.random.choice([[], [sale.enter_start]])]
+    if seed % 5 == 0:
+        return [*proposal, sale.send, sale.accept, work.finish_tasks, sale.revise], WITH_ORDER
+    if seed % 5 == 1:
+        return [*proposal, sale.approve], WITH_PROPOSAL
+    return [first, week.random.choice([work.tick_steps, work.finish_tasks])], {}
+
+
+@pytest.fixture
+def clock():
+    with time_machine.travel(datetime.combine(TODAY, time(12), UTC).timestamp()) as traveler:
+        yield traveler
+
+
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", seeds())
 @pytest.mark.usefixtures("stub_proposal_pdf")
-def test_texts_progress_and_approvals_stay_true(seed, team, alice, bob, monkeypatch):
+def test_what_people_entered_and_agreed_stays(seed, clock, team, alice, bob, monkeypatch):
     team.memberships.update(role="owner")  # Each can approve, and needs an approval to publish.
     project = list(BY_PROJECT)[seed % len(BY_PROJECT)]
-    week = Week(project(), team, [alice, bob], Random(seed), monkeypatch)  # noqa: S311
+    option = projects.store(project, team, alice)
+    week = Week(option, [alice, bob], Random(seed), monkeypatch, clock)  # noqa: S311
+    week.log(f"The project is {project.__name__}")
     quick, slow = week.people
-    weights = Counter(ANY_WEEK) + Counter(BY_PROJECT[project])
-    if seed % 4 == 0:
-        weights.update(WITH_PROPOSAL)
-        sale.create_proposal(week, quick)
-        finish(week, slow, begin(week, slow, {sale.approve: 1}))
-    else:
-        finish(week, slow, begin(week, slow, {work.tick_steps: 1}))
+    first_actions, sale_weights = opening(week, project, seed)
+    weights = Counter(ANY_WEEK) + Counter(BY_PROJECT[project]) + Counter(sale_weights)
+    for action in first_actions:
+        waiting = action(week, slow)
+        next(waiting)
+        finish(week, slow, waiting)
 
-    for _ in range(ROUNDS):
+    rounds = ROUNDS - 1 if week.accepted_version else ROUNDS  # The sale takes a round's time.
+    for _ in range(rounds):
         stale = begin(week, slow, weights)
         for _ in range(2):
+            pass_days(week, week.random.choice(DAYS_BETWEEN))
             finish(week, quick, begin(week, quick, weights))
         finish(week, slow, stale)

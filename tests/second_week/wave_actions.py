@@ -1,5 +1,7 @@
 """Editing waves, changing a migration's settings and importing its VMs again."""
 
+from django.utils import timezone
+
 from planner.services.vm_uploads import hold_inventory
 from tests.second_week.person import main_form
 from tests.second_week.projects import export
@@ -56,5 +58,7 @@ def import_again(week, person):
     )
     url = week.url("plan-requirements-import-review", upload.code)
     version = person.open(url).xpath("//input[@name='version']/@value")[0]
+    uploaded_on = timezone.localdate()
     yield
-    assert person.post(url, {"version": version}).page is None
+    if timezone.localdate() == uploaded_on:  # An upload expires after a day.
+        assert person.post(url, {"version": version}).page is None

@@ -1,16 +1,20 @@
 """A project during its second week, with the test's own record of what people did."""
 
+from datetime import date, timedelta
 from itertools import count
 from typing import NamedTuple
 
 from django.urls import reverse
+from django.utils import timezone
 from lxml import html
 
-from planner.change_plan import change_plan
-from planner.services.plans.today import create_project
+from planner.change_plan import change_plan, dated_tasks
+from planner.core.plan import Plan
+from planner.services.project_dates import project_dates
 from tests.second_week.board import Board, parts_of_change, parts_of_migration
 from tests.second_week.person import Person
 from tests.support.projects import reloaded
+from tests.support.stored import now
 
 FOCUS = 0.7  # how often people choose the week's main task, so that their edits meet
 
@@ -21,11 +25,25 @@ class Writing(NamedTuple):
     step: str  # empty for a text on the task itself
 
 
+class DatedTask(NamedTuple):
+    kind: str
+    starts_on: date
+    ends_on: date
+    window: date | None
+    done_on: date | None  # from the week's record, whereas the other days are the product's
+
+
+class Before(NamedTuple):
+    plan: Plan
+    schedule: dict[frozenset[str], DatedTask]
+    is_relied_on: bool
+
+
 class Week:
-    def __init__(self, change, team, users, random, monkeypatch):
-        self.random, self.monkeypatch = random, monkeypatch
+    def __init__(self, option, users, random, monkeypatch, clock):
+        self.random, self.monkeypatch, self.clock = random, monkeypatch, clock
         self.people = [Person(user) for user in users]
-        self.option = reloaded(create_project(team=team, plan=change, by=users[0]))
+        self.option = reloaded(option)
         self.today = self.option.project.first_plan
         self._numbers = count(100)
 
@@ -34,18 +52,50 @@ class Week:
         self.ticked = set()  # what people have reported as done
         self.recorded = set()  # the part of that which the product accepted
         self.approved_totals = set()
+        self.ticked_on = {}  # the day of each tick
+        self.planned_days = {}  # each task's first day, before finished work could delay it
+        self.has_proposal = False
+        self.start = None  # the start that was last entered or accepted
+        self.is_start_new = False  # It was entered after the last publication.
+        self.published_starts = []  # the start that each version must have
+        self.accepted_version = 0
+        self.asked_hardware = set()  # what the current action may change
 
         self.look()
         self._main_work = random.choice(self.board.tasks[-4:-1]).work
 
+    def remember(self):
+        """Keep the current state, so that the invariants can tell what changes next."""
+        is_relied_on = bool(self.board.done or self.published_starts)
+        self.before = Before(self.plan, self.schedule, is_relied_on)
+        self.asked_hardware = set()
+        if not any(task.done_on for task in self.schedule.values()):
+            self.planned_days = {work: task.starts_on for work, task in self.schedule.items()}
+
     def look(self):
-        """Read the current state into ``plan`` and ``board``."""
-        self.plan = reloaded(self.option).document
+        """Read the current state into ``plan``, ``board``, ``dates`` and ``schedule``."""
+        self.plan = now(self.option)
         response = self.people[0].browser.get(self.url("plan-documents-progress"))
         page = html.fromstring(response.text)
         tasks = change_plan(self.plan).tasks
         read_parts = parts_of_change if self.plan.is_change else parts_of_migration
-        self.board = Board(read_parts(page, response.context["stages"], tasks), self.first_names)
+        parts = read_parts(page, response.context["stages"], tasks)
+        self.board = Board(parts, self.first_names, self.plan.is_change)
+        self.look_at_dates()
+
+    def look_at_dates(self):
+        self.dates = project_dates(reloaded(self.option))
+        self.schedule = {}  # empty until the project has a date
+        dated = dated_tasks(self.plan, self.dates).tasks
+        for task, shown in zip(self.board.tasks, dated, strict=True):
+            if shown.starts_on:
+                self.schedule[task.work] = DatedTask(
+                    shown.kind, shown.starts_on, shown.ends_on, shown.window, self.done_on(task)
+                )
+
+    def done_on(self, task):
+        days = [self.ticked_on[tick] for tick in task.done if tick in self.ticked_on]
+        return None if task.is_open else max(days, default=None)
 
     def url(self, name, *arguments, **query):
         return reverse(name, args=[self.option.code, *arguments], query=query)
@@ -57,6 +107,11 @@ class Week:
         value = self.random.choice(values)
         self.log(f"    {value}")
         return value
+
+    def choose_day(self, weekday):
+        today = timezone.localdate()
+        day = today + timedelta(weekday - today.weekday())
+        return self.choose([day + timedelta(weeks=weeks) for weeks in (1, 3, 6)])
 
     def choose_task(self):
         tasks = [task for task in self.board.tasks if task.work & self._main_work]

@@ -1,7 +1,13 @@
 """Recording progress, and writing in the tasks and steps."""
 
 import re
+from calendar import SATURDAY
+from datetime import timedelta
 
+from django.utils import timezone
+
+from planner.change_plan import change_plan
+from tests.second_week.clock import pass_days
 from tests.second_week.person import main_form
 from tests.second_week.week import Writing
 from tests.web.wizard.pages import text_of
@@ -16,10 +22,48 @@ def tick_steps(week, person):
     if not boxes:
         return
     yield
+    _tick(week, person, seen, boxes)
+
+
+def finish_tasks(week, person):
+    """Finish the next tasks in order, either today, on the last one's planned day or later."""
+    seen = week.board
+    tasks = [task for task in seen.tasks[:-1] if task.is_open]
+    if not tasks:
+        return
+    last = week.random.choice(tasks + [task for task in seen.waves[-1:] if task.is_open] * 3)
+    steps = [step for task in seen.tasks[: last.number] for step in task.steps]
+    days_late = week.random.choice([None, 0, 4, 10])
+    week.log(f"    up to task {last.number}, days late: {days_late}")
+    yield
+    if days_late is not None and (task := week.schedule.get(last.work)):
+        pass_days(week, (task.ends_on - timezone.localdate()).days + days_late)
+    _tick(week, person, seen, dict(box for step in steps for box in step.boxes.items()))
+
+
+def correct_completion_date(week, person):
+    tasks = [task for task in week.board.tasks if not task.is_open]
+    if not tasks:
+        return
+    task = week.random.choice(tasks)
+    (form,) = task.steps[0].row.xpath("//form[@id='completion-date']")
+    key = change_plan(week.plan).tasks[task.number - 1].key
+    yield
+    day = timezone.localdate() - timedelta(week.random.choice([0, 2, 9]))
+    week.log(f"    task {task.number}: {day}")
+    if person.submit(form, {"task": key, "done_on": day}).page is None:
+        former_day = week.done_on(task)
+        for tick in task.done:
+            if week.ticked_on[tick] > day or week.ticked_on[tick] == former_day:
+                week.ticked_on[tick] = day
+
+
+def _tick(week, person, seen, boxes):
     is_current = week.board is seen
-    reply = person.submit(next(steps[0].row.iterancestors("form")), {"done": list(boxes)})
+    reply = person.submit(next(seen.steps[0].row.iterancestors("form")), {"done": list(boxes)})
     ticks = set().union(*boxes.values())
     week.ticked |= ticks
+    week.ticked_on |= dict.fromkeys(ticks - week.board.done, timezone.localdate())
     if is_current or not reply.has_warning:
         week.recorded |= ticks
 
@@ -82,6 +126,8 @@ def set_window(week, person):
     page = person.open(week.url("plan-tasks-window"))
     yield
     window = {"days": "saturday", "starts": "8:00", "hours": week.choose([4, 6, 12, 20])}
+    if week.random.random() < 0.8:
+        window["first_day"] = week.choose_day(SATURDAY)
     person.submit(main_form(page), window)
 
 
