@@ -128,9 +128,12 @@ def send_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
     }
     if proposal is None or status is None:
         return context
-    context |= _contents(proposal, status, is_accepted=is_accepted)
     context |= _sending(request, opened, proposal)
     is_reviewer = context["mine"] is not None
+    # An approval covers the draft's prices, even if the client has accepted earlier ones.
+    reviews_draft = is_reviewer and not context["up_to_date"]
+    context["shows_accepted"] = shows_accepted = is_accepted and not reviews_draft
+    context |= _contents(proposal, status, is_accepted=shows_accepted)
     needs_sending = not (is_accepted or context["up_to_date"] or context["job"])
     if is_reviewer or needs_sending:
         context |= _proofreading(request, row, proposal.draft)

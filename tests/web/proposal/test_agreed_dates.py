@@ -80,6 +80,21 @@ def test_revisions_keep_the_accepted_start_until_another_is_entered(project, ali
     assert wave_days(project.row)[0] > "2027-06-07"
 
 
+def test_reviewer_sees_the_revision_instead_of_the_accepted_version(project, team, alice, bob, web):
+    team.memberships.get_or_create(user=bob, defaults={"role": "editor"})
+    project.publish()
+    accept(Release.objects.get(), alice, "A")
+    project.revise(discount_percent=50)
+    url = reverse("plan-proposal-send", args=[project.row.code])
+    accepted_price = web.get(url).context["options"][0].price
+
+    Person(bob).post(url, {"reviewers": alice.pk})
+
+    shown = web.get(url).context
+    assert shown["offer"].discount_percent == 50
+    assert shown["options"][0].price != accepted_price
+
+
 def test_entered_start_stays_and_shortens_the_default_validity(project):
     project.revise(start_on="2027-01-18")
     calendar = project.draft.prepared.proposal.calendar
