@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime, time
+from itertools import pairwise
 
 from planner.change_plan.task import Task
 from planner.change_plan.window_groups import Group
@@ -31,13 +32,17 @@ class Progress:
             if numbers[0] <= len(planned):
                 self._planned_starts |= dict.fromkeys(numbers, planned[numbers[0] - 1].start)
 
-    @property
-    def left_over(self) -> set[int]:
+    def left_over(self, groups: Sequence[Group], spans: Sequence[Span]) -> set[int]:
         """Return the open tasks that follow one whose window was used, and is over."""
         numbers = set()
-        for number, task in self._finished.items():
-            if task.is_window_over and task.day >= self._planned_starts[number].date():
-                numbers.add(number + 1)
+        for group in groups:
+            elapsed_minutes = 0
+            for task, following in pairwise(group.tasks):
+                elapsed_minutes += task.minutes
+                window_start = spans[following.number - 1].start - elapsed_minutes * MINUTE
+                done = self._finished.get(task.number)
+                if done and done.is_window_over and done.day >= window_start.date():
+                    numbers.add(following.number)
         return numbers - self._finished.keys()
 
     def is_finished(self, group: Group) -> bool:

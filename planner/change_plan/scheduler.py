@@ -141,9 +141,10 @@ class Scheduler:
         if not self.finished:
             return self.groups, planned
         progress = Progress(self.finished, self.groups, planned)
-        groups = self._grouped(self._tasks, progress.left_over)
         first_days = [task.day for task in self.finished.values()]
         dates = ProjectDates(min(*first_days, *(span.start.date() for span in planned)))
+        spans = self._spans(self.groups, days, dates, self._agreed_days, progress)
+        groups = self._grouped(self._tasks, progress.left_over(self.groups, spans))
         return groups, self._spans(groups, days, dates, self._agreed_days, progress)
 
     def _spans(

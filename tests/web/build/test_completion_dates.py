@@ -1,7 +1,7 @@
 """A finished task has the day on which it was done, and the open tasks count from there."""
 
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from django.urls import reverse
@@ -17,6 +17,7 @@ from planner.services.plans.saving import create_plan
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import MARCH, SATURDAYS, memory_upgrade, migration
 from tests.second_week.person import Person
+from tests.second_week.projects import memory_upgrade as three_node_upgrade
 from tests.services.test_dates_with_progress import on, tasks_of, wave_days
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import reloaded, save
@@ -124,6 +125,17 @@ def test_preparation_that_is_marked_on_the_day_of_the_window_delays_nothing():
     done = FinishedTask(prepare.key, others[0].window, is_window_over=False)
 
     assert list(dated_tasks(plan, MARCH.with_progress((done,))).tasks[1:]) == others
+
+
+@pytest.mark.parametrize("is_window_over", [False, True])
+def test_late_mark_between_windows_leaves_the_next_window_to_the_open_tasks(is_window_over):
+    plan = with_work(three_node_upgrade(), window=SATURDAYS)
+    _, _, marked, following, *_ = dated_tasks(plan, MARCH).tasks
+    done = FinishedTask(marked.key, marked.window + timedelta(3), is_window_over)
+
+    tasks = dated_tasks(plan, MARCH.with_progress((done,))).tasks
+
+    assert tasks[following.number - 1].window == marked.window + timedelta(7)
 
 
 def test_forgotten_mark_delays_nothing(row):
