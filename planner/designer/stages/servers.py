@@ -168,7 +168,7 @@ def choose_edition(plan: Plan, edit: Edit) -> Plan:
 
 def _may_choose_edition(plan: Plan, edit: Edit) -> bool:
     """Also let a change revise an assumed edition, where that is no guess about kept servers."""
-    if plan.baseline and is_assumed(plan, "edition"):
+    if plan.baseline and is_assumed(plan, "edition") and not edit.keeps_hardware:
         return replaces_all_servers(plan) or plan.edition != plan.baseline.edition
     return edit.may_write("edition")
 
