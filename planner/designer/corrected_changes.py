@@ -27,12 +27,14 @@ from planner.schema import Node, StorageArray
 KINDS = (Node, StorageArray)
 
 
-def with_corrected_hardware(change: Plan, corrected: Plan) -> Plan:
+def with_corrected_hardware(change: Plan, corrected: Plan, *, keeps_hardware: bool = False) -> Plan:
     """Update the new hardware in ``corrected``, which ``apply_corrections`` made of ``change``."""
     today = corrected.baseline
     if today is None or not any(new_devices_of(change, kind) for kind in KINDS):
         return corrected
-    plan = with_overlooked_nodes(change, corrected)
+    plan = with_overlooked_nodes(change, corrected, keeps_count=keeps_hardware)
+    if keeps_hardware:
+        return follow_new_cluster(change, plan)
     if len(retired_devices(change)) == len(retired_devices(corrected)):
         plan = _with_current_suggestion(change, plan, today)
     # The change may plan another workload than Today has.

@@ -11,7 +11,7 @@ from planner.designer.successors import with_free_addresses
 from planner.schema import Node
 
 
-def with_overlooked_nodes(change: Plan, corrected: Plan) -> Plan:
+def with_overlooked_nodes(change: Plan, corrected: Plan, *, keeps_count: bool = False) -> Plan:
     """Keep new devices off such nodes' addresses, and retire them if all the others retire."""
     before, today = change.baseline, corrected.baseline
     if before is None or today is None or len(today.nodes) <= len(before.nodes):
@@ -21,7 +21,7 @@ def with_overlooked_nodes(change: Plan, corrected: Plan) -> Plan:
     if replaces_all_servers(change) and is_none_installed:
         overlooked = [node.name for node in plan.nodes if existing_device(plan, node)]
         plan = with_node_count(plan, len(change.nodes), (), overlooked)
-        if len(change.nodes) == _suggested_count(before):
+        if not keeps_count and len(change.nodes) == _suggested_count(before):
             while len(plan.nodes) < _suggested_count(today) and not node_obstacle(plan):
                 plan = add_node(plan)
     return with_free_addresses(plan)

@@ -300,6 +300,7 @@ def test_new_server_follows_a_correction_but_waits_once_published(web, team, ali
     if is_published:
         assert snapshot(option).nodes[-1].memory_gib == 384
         url = reverse("plan-today-update", args=[option.code])
-        assert len(web.get(url).context["followed"]) == 1
-        web.post(url, {"version": reloaded(option).version, "seen": reloaded(today).version})
+        assert len(web.get(url).context["resized"]) == 1
+        versions = {"version": reloaded(option).version, "seen": reloaded(today).version}
+        web.post(url, versions | {"resize": ""})
     assert snapshot(option).nodes[-1].memory_gib == 512

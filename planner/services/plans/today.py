@@ -214,7 +214,13 @@ def _is_sold(row: PlanRow) -> bool:
 
 @transaction.atomic
 def update_option(
-    *, row: PlanRow, version: int, today: PlanRow, by: User, choices: ConflictChoices
+    *,
+    row: PlanRow,
+    version: int,
+    today: PlanRow,
+    by: User,
+    choices: ConflictChoices,
+    keeps_hardware: bool = False,
 ) -> PlanRow:
     """Apply Today's corrections to revision ``version`` of an outdated option, and return it.
 
@@ -228,7 +234,7 @@ def update_option(
     if is_outdated(row, today):
         old = row.document
         new = apply_corrections(old, today.document, choices.sides).plan
-        new = with_corrected_hardware(old, new)
+        new = with_corrected_hardware(old, new, keeps_hardware=keeps_hardware)
         write_revision(row, old, validate_and_normalize(new), by, "Updated from Today")
     return row
 

@@ -14,6 +14,7 @@ from planner.core.merge import Conflict, Side
 from planner.core.stored_baseline import cluster_description
 from planner.designer.corrected_changes import with_corrected_hardware
 from planner.models import Action
+from planner.services.plans.designing import is_committed
 from planner.services.plans.today import (
     CannotPlanError,
     become_today,
@@ -69,6 +70,7 @@ def update(request: PageRequest, code: UUID) -> HttpResponse:
         for conflict in correction.conflicts
     ]
     is_incomplete = any(question.missing for question in questions)
+    is_agreed = is_committed(row)
     if is_post and not is_incomplete:
         try:
             row = update_option(
@@ -77,19 +79,22 @@ def update(request: PageRequest, code: UUID) -> HttpResponse:
                 today=today,
                 by=request.user,
                 choices=choices,
+                keeps_hardware=is_agreed and "resize" not in request.POST,
             )
         except MovedOnError:
             messages.warning(request, SAVED_AGAIN)
             return redirect(request.path)
         message_with_undo(request, row, f"Option {row.letter} was updated from Today.")
         return redirect(row)
-    followed = with_corrected_hardware(opened.plan, correction.plan)
+    followed = with_corrected_hardware(opened.plan, correction.plan, keeps_hardware=is_agreed)
+    resized = with_corrected_hardware(opened.plan, correction.plan) if is_agreed else followed
     context = {
         "row": row,
         "today": today,
         "editable": opened.editable,
         "differences": changed_values(cluster_description(baseline), cluster_description(running)),
         "followed": changed_values(correction.plan, followed),
+        "resized": changed_values(followed, resized),
         "questions": questions,
         "is_incomplete": is_incomplete,
         "warnings": correction.warnings,

@@ -1,12 +1,15 @@
 """Once people rely on a design, an answer changes no other hardware unless they choose that."""
 
 import pytest
+from django.urls import reverse
 
 from planner.change_plan import change_plan
 from planner.core.paths import change_part
 from planner.rules import Level, check
 from planner.services.plans.designing import held_back
+from planner.services.plans.today import create_project
 from planner.sizing import quick_start
+from tests.second_week.projects import replacement
 from tests.services.test_started_migration import tick
 from tests.support.projects import a_running_project, plans_of, reloaded, save
 from tests.support.stored import now
@@ -117,3 +120,36 @@ def test_answer_that_is_taken_back_leaves_no_work_on_the_running_cluster(web, te
         open_step(web, option, "storage").apply(storage=storage)
 
     assert not change_plan(now(option)).tasks
+
+
+@pytest.fixture
+def begun_replacement(team, alice):
+    option = create_project(team=team, plan=replacement(), by=alice)
+    tick(option, "prepare")
+    return option
+
+
+def test_more_vms_leave_a_replacement_its_edition(web, begun_replacement):
+    before = hardware(now(begun_replacement))
+    step = open_step(web, begun_replacement, "workload")
+    field = next(name for name in step.answers if name.endswith("_count"))
+
+    step.apply(**{field: 30})
+
+    assert before["edition"] == now(begun_replacement).edition == "standard"
+
+
+@pytest.mark.parametrize(("button", "memory_gib"), [({}, 128), ({"resize": ""}, 64)])
+def test_update_from_today_resizes_only_on_request(
+    web, begun_replacement, alice, button, memory_gib
+):
+    option = begun_replacement
+    today = option.project.first_plan
+    save(today, alice, lambda plan: change_part(plan, "vms/VM-A", count=2))
+    url = reverse("plan-today-update", args=[option.code])
+    assert 'name="resize"' in web.get(url).text
+
+    web.post(url, {"version": reloaded(option).version, "seen": reloaded(today).version, **button})
+
+    assert now(option).vms[0].count == 2
+    assert hardware(now(option))["memory"] == {memory_gib}
