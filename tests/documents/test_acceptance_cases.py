@@ -29,7 +29,9 @@ BREAKS = re.compile(
 )
 # The same verbs are harmless if they apply to a VM, its stop action or the empty validation disk.
 HARMLESS = re.compile(
-    r"\bVMs?\b|guest OS|the spare disk|-Disk \$disk|automatic updates|“Shut down”", re.IGNORECASE
+    r"\bVMs?\b|guest OS|the spare disk|-Disk \$disk|automatic updates|“Shut down”"
+    r"|^shut down>",  # the end of the placeholder <VMs to shut down>
+    re.IGNORECASE,
 )
 DRAINS = re.compile(r"\bdrain\b|Suspend-ClusterNode|-UpdateNow", re.IGNORECASE)
 SHUTDOWN = "core-owner-shutdown"

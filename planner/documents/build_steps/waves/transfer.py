@@ -63,7 +63,7 @@ def shut_down(route: Route, afterward: str = "") -> Step:
 def shut_down_named(route: Route, advice: str) -> Step:
     """Return the same step for a procedure that live waves share, whose other VMs keep running."""
     return route.on_old(
-        "Shut down the VMs that cannot move live",
+        "Shut down the VMs that cannot live migrate",
         DOWNTIME_STARTS,
         advice,
         STOP_APPLICATIONS,
