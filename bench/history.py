@@ -65,13 +65,14 @@ def _measure_comparison(row: Any) -> str:
     from django.db import connection
     from django.test.utils import CaptureQueriesContext
 
-    from planner.services.plans import stored_plan, verdicts
+    from planner.models.rule_reports import report_on
+    from planner.services.plans import stored_plan
     from planner.services.plans.comparison import compare_revisions
 
     took: list[float] = []
     for _ in range(ROUNDS):
         stored_plan.plan_of.cache_clear()
-        verdicts.report_on.cache_clear()
+        report_on.cache_clear()
         with CaptureQueriesContext(connection) as queries:
             start = time.process_time()
             found = compare_revisions(row, 1, 2)
