@@ -57,7 +57,7 @@ def _node_for(plan: Plan, count: int) -> Node:
     return sized_node(plan, without_assumed_sizes(node, Edit(plan, plan)), count)
 
 
-def count_card(plan: Plan, count: int, *, keeps_hardware: bool) -> Option:
+def count_card(plan: Plan, count: int, *, keeps_hardware: bool = False) -> Option:
     """Return the option for a number of nodes, with their size and the cores to license."""
     card = Option(str(count), pluralize(count, "node"))
     if not plan.nodes:
