@@ -310,7 +310,10 @@ class Project(RuleBasedStateMachine):
     @invariant()
     def dates_follow_what_they_depend_on(self):
         dates = project_calendar(self.rows["A"])
-        assert dates.decide_by < dates.start <= dates.phases[0].start
+        has_entered_start = read_offer(current_offer(self.rows["A"])).start_on
+        if not (has_entered_start or self.accepted):
+            assert dates.decide_by < dates.start
+        assert dates.start <= dates.phases[0].start
         assert all(a.start <= a.end < b.start for a, b in pairwise(dates.phases))
         for row in map(self.rows.get, self.open):
             change = dated_tasks(row.document, project_dates(row))
