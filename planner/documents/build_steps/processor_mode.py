@@ -43,7 +43,7 @@ def advice_for_refused_vm(cluster: Plan) -> str:
     """Say how a VM that is off can be made to live migrate between a cluster's nodes."""
     if has_dynamic_mode(cluster):
         return (
-            f"While it is off, {_by_hand(is_dynamic=True)}. Below configuration version "
+            f"While it is off, {_manual_instruction(is_dynamic=True)}. Below configuration version "
             f"{MIN_DYNAMIC_MODE_VERSION}, first run Update-VMVersion, which must wait until the "
             "VM's rollback period is over."
         )
@@ -54,14 +54,14 @@ def after_version_update(cluster: Plan) -> str:
     """Return the instruction that follows one to run Update-VMVersion, or ""."""
     if not (cluster.live_migration.processor_compatibility and has_dynamic_mode(cluster)):
         return ""
-    return f"Before it starts again, {_by_hand(is_dynamic=True)}."
+    return f"Before it starts again, {_manual_instruction(is_dynamic=True)}."
 
 
-def _by_hand(*, is_dynamic: bool) -> str:
+def _manual_instruction(*, is_dynamic: bool) -> str:
     return f"run Set-VMProcessor for it with {mode_parameters(is_dynamic=is_dynamic)}"
 
 
 MINIMUM_MODE_ADVICE = (
     f"Move a VM with {NEW_GUESTS} while it is off, because it may not start in compatibility mode. "
-    f"Shut down any other VM, {_by_hand(is_dynamic=False)}, and start it."
+    f"Shut down any other VM, {_manual_instruction(is_dynamic=False)}, and start it."
 )

@@ -6,7 +6,7 @@ from dataclasses import replace
 from planner.analysis.placement.live_migration import can_live_migrate
 from planner.change_plan.differences import Difference, differences
 from planner.change_plan.operations import COMPATIBILITY_MODE
-from planner.change_plan.vm_versions import has_dynamic_mode
+from planner.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
 from planner.change_plan.work import ChangeSettings, Manual, VisitNode
 from planner.core.paths import find_item
 from planner.core.plan import Plan, at_least
@@ -217,9 +217,9 @@ def _compatibility_advice(plan: Plan, scripted: Sequence[Difference]) -> Iterato
         return
     if has_dynamic_mode(plan):
         yield Caution(
-            "The dynamic mode needs configuration version 10.0, so the commands update any older "
-            "VM. That cannot be undone, so check that every VM has a current backup, and that any "
-            "replica servers run Windows Server 2025."
+            f"The dynamic mode needs configuration version {MIN_DYNAMIC_MODE_VERSION}, so the "
+            "commands update any older VM. That cannot be undone, so check that every VM has a "
+            "current backup, and that any replica servers run Windows Server 2025."
         )
     else:
         yield processor_mode.EXEMPT_ADVICE

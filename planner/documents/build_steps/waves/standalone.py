@@ -57,7 +57,7 @@ def shared_steps(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Step]:
 def offline_keys(plan: Plan, steps: Sequence[Step]) -> tuple[str, ...]:
     """Return the keys of the shared steps that concern only VMs that are shut down."""
     route, keys = route_from_hosts(plan), [step.key for step in steps]
-    first, last = transfer.shut_down(route).key, attached_disks.attach(route).key
+    first, last = transfer.SHUT_DOWN, attached_disks.attach(route).key
     return tuple(keys[keys.index(first) : keys.index(last) + 1]) if first in keys else ()
 
 
@@ -94,7 +94,7 @@ def _fallbacks(route: Route) -> Iterator[tuple[str, str]]:
     """Yield the key of each step that a wrong assumption would call for, and its condition."""
     plan = route.new
     missing = {answer for host in hosts_of(plan) for answer in missing_answers(plan, host)}
-    yield transfer.shut_down(route).key, ""
+    yield transfer.SHUT_DOWN, ""
     yield attached_disks.detach(route).key, ""
     yield attached_disks.attach(route).key, ""
     if "domain" in missing:
