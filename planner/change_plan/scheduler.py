@@ -144,7 +144,10 @@ class Scheduler:
         first_days = [task.day for task in self.finished.values()]
         dates = ProjectDates(min(*first_days, *(span.start.date() for span in planned)))
         spans = self._spans(self.groups, days, dates, self._agreed_days, progress)
-        groups = self._grouped(self._tasks, progress.left_over(self.groups, spans))
+        left_over = progress.left_over(self.groups, spans)
+        if not left_over:
+            return self.groups, spans
+        groups = self._grouped(self._tasks, left_over)
         return groups, self._spans(groups, days, dates, self._agreed_days, progress)
 
     def _spans(
@@ -165,11 +168,12 @@ class Scheduler:
         for group in groups:
             if not last_waves:
                 preparation.wait_until(clock.now)
-            is_open_work = not progress.is_finished(group)
-            prepared_at = _prepare_conversions(group, preparation, dates) if is_open_work else None
+            is_finished = progress.is_finished(group)
+            if not is_finished:
+                prepared_at = _prepare_conversions(group, preparation, dates)
             agreed = _agreed_day(group, agreed_days)
             has_happened = any(task.number in self.finished for task in group.tasks)
-            if prepared_at is None:
+            if is_finished:
                 spans += (progress.recorded[task.number] for task in group.tasks)
             elif (
                 agreed
