@@ -91,7 +91,7 @@ def _as_listed(plan: Plan, listed: tuple[OldHost, ...]) -> Plan:
 
 
 def read_host_names(text: str, reader: ValueReader, known_names: Collection[str] = ()) -> list[str]:
-    """Split a list of names, and warn if it may stand for another number of hosts."""
+    """Split a list of names, and warn if the number of hosts is ambiguous."""
     names = split_host_names(text, known_names)
     new_names = [name for name in names if name not in known_names]
     # Several names such as "DC1-02" and "DC1-03" are a naming scheme, and not ranges.

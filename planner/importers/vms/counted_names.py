@@ -1,4 +1,4 @@
-"""Recognizes the names in a handwritten list that stand for several VMs."""
+"""Recognizes the names in a handwritten list that describe several VMs."""
 
 import re
 

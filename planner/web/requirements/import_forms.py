@@ -190,7 +190,7 @@ class ImportChoicesForm(forms.Form):
             field = cast(forms.MultipleChoiceField, self.fields[name])
             field.choices = [(str(index), label) for index, label in enumerate(labels.values())]
             field.widget = forms.CheckboxSelectMultiple(choices=field.choices)
-        if inventory.by_hand and inventory.sheets:  # A list's name stands in for its cluster.
+        if inventory.by_hand and inventory.sheets:  # VMs without a cluster are grouped by list.
             self.fields["clusters"].label = "Lists or clusters"
         volumes = [volume.name for volume in plan.storage.volumes if volume.purpose == "csv"]
         self._add_volume_fields(volumes)
