@@ -205,3 +205,10 @@ def test_both_documents_join_overlapping_periods_without_failover():
         assert text.count("no failover") == 1
         assert "up to 30 VMs" in text
         assert date_range(first.starts_on, last.ends_on) in text
+
+
+def test_further_shutdown_is_announced_to_the_client_without_node_names():
+    (notice,) = (text for text in work_of(standalone()).confirmations if "another short" in text)
+
+    assert "The client" not in notice
+    assert not any(node.name in notice for node in standalone().nodes)

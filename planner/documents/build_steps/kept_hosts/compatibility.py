@@ -64,7 +64,7 @@ def _precautions(work: EnableCompatibility) -> Iterator[Instruction]:
         yield Caution(
             "The commands update any older VM's configuration version, after which it cannot "
             "return to an existing host. Wait until the rollback period is over, and the client "
-            "has accepted every VM."
+            "has accepted every VM and approved the update."
         )
     elif not work.is_on_cluster:
         yield Caution(

@@ -22,6 +22,8 @@ APPROACH = (
 APPROVAL_DUTY = "Checks the moved VMs and gives approval before each reused server is erased"
 # The plan's own statements name the hosts. An empty text leaves the point to another passage.
 SITE_CHECKS = {
+    "late-processors": "You accept another short shutdown of any VM that uses processor features "
+    "which a reused server lacks.",
     "kept-host-contents": "Apart from the VMs, the reused servers hold nothing that you still "
     "need, such as your only backup.",
     "kept-host-adapters": "The reused servers have the planned adapters, or free slots for those "
@@ -106,7 +108,7 @@ def _no_return(cluster: ClusterWork) -> str:
         return ""
     action, result = "erase the remaining hosts", "no VM can return"
     if isinstance(task.work, EnableCompatibility):
-        action, result = "update the migrated VMs", "they can no longer return"
+        action, result = "upgrade the VMs' virtual hardware", "they can no longer return"
     elif task.key != (change.last_host_task or task).key:
         action = "erase a server that a full rollback needs"
         result = "the VMs can no longer all return"

@@ -201,8 +201,9 @@ def _rollback(proposal: Proposal, work: OptionWork) -> Iterator[str]:
         updates = any(
             isinstance(other, EnableCompatibility) and other.updates_versions for other in works
         )
-        end = "is erased, or its VMs are updated" if updates else "is erased"
-        yield f"A wave can be rolled back only until the host that it would return to {end}."
+        yield "A wave can be rolled back only until the host that it would return to is erased."
+        if updates:
+            yield "Upgrading a VM's virtual hardware also rules out its rollback."
     if any(wave.keeps_source for _, _, wave in waves_of(work)):
         yield "A rollback starts the original VM, which lacks any data written since its cutover."
     if any(copied_controllers(cluster.plan, wave) for cluster, _, wave in waves_of(work)):
