@@ -170,3 +170,14 @@ def test_impossible_day_is_refused(row, log, day):
 
     assert page.xpath("//input[@name='done_on'][@aria-invalid]/@value") == [day]
     assert tasks_of(row).tasks[BUILD - 1].ends_on == date(2027, 4, 6)
+
+
+def test_late_wave_of_another_cluster_keeps_the_shared_hosts_running(row, team, alice):
+    other = create_plan(team=team, plan=now(row), by=alice)
+    team.plans.filter(pk=row.pk).update(cluster="Production")
+    row.project.add_plan(other, cluster="DMZ")
+    assert tasks_of(row).rollback_until < date(2027, 9, 4)
+
+    finish(other, [tasks_of(other).waves[-1].number], "2027-09-04")
+
+    assert tasks_of(row).rollback_until == tasks_of(other).rollback_until > date(2027, 9, 11)
